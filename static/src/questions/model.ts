@@ -145,15 +145,15 @@ export interface Note {
   lines?: number;
 }
 
-export function note(code: Code, line: number, ...values: (string | number)[]): Note {
+export function createNote(code: Code, line: number, ...values: (string | number)[]): Note {
   return {
     code,
     line,
-    values: values.map((one) => (typeof one === "string" ? excerpt(one) : one)),
+    values: values.map((one) => (typeof one === "string" ? shortenText(one) : one)),
   };
 }
 
-function excerpt(text: string): string {
+function shortenText(text: string): string {
   const letters = Array.from(
     text
       .slice(0, 400)
@@ -165,17 +165,17 @@ function excerpt(text: string): string {
 }
 
 /** Thrown if a file cannot be read at all. */
-export class Refused extends Error {
+export class FileRefusedError extends Error {
   readonly note: Note;
 
   constructor(code: (typeof REFUSALS)[number], ...values: (string | number)[]) {
     super(code);
-    this.note = note(code, 0, ...values);
+    this.note = createNote(code, 0, ...values);
   }
 }
 
 /** A question as a reader has found it, before the check. */
-export interface Found extends Extras {
+export interface FoundQuestion extends Extras {
   line: number;
   /** The lines that it was made of, and those elsewhere that gave its right answer. */
   used: number[];
@@ -200,15 +200,15 @@ export interface Found extends Extras {
   shuffle?: boolean;
 }
 
-export function found(line: number, more: Partial<Found> = {}): Found {
+export function createQuestion(line: number, more: Partial<FoundQuestion> = {}): FoundQuestion {
   return { line, used: [line], question: "", options: [], pictures: [], notes: [], ...more };
 }
 
 /** What a reader returns. `format` is a name that needs no translation, or "text" or "table". */
-export interface Reading {
+export interface ReaderResult {
   format: string;
   title: string;
-  found: Found[];
+  found: FoundQuestion[];
   notes: Note[];
   /** All that the file has, listed apart from the search for questions. */
   source: SourceLine[];
@@ -269,7 +269,7 @@ export interface Report {
   questions: Checked[];
   notes: Note[];
   source: Accounted[];
-  table?: Reading["table"];
+  table?: ReaderResult["table"];
 }
 
 /** Its rows that are not empty, each with its number in the file. */
@@ -322,7 +322,7 @@ export const LIMITS = {
 } as const;
 
 /** The kind of a question whose file names none. */
-export function usualKind(options: Option[]): Kind {
+export function inferKind(options: Option[]): Kind {
   if (options.length === 0) return "text";
   return options.filter(({ right }) => right).length > 1 ? "multiple" : "single";
 }
@@ -331,4 +331,4 @@ export function last<T>(items: readonly T[]): T | undefined {
   return items[items.length - 1];
 }
 
-export const letterOf = (index: number): string => String.fromCharCode(65 + index);
+export const toLetter = (index: number): string => String.fromCharCode(65 + index);

@@ -7,14 +7,14 @@
 
 import { otherVersion, startWorker } from "../module";
 import { isVotingApp11 } from "./detect-app";
-import { slidesNote } from "./files/slides";
+import { getSlidesRefusal } from "./files/slides";
 import type { Job } from "./job";
 import {
+  createNote,
   type Draft,
   type Format,
   LIMITS,
   MEGABYTE,
-  note,
   type Note,
   type Picked,
   type Report,
@@ -25,7 +25,7 @@ import {
 declare const FTWEB_BUILD: string;
 
 /** Resolves to undefined if the time runs out. */
-function inWorker<T>(job: Job): Promise<T | undefined> {
+function runInWorker<T>(job: Job): Promise<T | undefined> {
   // 1.1 had no `readTable`.
   const script = isVotingApp11() && !("table" in job) ? "questions-worker-1.1" : "questions-worker";
   const url = new URL(`/ftweb/runtime/${FTWEB_BUILD}/${script}.js`, import.meta.url);
@@ -51,7 +51,7 @@ function inWorker<T>(job: Job): Promise<T | undefined> {
   });
 }
 
-const refusal = (file: string, why: Note): Report => ({
+const createRefusal = (file: string, why: Note): Report => ({
   file,
   format: "",
   title: "",
@@ -60,19 +60,22 @@ const refusal = (file: string, why: Note): Report => ({
   source: [],
 });
 
-const fits = ({ size }: File) => size <= LIMITS.fileMegabytes * MEGABYTE;
+const isWithinSizeLimit = ({ size }: File) => size <= LIMITS.fileMegabytes * MEGABYTE;
 
 /** Reads question files, and the pictures that came with them. `picked` says what the columns of tables hold. */
 export async function readQuestions(given: File[], picked: Picked[] = []): Promise<Report[]> {
   const large = given
-    .filter((file) => !fits(file))
+    .filter((file) => !isWithinSizeLimit(file))
     .map(({ name }) =>
-      refusal(name, slidesNote(name) ?? note("tooLarge", 0, LIMITS.fileMegabytes)),
+      createRefusal(
+        name,
+        getSlidesRefusal(name) ?? createNote("tooLarge", 0, LIMITS.fileMegabytes),
+      ),
     );
-  const chosen = given.filter(fits);
+  const chosen = given.filter(isWithinSizeLimit);
   const first = chosen[0]?.name ?? "";
   if (chosen.reduce((sum, { size }) => sum + size, 0) > LIMITS.unpackedMegabytes * MEGABYTE) {
-    return [refusal(first, note("unpacksTooLarge", 0, LIMITS.unpackedMegabytes))];
+    return [createRefusal(first, createNote("unpacksTooLarge", 0, LIMITS.unpackedMegabytes))];
   }
   const files = await Promise.all(
     chosen.map(async (file) => ({
@@ -80,16 +83,20 @@ export async function readQuestions(given: File[], picked: Picked[] = []): Promi
       bytes: new Uint8Array(await file.arrayBuffer()),
     })),
   );
-  const reports = await inWorker<Report[]>({ files, picked });
-  return [...large, ...(reports ?? [refusal(first, note("tooSlow", 0, LIMITS.readSeconds))])];
+  const reports = await runInWorker<Report[]>({ files, picked });
+  return [
+    ...large,
+    ...(reports ?? [createRefusal(first, createNote("tooSlow", 0, LIMITS.readSeconds))]),
+  ];
 }
 
 /** Reads the cells of an xlsx, CSV or TSV file as text. */
 export async function readTable(file: File): Promise<Sheets> {
-  if (!fits(file)) return { sheets: [], notes: [note("tooLarge", 0, LIMITS.fileMegabytes)] };
+  if (!isWithinSizeLimit(file))
+    return { sheets: [], notes: [createNote("tooLarge", 0, LIMITS.fileMegabytes)] };
   const table = { name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) };
-  const read = await inWorker<Sheets>({ table });
-  return read ?? { sheets: [], notes: [note("tooSlow", 0, LIMITS.readSeconds)] };
+  const read = await runInWorker<Sheets>({ table });
+  return read ?? { sheets: [], notes: [createNote("tooSlow", 0, LIMITS.readSeconds)] };
 }
 
 /** The text of a file that `readQuestions` reads back unchanged. */
@@ -98,7 +105,7 @@ export async function writeQuestions(
   title: string,
   drafts: Draft[],
 ): Promise<string> {
-  const text = await inWorker<string>({ format, title, drafts });
+  const text = await runInWorker<string>({ format, title, drafts });
   if (text === undefined) throw new Error("The export took too long.");
   return text;
 }

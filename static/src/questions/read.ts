@@ -1,106 +1,108 @@
 /** Recognises each file by its content, and has the right reader and the check turn it into a report. */
 
-import { mixIfTelling } from "./answers/shuffling";
-import { inOrder, joinItems, lessonsOf, type Part } from "./banks/cartridge";
+import { shuffleIfPredictable } from "./answers/shuffling";
+import { type FileResult, joinQtiItems, selectLessons, sortByManifest } from "./banks/cartridge";
 import { isGift, readGift } from "./banks/gift";
 import { readMoodle } from "./banks/moodle";
 import { readQti } from "./banks/qti";
 import { decode } from "./files/encoding";
 import {
-  encodingNote,
+  createEncodingNote,
   isBinary,
   isZip,
   refuseKnownFile,
   refuseKnownPackage,
 } from "./files/file-types";
-import { type FindPicture, pictureFinder, pictureType } from "./files/pictures";
-import { slidesNote } from "./files/slides";
-import { all, children, parse } from "./files/xml";
-import { type Allowance, allowance, unzip } from "./files/zip";
+import { createPictureFinder, type FindPicture, getPictureType } from "./files/pictures";
+import { getSlidesRefusal } from "./files/slides";
+import { findAll, findChildren, parseTree } from "./files/xml";
+import { createUnzipBudget, unzip, type UnzipBudget } from "./files/zip";
 import {
+  createNote,
+  FileRefusedError,
   type InputFile,
   LIMITS,
   MEGABYTE,
-  note,
   type Note,
   type Picked,
-  type Reading,
-  Refused,
+  type ReaderResult,
   type Report,
 } from "./model";
-import { reportOf } from "./report/assemble";
-import { isFilled, OWN_HEADER } from "./tables/columns";
-import { evenSeparator, headerSeparator, readCsv } from "./tables/csv";
+import { buildReport } from "./report/assemble";
+import { EXPORT_HEADER, isFilled } from "./tables/columns";
+import { findSeparatorByHeader, findSeparatorByWidth, readCsv } from "./tables/csv";
 import { readSheet } from "./tables/table";
 import { readSheets } from "./tables/xlsx";
 import { readDocx } from "./text/docx";
 import { readMarkdown } from "./text/markdown";
-import { hasKeys, readRuled, RULE } from "./text/markdown-tables";
+import { hasQuizQuestions, readMarkdownWithTables, TABLE_RULE } from "./text/markdown-tables";
 
 /** What the files of one import share. */
-interface Import {
-  left: Allowance;
+interface ImportContext {
+  left: UnzipBudget;
   picked: Picked[];
 }
 
 /** One report for each file that is no picture, or for each question file in a zip file. */
 export function readFiles(files: InputFile[], picked: Picked[] = []): Report[] {
-  const others = files.filter(({ name }) => !pictureType(name));
+  const others = files.filter(({ name }) => !getPictureType(name));
   if (others.length === 0)
-    return files.slice(0, 1).map(({ name }) => report(refusal(name, note("onlyPictures", 0))));
-  const [finder, shared] = [pictureFinder(files), { left: allowance(), picked }];
-  return others.flatMap((file) => readFile(file, finder(file.name), shared, 1)).map(report);
+    return files
+      .slice(0, 1)
+      .map(({ name }) => finishReport(createRefusal(name, createNote("onlyPictures", 0))));
+  const [finder, shared] = [createPictureFinder(files), { left: createUnzipBudget(), picked }];
+  return others.flatMap((file) => readFile(file, finder(file.name), shared, 1)).map(finishReport);
 }
 
 /** The parsers throw errors of their own at damaged files. */
-const reasonOf = (error: unknown): Note =>
-  error instanceof Refused ? error.note : note("damaged", 0);
+const describeError = (error: unknown): Note =>
+  error instanceof FileRefusedError ? error.note : createNote("damaged", 0);
 
-function refusal(file: string, why: Note): Part {
+function createRefusal(file: string, why: Note): FileResult {
   const reading = { format: "", title: "", found: [], notes: [why], source: [], frame: [] };
   return { file, reading, findPicture: () => undefined };
 }
 
-function report({ file, reading, findPicture }: Part): Report {
+function finishReport({ file, reading, findPicture }: FileResult): Report {
   if (reading.format === "")
     return { file, format: "", title: "", questions: [], notes: reading.notes, source: [] };
   try {
-    mixIfTelling(reading.found);
-    return reportOf(reading, file, findPicture);
+    shuffleIfPredictable(reading.found);
+    return buildReport(reading, file, findPicture);
   } catch (error) {
-    return report(refusal(file, reasonOf(error)));
+    return finishReport(createRefusal(file, describeError(error)));
   }
 }
 
 function readFile(
   { name, bytes }: InputFile,
   findPicture: FindPicture,
-  shared: Import,
+  shared: ImportContext,
   depth: number,
-): Part[] {
-  const slides = slidesNote(name);
-  if (slides) return [refusal(name, slides)];
+): FileResult[] {
+  const slides = getSlidesRefusal(name);
+  if (slides) return [createRefusal(name, slides)];
   try {
     if (bytes.length > LIMITS.fileMegabytes * MEGABYTE)
-      throw new Refused("tooLarge", LIMITS.fileMegabytes);
+      throw new FileRefusedError("tooLarge", LIMITS.fileMegabytes);
     if (isZip(bytes)) return readZip(name, bytes, findPicture, shared, depth);
     refuseKnownFile({ name, bytes });
     const { text, guessed } = decode(bytes);
-    const reading = readAnyText(
+    const reading = readTextFile(
       text,
       name,
       shared.picked.find(({ file }) => file === name),
     );
-    if (guessed) reading.notes.unshift(encodingNote(guessed));
+    if (guessed) reading.notes.unshift(createEncodingNote(guessed));
     return [{ file: name, reading, findPicture }];
   } catch (error) {
-    return [refusal(name, reasonOf(error))];
+    return [createRefusal(name, describeError(error))];
   }
 }
 
-function readAnyText(text: string, name: string, picked: Picked | undefined): Reading {
+function readTextFile(text: string, name: string, picked: Picked | undefined): ReaderResult {
   const start = text.slice(0, 4_000).trimStart();
-  if (isBinary(text)) throw new Refused("otherFile", /\.\w{1,8}$/.exec(name)?.[0] ?? "?");
+  if (isBinary(text)) throw new FileRefusedError("otherFile", /\.\w{1,8}$/.exec(name)?.[0] ?? "?");
   if (
     /^<(\?xml|!doctype|html|svg|manifest|quiz|questestinterop|(qti-)?assessment)/i.test(
       start.replace(/^(<!--[^]*?-->\s*)+/, ""),
@@ -108,50 +110,50 @@ function readAnyText(text: string, name: string, picked: Picked | undefined): Re
   )
     return readXml(text);
   if (/^[[{]\s*[{"[]/.test(start) && /[\]}]$/.test(text.trimEnd()))
-    throw new Refused("otherFile", "JSON");
+    throw new FileRefusedError("otherFile", "JSON");
   // An export's questions may look like anything.
   if (start.startsWith("// ftweb")) return readGift(text);
   const markdown = /^# .*\n\n## /.test(start);
-  const named = /\.[ct]sv$/i.test(name) || start.startsWith(OWN_HEADER);
-  const separator = markdown ? undefined : headerSeparator(text);
-  const ruled = (separator ?? "|") === "|" && RULE.test(text);
+  const named = /\.[ct]sv$/i.test(name) || start.startsWith(EXPORT_HEADER);
+  const separator = markdown ? undefined : findSeparatorByHeader(text);
+  const ruled = (separator ?? "|") === "|" && TABLE_RULE.test(text);
   if (separator && !ruled) {
     const table = readCsv(text, separator, picked);
     // A typed quiz may end with a key under "Question, Answer". Its options begin lines of their own.
     const typed = table.source.some((row) =>
       /^([-*] \[.\]|\(?[a-d][.)]) (\| )?[^|]*$/i.test(row.text),
     );
-    const other = typed || (table.found.length === 0 && hasKeys(readMarkdown(text)));
+    const other = typed || (table.found.length === 0 && hasQuizQuestions(readMarkdown(text)));
     if (named || table.format !== "CSV" || !other) return table;
   }
   if (!markdown && isGift(text)) return readGift(text);
-  if (ruled) return readRuled(text, picked);
-  const even = markdown ? undefined : evenSeparator(text, named);
+  if (ruled) return readMarkdownWithTables(text, picked);
+  const even = markdown ? undefined : findSeparatorByWidth(text, named);
   if (even && named) return readCsv(text, even, picked);
   const reading = readMarkdown(text);
-  return even && !hasKeys(reading) ? readCsv(text, even, picked) : reading;
+  return even && !hasQuizQuestions(reading) ? readCsv(text, even, picked) : reading;
 }
 
-function readXml(text: string): Reading {
-  const root = parse(text);
-  const [top] = children(root);
+function readXml(text: string): ReaderResult {
+  const root = parseTree(text);
+  const [top] = findChildren(root);
   if (top?.name === "quiz") return readMoodle(root);
-  if (top?.name === "questestinterop" || all(root, "assessmentitem").length > 0)
+  if (top?.name === "questestinterop" || findAll(root, "assessmentitem").length > 0)
     return readQti(root);
-  if (top?.name === "html") throw new Refused("saveAs", "HTML", ".docx, .txt");
-  throw new Refused("otherFile", top?.name === "svg" ? "SVG" : "XML");
+  if (top?.name === "html") throw new FileRefusedError("saveAs", "HTML", ".docx, .txt");
+  throw new FileRefusedError("otherFile", top?.name === "svg" ? "SVG" : "XML");
 }
 
 function readZip(
   name: string,
   bytes: Uint8Array,
   outside: FindPicture,
-  shared: Import,
+  shared: ImportContext,
   depth: number,
-): Part[] {
-  if (depth > LIMITS.zipDepth) throw new Refused("tooDeep", LIMITS.zipDepth);
+): FileResult[] {
+  if (depth > LIMITS.zipDepth) throw new FileRefusedError("tooDeep", LIMITS.zipDepth);
   const files = unzip(bytes, shared.left);
-  const finder = pictureFinder(files);
+  const finder = createPictureFinder(files);
   const from =
     (path: string): FindPicture =>
     (source) =>
@@ -161,33 +163,33 @@ function readZip(
   if (document)
     return [{ file: name, reading: readDocx(files, document.name, picked), findPicture: from("") }];
   if (files.some((file) => /^xl\/workbook\.xml$/i.test(file.name)))
-    return readBook(name, files, outside, shared.picked);
+    return readWorkbook(name, files, outside, shared.picked);
   refuseKnownPackage(files);
   const packaged = files.some((file) => /(^|\/)imsmanifest\.xml$/i.test(file.name));
   const wanted = files.filter((file) =>
-    packaged ? /\.(xml|dat|qti)$/i.test(file.name) : !pictureType(file.name),
+    packaged ? /\.(xml|dat|qti)$/i.test(file.name) : !getPictureType(file.name),
   );
-  const parts = inOrder(wanted).flatMap((file) =>
+  const parts = sortByManifest(wanted).flatMap((file) =>
     readFile(file, from(file.name), shared, depth + 1),
   );
-  if (parts.length === 0) throw new Refused("noQuestions");
-  return packaged ? lessonsOf(name, files, parts) : joinItems(name, parts);
+  if (parts.length === 0) throw new FileRefusedError("noQuestions");
+  return packaged ? selectLessons(name, files, parts) : joinQtiItems(name, parts);
 }
 
 /** Each sheet is a lesson. Beside a table, one with a single column holds remarks. */
-function readBook(
+function readWorkbook(
   name: string,
   files: InputFile[],
   findPicture: FindPicture,
   picked: Picked[],
-): Part[] {
+): FileResult[] {
   const filled = readSheets(files).filter(({ rows }) => rows.some(isFilled));
   const shown = filled.filter(({ hidden }) => !hidden);
   const tables = shown.filter(({ rows }) =>
     rows.some(({ cells }) => cells.filter(Boolean).length > 1),
   );
   const sheets = tables.length > 0 ? tables : shown;
-  if (sheets.length === 0) throw new Refused("noQuestions");
+  if (sheets.length === 0) throw new FileRefusedError("noQuestions");
   const parts = sheets.map(({ name: sheet, rows }) => {
     const file = sheets.length > 1 ? `${name}, ${sheet}` : name;
     const reading = readSheet(
@@ -200,6 +202,6 @@ function readBook(
     return { file, reading, findPicture };
   });
   for (const one of filled)
-    if (!sheets.includes(one)) parts[0]?.reading.notes.push(note("sheet", 0, one.name));
+    if (!sheets.includes(one)) parts[0]?.reading.notes.push(createNote("sheet", 0, one.name));
   return parts;
 }

@@ -3,7 +3,7 @@
 import { h } from "../kit/dom";
 import { loadModule } from "../module";
 import type * as Maths from "../entry/math";
-import { parse, type Mark, type Piece } from "./markup";
+import { type Mark, parse, type Piece } from "./markup";
 
 /** Fill an element with a text, keeping its lines and indentation. */
 export function drawText(
@@ -13,7 +13,7 @@ export function drawText(
 ): void {
   element.style.whiteSpace = "pre-wrap";
   element.style.tabSize = "4";
-  element.replaceChildren(...draw(parse(text, marks)));
+  element.replaceChildren(...drawPieces(parse(text, marks)));
   // In a heading, which is bold already, weight alone would not show.
   element.querySelectorAll("strong").forEach(({ style }) => {
     if (Number(getComputedStyle(element).fontWeight) >= 600) style.textDecoration = "underline";
@@ -27,12 +27,12 @@ export async function loadMaths(): Promise<void> {
   await document.fonts.load('1em "ftweb math"').catch(() => undefined);
 }
 
-function draw(pieces: readonly Piece[]): (Node | string)[] {
+function drawPieces(pieces: readonly Piece[]): (Node | string)[] {
   const nodes: (Node | string)[] = [];
   pieces.forEach((piece, index) => {
     const last = nodes[nodes.length - 1];
     if (typeof piece !== "string") {
-      nodes.push(drawMarked(piece));
+      nodes.push(drawMarkedPiece(piece));
       return;
     }
     const next = pieces[index + 1];
@@ -61,17 +61,17 @@ const STYLES = {
   formula: "display:inline-block",
 };
 
-function drawMarked(piece: Exclude<Piece, string>): HTMLElement {
+function drawMarkedPiece(piece: Exclude<Piece, string>): HTMLElement {
   switch (piece.kind) {
     case "em":
-      return h("em", {}, ...draw(piece.inside));
+      return h("em", {}, ...drawPieces(piece.inside));
     case "strong":
-      return h("strong", {}, ...draw(piece.inside));
+      return h("strong", {}, ...drawPieces(piece.inside));
     case "code":
-      return styled(h("code", { dir: "ltr" }, piece.text), STYLES.code);
+      return applyStyle(h("code", { dir: "ltr" }, piece.text), STYLES.code);
     case "block":
-      return styled(
-        h("pre", { dir: "ltr" }, styled(h("code", {}, piece.text), "font:inherit")),
+      return applyStyle(
+        h("pre", { dir: "ltr" }, applyStyle(h("code", {}, piece.text), "font:inherit")),
         STYLES.block,
       );
     case "link":
@@ -86,12 +86,12 @@ function drawMarked(piece: Exclude<Piece, string>): HTMLElement {
       loadModule<typeof Maths>("math.js", import.meta.url)
         .then(({ drawMath }) => drawMath(place, piece.text, piece.kind === "display"))
         .catch(() => undefined); // the text stays as it was typed
-      return styled(h("span", { class: "formula" }, place), STYLES.formula);
+      return applyStyle(h("span", { class: "formula" }, place), STYLES.formula);
     }
   }
 }
 
-function styled(element: HTMLElement, style: string): HTMLElement {
+function applyStyle(element: HTMLElement, style: string): HTMLElement {
   element.style.cssText = style;
   return element;
 }

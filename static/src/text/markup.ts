@@ -23,7 +23,7 @@ export type Piece =
   | { readonly kind: "em" | "strong"; readonly inside: readonly Piece[] };
 
 /** A piece, and where the text goes on after it. */
-type Found = readonly [Piece, number] | undefined;
+type ParseResult = readonly [Piece, number] | undefined;
 
 /** Other scripts put no spaces between words, or attach small words to the next. */
 const WORD = /[\d_\p{sc=Latin}\p{sc=Greek}\p{sc=Cyrillic}]/u;
@@ -37,9 +37,12 @@ export function parse(text: string, marks: readonly Mark[]): Piece[] {
     else if (piece !== "") pieces.push(piece);
   };
   let at = 0;
-  for (let start = find(START, text, at); start; start = find(START, text, at)) {
+  for (let start = matchFrom(START, text, at); start; start = matchFrom(START, text, at)) {
     add(text.slice(at, start.index));
-    const [piece, end] = read(text, start.index, start[0], marks) ?? [start[0], endOf(start)];
+    const [piece, end] = readPiece(text, start.index, start[0], marks) ?? [
+      start[0],
+      getMatchEnd(start),
+    ];
     add(piece);
     at = end;
   }
@@ -47,7 +50,7 @@ export function parse(text: string, marks: readonly Mark[]): Piece[] {
   return pieces;
 }
 
-function read(text: string, at: number, sign: string, marks: readonly Mark[]): Found {
+function readPiece(text: string, at: number, sign: string, marks: readonly Mark[]): ParseResult {
   switch (sign[0]) {
     case "\\":
       // Where only code is marked, unmarked code is common, and its backslashes matter.
@@ -55,65 +58,70 @@ function read(text: string, at: number, sign: string, marks: readonly Mark[]): F
         ? [sign.slice(1), at + 2]
         : undefined;
     case "`":
-      return marks.includes("code") ? code(text, at, sign) : undefined;
+      return marks.includes("code") ? readCode(text, at, sign) : undefined;
     case "$":
-      return marks.includes("maths") ? maths(text, at, sign) : undefined;
+      return marks.includes("maths") ? readMaths(text, at, sign) : undefined;
     case "*":
-      return marks.includes("emphasis") ? emphasis(text, at, sign, marks) : undefined;
+      return marks.includes("emphasis") ? readEmphasis(text, at, sign, marks) : undefined;
     default:
-      return marks.includes("links") && sign[2] !== "\\" ? link(text, at) : undefined;
+      return marks.includes("links") && sign[2] !== "\\" ? readLink(text, at) : undefined;
   }
 }
 
-function code(text: string, at: number, ticks: string): Found {
+function readCode(text: string, at: number, ticks: string): ParseResult {
   const from = at + ticks.length;
   if (ticks.length >= 3) {
     const block =
-      find(new RegExp(`[\\w+#. -]*\\n([^]*?)\\n *${ticks}(?!\`) *\\n?`, "y"), text, from) ??
-      find(new RegExp(`[\\w+#.-]*\\n([^]+?)${ticks}(?!\`) *\\n?`, "y"), text, from);
-    if (block) return [{ kind: "block", text: block[1] ?? "" }, endOf(block)];
+      matchFrom(new RegExp(`[\\w+#. -]*\\n([^]*?)\\n *${ticks}(?!\`) *\\n?`, "y"), text, from) ??
+      matchFrom(new RegExp(`[\\w+#.-]*\\n([^]+?)${ticks}(?!\`) *\\n?`, "y"), text, from);
+    if (block) return [{ kind: "block", text: block[1] ?? "" }, getMatchEnd(block)];
   } else if (WORD.test(text.charAt(at - 1))) {
     return undefined; // typed for an apostrophe
   }
-  let close = find(/`+/g, text, from);
-  while (close && close[0] !== ticks) close = find(/`+/g, text, endOf(close));
+  let close = matchFrom(/`+/g, text, from);
+  while (close && close[0] !== ticks) close = matchFrom(/`+/g, text, getMatchEnd(close));
   if (!close) return undefined;
   const inside = text.slice(from, close.index);
   if (!inside.includes("\n")) {
-    return [{ kind: "code", text: inside.replace(/^ (.*\S.*) $/, "$1") }, endOf(close)];
+    return [{ kind: "code", text: inside.replace(/^ (.*\S.*) $/, "$1") }, getMatchEnd(close)];
   }
-  return ticks.length >= 3 ? [{ kind: "block", text: inside }, endOf(close)] : undefined;
+  return ticks.length >= 3 ? [{ kind: "block", text: inside }, getMatchEnd(close)] : undefined;
 }
 
-function maths(text: string, at: number, dollars: string): Found {
+function readMaths(text: string, at: number, dollars: string): ParseResult {
   const display = dollars === "$$";
   const pattern = display
     ? /\$\$(?![,;/])((?:\\[^]|[^\\$`])+)\$\$(?!\$)/y
     : /\$(?!\s)((?:\\.|[^\\$`\n])+)\$(?![\d{])/y;
-  const found = find(pattern, text, at);
+  const found = matchFrom(pattern, text, at);
   const tex = found?.[1] ?? "";
   if (!found || tex.trim() === "") return undefined;
-  const [before, after] = [text.charAt(at - 1), text.charAt(endOf(found))];
+  const [before, after] = [text.charAt(at - 1), text.charAt(getMatchEnd(found))];
   const cutOff =
     /\s$/.test(tex) ||
     (WORD.test(before) && /^[-–+*/=,;:.&|<>)"']/.test(tex)) ||
     ((WORD.test(after) || after === "(") && /(^|[^^_])[-–+*/=,;:.&|<>(["'_@%]$/.test(tex));
   if (!display && cutOff) return undefined;
-  return [{ kind: display ? "display" : "maths", text: tex, source: found[0] }, endOf(found)];
+  return [{ kind: display ? "display" : "maths", text: tex, source: found[0] }, getMatchEnd(found)];
 }
 
-function emphasis(text: string, at: number, stars: string, marks: readonly Mark[]): Found {
+function readEmphasis(
+  text: string,
+  at: number,
+  stars: string,
+  marks: readonly Mark[],
+): ParseResult {
   const from = at + stars.length;
   const before = text.charAt(at - 1);
   if (stars.length > 3 || WORD.test(before) || /[)\]/.]/.test(before)) return undefined;
   if (/[\s)\].,;/=]/.test(text.charAt(from))) return undefined;
   const signs = /\\[$*`]|`+|\$+|\*+|\n/g;
   let next = from;
-  for (let sign = find(signs, text, next); sign; sign = find(signs, text, next)) {
+  for (let sign = matchFrom(signs, text, next); sign; sign = matchFrom(signs, text, next)) {
     if (sign[0] === "\n") break;
-    next = endOf(sign);
+    next = getMatchEnd(sign);
     if (sign[0][0] !== "*") {
-      next = read(text, sign.index, sign[0], marks)?.[1] ?? next;
+      next = readPiece(text, sign.index, sign[0], marks)?.[1] ?? next;
     } else if (
       (sign[0] === stars || sign[0] === "***") &&
       !/[\s([/]/.test(text.charAt(sign.index - 1)) &&
@@ -128,9 +136,9 @@ function emphasis(text: string, at: number, stars: string, marks: readonly Mark[
   return undefined;
 }
 
-function link(text: string, at: number): Found {
+function readLink(text: string, at: number): ParseResult {
   // Invisible characters and the punctuation of other scripts end it.
-  let label = find(/[^\s\p{C}<>"`«»“”、。，！？；：（）「」،؟]+/uy, text, at)?.[0] ?? "";
+  let label = matchFrom(/[^\s\p{C}<>"`«»“”、。，！？；：（）「」،؟]+/uy, text, at)?.[0] ?? "";
   const count = (sign: string): number => label.split(sign).length;
   while (
     /[.,;:!?'’*…]$/.test(label) ||
@@ -151,11 +159,11 @@ function link(text: string, at: number): Found {
   }
 }
 
-function find(pattern: RegExp, text: string, from: number): RegExpExecArray | null {
+function matchFrom(pattern: RegExp, text: string, from: number): RegExpExecArray | null {
   pattern.lastIndex = from;
   return pattern.exec(text);
 }
 
-function endOf(match: RegExpExecArray): number {
+function getMatchEnd(match: RegExpExecArray): number {
   return match.index + match[0].length;
 }

@@ -49,7 +49,7 @@ export function toXlsx(
   const parts = sheets.map(({ rows }, at) => ({
     kind: "worksheet",
     path: `worksheets/sheet${at + 1}.xml`,
-    xml: worksheet(rows, texts, rtl),
+    xml: writeWorksheet(rows, texts, rtl),
   }));
   const strings = [...texts.keys()].map((text) => `<si><t xml:space="preserve">${text}</t></si>`);
   parts.push(
@@ -61,14 +61,17 @@ export function toXlsx(
     },
   );
   const listed = sheets.map(
-    ({ name }, at) => `<sheet name="${escape(name)}" sheetId="${at + 1}" r:id="rId${at + 1}"/>`,
+    ({ name }, at) => `<sheet name="${escapeXml(name)}" sheetId="${at + 1}" r:id="rId${at + 1}"/>`,
   );
   const files = {
-    "[Content_Types].xml": contentTypes([{ kind: "sheet.main", path: "workbook.xml" }, ...parts]),
-    "_rels/.rels": relationships([{ kind: "officeDocument", path: "xl/workbook.xml" }]),
+    "[Content_Types].xml": writeContentTypes([
+      { kind: "sheet.main", path: "workbook.xml" },
+      ...parts,
+    ]),
+    "_rels/.rels": writeRelationships([{ kind: "officeDocument", path: "xl/workbook.xml" }]),
     "xl/workbook.xml": `<workbook xmlns="${MAIN}" xmlns:r="${RELATIONS}">\
 <bookViews><workbookView/></bookViews><sheets>${listed.join("")}</sheets></workbook>`,
-    "xl/_rels/workbook.xml.rels": relationships(parts),
+    "xl/_rels/workbook.xml.rels": writeRelationships(parts),
     ...Object.fromEntries(parts.map(({ path, xml }) => [`xl/${path}`, xml])),
   };
   const declaration = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n';
@@ -91,15 +94,15 @@ function checkNames(names: readonly string[]): void {
 }
 
 /** @param texts - the workbook's texts with their numbers; this sheet's are added. */
-function worksheet(rows: Sheet["rows"], texts: Map<string, number>, rtl: boolean): string {
+function writeWorksheet(rows: Sheet["rows"], texts: Map<string, number>, rtl: boolean): string {
   const widths: number[] = [];
   const lines = rows.map((row, line) => {
     const cells = row.map((value, at) => {
       widths[at] = Math.min(40, Math.max(widths[at] ?? 8, String(value).length + 2));
-      const place = `${column(at)}${line + 1}`;
+      const place = `${toColumnName(at)}${line + 1}`;
       if (value === "") return "";
       if (Number.isFinite(value)) return `<c r="${place}"><v>${value}</v></c>`;
-      const text = escape(String(value));
+      const text = escapeXml(String(value));
       if (!texts.has(text)) texts.set(text, texts.size);
       return `<c r="${place}" s="${line === 0 ? 2 : 1}" t="s"><v>${texts.get(text)}</v></c>`;
     });
@@ -116,12 +119,14 @@ ${columns.length > 0 ? `<cols>${columns.join("")}</cols>` : ""}\
 }
 
 /** A, B, … Z, AA, AB, … */
-function column(at: number): string {
-  return (at < 26 ? "" : column(Math.floor(at / 26) - 1)) + String.fromCharCode(65 + (at % 26));
+function toColumnName(at: number): string {
+  return (
+    (at < 26 ? "" : toColumnName(Math.floor(at / 26) - 1)) + String.fromCharCode(65 + (at % 26))
+  );
 }
 
 /** What XML cannot hold is written as `_x0001_`, so a text that looks like that is escaped too. */
-function escape(text: string): string {
+function escapeXml(text: string): string {
   if (text.length > CELL_CHARS)
     throw new RangeError(`A cell holds up to ${CELL_CHARS} characters.`);
   return text
@@ -137,7 +142,7 @@ interface Part {
   readonly path: string;
 }
 
-function contentTypes(parts: readonly Part[]): string {
+function writeContentTypes(parts: readonly Part[]): string {
   const overrides = parts.map(
     ({ kind, path }) => `<Override PartName="/xl/${path}" ContentType="${TYPE}.${kind}+xml"/>`,
   );
@@ -146,7 +151,7 @@ function contentTypes(parts: readonly Part[]): string {
 <Default Extension="xml" ContentType="application/xml"/>${overrides.join("")}</Types>`;
 }
 
-function relationships(parts: readonly Part[]): string {
+function writeRelationships(parts: readonly Part[]): string {
   const all = parts.map(
     ({ kind, path }, at) =>
       `<Relationship Id="rId${at + 1}" Type="${RELATIONS}/${kind}" Target="${path}"/>`,

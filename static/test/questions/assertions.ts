@@ -8,7 +8,7 @@ import { codes, type Content, read } from "./support";
 /** `options` is written as "wrong | +right", or "left > right". */
 type Wanted = Partial<Omit<Draft, "options">> & { options?: string };
 
-export function holds(content: Content, wanted: Wanted, ...reported: string[]): void {
+export function assertFirstQuestion(content: Content, wanted: Wanted, ...reported: string[]): void {
   const report = read(content);
   const draft = report.questions[0]?.draft;
   const options = draft?.options

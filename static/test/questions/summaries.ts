@@ -1,9 +1,9 @@
 /** Shows a question of any kind in one line. */
 
-import { type Checked, type Draft, FLAGS, usualKind } from "../../src/questions/model";
+import { type Checked, type Draft, FLAGS, inferKind } from "../../src/questions/model";
 import { type Content, read } from "./support";
 
-export function shown({
+export function summarizeDraft({
   kind,
   question,
   options,
@@ -13,7 +13,7 @@ export function shown({
   explanation,
 }: Draft): string {
   return [
-    kind === usualKind(options) ? question : `${kind}: ${question}`,
+    kind === inferKind(options) ? question : `${kind}: ${question}`,
     ...options.map(
       ({ text, right, match }) => (right ? "+" : "") + text + (match ? `>${match}` : ""),
     ),
@@ -26,9 +26,9 @@ export function shown({
     .join(" | ");
 }
 
-export const flagsOf = ({ notes }: Checked): string[] =>
+export const listFlags = ({ notes }: Checked): string[] =>
   notes.map(({ code }) => code).filter((code) => FLAGS.some((one) => one === code));
 
 /** Each question, with "!code" for each of its flags. */
-export const results = (content: Content): string[] =>
-  read(content).questions.map((one) => [shown(one.draft), ...flagsOf(one)].join(" !"));
+export const readSummaries = (content: Content): string[] =>
+  read(content).questions.map((one) => [summarizeDraft(one.draft), ...listFlags(one)].join(" !"));

@@ -6,11 +6,11 @@
  * are flagged.
  */
 
-import { type Found, letterOf, LIMITS, type Note, note } from "../model";
+import { createNote, type FoundQuestion, LIMITS, type Note, toLetter } from "../model";
 import { ANSWER, FALSE, OPTION, RIGHT, TRUE, WRONG } from "./keywords";
 
 /** An option as it was typed. */
-export interface Typed {
+export interface RawOption {
   text: string;
   label?: string | undefined;
   /** What was in the box before the text. */
@@ -19,7 +19,7 @@ export interface Typed {
   styles?: string[] | undefined;
 }
 
-export interface Answer {
+export interface StatedAnswer {
   value: string;
   line: number;
   /** Whether "2" is the second option or the option that says 2, where both exist. */
@@ -50,20 +50,23 @@ export function takeBox(text: string, round: boolean): { box?: string; text: str
   return ring ? { box: "x", text: text.slice(ring[0].length) } : { text };
 }
 
-const said = (words: string) =>
+const buildVerdictPattern = (words: string) =>
   `(?:the )?(?:(?:${ANSWER}) )?(?:${words})(?: (?:${ANSWER}|${OPTION}|one))?`;
 /** "(correct)", "<- right", "// correct: because …". After a dash, "right" may be a direction. */
-const comment = (words: string) =>
-  `[*_]{0,2}[([]\\s*(?:${said(words)})(?:[!.]?|[:,!] [^)\\]]*)\\s*[)\\]][*_]{0,2}|(?:<[-=–—]+|[←⬅👈]\\uFE0F?|\\s//|\\s#|\\s[-–—=]+>?(?! ?right$))\\s*[*_]{0,2}(?:${said(words)})(?:[:!.].*|[*_]{0,2})`;
+const buildCommentPattern = (words: string) =>
+  `[*_]{0,2}[([]\\s*(?:${buildVerdictPattern(words)})(?:[!.]?|[:,!] [^)\\]]*)\\s*[)\\]][*_]{0,2}|(?:<[-=–—]+|[←⬅👈]\\uFE0F?|\\s//|\\s#|\\s[-–—=]+>?(?! ?right$))\\s*[*_]{0,2}(?:${buildVerdictPattern(words)})(?:[:!.].*|[*_]{0,2})`;
 const ENDS_RIGHT = new RegExp(
-  `(?:(?:\\s\\\\?\\[\\s*[xх*${TICKS}]\\s*\\\\?\\]|[([]?[✓✔✅☑☒🗸🗹\uF0FC]\\uFE0F?[)\\]]?|:(?:white_check_mark|heavy_check_mark|ballot_box_with_check):)(?:\\s*\\(?${said(RIGHT)}\\)?)?|${comment(RIGHT)}|\\s<[-=]+|\\s[←⬅👈]\\uFE0F?)\\.?$`,
+  `(?:(?:\\s\\\\?\\[\\s*[xх*${TICKS}]\\s*\\\\?\\]|[([]?[✓✔✅☑☒🗸🗹\uF0FC]\\uFE0F?[)\\]]?|:(?:white_check_mark|heavy_check_mark|ballot_box_with_check):)(?:\\s*\\(?${buildVerdictPattern(RIGHT)}\\)?)?|${buildCommentPattern(RIGHT)}|\\s<[-=]+|\\s[←⬅👈]\\uFE0F?)\\.?$`,
   "iu",
 );
 const ENDS_WRONG = new RegExp(
-  `(?:\\s\\[\\s+\\]|[❌✗✘]\\uFE0F?|\\s:x:|\\s❌\\s.*|${comment(WRONG)})$`,
+  `(?:\\s\\[\\s+\\]|[❌✗✘]\\uFE0F?|\\s:x:|\\s❌\\s.*|${buildCommentPattern(WRONG)})$`,
   "iu",
 );
-const STARTS_RIGHT = new RegExp(`^(?:\\(${said(RIGHT)}\\)|(?:correct|richtig):)\\s+`, "iu");
+const STARTS_RIGHT = new RegExp(
+  `^(?:\\(${buildVerdictPattern(RIGHT)}\\)|(?:correct|richtig):)\\s+`,
+  "iu",
+);
 
 /** Ways to set an option off. The first group is the option's own text. */
 const EMPHASES = [
@@ -87,9 +90,13 @@ const EMPHASES = [
 ];
 
 /** @returns the options' texts without marks, and which are right. Notes go to `question`. */
-export function settle(question: Found, typed: Typed[], answer?: Answer): Found["options"] {
+export function markCorrectOptions(
+  question: FoundQuestion,
+  typed: RawOption[],
+  answer?: StatedAnswer,
+): FoundQuestion["options"] {
   const { line, notes } = question;
-  const options = judged(typed) ?? typed.map(certain);
+  const options = readVerdicts(typed) ?? typed.map(readExplicitMark);
   const boxed = typed.some(({ box }) => box === "");
   let unclear = typed.some(({ box }) => box && !TICKED.test(box));
   options.forEach((option, at) => {
@@ -99,28 +106,30 @@ export function settle(question: Found, typed: Typed[], answer?: Answer): Found[
   });
   if (answer) {
     const unmarked = typed.map((one, at) => ({ ...one, text: options[at]?.text ?? "" }));
-    const named = resolve(answer, unmarked, notes);
+    const named = resolveAnswer(answer, unmarked, notes);
     const ticked = options.some(({ right }) => right);
     // Beside ticks, "The correct answer is …" is mostly an explanation.
     if (!named && ticked)
-      notes.push(note(answer.value.length < 3 ? "badKey" : "feedback", answer.line, answer.value));
+      notes.push(
+        createNote(answer.value.length < 3 ? "badKey" : "feedback", answer.line, answer.value),
+      );
     else if (!named || (ticked && options.some(({ right }, at) => right !== named.includes(at))))
       unclear = true;
     else options.forEach((option, at) => (option.right = named.includes(at)));
   }
   const sure = options.some(({ right }) => right);
-  const guesses = setOff(typed, options, sure);
+  const guesses = takeEmphasis(typed, options, sure);
   if (!sure && guesses.length > 0 && !unclear) {
     unclear = new Set(guesses.map(String)).size > 1;
     for (const at of guesses[0] ?? []) Object.assign(options[at] ?? {}, { right: true });
-    if (!unclear) notes.push(note("guessedMark", line));
-  } else if (guesses.length > 0 && !unclear) notes.push(note("unmarked", line));
-  if (unclear) notes.push(note("unclearMark", answer?.line ?? line));
+    if (!unclear) notes.push(createNote("guessedMark", line));
+  } else if (guesses.length > 0 && !unclear) notes.push(createNote("unmarked", line));
+  if (unclear) notes.push(createNote("unclearMark", answer?.line ?? line));
   return options.map(({ text, right }) => ({ text, right: right && !unclear }));
 }
 
 /** Each option may say what it is, as in "Dog (true)", or all wrong ones may be struck out. */
-function judged(typed: Typed[]): Found["options"] | undefined {
+function readVerdicts(typed: RawOption[]): FoundQuestion["options"] | undefined {
   if (typed.length < 2 || typed.some(({ box }) => box)) return undefined;
   const verdicts = typed.map(({ text }) => /^(.*\S)\s+[([](?:(true)|false)[)\]]$/is.exec(text));
   if (verdicts.every(Boolean))
@@ -133,7 +142,7 @@ function judged(typed: Typed[]): Found["options"] | undefined {
   }));
 }
 
-function certain({ text, box }: Typed): Found["options"][number] {
+function readExplicitMark({ text, box }: RawOption): FoundQuestion["options"][number] {
   const ticked = box !== undefined && TICKED.test(box);
   // Marks are short. Looking at the end alone keeps long options quick.
   const end = text.slice(-200);
@@ -152,7 +161,11 @@ function certain({ text, box }: Typed): Found["options"][number] {
  * Removes emphasis that some options have and others lack, and returns their places for each kind of
  * it. If the right options are known, only emphasis on exactly those is a mark.
  */
-function setOff(typed: Typed[], options: Found["options"], sure: boolean): number[][] {
+function takeEmphasis(
+  typed: RawOption[],
+  options: FoundQuestion["options"],
+  sure: boolean,
+): number[][] {
   const places = (test: (at: number) => boolean) => options.map((_, at) => at).filter(test);
   const rights = String(places((at) => options[at]?.right === true));
   const marks = (some: number[]) =>
@@ -178,7 +191,7 @@ function setOff(typed: Typed[], options: Found["options"], sure: boolean): numbe
   return guesses;
 }
 
-const bare = (text: string): string =>
+const normalizeText = (text: string): string =>
   text
     .normalize("NFKC")
     .replace(/[*`"“”„«»\uFDD0-\uFDEF]/g, "")
@@ -190,7 +203,7 @@ const AND = "and|und|sowie|et|y|и|và|dan|oraz|as well as";
 const LIST = new RegExp(`\\s*(?:[,;|&/+،、，]|\\s(?:${AND})\\s)\\s*(?:(?:${AND})\\s)?`, "i");
 /** What stands around the letters in "Both A and C are correct". */
 const AROUND = new RegExp(
-  `^(?:(?:both|only|${OPTION}) )+| (?:(?:is|are|ist|sind|est|sont|es|son|both|all) )*(?:${said(RIGHT)}|only)$`,
+  `^(?:(?:both|only|${OPTION}) )+| (?:(?:is|are|ist|sind|est|sont|es|son|both|all) )*(?:${buildVerdictPattern(RIGHT)}|only)$`,
   "giu",
 );
 const NAMED = new RegExp(
@@ -199,17 +212,19 @@ const NAMED = new RegExp(
 );
 
 /** The places of the options whose text an answer repeats. */
-export function byText(value: string, options: Typed[]): number[] | undefined {
+export function matchByText(value: string, options: RawOption[]): number[] | undefined {
   const place = (wanted: string): number => {
     const same = (fold: (text: string) => string) =>
       options.flatMap(({ text }, at) => (fold(text) === fold(wanted) ? [at] : []));
-    const loose = same((text) => bare(text).toLowerCase());
+    const loose = same((text) => normalizeText(text).toLowerCase());
     const truth = [TRUE, FALSE].find((one) => one.test(wanted));
     const agreeing =
-      truth && options.length === 2 ? options.findIndex(({ text }) => truth.test(bare(text))) : -1;
+      truth && options.length === 2
+        ? options.findIndex(({ text }) => truth.test(normalizeText(text)))
+        : -1;
     return (
       same((text) => text.trim())[0] ??
-      same(bare)[0] ??
+      same(normalizeText)[0] ??
       (loose.length === 1 ? loose[0] : undefined) ??
       agreeing
     );
@@ -220,8 +235,8 @@ export function byText(value: string, options: Typed[]): number[] | undefined {
 }
 
 /** The places of the options that an answer names by letter or number, as in "B" or "1, 3". */
-export function byPlace(value: string, options: Typed[]): number[] | undefined {
-  const text = bare(value)
+export function matchByLabel(value: string, options: RawOption[]): number[] | undefined {
+  const text = normalizeText(value)
     .replace(NAMED, "")
     .replace(/\.0+$|。$/, "")
     .replace(/^\[([^[]*)\]$/, "$1");
@@ -236,16 +251,16 @@ export function byPlace(value: string, options: Typed[]): number[] | undefined {
       if (labels.includes(name)) return labels.indexOf(name);
       return options.findIndex(
         (_, at) =>
-          name === String(at + 1) || (name === letterOf(at) && !/\p{L}/u.test(labels[at] ?? "")),
+          name === String(at + 1) || (name === toLetter(at) && !/\p{L}/u.test(labels[at] ?? "")),
       );
     });
   return some.length > 0 && !some.includes(-1) ? some : undefined;
 }
 
 /** The places of the options that an answer names, in whatever way. A doubt goes to `notes`. */
-export function resolve(
-  { value, prefer, line }: Answer,
-  options: Typed[],
+export function resolveAnswer(
+  { value, prefer, line }: StatedAnswer,
+  options: RawOption[],
   notes: Note[] = [],
 ): number[] | undefined {
   // The usual case, quickly.
@@ -253,42 +268,43 @@ export function resolve(
     ? options.findIndex(({ label }) => label?.toUpperCase() === value.toUpperCase())
     : -1;
   if (own >= 0) return [own];
-  const [text, place] = [byText(value, options), byPlace(value, options)];
+  const [text, place] = [matchByText(value, options), matchByLabel(value, options)];
   if (text && place && String(text) !== String(place)) {
     const labelled = options.some(
-      ({ label }) => label?.toUpperCase() === bare(value).toUpperCase(),
+      ({ label }) => label?.toUpperCase() === normalizeText(value).toUpperCase(),
     );
     if (prefer === "place" || (labelled && /\p{L}/u.test(value))) return place;
     const lettered = options.every(({ label }) => /\p{L}/u.test(label ?? ""));
     return prefer === "text" || lettered || /\p{L}\p{L}/u.test(value) ? text : undefined;
   }
   if (text ?? place) return text ?? place;
-  const short = withoutTexts(value, options);
-  const whole = byList(value, options);
+  const short = removeOptionTexts(value, options);
+  const whole = matchByList(value, options);
   if (whole) return whole;
   // An unknown word between letters may also mean "or", "to" or "not".
   const list = LETTERS.exec(short)?.[0];
-  const some = list ? placesIn(list, options) : byStart(value, options);
+  const some = list ? findMentionedOptions(list, options) : matchByStart(value, options);
   if (!some?.length) return undefined;
-  if (list || placesIn(short, options).some((at) => !some.includes(at)))
-    notes.push(note("twoReadings", line, value));
+  if (list || findMentionedOptions(short, options).some((at) => !some.includes(at)))
+    notes.push(createNote("twoReadings", line, value));
   return some;
 }
 
 /** The places of the options that an answer lists, if it says nothing else. */
-export function byList(value: string, options: Typed[]): number[] | undefined {
-  const short = withoutTexts(value, options).replace(AROUND, "");
-  return byPlace(short, options) ?? byText(short, options);
+export function matchByList(value: string, options: RawOption[]): number[] | undefined {
+  const short = removeOptionTexts(value, options).replace(AROUND, "");
+  return matchByLabel(short, options) ?? matchByText(short, options);
 }
 
 /** "A) Cat and C) Dog" becomes "A and C". */
-function withoutTexts(value: string, options: Typed[]): string {
+function removeOptionTexts(value: string, options: RawOption[]): string {
   return options.slice(0, LIMITS.options).reduce((rest, { text, label }, at) => {
-    if (text.length > 1_000 || !rest.toLowerCase().includes(bare(text).toLowerCase())) return rest;
-    const own = bare(text).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-    const repeated = `(^|[ ,;])\\(?(${label ?? letterOf(at)})[-–—.): ]+(?:${own}|\\(${own}\\))(?=$|[.,;]? |[,;])`;
+    if (text.length > 1_000 || !rest.toLowerCase().includes(normalizeText(text).toLowerCase()))
+      return rest;
+    const own = normalizeText(text).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+    const repeated = `(^|[ ,;])\\(?(${label ?? toLetter(at)})[-–—.): ]+(?:${own}|\\(${own}\\))(?=$|[.,;]? |[,;])`;
     return rest.replace(new RegExp(repeated, "i"), "$1$2");
-  }, bare(value));
+  }, normalizeText(value));
 }
 
 /** In a longer sentence, these letters are words. */
@@ -297,7 +313,7 @@ const ARTICLES =
 const LETTERS = /^[A-H](?:(?:, ?[A-H])+,?)?(?: ?[\p{Ll}\p{Lo}]{1,6} ?|, ?)[A-H]\b/u;
 
 /** The options that a sentence seems to name: by letter or number, or by their text within a list. */
-function placesIn(sentence: string, options: Typed[]): number[] {
+function findMentionedOptions(sentence: string, options: RawOption[]): number[] {
   const long = sentence.split(" ").length > 7;
   const words: string[] =
     (long ? sentence.replace(ARTICLES, " ~") : sentence).match(
@@ -311,25 +327,25 @@ function placesIn(sentence: string, options: Typed[]): number[] {
     .split(long ? LIST : /[,;()]|\s(?=\S+\)$)/)
     .slice(1);
   return [...new Set(names)]
-    .flatMap((name) => byPlace(name, options) ?? [])
+    .flatMap((name) => matchByLabel(name, options) ?? [])
     .concat(
       options.flatMap(({ text }, at) =>
-        items.some((item) => `${item.trim()} `.startsWith(`${bare(text).toLowerCase()} `))
+        items.some((item) => `${item.trim()} `.startsWith(`${normalizeText(text).toLowerCase()} `))
           ? [at]
           : [],
       ),
     );
 }
 
-function byStart(value: string, options: Typed[]): number[] | undefined {
+function matchByStart(value: string, options: RawOption[]): number[] | undefined {
   // "B) Dog", or "B. Dogs bark because …", unless the text is that of another option.
   const [, label = "", rest = ""] =
     /^\(?(\p{L}|\d\d?)(?:[.):,]\s|\)|\s[-–—(])\s*(.+?)\)?$/su.exec(
-      bare(value).replace(NAMED, ""),
+      normalizeText(value).replace(NAMED, ""),
     ) ?? [];
-  const [first, second] = [byPlace(label, options), byText(rest, options)];
+  const [first, second] = [matchByLabel(label, options), matchByText(rest, options)];
   if (first) return second && String(second) !== String(first) ? undefined : first;
-  return byText(value.split(/\s[-–—(]|[.,] /)[0] ?? "", options);
+  return matchByText(value.split(/\s[-–—(]|[.,] /)[0] ?? "", options);
 }
 
 const ANSWER_LINE = new RegExp(
@@ -338,7 +354,7 @@ const ANSWER_LINE = new RegExp(
 );
 
 /** What a line such as "**Answer:** B" gives as the answer. It is empty if the next line has it. */
-export function answerIn(line: string): string | undefined {
+export function parseAnswerLine(line: string): string | undefined {
   const text = line
     .replace(/<\/?(?:b|strong|p|summary|details|em|i)>|\*\*|[\uFDD0\uFDD1]|\uFE0F/g, "")
     .replace(/^[\s>]*([*_])(\p{L}[^*_:]*:(?![*_]).*)\1\.?$/u, "$2")

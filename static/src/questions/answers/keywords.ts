@@ -1,6 +1,6 @@
 /** The words by which files name answers, times and kinds, in the pages' languages and a few more. */
 
-import { type Found, type Kind, note } from "../model";
+import { createNote, type FoundQuestion, type Kind } from "../model";
 
 export const RIGHT =
   "correct[aeos]{0,2}|right|richtige?|korrekte?|bonnes?|juste|corret[at]{1,2}[ao]?|goed|benar|poprawna|верно|правильный|(?:ال)?صحيحة?";
@@ -50,7 +50,7 @@ export const TRUE = new RegExp(`^(t|${TRUTHS.map(([word]) => word).join("|")})$`
 export const FALSE = new RegExp(`^(f|${TRUTHS.map(([, word]) => word).join("|")})$`, "i");
 
 /** The two options of a true-or-false question, in the language of its answer. */
-export function truthOptions(answer: string): Found["options"] {
+export function createTrueFalseOptions(answer: string): FoundQuestion["options"] {
   const own = TRUTHS.find((one) => one.some((word) => word.toLowerCase() === answer.toLowerCase()));
   // The wording must not depend on which is right.
   const pair = TRUTHS.find(([, word]) => word === own?.[1]);
@@ -61,7 +61,7 @@ export function truthOptions(answer: string): Found["options"] {
 }
 
 /** Whether a text reads like a question, and not like a title. */
-export function asks(text: string): boolean {
+export function looksLikeQuestion(text: string): boolean {
   return (
     /[?؟？]|[:：…][*_\s]*$|_{3}|\.{3}/.test(text) ||
     /^(what|which|who|why|how|whe[nr]e?|name|explain|describe|choose|select|write|give|list)\b/i.test(
@@ -90,13 +90,13 @@ const KIND_NAMES: [RegExp, Kind | "usual"][] = [
   [/^(slide|description|info)$/, "slide"],
 ];
 
-export function kindOf(name: string): Kind | "usual" | undefined {
+export function parseKind(name: string): Kind | "usual" | undefined {
   const letters = name.toLowerCase().replace(/\P{L}/gu, "");
   return KIND_NAMES.find(([pattern]) => pattern.test(letters))?.[1];
 }
 
 /** Reads "20", "20 seconds", "1:30", "1.5 min" or "1 min 30 s". The check tests the range. */
-export function setTime(question: Found, given: string, line: number, unit = 1): void {
+export function setTime(question: FoundQuestion, given: string, line: number, unit = 1): void {
   const text = given.trim().toLowerCase().replace(",", ".");
   const clock = /^(?:(\d+):)?(\d+):(\d\d)(?:\s*min\p{L}*)?$/u.exec(text);
   const spoken =
@@ -109,6 +109,6 @@ export function setTime(question: Found, given: string, line: number, unit = 1):
   else if (spoken)
     seconds =
       Number(spoken[1] ?? 0) * 60 + Number(spoken[2] ?? 0) * (spoken[1] || spoken[3] ? 1 : unit);
-  if (Number.isNaN(seconds)) question.notes.push(note("badTime", line, given));
+  if (Number.isNaN(seconds)) question.notes.push(createNote("badTime", line, given));
   else question.seconds = Math.round(seconds);
 }

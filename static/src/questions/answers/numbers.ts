@@ -1,6 +1,6 @@
 /** The key of a number question, as files write it: "9,81 ± 0,05 m/s²", "5 +- 10%", "[1, 2]" or "1..2". */
 
-import { type Found, LIMITS, note } from "../model";
+import { createNote, type FoundQuestion, LIMITS } from "../model";
 
 const DIGITS = String.raw`(?:\d+(?:[ '’_]\d{3}(?!\d)|[.,]\d+)*|\.\d+)(?:[eE][-+]?\d+)?`;
 const UNIT = String.raw`((?:[\p{L}\p{Sc}%‰°]|1/\p{L})[^±]*?)?`;
@@ -10,28 +10,30 @@ const BETWEEN = new RegExp(
   "u",
 );
 /** A thousand and more in one country, and less than that in the next. */
-const TWO_READINGS = /^[-+]?[1-9]\d{0,2}[.,]\d{3}$/;
+const AMBIGUOUS_NUMBER = /^[-+]?[1-9]\d{0,2}[.,]\d{3}$/;
 
-function valueOf(typed: string): number {
+function parseDigits(typed: string): number {
   const text = typed.replace(/[ '’_]/g, "");
   const grouping = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?:\1\d{3})*(?:(?!\1)[.,]\d+)?$/.exec(text)?.[1];
-  const decimal = TWO_READINGS.test(text) && grouping === "." && !text.endsWith("000");
+  const decimal = AMBIGUOUS_NUMBER.test(text) && grouping === "." && !text.endsWith("000");
   return Number((grouping && !decimal ? text.replaceAll(grouping, "") : text).replace(",", "."));
 }
 
-const written = (value: number, digits: number): string =>
+const formatNumber = (value: number, digits: number): string =>
   String(Number.isInteger(value) ? value : Number(value.toPrecision(digits))).replace("+", "");
 
 /** An entry of `accepted`. Rounding hides the errors of computing a range's middle and width. */
-export function numberKey(value: number, tolerance = 0): string {
-  return written(value, 15) + (tolerance === 0 ? "" : `±${written(Math.abs(tolerance), 10)}`);
+export function formatNumberKey(value: number, tolerance = 0): string {
+  return (
+    formatNumber(value, 15) + (tolerance === 0 ? "" : `±${formatNumber(Math.abs(tolerance), 10)}`)
+  );
 }
 
 export const isNumberKey = (text: string): boolean =>
   /^-?[\d.]+(e[-+]?\d+)?(±[\d.]+(e[-+]?\d+)?)?$/i.test(text) &&
   text.split("±").every((part) => Number.isFinite(Number(part)));
 
-export function readNumber(
+export function parseNumberAnswer(
   given: string,
 ): { key: string; unit: string; doubtful: boolean } | undefined {
   if (given.length > LIMITS.acceptedChars) return undefined;
@@ -45,26 +47,30 @@ export function readNumber(
     .replace(/ ?[×x·*] ?10\^(?=-?\d)/, "e");
   const [range, around] = [BETWEEN.exec(text), AROUND.exec(text)];
   const typed = range ? [range[1] ?? range[3], range[2] ?? range[4]] : [around?.[1], around?.[3]];
-  const [first = NaN, second = 0] = typed.map((one) => (one ? valueOf(one) : undefined));
+  const [first = NaN, second = 0] = typed.map((one) => (one ? parseDigits(one) : undefined));
   const relative = around?.[4] === "%" && around[2] !== "%";
   if (around?.[2] && around[4] && !relative && around[2] !== around[4]) return undefined;
   const unit = range?.[5] ?? around?.[2] ?? (relative ? "" : around?.[4]) ?? "";
   const key = range
-    ? numberKey((first + second) / 2, (second - first) / 2)
-    : numberKey(first, relative ? (first * second) / 100 : second);
+    ? formatNumberKey((first + second) / 2, (second - first) / 2)
+    : formatNumberKey(first, relative ? (first * second) / 100 : second);
   if (!isNumberKey(key) || unit.length > LIMITS.unitChars) return undefined;
-  return { key, unit, doubtful: typed.some((one) => TWO_READINGS.test(one ?? "")) };
+  return { key, unit, doubtful: typed.some((one) => AMBIGUOUS_NUMBER.test(one ?? "")) };
 }
 
 /** Makes it a number question, if all texts are numbers with the same unit. */
-export function setNumbers(question: Found, texts: string[], line = question.line): boolean {
-  const numbers = texts.flatMap((text) => readNumber(text) ?? []);
+export function trySetNumbers(
+  question: FoundQuestion,
+  texts: string[],
+  line = question.line,
+): boolean {
+  const numbers = texts.flatMap((text) => parseNumberAnswer(text) ?? []);
   const [unit, other] = new Set(numbers.map((one) => one.unit).filter(Boolean));
   if (numbers.length === 0 || numbers.length < texts.length || other) return false;
   question.kind = "number";
   question.accepted = numbers.map(({ key }) => key);
   if (unit) question.unit = unit;
   const doubtful = texts.find((_, at) => numbers[at]?.doubtful);
-  if (doubtful) question.notes.push(note("twoReadings", line, doubtful));
+  if (doubtful) question.notes.push(createNote("twoReadings", line, doubtful));
   return true;
 }

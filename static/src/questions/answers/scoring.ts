@@ -6,7 +6,7 @@ const SWITCHES = ["partial", "strict", "shuffled"] as const;
 
 export type Marking = Pick<Draft, "weight" | (typeof SWITCHES)[number]>;
 
-export const KINDS_WITH: Record<(typeof SWITCHES)[number], Kind[]> = {
+export const KINDS_BY_SWITCH: Record<(typeof SWITCHES)[number], Kind[]> = {
   partial: ["multiple", "matching", "ordering"],
   strict: ["short"],
   shuffled: ["single", "multiple", "ranking"],
@@ -26,7 +26,7 @@ export function writeMarking(marking: Marking): string {
 export function readMarking(text: string, { kind }: Draft): Marking | undefined {
   const marking: Marking = {};
   for (const word of text.toLowerCase().trim().replace(/ *= */, "=").split(/\s+/)) {
-    const name = SWITCHES.find((one) => one === word && KINDS_WITH[one].includes(kind));
+    const name = SWITCHES.find((one) => one === word && KINDS_BY_SWITCH[one].includes(kind));
     const weight = Number(/^weight=([\d.,]+)$/.exec(word)?.[1]?.replace(",", "."));
     if (name) marking[name] = true;
     else if (!(weight <= LIMITS.weight)) return undefined;

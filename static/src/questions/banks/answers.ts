@@ -1,64 +1,76 @@
 /** What the question banks of Moodle, Canvas and others share: answers with weights, and feedback. */
 
-import { numberKey } from "../answers/numbers";
-import type { Rich } from "../markup/convert";
-import { type Found, last, note } from "../model";
+import { formatNumberKey } from "../answers/numbers";
+import type { RichText } from "../markup/convert";
+import { createNote, type FoundQuestion, last } from "../model";
 
 export const BLANK = "_____";
 
-export interface Weighted {
+export interface WeightedAnswer {
   text: string;
   weight: number;
-  pictures?: Rich["pictures"];
+  pictures?: RichText["pictures"];
 }
 
 /** The last part of a path such as `$course$/top/Pets`, in which `//` is a slash. */
-export function categoryName(path: string): string {
+export function parseCategoryName(path: string): string {
   return (last(path.trim().match(/(?:[^/]|\/\/)+/g) ?? []) ?? "")
     .replaceAll("//", "/")
     .replace(/^(top|\$\w+\$)$/, "");
 }
 
 /** The answers that earn the most. */
-export function bestOf<T extends { weight: number }>(question: Found, answers: T[]): T[] {
+export function pickBestAnswers<T extends { weight: number }>(
+  question: FoundQuestion,
+  answers: T[],
+): T[] {
   const best = answers.reduce((most, { weight }) => Math.max(most, weight), 0);
   const earning = answers.filter(({ weight }) => weight > 0);
   if (earning.some(({ weight }) => weight < best))
-    question.notes.push(note("partialCredit", question.line));
+    question.notes.push(createNote("partialCredit", question.line));
   return earning.filter(({ weight }) => weight === best);
 }
 
-function refusePictures(question: Found, options: Partial<Rich>[]): void {
+function refusePictures(question: FoundQuestion, options: Partial<RichText>[]): void {
   if (options.some(({ pictures }) => pictures?.length))
-    question.notes.push(note("pictureOptions", question.line));
+    question.notes.push(createNote("pictureOptions", question.line));
 }
 
 /** With one answer to choose, only the best is right. With several, all that earn something are. */
-export function setChoices(question: Found, answers: Weighted[], single: boolean): void {
+export function setChoices(
+  question: FoundQuestion,
+  answers: WeightedAnswer[],
+  single: boolean,
+): void {
   refusePictures(question, answers);
   const rights = new Set(
-    single ? bestOf(question, answers) : answers.filter(({ weight }) => weight > 0),
+    single ? pickBestAnswers(question, answers) : answers.filter(({ weight }) => weight > 0),
   );
   question.options = answers.map((one) => ({ text: one.text, right: rights.has(one) }));
-  if (rights.size === 0 && !question.exact) question.notes.push(note("noAnswer", question.line));
+  if (rights.size === 0 && !question.exact)
+    question.notes.push(createNote("noAnswer", question.line));
 }
 
-function shortenBlank(question: Found): void {
+function shortenBlank(question: FoundQuestion): void {
   if (!question.exact) question.question = question.question.replace(/_{4,}/, "___");
 }
 
-export function setSpellings(question: Found, spellings: string[], strict = false): void {
+export function setSpellings(question: FoundQuestion, spellings: string[], strict = false): void {
   shortenBlank(question);
   const accepted = [...new Set(spellings.map((one) => one.trim()).filter(Boolean))];
-  if (accepted.length === 0) question.notes.push(note("noAnswer", question.line));
+  if (accepted.length === 0) question.notes.push(createNote("noAnswer", question.line));
   else Object.assign(question, { kind: "short", accepted }, strict && { strict });
 }
 
 /** In Moodle a star stands for any text, unless it has a backslash. */
-export function setPatterns(question: Found, answers: Weighted[], strict = false): void {
-  const patterns = bestOf(question, answers).map(({ text }) => text);
+export function setWildcardSpellings(
+  question: FoundQuestion,
+  answers: WeightedAnswer[],
+  strict = false,
+): void {
+  const patterns = pickBestAnswers(question, answers).map(({ text }) => text);
   const wild = patterns.find((one) => /(^|[^\\])\*/.test(one));
-  if (wild) question.notes.push(note("wildcard", question.line, wild));
+  if (wild) question.notes.push(createNote("wildcard", question.line, wild));
   const spellings = patterns.map((one) =>
     one.replace(/\\\*|\*/g, (star) => (star === "*" ? " " : "*")),
   );
@@ -68,50 +80,53 @@ export function setPatterns(question: Found, answers: Weighted[], strict = false
 const NUMBER = /^[-+]?(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?$/i;
 
 /** Programs write these, so a point is a decimal one. NaN for "1,000", which has two readings. */
-function numberOf(given: string): number {
+function parseNumber(given: string): number {
   const text = given.trim().replace("−", "-");
   return NUMBER.test(text) && !/^-?[1-9]\d{0,2},\d{3}$/.test(text)
     ? Number(text.replace(",", "."))
     : NaN;
 }
 
-const keyOf = (value: number, tolerance: number): string | undefined =>
-  Number.isFinite(value + tolerance) ? numberKey(value, tolerance) : undefined;
+const formatFiniteKey = (value: number, tolerance: number): string | undefined =>
+  Number.isFinite(value + tolerance) ? formatNumberKey(value, tolerance) : undefined;
 
 /** A number's key. The tolerance may be a percentage. */
-export function near(value: string, tolerance = ""): string | undefined {
-  const [middle, margin] = [numberOf(value), numberOf(tolerance.replace("%", "").trim() || "0")];
-  return keyOf(middle, tolerance.includes("%") ? (middle * margin) / 100 : margin);
+export function parseToleranceKey(value: string, tolerance = ""): string | undefined {
+  const [middle, margin] = [
+    parseNumber(value),
+    parseNumber(tolerance.replace("%", "").trim() || "0"),
+  ];
+  return formatFiniteKey(middle, tolerance.includes("%") ? (middle * margin) / 100 : margin);
 }
 
-export function between(from: string, to: string): string | undefined {
-  const [low, high] = [numberOf(from), numberOf(to)];
-  return keyOf((low + high) / 2, (high - low) / 2);
+export function parseRangeKey(from: string, to: string): string | undefined {
+  const [low, high] = [parseNumber(from), parseNumber(to)];
+  return formatFiniteKey((low + high) / 2, (high - low) / 2);
 }
 
 /** A key is undefined if it could not be read. */
-export function setKeys(question: Found, keys: (string | undefined)[]): void {
+export function setNumberKeys(question: FoundQuestion, keys: (string | undefined)[]): void {
   shortenBlank(question);
   const accepted = [...new Set(keys.filter((one) => one !== undefined))];
   Object.assign(question, { kind: "number" }, accepted.length > 0 && { accepted });
-  if (accepted.length === 0) question.notes.push(note("noAnswer", question.line));
-  else if (keys.includes(undefined)) question.notes.push(note("unclearMark", question.line));
+  if (accepted.length === 0) question.notes.push(createNote("noAnswer", question.line));
+  else if (keys.includes(undefined)) question.notes.push(createNote("unclearMark", question.line));
 }
 
 /** Moodle writes `3.14:0.01` or `1..5`. */
-export function setRanges(question: Found, answers: Weighted[]): void {
-  const keys = bestOf(question, answers).map(({ text }) => {
+export function setMoodleNumbers(question: FoundQuestion, answers: WeightedAnswer[]): void {
+  const keys = pickBestAnswers(question, answers).map(({ text }) => {
     const [first = "", second = "", third] = text.split(/\.\.|:/);
     if (third !== undefined) return undefined;
-    return text.includes("..") ? between(first, second) : near(first, second);
+    return text.includes("..") ? parseRangeKey(first, second) : parseToleranceKey(first, second);
   });
-  setKeys(question, keys);
+  setNumberKeys(question, keys);
 }
 
-export type Pair = [Partial<Rich>, Partial<Rich>];
+export type Pair = [Partial<RichText>, Partial<RichText>];
 
 /** A pair without its left side is a distractor. Moodle and Canvas give credit for each pair. */
-export function setPairs(question: Found, pairs: Pair[]): void {
+export function setPairs(question: FoundQuestion, pairs: Pair[]): void {
   refusePictures(question, pairs.flat());
   question.kind = "matching";
   question.options = pairs.map(([{ text = "" }, { text: match }]) => ({
@@ -122,7 +137,11 @@ export function setPairs(question: Found, pairs: Pair[]): void {
   question.marking ??= "partial";
 }
 
-export function setOrder(question: Found, items: Partial<Rich>[], partial = false): void {
+export function setOrder(
+  question: FoundQuestion,
+  items: Partial<RichText>[],
+  partial = false,
+): void {
   refusePictures(question, items);
   question.kind = "ordering";
   question.options = items.map(({ text = "" }) => ({ text, right: false }));
@@ -133,17 +152,17 @@ export function setOrder(question: Found, items: Partial<Rich>[], partial = fals
 const PRAISE_CHARS = 30;
 
 export function setFeedback(
-  question: Found,
-  general: Rich[],
-  onRight: Rich[],
-  others: Rich[],
+  question: FoundQuestion,
+  general: RichText[],
+  onRight: RichText[],
+  others: RichText[],
 ): void {
   const kept = general.some(({ text }) => text)
     ? general
     : onRight.filter(({ text }) => text.length > PRAISE_CHARS);
   const texts = new Set(question.kind === "slide" ? [] : kept.flatMap(({ text }) => text || []));
   if (texts.size > 0) question.explanation = [...texts].join("\n");
-  const lost = ({ text, pictures }: Rich) => pictures.length > 0 || (text && !texts.has(text));
+  const lost = ({ text, pictures }: RichText) => pictures.length > 0 || (text && !texts.has(text));
   if ([...general, ...onRight, ...others].some(lost))
-    question.notes.push(note("feedback", question.line));
+    question.notes.push(createNote("feedback", question.line));
 }

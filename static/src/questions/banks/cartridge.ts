@@ -2,25 +2,25 @@
 
 import { allowShuffling } from "../answers/shuffling";
 import { decode } from "../files/encoding";
-import { type FindPicture, pictureType } from "../files/pictures";
-import { all, parse } from "../files/xml";
-import { type InputFile, last, note, type Reading } from "../model";
+import { type FindPicture, getPictureType } from "../files/pictures";
+import { findAll, parseTree } from "../files/xml";
+import { createNote, type InputFile, last, type ReaderResult } from "../model";
 
 /** What becomes one report. A file that was refused has no format, and a note that says why. */
-export interface Part {
+export interface FileResult {
   file: string;
-  reading: Reading;
+  reading: ReaderResult;
   findPicture: FindPicture;
 }
 
 /** As a QTI test or manifest lists them, or else by name. */
-export function inOrder(files: InputFile[]): InputFile[] {
+export function sortByManifest(files: InputFile[]): InputFile[] {
   const lists = files.filter(({ bytes }) =>
     /<(\w+:|qti-)?(assessment-?test|manifest)\b/i.test(decode(bytes.subarray(0, 1_000)).text),
   );
-  const named = lists.map(({ bytes }) => parse(decode(bytes).text));
+  const named = lists.map(({ bytes }) => parseTree(decode(bytes).text));
   const listed = ["assessmentitemref", "resource"].flatMap((kind) =>
-    named.flatMap((root) => all(root, kind)),
+    named.flatMap((root) => findAll(root, kind)),
   );
   const places = new Map<string | undefined, number>();
   for (const { attributes } of listed) {
@@ -34,12 +34,19 @@ export function inOrder(files: InputFile[]): InputFile[] {
 }
 
 /** QTI 2 has a file for each question. Together they are one lesson, whose lines count the items. */
-export function joinItems(name: string, parts: Part[]): Part[] {
+export function joinQtiItems(name: string, parts: FileResult[]): FileResult[] {
   const items = new Set(
     parts.filter(({ reading }) => reading.format === "QTI" && reading.title === ""),
   );
   if (items.size === 0) return parts;
-  const whole: Reading = { format: "QTI", title: "", found: [], notes: [], source: [], frame: [] };
+  const whole: ReaderResult = {
+    format: "QTI",
+    title: "",
+    found: [],
+    notes: [],
+    source: [],
+    frame: [],
+  };
   for (const { file, reading, findPicture } of items) {
     const lines = new Map(
       reading.source.map(({ line, text }) => [
@@ -56,51 +63,53 @@ export function joinItems(name: string, parts: Part[]): Part[] {
     }
   }
   return [
-    { file: name, reading: whole, findPicture: embedded },
+    { file: name, reading: whole, findPicture: findEmbeddedPicture },
     ...parts.filter((one) => !items.has(one)),
   ];
 }
 
-const embedded: FindPicture = (source) => (source.startsWith("data:image/") ? source : undefined);
+const findEmbeddedPicture: FindPicture = (source) =>
+  source.startsWith("data:image/") ? source : undefined;
 
-const OWN_COPY = /(?:^|\/)non_cc_assessments\/([^/]*)\.xml\.qti$/;
-const quizOf = (path: string) => (OWN_COPY.exec(path) ?? /(?:^|\/)([^/]*)\/[^/]*$/.exec(path))?.[1];
+const CANVAS_COPY = /(?:^|\/)non_cc_assessments\/([^/]*)\.xml\.qti$/;
+const getQuizId = (path: string) =>
+  (CANVAS_COPY.exec(path) ?? /(?:^|\/)([^/]*)\/[^/]*$/.exec(path))?.[1];
 
 /**
  * Canvas packs each quiz twice. The standard's copy lacks the kinds that the standard does not know,
  * and is needed only if it has a question that Canvas's own files lack.
  */
-function copiesAmong(parts: Part[]): Set<string> {
-  const own = parts.filter(({ file }) => OWN_COPY.test(file));
-  const quizzes = new Set(own.map(({ file }) => quizOf(file)));
+function findRedundantCopies(parts: FileResult[]): Set<string> {
+  const own = parts.filter(({ file }) => CANVAS_COPY.test(file));
+  const quizzes = new Set(own.map(({ file }) => getQuizId(file)));
   const texts = new Set(
     own.flatMap(({ reading }) => reading.found.map(({ question }) => question)),
   );
   const copies = parts.filter(
     ({ file, reading }) =>
       reading.format === "QTI" &&
-      !OWN_COPY.test(file) &&
-      quizzes.has(quizOf(file)) &&
+      !CANVAS_COPY.test(file) &&
+      quizzes.has(getQuizId(file)) &&
       reading.found.every(({ question }) => texts.has(question)),
   );
   return new Set(copies.map(({ file }) => file));
 }
 
 /** Canvas says it for the whole quiz, in another file. */
-function applyShuffling(files: InputFile[], parts: Part[]): void {
+function applyShuffling(files: InputFile[], parts: FileResult[]): void {
   const settings = files.filter(
     ({ name, bytes }) =>
       name.endsWith("assessment_meta.xml") && decode(bytes).text.includes("<shuffle_answers>true"),
   );
-  const quizzes = new Set(settings.map(({ name }) => quizOf(name)));
+  const quizzes = new Set(settings.map(({ name }) => getQuizId(name)));
   for (const { file, reading } of parts)
-    if (quizzes.has(quizOf(file)))
+    if (quizzes.has(getQuizId(file)))
       for (const one of reading.found) if (one.options[0]?.text !== "True") allowShuffling(one);
 }
 
 /** The parts with questions or faults. The first lists the package's other files. */
-export function lessonsOf(name: string, files: InputFile[], parts: Part[]): Part[] {
-  const copies = copiesAmong(parts);
+export function selectLessons(name: string, files: InputFile[], parts: FileResult[]): FileResult[] {
+  const copies = findRedundantCopies(parts);
   const kept = parts.filter(
     ({ file, reading: { found, notes } }) =>
       !copies.has(file) &&
@@ -108,13 +117,21 @@ export function lessonsOf(name: string, files: InputFile[], parts: Part[]): Part
         notes.some(({ code }) => !/^(otherFile|saveAs|encoding|noHeader|ignored)$/.test(code))),
   );
   applyShuffling(files, kept);
-  const lessons = joinItems(name, kept);
+  const lessons = joinQtiItems(name, kept);
   const read = new Set(kept.map(({ file }) => file));
-  const rest = files.map((one) => one.name).filter((one) => !read.has(one) && !pictureType(one));
-  const empty: Reading = { format: "QTI", title: "", found: [], notes: [], source: [], frame: [] };
+  const rest = files.map((one) => one.name).filter((one) => !read.has(one) && !getPictureType(one));
+  const empty: ReaderResult = {
+    format: "QTI",
+    title: "",
+    found: [],
+    notes: [],
+    source: [],
+    frame: [],
+  };
   const { source, frame, notes } =
     lessons.find((one) => one.reading.found.length > 0)?.reading ?? empty;
-  if (source === empty.source) lessons.push({ file: name, reading: empty, findPicture: embedded });
+  if (source === empty.source)
+    lessons.push({ file: name, reading: empty, findPicture: findEmbeddedPicture });
   for (const file of rest) {
     const line = (last(source)?.line ?? 0) + 1;
     source.push({ line, text: file, file });
@@ -122,6 +139,6 @@ export function lessonsOf(name: string, files: InputFile[], parts: Part[]): Part
   }
   // A course's pages and documents may have questions too. Its other XML files only describe it.
   const unread = rest.filter((one) => !/\.(xml|dat|qti|xsd|dtd|css)$|course_settings\//i.test(one));
-  if (unread[0]) notes.push(note("part", 0, unread.length, unread[0]));
+  if (unread[0]) notes.push(createNote("part", 0, unread.length, unread[0]));
   return lessons;
 }

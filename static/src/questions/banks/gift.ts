@@ -3,30 +3,38 @@
  * colon or equals sign, and drops the indentation of code.
  */
 
-import { truthOptions } from "../answers/keywords";
-import { parse, textOf } from "../files/xml";
-import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/convert";
-import { fromOwnHtml } from "../markup/round-trip-html";
-import { type Found, found, KINDS, LIMITS, note, type Reading, Refused } from "../model";
+import { createTrueFalseOptions } from "../answers/keywords";
+import { getText, parseTree } from "../files/xml";
+import { convertHtml, convertMarkdown, convertPlainText, type RichText } from "../markup/convert";
+import { readExportedHtml } from "../markup/round-trip-html";
+import {
+  createNote,
+  createQuestion,
+  FileRefusedError,
+  type FoundQuestion,
+  KINDS,
+  LIMITS,
+  type ReaderResult,
+} from "../model";
 import {
   BLANK,
-  categoryName,
-  setFeedback,
+  parseCategoryName,
   setChoices,
+  setFeedback,
+  setMoodleNumbers,
   setOrder,
   setPairs,
-  setPatterns,
-  setRanges,
+  setWildcardSpellings,
 } from "./answers";
 import { GAPS, readCloze } from "./cloze";
 
 /** While a question is taken apart, an escaped character is a noncharacter. */
 const SPECIAL = "\\:#={}~n";
-const hide = (text: string): string =>
+const hideEscapes = (text: string): string =>
   text.replace(/\\([\\:#={}~n])/g, (_, one: string) =>
     String.fromCharCode(0xfde0 + SPECIAL.indexOf(one)),
   );
-const reveal = (text: string): string =>
+const revealEscapes = (text: string): string =>
   text.replace(/[\uFDE0-\uFDE7]/g, (one) =>
     SPECIAL.replace("n", "\n").charAt(one.charCodeAt(0) - 0xfde0),
   );
@@ -36,7 +44,7 @@ const ANSWERS = /\{\s*(?:(?:[=~#]|>\s*\d|\d*:[A-Z_]+:)[^{}]*|(?:T|F|TRUE|FALSE)\
 /** Braces also occur in code and formulas, so GIFT must be more common than lists of options. */
 export function isGift(text: string): boolean {
   if (/^\/\/ ftweb:|^\$CATEGORY:/m.test(text)) return true;
-  const outside = hide(text).replace(/^```[^]*?^```|`[^`\n]*`/gm, "");
+  const outside = hideEscapes(text).replace(/^```[^]*?^```|`[^`\n]*`/gm, "");
   const questions = outside.split(
     new RegExp(
       `${ANSWERS.source}|^::.*::|^\\[(?:html|markdown|moodle|plain)\\]|[?.] ?\\{\\s*\\}$|\\{\\s*\\n\\s*[=~]`,
@@ -55,8 +63,8 @@ interface Block {
   settings: string | undefined;
 }
 
-export function readGift(source: string): Reading {
-  const reading: Reading = {
+export function readGift(source: string): ReaderResult {
+  const reading: ReaderResult = {
     format: "GIFT",
     title: "",
     found: [],
@@ -65,13 +73,13 @@ export function readGift(source: string): Reading {
     frame: [],
   };
   const lines = source.split("\n", LIMITS.parts + 1);
-  if (lines.length > LIMITS.parts) throw new Refused("tooManyParts", LIMITS.parts);
+  if (lines.length > LIMITS.parts) throw new FileRefusedError("tooManyParts", LIMITS.parts);
   const blocks: Block[] = [];
   let [open, settings]: [Block | undefined, string | undefined] = [undefined, undefined];
   // `braced` is the block from its last opening brace on, while that is not closed.
   let [braced, answers, answered] = ["", false, false];
   lines.forEach((raw, index) => {
-    const [line, text] = [index + 1, hide(raw).trim()];
+    const [line, text] = [index + 1, hideEscapes(raw).trim()];
     if (text === "") {
       if (!braced) open = undefined;
       return;
@@ -79,9 +87,10 @@ export function readGift(source: string): Reading {
     reading.source.push({ line, text: raw.replace(/base64,[^\s")]+/g, "base64,…") });
     if (/^(\/\/|\$CATEGORY:)/.test(text)) {
       reading.frame.push(line);
-      if (text.startsWith("// ftweb title:")) reading.title = reveal(text.slice(15).trim());
+      if (text.startsWith("// ftweb title:")) reading.title = revealEscapes(text.slice(15).trim());
       else if (text.startsWith("// ftweb:")) settings = text;
-      else if (text.startsWith("$")) reading.title ||= categoryName(reveal(text.slice(10)));
+      else if (text.startsWith("$"))
+        reading.title ||= parseCategoryName(revealEscapes(text.slice(10)));
       return;
     }
     // People forget the blank line between questions, and the closing brace.
@@ -92,7 +101,7 @@ export function readGift(source: string): Reading {
       blocks.push((open = { line, used: [], text: "", settings }));
       [settings, braced, answers, answered] = [undefined, "", false, false];
     }
-    open.text += `${hide(raw)}\n`;
+    open.text += `${hideEscapes(raw)}\n`;
     open.used.push(line);
     // Names, feedback and keys are not repeated word for word in a question.
     if (/^(::|[#={}]|~#|(TRUE|FALSE)\b)|\{/.test(text)) reading.frame.push(line);
@@ -108,25 +117,33 @@ export function readGift(source: string): Reading {
 
 const FORMAT = /^(?:\[(html|moodle|plain|markdown)\])?(.*)$/s;
 
-function richOf(given: string, usual: string, exact: boolean): Rich & { format: string } {
+function readRichText(given: string, usual: string, exact: boolean): RichText & { format: string } {
   const [, format = usual, rest = ""] = FORMAT.exec(given.trim()) ?? [];
-  if (exact && format === "html") return { ...fromOwnHtml(reveal(rest)), format };
+  if (exact && format === "html") return { ...readExportedHtml(revealEscapes(rest)), format };
   // ftweb 1.1 wrote its own small Markdown.
-  if (exact) return { text: reveal(rest), pictures: [], format };
-  if (format === "markdown") return { ...fromMarkdown(reveal(rest)), format };
+  if (exact) return { text: revealEscapes(rest), pictures: [], format };
+  if (format === "markdown") return { ...convertMarkdown(revealEscapes(rest)), format };
   const html =
-    format === "html" || (format === "moodle" && /<\/\w+>|<(br|img)\b|&#?\w+;/i.test(reveal(rest)));
+    format === "html" ||
+    (format === "moodle" && /<\/\w+>|<(br|img)\b|&#?\w+;/i.test(revealEscapes(rest)));
   if (html)
     return {
-      ...fromHtml(
-        parse(reveal(format === "html" ? rest : rest.replace(/\n|\uFDE7/g, "<br>")), "html"),
+      ...convertHtml(
+        parseTree(
+          revealEscapes(format === "html" ? rest : rest.replace(/\n|\uFDE7/g, "<br>")),
+          "html",
+        ),
       ),
       format,
     };
-  return { text: fromPlain(reveal(rest.replace(/\n[ \t]*/g, "\n"))), pictures: [], format };
+  return {
+    text: convertPlainText(revealEscapes(rest.replace(/\n[ \t]*/g, "\n"))),
+    pictures: [],
+    format,
+  };
 }
 
-function readQuestion({ line, used, text, settings }: Block): Found {
+function readQuestion({ line, used, text, settings }: Block): FoundQuestion {
   const exact = settings !== undefined;
   const [, name = "", whole = ""] = /^(?:::(.*?)::)?(.*)$/s.exec(text.trim()) ?? [];
   const unit = settings?.includes("kind=number") && /<p class."unit">\(([^<]*)\)<\/p>/.exec(whole);
@@ -138,10 +155,10 @@ function readQuestion({ line, used, text, settings }: Block): Found {
   const [before, after] =
     start < 0 ? [body, ""] : [body.slice(0, start), body.slice(end + 1).replace(/^";\s*$/, "")];
   const gap = after.replace(/<\/\w+>/g, "").trim() ? BLANK : "";
-  const stem = richOf(before + gap + after, "moodle", exact);
-  const question = found(line, {
+  const stem = readRichText(before + gap + after, "moodle", exact);
+  const question = createQuestion(line, {
     used,
-    question: stem.text || reveal(name).trim(),
+    question: stem.text || revealEscapes(name).trim(),
     pictures: stem.pictures,
     exact,
     kind: KINDS.find((kind) => settings?.split(" ").includes(`kind=${kind}`)),
@@ -151,12 +168,12 @@ function readQuestion({ line, used, text, settings }: Block): Found {
     start < 0
       ? /[{}]|^[ \t]*[=~]/m.test(body)
       : end < 0 || answers.includes("{") || /\{\s*[=~#]|^[^{]*\}/.test(after);
-  if (body.search(GAPS) >= 0) readCloze(question, reveal(body));
-  else if (ANSWERS.test(after)) question.notes.push(note("otherKind", line, "cloze"));
+  if (body.search(GAPS) >= 0) readCloze(question, revealEscapes(body));
+  else if (ANSWERS.test(after)) question.notes.push(createNote("otherKind", line, "cloze"));
   else if (start < 0) question.kind = "slide";
   else if (!broken) readAnswers(question, answers, stem.format);
-  if (broken) question.notes.push(note("unreadable", line, reveal(before)));
-  if (unit) question.unit = textOf(parse(reveal(unit[1] ?? ""), "html"));
+  if (broken) question.notes.push(createNote("unreadable", line, revealEscapes(before)));
+  if (unit) question.unit = getText(parseTree(revealEscapes(unit[1] ?? ""), "html"));
   if (settings !== undefined) applySettings(question, settings);
   return question;
 }
@@ -165,8 +182,8 @@ function readQuestion({ line, used, text, settings }: Block): Found {
 const ORDERING =
   /^>\s*\d+(?:[ \t]+(?:ALL|EXACT|RANDOM|(?:ALL_|REL|CONTIG|HORI|VERT|ABS|LONGEST)\w*|[HV01]|SHOW|HIDE|TRUE|FALSE|YES|NO|none|123|abc|ABCD|iii|IIII)(?=\s))*/;
 
-function readAnswers(question: Found, given: string, format: string): void {
-  const rich = (some: string) => richOf(some, format, question.exact === true);
+function readAnswers(question: FoundQuestion, given: string, format: string): void {
+  const rich = (some: string) => readRichText(some, format, question.exact === true);
   const cut = given.lastIndexOf("####");
   const text = (cut < 0 ? given : given.slice(0, cut)).trim();
   const truth = /^(T|F|TRUE|FALSE)\s*(#|$)/i.exec(text)?.[1];
@@ -174,7 +191,7 @@ function readAnswers(question: Found, given: string, format: string): void {
   const choice = text.includes("~") || /^(single|multiple)$/.test(question.kind ?? "");
   let answers: Pick<Answer, "feedback" | "weight">[] = [];
   if (truth) {
-    question.options = truthOptions(truth);
+    question.options = createTrueFalseOptions(truth);
     // The feedback on the wrong answer comes first.
     answers = text
       .split("#")
@@ -188,7 +205,7 @@ function readAnswers(question: Found, given: string, format: string): void {
       !ordering.includes("ALL_OR_NOTHING"),
     );
   } else if (!choice && /^=.*->/s.test(text)) {
-    const pairs = split(question, text).map((pair): [Rich, Rich] => {
+    const pairs = splitAnswers(question, text).map((pair): [RichText, RichText] => {
       const [left = "", ...right] = pair.slice(1).split("->");
       return [
         rich(left),
@@ -198,10 +215,10 @@ function readAnswers(question: Found, given: string, format: string): void {
     setPairs(question, pairs);
   } else if (text !== "") {
     const numeric = text.startsWith("#");
-    const listed = split(question, text.replace(/^#\s*/, "")).map((part) =>
-      answerOf(part, numeric || !choice),
+    const listed = splitAnswers(question, text.replace(/^#\s*/, "")).map((part) =>
+      parseAnswer(part, numeric || !choice),
     );
-    if (numeric || !choice) readTyped(question, listed, numeric);
+    if (numeric || !choice) readTypedAnswers(question, listed, numeric);
     else {
       for (const one of listed) Object.assign(one, rich(one.text));
       setChoices(
@@ -211,7 +228,7 @@ function readAnswers(question: Found, given: string, format: string): void {
       );
       // Moodle takes either of them, but most who write this want both.
       if (!question.exact && listed.filter(({ weight }) => weight >= 100).length > 1)
-        question.notes.push(note("guessedKind", question.line));
+        question.notes.push(createNote("guessedKind", question.line));
     }
     answers = listed;
   } else question.kind ??= "text";
@@ -227,7 +244,7 @@ function readAnswers(question: Found, given: string, format: string): void {
 }
 
 /** Each answer with its sign. As in Moodle, "~=" marks a right one. */
-function split(question: Found, given: string): string[] {
+function splitAnswers(question: FoundQuestion, given: string): string[] {
   const text = given.replace(/(^|\s)~[ \t]*=(?=[ \t]*[^\s=~#])/g, "$1=");
   // If each answer has its own line, an equals sign within a line is text.
   const lined = text.split(/\n[ \t\u00A0]*(?=[=~])/);
@@ -237,12 +254,12 @@ function split(question: Found, given: string): string[] {
   // In one line, "~x=1 =x=2" or a "=" in feedback cannot be told from a further answer.
   if (parts.filter((part) => part.startsWith("=")).length > 1) {
     if (/[^\s=~]=/.test(text) && text.includes("~"))
-      question.notes.push(note("unreadable", question.line, question.question));
+      question.notes.push(createNote("unreadable", question.line, question.question));
     else if (
       /=\s*\p{L}[^\s\p{L}=]* ?=(?!\p{L} *(=|$))|\d=\d/u.test(text) ||
       (text.includes("\n") && text.includes("~"))
     )
-      question.notes.push(note("twoReadings", question.line, reveal(text)));
+      question.notes.push(createNote("twoReadings", question.line, revealEscapes(text)));
   }
   return parts;
 }
@@ -254,28 +271,28 @@ interface Answer {
 }
 
 /** A typed answer needs no sign. */
-function answerOf(part: string, typed: boolean): Answer {
+function parseAnswer(part: string, typed: boolean): Answer {
   const [, sign, percent, text = "", feedback = ""] =
     /^([=~]?)\s*(?:%(-?[\d.,]+)%)?([^#]*)#?(.*)/s.exec(part) ?? [];
   const right = sign === "=" || (typed && !sign);
   return { text, feedback, weight: percent ? Number.parseFloat(percent) : Number(right) * 100 };
 }
 
-function readTyped(question: Found, answers: Answer[], numeric: boolean): void {
+function readTypedAnswers(question: FoundQuestion, answers: Answer[], numeric: boolean): void {
   for (const one of answers) {
-    one.text = reveal(FORMAT.exec(one.text.trim())?.[2] ?? "");
+    one.text = revealEscapes(FORMAT.exec(one.text.trim())?.[2] ?? "");
     if (question.exact) one.text = one.text.replaceAll("-*>", "->");
   }
-  if (!numeric) setPatterns(question, answers);
+  if (!numeric) setWildcardSpellings(question, answers);
   else if (
     question.exact &&
     answers.every(({ text, weight }) => weight === 100 && !text.includes(".."))
   )
     question.accepted = answers.map(({ text }) => text.replace(":", "±"));
-  else setRanges(question, answers);
+  else setMoodleNumbers(question, answers);
 }
 
-function applySettings(question: Found, settings: string): void {
+function applySettings(question: FoundQuestion, settings: string): void {
   const seconds = /time=(\d+)/.exec(settings)?.[1];
   if (seconds) question.seconds = Number(seconds);
   question.marking = settings.match(/weight=\S*|partial|strict|shuffled/g)?.join(" ");

@@ -1,27 +1,27 @@
 /** Moodle XML. */
 
 import { allowShuffling } from "../answers/shuffling";
-import { pictureType } from "../files/pictures";
-import { all, child, children, parse, type Tag, textOf } from "../files/xml";
-import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/convert";
-import { type Found, found, last, note, type Reading } from "../model";
+import { getPictureType } from "../files/pictures";
+import { findAll, findChild, findChildren, getText, parseTree, type Tag } from "../files/xml";
+import { convertHtml, convertMarkdown, convertPlainText, type RichText } from "../markup/convert";
+import { createNote, createQuestion, type FoundQuestion, last, type ReaderResult } from "../model";
 import {
-  bestOf,
   BLANK,
-  categoryName,
-  setFeedback,
-  near,
+  parseCategoryName,
+  parseToleranceKey,
+  pickBestAnswers,
   setChoices,
-  setKeys,
+  setFeedback,
+  setNumberKeys,
   setOrder,
   setPairs,
-  setPatterns,
+  setWildcardSpellings,
 } from "./answers";
 import { GAPS, readCloze } from "./cloze";
-import { list, takeItems } from "./xml-items";
+import { addItemToSource, takeItems } from "./xml-items";
 
-export function readMoodle(root: Tag): Reading {
-  const reading: Reading = {
+export function readMoodle(root: Tag): ReaderResult {
+  const reading: ReaderResult = {
     format: "Moodle XML",
     title: "",
     found: [],
@@ -30,119 +30,127 @@ export function readMoodle(root: Tag): Reading {
     frame: [],
   };
   const items = takeItems(root, /^question$/);
-  const strays = children(root).flatMap((quiz) => children(quiz));
+  const strays = findChildren(root).flatMap((quiz) => findChildren(quiz));
   for (const item of [...items, ...strays].sort((a, b) => a.line - b.line)) {
-    const line = list(reading, item);
+    const line = addItemToSource(reading, item);
     if (item.attributes["type"] === "category") {
-      reading.title ||= categoryName(textOf(child(item, "category")));
+      reading.title ||= parseCategoryName(getText(findChild(item, "category")));
       reading.frame.push(line);
     } else if (item.name === "question") reading.found.push(readQuestion(item, line));
   }
-  if (last(children(root))?.cutOff && !last(items)?.cutOff)
-    reading.notes.push(note("cutOff", (last(reading.source)?.line ?? 0) + 1));
+  if (last(findChildren(root))?.cutOff && !last(items)?.cutOff)
+    reading.notes.push(createNote("cutOff", (last(reading.source)?.line ?? 0) + 1));
   return reading;
 }
 
-const plainOf = (holder: Tag | undefined): string => textOf(child(holder, "text") ?? holder).trim();
-const setting = (item: Tag | undefined, name: string): string => plainOf(child(item, name));
-const isOn = (item: Tag, name: string): boolean => /^(1|true)$/i.test(setting(item, name));
+const getPlainText = (holder: Tag | undefined): string =>
+  getText(findChild(holder, "text") ?? holder).trim();
+const getSetting = (item: Tag | undefined, name: string): string =>
+  getPlainText(findChild(item, name));
+const isOn = (item: Tag, name: string): boolean => /^(1|true)$/i.test(getSetting(item, name));
 
 /** What matches `gaps` becomes a blank. */
-function richOf(holder: Tag | undefined, gaps?: RegExp): Rich {
-  const tag = child(holder, "text") ?? holder;
-  const text = gaps ? plainOf(holder).replace(gaps, BLANK) : plainOf(holder);
+function readRichText(holder: Tag | undefined, gaps?: RegExp): RichText {
+  const tag = findChild(holder, "text") ?? holder;
+  const text = gaps ? getPlainText(holder).replace(gaps, BLANK) : getPlainText(holder);
   const format = holder?.attributes["format"] ?? "html";
-  let rich: Rich;
-  if (format === "plain_text" || text === "") rich = { text: fromPlain(text), pictures: [] };
-  else if (format === "markdown") rich = fromMarkdown(text);
-  else rich = fromHtml(parse(text, "html"));
-  if (tag && children(tag).length > 0 && !gaps) rich = fromHtml(tag);
+  let rich: RichText;
+  if (format === "plain_text" || text === "") rich = { text: convertPlainText(text), pictures: [] };
+  else if (format === "markdown") rich = convertMarkdown(text);
+  else rich = convertHtml(parseTree(text, "html"));
+  if (tag && findChildren(tag).length > 0 && !gaps) rich = convertHtml(tag);
   for (const picture of rich.pictures) {
-    const file = children(holder, "file").find(({ attributes: { name = "" } }) =>
+    const file = findChildren(holder, "file").find(({ attributes: { name = "" } }) =>
       [name, encodeURIComponent(name), name.replaceAll(" ", "%20")].some((one) =>
         picture.source.replace(/\?.*/, "").endsWith(`/${one}`),
       ),
     );
-    if (file) picture.source = embedded(file.attributes["name"] ?? "", file) ?? picture.source;
+    if (file) picture.source = toDataUrl(file.attributes["name"] ?? "", file) ?? picture.source;
   }
   return rich;
 }
 
-function embedded(name: string, file: Tag): string | undefined {
-  const type = pictureType(name);
-  return type && `data:image/${type};base64,${textOf(file).replace(/\s/g, "")}`;
+function toDataUrl(name: string, file: Tag): string | undefined {
+  const type = getPictureType(name);
+  return type && `data:image/${type};base64,${getText(file).replace(/\s/g, "")}`;
 }
 
-const weightOf = (answer: Tag): number =>
-  Number.parseFloat(answer.attributes["fraction"] ?? setting(answer, "fraction")) || 0;
+const getWeight = (answer: Tag): number =>
+  Number.parseFloat(answer.attributes["fraction"] ?? getSetting(answer, "fraction")) || 0;
 
-const typedAnswers = (item: Tag) =>
-  children(item, "answer").map((one) => ({
-    text: plainOf(one),
-    weight: weightOf(one),
-    tolerance: setting(one, "tolerance"),
+const listTypedAnswers = (item: Tag) =>
+  findChildren(item, "answer").map((one) => ({
+    text: getPlainText(one),
+    weight: getWeight(one),
+    tolerance: getSetting(one, "tolerance"),
   }));
 
 /** A gap that is filled from a list has the number of its word. */
 const SLOTS = /\[\[(\d+)\]\]/g;
 
-function readQuestion(item: Tag, line: number): Found {
+function readQuestion(item: Tag, line: number): FoundQuestion {
   const type = item.attributes["type"]?.toLowerCase() ?? "";
-  const stem = child(item, "questiontext");
+  const stem = findChild(item, "questiontext");
   const [cloze, slotted] = [/^(cloze|multianswer)$/.test(type), /^(gapselect|ddwtos)$/.test(type)];
-  const { text, pictures } = richOf(stem, cloze ? GAPS : slotted ? SLOTS : undefined);
-  const question = found(line, { question: text || richOf(child(item, "name")).text, pictures });
+  const { text, pictures } = readRichText(stem, cloze ? GAPS : slotted ? SLOTS : undefined);
+  const question = createQuestion(line, {
+    question: text || readRichText(findChild(item, "name")).text,
+    pictures,
+  });
   // Moodle 1.9 kept a picture beside the text.
-  const [name, image] = [setting(item, "image"), child(item, "image_base64")];
-  if (name) pictures.push({ alt: "", source: (image && embedded(name, image)) ?? name });
-  if (item.cutOff) question.notes.push(note("cutOff", line));
-  else if (cloze) readCloze(question, plainOf(stem));
+  const [name, image] = [getSetting(item, "image"), findChild(item, "image_base64")];
+  if (name) pictures.push({ alt: "", source: (image && toDataUrl(name, image)) ?? name });
+  if (item.cutOff) question.notes.push(createNote("cutOff", line));
+  else if (cloze) readCloze(question, getPlainText(stem));
   else if (slotted) readSlot(question, item);
   else if (/^(multichoice(set)?|oumultiresponse|truefalse)$/.test(type))
     readChoices(question, item, type);
-  else if (type === "shortanswer") setPatterns(question, typedAnswers(item), isOn(item, "usecase"));
+  else if (type === "shortanswer")
+    setWildcardSpellings(question, listTypedAnswers(item), isOn(item, "usecase"));
   else if (type === "numerical") readNumber(question, item);
   else if (/^(matching|match|ddmatch)$/.test(type)) {
-    const pairs = children(item, "subquestion");
+    const pairs = findChildren(item, "subquestion");
     setPairs(
       question,
-      pairs.map((one) => [richOf(one), richOf(child(one, "answer"))]),
+      pairs.map((one) => [readRichText(one), readRichText(findChild(one, "answer"))]),
     );
   } else if (type === "ordering" || type === "order") {
-    const items = children(item, type === "order" ? "subquestion" : "answer");
-    const partial = !/^(ALL_OR_NOTHING|-1)$/.test(setting(item, "gradingtype"));
+    const items = findChildren(item, type === "order" ? "subquestion" : "answer");
+    const partial = !/^(ALL_OR_NOTHING|-1)$/.test(getSetting(item, "gradingtype"));
     setOrder(
       question,
-      items.map((one) => richOf(one)),
+      items.map((one) => readRichText(one)),
       partial,
     );
     // An old plugin numbers its items, and programs disagree on what other numbers mean.
-    const places = items.map((one) => setting(one, "answer"));
+    const places = items.map((one) => getSetting(one, "answer"));
     if (places.some((place, at) => place && Number(place) !== at + 1))
-      question.notes.push(note("twoReadings", line, places.join(", ")));
+      question.notes.push(createNote("twoReadings", line, places.join(", ")));
   } else if (type === "description") question.kind = "slide";
   else if (type === "essay") question.kind = "text";
-  else question.notes.push(note("otherKind", line, type));
+  else question.notes.push(createNote("otherKind", line, type));
   if (isOn(item, "shuffleanswers") && type !== "truefalse") allowShuffling(question);
   const least = question.kind === "multiple" ? 1 : 100;
-  const rights = children(item, "answer").filter((one) => weightOf(one) >= least);
+  const rights = findChildren(item, "answer").filter((one) => getWeight(one) >= least);
   setFeedback(
     question,
-    [richOf(child(item, "generalfeedback"))],
-    [...rights.map((one) => child(one, "feedback")), child(item, "correctfeedback")].map((one) =>
-      richOf(one),
+    [readRichText(findChild(item, "generalfeedback"))],
+    [...rights.map((one) => findChild(one, "feedback")), findChild(item, "correctfeedback")].map(
+      (one) => readRichText(one),
     ),
-    all(item, /^((in|partially)correct)?feedback$|^(hint|graderinfo)$/).map((one) => richOf(one)),
+    findAll(item, /^((in|partially)correct)?feedback$|^(hint|graderinfo)$/).map((one) =>
+      readRichText(one),
+    ),
   );
   return question;
 }
 
-function readChoices(question: Found, item: Tag, type: string): void {
-  const answers = children(item, "answer").map((one) =>
-    Object.assign(richOf(one), { weight: weightOf(one) }),
+function readChoices(question: FoundQuestion, item: Tag, type: string): void {
+  const answers = findChildren(item, "answer").map((one) =>
+    Object.assign(readRichText(one), { weight: getWeight(one) }),
   );
   const single =
-    /^(multichoice|truefalse)$/.test(type) && !/^(false|0)$/i.test(setting(item, "single"));
+    /^(multichoice|truefalse)$/.test(type) && !/^(false|0)$/i.test(getSetting(item, "single"));
   if (type === "truefalse")
     for (const one of answers) one.text = one.text.replace(/^[tf]/, (first) => first.toUpperCase());
   // Moodle shows "True" first, so a file may always have the right one in the same place.
@@ -151,27 +159,27 @@ function readChoices(question: Found, item: Tag, type: string): void {
   question.kind = single ? "single" : "multiple";
 }
 
-function readNumber(question: Found, item: Tag): void {
-  const answers = bestOf(question, typedAnswers(item));
-  setKeys(
+function readNumber(question: FoundQuestion, item: Tag): void {
+  const answers = pickBestAnswers(question, listTypedAnswers(item));
+  setNumberKeys(
     question,
-    answers.map(({ text, tolerance }) => near(text, tolerance)),
+    answers.map(({ text, tolerance }) => parseToleranceKey(text, tolerance)),
   );
-  for (const unit of all(item, "unit")) {
-    const name = setting(unit, "unit_name");
-    if (!question.unit && Number(setting(unit, "multiplier") || 1) === 1) question.unit = name;
-    else if (name) question.notes.push(note("unit", question.line, name));
+  for (const unit of findAll(item, "unit")) {
+    const name = getSetting(unit, "unit_name");
+    if (!question.unit && Number(getSetting(unit, "multiplier") || 1) === 1) question.unit = name;
+    else if (name) question.notes.push(createNote("unit", question.line, name));
   }
 }
 
-function readSlot(question: Found, item: Tag): void {
-  const [slot, another] = setting(item, "questiontext").matchAll(SLOTS);
-  const words = all(item, /^(selectoption|dragbox)$/);
+function readSlot(question: FoundQuestion, item: Tag): void {
+  const [slot, another] = getSetting(item, "questiontext").matchAll(SLOTS);
+  const words = findAll(item, /^(selectoption|dragbox)$/);
   const right = words[Number(slot?.[1]) - 1];
-  if (another || !right) question.notes.push(note("otherKind", question.line, "cloze"));
+  if (another || !right) question.notes.push(createNote("otherKind", question.line, "cloze"));
   const answers = words
-    .filter((one) => setting(one, "group") === setting(right, "group"))
-    .map((one) => Object.assign(richOf(one), { weight: Number(one === right) }));
+    .filter((one) => getSetting(one, "group") === getSetting(right, "group"))
+    .map((one) => Object.assign(readRichText(one), { weight: Number(one === right) }));
   setChoices(question, answers, true);
   // Its editor has people write the right word first.
   question.shuffle = isOn(item, "shuffleanswers");

@@ -1,42 +1,54 @@
 /** QTI files, and the items of versions 2 and 3. Those of version 1.2 are read by qti1.ts. */
 
 import { allowShuffling } from "../answers/shuffling";
-import { all, child, children, type Tag, textOf } from "../files/xml";
-import { fromHtml, fromPlain, type Rich } from "../markup/convert";
-import { type Found, found, note, type Reading } from "../model";
+import { findAll, findChild, findChildren, getText, type Tag } from "../files/xml";
+import { convertHtml, convertPlainText, type RichText } from "../markup/convert";
+import { createNote, createQuestion, type FoundQuestion, type ReaderResult } from "../model";
 import {
-  bestOf,
   BLANK,
-  setFeedback,
-  near,
   type Pair,
+  parseToleranceKey,
+  pickBestAnswers,
   setChoices,
-  setKeys,
+  setFeedback,
+  setNumberKeys,
   setOrder,
   setPairs,
   setSpellings,
-  type Weighted,
+  type WeightedAnswer,
 } from "./answers";
-import { fieldOf, readOld } from "./qti1";
-import { list, takeItems } from "./xml-items";
+import { getMetadataField, readQti1Item } from "./qti1";
+import { addItemToSource, takeItems } from "./xml-items";
 
-export function readQti(root: Tag): Reading {
-  const cut = children(root)[0]?.cutOff;
+export function readQti(root: Tag): ReaderResult {
+  const cut = findChildren(root)[0]?.cutOff;
   const items = takeItems(root, /^(assessmentitem|item)$/);
   const title =
-    all(root, /^(assessment|objectbank)$/)[0]?.attributes["title"] ?? fieldOf(root, /bank_title/);
-  const reading: Reading = { format: "QTI", title, found: [], notes: [], source: [], frame: [] };
+    findAll(root, /^(assessment|objectbank)$/)[0]?.attributes["title"] ??
+    getMetadataField(root, /bank_title/);
+  const reading: ReaderResult = {
+    format: "QTI",
+    title,
+    found: [],
+    notes: [],
+    source: [],
+    frame: [],
+  };
   // A section may have a text that its questions are about.
-  const texts = all(root, /^(presentation_material|rubric)$/).filter((one) => textOf(one).trim());
+  const texts = findAll(root, /^(presentation_material|rubric)$/).filter((one) =>
+    getText(one).trim(),
+  );
   for (const item of [...items, ...texts].sort((a, b) => a.line - b.line)) {
-    const line = list(reading, item);
-    if (item.cutOff) reading.found.push(found(line, { notes: [note("cutOff", line)] }));
-    else if (item.name === "item") reading.found.push(readOld(item, line));
-    else if (item.name === "assessmentitem") reading.found.push(...readNew(item, line, reading));
+    const line = addItemToSource(reading, item);
+    if (item.cutOff)
+      reading.found.push(createQuestion(line, { notes: [createNote("cutOff", line)] }));
+    else if (item.name === "item") reading.found.push(readQti1Item(item, line));
+    else if (item.name === "assessmentitem")
+      reading.found.push(...readQti2Item(item, line, reading));
   }
-  if (cut && !items.some(({ cutOff }) => cutOff)) reading.notes.push(note("cutOff", 0));
-  if (all(root, /^(sourcebank_ref|bankentry_item|itemref)$/).length > 0)
-    reading.notes.push(note("bank", 0));
+  if (cut && !items.some(({ cutOff }) => cutOff)) reading.notes.push(createNote("cutOff", 0));
+  if (findAll(root, /^(sourcebank_ref|bankentry_item|itemref)$/).length > 0)
+    reading.notes.push(createNote("bank", 0));
   return reading;
 }
 
@@ -44,43 +56,48 @@ export function readQti(root: Tag): Reading {
 const HIDDEN = /feedback|^rubricblock$|^endattemptinteraction$/;
 
 /** The item's text as it leads up to one interaction. Others are left out, or shown as blanks. */
-function around(tag: Tag, own: Tag | undefined): Tag {
+function isolateInteraction(tag: Tag, own: Tag | undefined): Tag {
   const kept = tag.children.flatMap((one): Tag["children"] => {
     if (typeof one === "string") return [one];
     if (HIDDEN.test(one.name)) return [];
     if (/^(inlinechoice|textentry)interaction$/.test(one.name)) return [one === own ? BLANK : "…"];
-    if (!one.name.endsWith("interaction")) return [around(one, own)];
-    return one === own ? children(one, "prompt").map((prompt) => around(prompt, own)) : [];
+    if (!one.name.endsWith("interaction")) return [isolateInteraction(one, own)];
+    return one === own
+      ? findChildren(one, "prompt").map((prompt) => isolateInteraction(prompt, own))
+      : [];
   });
   return { ...tag, children: kept };
 }
 
-const richOf = (tag: Tag): Rich => fromHtml(around(tag, undefined));
+const readRichText = (tag: Tag): RichText => convertHtml(isolateInteraction(tag, undefined));
 
 /** Each interaction is a question. */
-function readNew(item: Tag, first: number, reading: Reading): Found[] {
-  const body = child(item, "itembody") ?? { ...item, children: [] };
-  const interactions = all(body, /^(?!endattempt).*interaction$/);
+function readQti2Item(item: Tag, first: number, reading: ReaderResult): FoundQuestion[] {
+  const body = findChild(item, "itembody") ?? { ...item, children: [] };
+  const interactions = findAll(body, /^(?!endattempt).*interaction$/);
   // A template is filled in by a program at each attempt.
   const other =
     (interactions.length > 50 && "composite") ||
-    (child(item, "templateprocessing") && "template") ||
+    (findChild(item, "templateprocessing") && "template") ||
     (item.attributes["adaptive"] === "true" && "adaptive");
-  if (other) return [found(first, { notes: [note("otherKind", first, other)] })];
-  const feedback = all(item, /feedback/);
+  if (other) return [createQuestion(first, { notes: [createNote("otherKind", first, other)] })];
+  const feedback = findAll(item, /feedback/);
   const named = (name: RegExp) =>
     feedback
       .filter(
         ({ attributes: { identifier = "", showhide } }) =>
           name.test(identifier) && showhide !== "hide" && interactions.length === 1,
       )
-      .map(richOf);
+      .map(readRichText);
   return (interactions.length > 0 ? interactions : [undefined]).map((interaction, at) => {
-    const { text, pictures } = fromHtml(around(body, interaction));
-    const question = found(interaction && at > 0 ? list(reading, interaction) : first, {
-      question: text || fromPlain(item.attributes["title"] ?? ""),
-      pictures,
-    });
+    const { text, pictures } = convertHtml(isolateInteraction(body, interaction));
+    const question = createQuestion(
+      interaction && at > 0 ? addItemToSource(reading, interaction) : first,
+      {
+        question: text || convertPlainText(item.attributes["title"] ?? ""),
+        pictures,
+      },
+    );
     if (interaction) readInteraction(question, interaction, item);
     else question.kind = "slide";
     if (at === 0)
@@ -88,36 +105,38 @@ function readNew(item: Tag, first: number, reading: Reading): Found[] {
         question,
         named(/general|solution|explanation/i),
         named(/^correct/i),
-        feedback.map(richOf),
+        feedback.map(readRichText),
       );
     return question;
   });
 }
 
-function readInteraction(question: Found, interaction: Tag, item: Tag): void {
+function readInteraction(question: FoundQuestion, interaction: Tag, item: Tag): void {
   const type = interaction.name.replace("interaction", "");
-  const declared = children(item, "responsedeclaration").find(
+  const declared = findChildren(item, "responsedeclaration").find(
     ({ attributes }) => attributes["identifier"] === interaction.attributes["responseidentifier"],
   );
-  const stated = all(child(declared, "correctresponse"), "value").map((one) => textOf(one).trim());
-  const entries = all(declared, "mapentry").map(({ attributes }) => attributes);
+  const stated = findAll(findChild(declared, "correctresponse"), "value").map((one) =>
+    getText(one).trim(),
+  );
+  const entries = findAll(declared, "mapentry").map(({ attributes }) => attributes);
   const scored = entries
-    .map(({ mapkey = "", mappedvalue }): Weighted => ({
+    .map(({ mapkey = "", mappedvalue }): WeightedAnswer => ({
       text: mapkey,
       weight: Number(mappedvalue),
     }))
     .filter(({ weight }) => weight > 0);
   const several = declared?.attributes["cardinality"] === "multiple";
-  const earning = (several ? scored : bestOf(question, scored)).map(({ text }) => text);
+  const earning = (several ? scored : pickBestAnswers(question, scored)).map(({ text }) => text);
   const rights = stated.length > 0 ? stated : earning;
   if (type === "choice" || type === "inlinechoice" || type === "order") {
     if (several) question.kind = "multiple";
     readChoices(question, interaction, rights);
   } else if (type === "match") readPairs(question, interaction, rights);
   else if (type === "extendedtext")
-    Object.assign(question, { kind: "text", explanation: fromPlain(stated.join("\n")) });
+    Object.assign(question, { kind: "text", explanation: convertPlainText(stated.join("\n")) });
   else if (type !== "textentry" && type !== "slider")
-    question.notes.push(note("otherKind", question.line, type));
+    question.notes.push(createNote("otherKind", question.line, type));
   else if (/float|integer/.test(declared?.attributes["basetype"] ?? ""))
     readNumber(question, [...stated, ...earning], item, declared?.attributes["identifier"]);
   else {
@@ -126,12 +145,12 @@ function readInteraction(question: Found, interaction: Tag, item: Tag): void {
   }
 }
 
-const byId = (choices: Tag[]) =>
-  new Map(choices.map((one) => [one.attributes["identifier"], richOf(one)]));
+const indexChoicesById = (choices: Tag[]) =>
+  new Map(choices.map((one) => [one.attributes["identifier"], readRichText(one)]));
 
-function readChoices(question: Found, interaction: Tag, rights: string[]): void {
-  const tags = all(interaction, /^(simple|inline)choice$/);
-  const [choices, named] = [byId(tags), new Set<string | undefined>(rights)];
+function readChoices(question: FoundQuestion, interaction: Tag, rights: string[]): void {
+  const tags = findAll(interaction, /^(simple|inline)choice$/);
+  const [choices, named] = [indexChoicesById(tags), new Set<string | undefined>(rights)];
   const known = choices.size === tags.length && rights.every((id) => choices.has(id));
   const ordered = interaction.name === "orderinteraction";
   if (ordered && known && named.size === choices.size) {
@@ -142,7 +161,7 @@ function readChoices(question: Found, interaction: Tag, rights: string[]): void 
     return;
   }
   const answers = tags.map((one) =>
-    Object.assign(richOf(one), {
+    Object.assign(readRichText(one), {
       weight: Number(known && !ordered && named.has(one.attributes["identifier"])),
     }),
   );
@@ -152,8 +171,10 @@ function readChoices(question: Found, interaction: Tag, rights: string[]): void 
   else if (interaction.attributes["shuffle"] === "true" && !fixed) allowShuffling(question);
 }
 
-function readPairs(question: Found, interaction: Tag, rights: string[]): void {
-  const sets = children(interaction, "simplematchset").map((one) => byId(children(one)));
+function readPairs(question: FoundQuestion, interaction: Tag, rights: string[]): void {
+  const sets = findChildren(interaction, "simplematchset").map((one) =>
+    indexChoicesById(findChildren(one)),
+  );
   const links = rights.map((one) => one.split(/\s+/));
   // Either set may be the one whose members each have one partner.
   for (const side of [0, 1]) {
@@ -164,20 +185,25 @@ function readPairs(question: Found, interaction: Tag, rights: string[]): void {
     setPairs(question, [...pairs, ...Array.from(to.values(), (one): Pair => [{}, one])]);
     return;
   }
-  question.notes.push(note("otherKind", question.line, "matrix"));
+  question.notes.push(createNote("otherKind", question.line, "matrix"));
 }
 
-function readNumber(question: Found, values: string[], item: Tag, id: string | undefined): void {
-  const [test, ...more] = all(item, /^(equal(rounded)?|[gl]te?)$/).filter((one) =>
-    all(one, "variable").some(({ attributes }) => attributes["identifier"] === id),
+function readNumber(
+  question: FoundQuestion,
+  values: string[],
+  item: Tag,
+  id: string | undefined,
+): void {
+  const [test, ...more] = findAll(item, /^(equal(rounded)?|[gl]te?)$/).filter((one) =>
+    findAll(one, "variable").some(({ attributes }) => attributes["identifier"] === id),
   );
   const { tolerancemode = "exact", tolerance = "" } = test?.attributes ?? {};
   const [below = "", above = below] =
     tolerancemode === "exact" ? [] : tolerance.trim().split(/\s+/);
-  setKeys(
+  setNumberKeys(
     question,
-    values.map((one) => near(one, tolerancemode === "relative" ? `${below}%` : below)),
+    values.map((one) => parseToleranceKey(one, tolerancemode === "relative" ? `${below}%` : below)),
   );
   if (test && (test.name !== "equal" || more.length > 0 || below !== above))
-    question.notes.push(note("wildcard", question.line, values[0] ?? ""));
+    question.notes.push(createNote("wildcard", question.line, values[0] ?? ""));
 }

@@ -1,18 +1,18 @@
 /** The items of QTI 1.2, as Canvas, Blackboard, Brightspace and text2qti write them. */
 
 import { allowShuffling } from "../answers/shuffling";
-import { all, child, children, parse, type Tag, textOf } from "../files/xml";
-import { fromHtml, fromPlain, type Rich } from "../markup/convert";
-import { type Found, found, note } from "../model";
+import { findAll, findChild, findChildren, getText, parseTree, type Tag } from "../files/xml";
+import { convertHtml, convertPlainText, type RichText } from "../markup/convert";
+import { createNote, createQuestion, type FoundQuestion } from "../model";
 import {
-  bestOf,
-  between,
   BLANK,
-  setFeedback,
-  near,
   type Pair,
+  parseRangeKey,
+  parseToleranceKey,
+  pickBestAnswers,
   setChoices,
-  setKeys,
+  setFeedback,
+  setNumberKeys,
   setOrder,
   setPairs,
   setSpellings,
@@ -20,30 +20,30 @@ import {
 
 const RESPONSE = /^response_(lid|str|num|xy|grp)$/;
 
-export function fieldOf(tag: Tag, label: RegExp): string {
-  const field = all(tag, /^qti_?metadatafield$/).find((one) =>
-    label.test(textOf(child(one, "fieldlabel"))),
+export function getMetadataField(tag: Tag, label: RegExp): string {
+  const field = findAll(tag, /^qti_?metadatafield$/).find((one) =>
+    label.test(getText(findChild(one, "fieldlabel"))),
   );
-  return textOf(child(field, "fieldentry")).trim();
+  return getText(findChild(field, "fieldentry")).trim();
 }
 
 /** The text of the `material` elements, without those of the options. */
-function material(tag: Tag | undefined, without = /^response_label$/): Rich {
-  const parts = all(
+function readMaterial(tag: Tag | undefined, without = /^response_label$/): RichText {
+  const parts = findAll(
     tag,
     new RegExp(`^mat(text|emtext|_formattedtext|image)$|${without.source}`),
-  ).map((one): Rich => {
+  ).map((one): RichText => {
     if (without.test(one.name)) return { text: "", pictures: [] };
     if (one.name === "matimage")
       return {
         text: "",
         pictures: [{ alt: one.attributes["label"] ?? "", source: one.attributes["uri"] ?? "" }],
       };
-    if (children(one).length > 0) return fromHtml(one);
+    if (findChildren(one).length > 0) return convertHtml(one);
     const html = /html/i.test(one.attributes["texttype"] ?? "") || one.name === "mat_formattedtext";
     return html
-      ? fromHtml(parse(textOf(one), "html"))
-      : { text: fromPlain(textOf(one).trim()), pictures: [] };
+      ? convertHtml(parseTree(getText(one), "html"))
+      : { text: convertPlainText(getText(one).trim()), pictures: [] };
   });
   return {
     text: parts
@@ -55,68 +55,72 @@ function material(tag: Tag | undefined, without = /^response_label$/): Rich {
 }
 
 /** A condition that earns points, with its comparisons that are not negated. */
-interface Rule {
+interface ScoringRule {
   weight: number;
   tests: Tag[];
   feedback: (string | undefined)[];
 }
 
-function rulesOf(item: Tag): Rule[] {
-  const rules = all(item, "respcondition").map((condition): Rule => {
-    const feedback = children(condition, "displayfeedback").map(
+function readScoringRules(item: Tag): ScoringRule[] {
+  const rules = findAll(item, "respcondition").map((condition): ScoringRule => {
+    const feedback = findChildren(condition, "displayfeedback").map(
       (one) => one.attributes["linkrefid"],
     );
-    const points = children(condition, "setvar")
+    const points = findChildren(condition, "setvar")
       .filter(
         ({ attributes: { action = "", varname = "" } }) =>
           !/subtract|incorrect/i.test(action + varname),
       )
-      .map((one) => (/max/i.test(textOf(one)) ? 100 : Number(textOf(one)) || 0));
+      .map((one) => (/max/i.test(getText(one)) ? 100 : Number(getText(one)) || 0));
     // Blackboard gives a typed answer no points, only the feedback for a right one.
-    const praised = !child(condition, "setvar") && feedback.includes("correct");
+    const praised = !findChild(condition, "setvar") && feedback.includes("correct");
     return {
       weight: points.reduce((most, one) => Math.max(most, one), Number(praised)),
-      tests: all(condition, /^(not$|var)/).filter(({ name }) => name !== "not"),
+      tests: findAll(condition, /^(not$|var)/).filter(({ name }) => name !== "not"),
       feedback,
     };
   });
   return rules.filter(({ weight, tests }) => weight > 0 && tests.length > 0);
 }
 
-const valueOf = (test: Tag | undefined): string => textOf(test).trim();
-const valuesOf = (rules: Rule[]): string[] => rules.flatMap(({ tests }) => tests.map(valueOf));
-const idOf = ({ attributes }: Tag): string => attributes["ident"] ?? attributes["respident"] ?? "";
+const getValue = (test: Tag | undefined): string => getText(test).trim();
+const listValues = (rules: ScoringRule[]): string[] =>
+  rules.flatMap(({ tests }) => tests.map(getValue));
+const getId = ({ attributes }: Tag): string => attributes["ident"] ?? attributes["respident"] ?? "";
 
-export function readOld(item: Tag, line: number): Found {
-  const presentation = child(item, "presentation");
+export function readQti1Item(item: Tag, line: number): FoundQuestion {
+  const presentation = findChild(item, "presentation");
   const type =
-    fieldOf(item, /question_?type|cc_profile/) || valueOf(all(item, "bbmd_questiontype")[0]);
-  const responses = all(presentation, RESPONSE);
+    getMetadataField(item, /question_?type|cc_profile/) ||
+    getValue(findAll(item, "bbmd_questiontype")[0]);
+  const responses = findAll(presentation, RESPONSE);
   const [response] = responses;
   const [matching, gapped] = [/matching/i.test(type), /blanks_|dropdowns/.test(type)];
   // Canvas names a gap within its response, at times by the answer.
-  const { text, pictures } = material(presentation, matching || gapped ? RESPONSE : undefined);
-  const question = found(line, { question: text, pictures });
-  const rules = rulesOf(item);
-  if (matching && responses.some((one) => material(one).text))
+  const { text, pictures } = readMaterial(presentation, matching || gapped ? RESPONSE : undefined);
+  const question = createQuestion(line, { question: text, pictures });
+  const rules = readScoringRules(item);
+  if (matching && responses.some((one) => readMaterial(one).text))
     readPairs(question, responses, rules);
   else if (
     responses.length > 1 ||
     /matching|categor|calculated|arithmetic|upload/i.test(type) ||
     /xy|grp/.test(response?.name ?? "")
   ) {
-    question.notes.push(note("otherKind", line, type.replace(/_question$/, "") || "composite"));
+    question.notes.push(
+      createNote("otherKind", line, type.replace(/_question$/, "") || "composite"),
+    );
   } else if (response === undefined) question.kind = /essay|long/i.test(type) ? "text" : "slide";
-  else if (response.name !== "response_lid") readTyped(question, response, rules, type);
+  else if (response.name !== "response_lid") readTypedAnswers(question, response, rules, type);
   else if (gapped) readGap(question, response, rules, type);
   else readChoices(question, response, rules);
-  const feedback = all(item, "itemfeedback");
+  const feedback = findAll(item, "itemfeedback");
   const onRight = new Set([
     ...rules.flatMap((one) => one.feedback),
-    ...valuesOf(rules).map((id) => `${id}_fb`),
+    ...listValues(rules).map((id) => `${id}_fb`),
   ]);
   const texts = (test: (id: string) => boolean) =>
-    feedback.filter((one) => test(idOf(one))).map((one) => material(one));
+    feedback.filter((one) => test(getId(one))).map((one) => readMaterial(one));
   setFeedback(
     question,
     texts((id) => /^(general_fb|solution)$/.test(id) || id === item.attributes["label"]),
@@ -126,93 +130,101 @@ export function readOld(item: Tag, line: number): Found {
   return question;
 }
 
-function readChoices(question: Found, response: Tag, rules: Rule[]): void {
+function readChoices(question: FoundQuestion, response: Tag, rules: ScoringRule[]): void {
   const cardinality = response.attributes["rcardinality"]?.toLowerCase();
-  const rights = new Set(valuesOf(cardinality === "multiple" ? rules : bestOf(question, rules)));
-  const labels = all(response, "response_label");
-  const byId = new Map(labels.map((one) => [idOf(one), one]));
+  const rights = new Set(
+    listValues(cardinality === "multiple" ? rules : pickBestAnswers(question, rules)),
+  );
+  const labels = findAll(response, "response_label");
+  const byId = new Map(labels.map((one) => [getId(one), one]));
   const named = [...rights].flatMap((id) => byId.get(id) ?? []);
   const ordered = cardinality === "ordered";
   if (ordered && named.length === labels.length) {
     const place = new Map(
       rules.flatMap(({ tests }) =>
-        tests.map((one) => [valueOf(one), Number(one.attributes["index"] ?? 0)]),
+        tests.map((one) => [getValue(one), Number(one.attributes["index"] ?? 0)]),
       ),
     );
-    named.sort((a, b) => (place.get(idOf(a)) ?? 0) - (place.get(idOf(b)) ?? 0));
+    named.sort((a, b) => (place.get(getId(a)) ?? 0) - (place.get(getId(b)) ?? 0));
     setOrder(
       question,
-      named.map((one) => material(one)),
+      named.map((one) => readMaterial(one)),
     );
     return;
   }
   const answers = labels.map((one) =>
-    Object.assign(material(one), { weight: Number(!ordered && rights.has(idOf(one))) }),
+    Object.assign(readMaterial(one), { weight: Number(!ordered && rights.has(getId(one))) }),
   );
   setChoices(question, answers, false);
   if (ordered) Object.assign(question, { kind: "ranking", shuffle: true });
   if (cardinality === "multiple") question.kind = "multiple";
   const fixed = labels.some(({ attributes }) => /no/i.test(attributes["rshuffle"] ?? ""));
-  if (/yes/i.test(all(response, "render_choice")[0]?.attributes["shuffle"] ?? "") && !fixed)
+  if (/yes/i.test(findAll(response, "render_choice")[0]?.attributes["shuffle"] ?? "") && !fixed)
     allowShuffling(question);
 }
 
 /** Canvas lists a gap's right spellings as if they were options, and gives points to the first. */
-function readGap(question: Found, response: Tag, rules: Rule[], type: string): void {
-  const name = idOf(response).replace("response_", "");
-  for (const one of [name, material(response).text])
+function readGap(question: FoundQuestion, response: Tag, rules: ScoringRule[], type: string): void {
+  const name = getId(response).replace("response_", "");
+  for (const one of [name, readMaterial(response).text])
     question.question = question.question.replaceAll(`[${one}]`, BLANK);
-  const labels = all(response, "response_label");
+  const labels = findAll(response, "response_label");
   if (/dropdown|wordbank/i.test(labels[0]?.attributes["answer_type"] ?? type)) {
     readChoices(question, response, rules);
     return;
   }
-  setSpellings(question, labels.map(valueOf));
+  setSpellings(question, labels.map(getValue));
   if (/Contains|CloseEnough|Regex/.test(labels[0]?.attributes["scoring_algorithm"] ?? ""))
-    question.notes.push(note("wildcard", question.line, valueOf(labels[0])));
+    question.notes.push(createNote("wildcard", question.line, getValue(labels[0])));
 }
 
-function readTyped(question: Found, response: Tag, rules: Rule[], type: string): void {
-  const best = bestOf(question, rules);
+function readTypedAnswers(
+  question: FoundQuestion,
+  response: Tag,
+  rules: ScoringRule[],
+  type: string,
+): void {
+  const best = pickBestAnswers(question, rules);
   const tests = best.flatMap((one) => one.tests);
   const numeric =
     /num|decimal|integer|scientific/i.test(
-      `${type} ${response.name} ${all(response, "render_fib")[0]?.attributes["fibtype"]}`,
+      `${type} ${response.name} ${findAll(response, "render_fib")[0]?.attributes["fibtype"]}`,
     ) || tests.some(({ name }) => /^var[gl]t/.test(name));
-  if (numeric) setKeys(question, best.flatMap(numbersOf));
+  if (numeric) setNumberKeys(question, best.flatMap(readNumberKeys));
   else if (tests.length > 0 || /short_answer|fib/.test(type)) {
     const strict = tests.some(({ attributes }) => /yes/i.test(attributes["case"] ?? ""));
-    setSpellings(question, valuesOf(best), strict);
+    setSpellings(question, listValues(best), strict);
     const loose = tests.find(({ name }) => name !== "varequal");
-    if (loose) question.notes.push(note("wildcard", question.line, valueOf(loose)));
+    if (loose) question.notes.push(createNote("wildcard", question.line, getValue(loose)));
   } else question.kind = "text";
 }
 
 /** Beside a range, Canvas and Blackboard also name its middle. */
-function numbersOf({ tests }: Rule): (string | undefined)[] {
-  const values = (start: string) => tests.filter(({ name }) => name.startsWith(start)).map(valueOf);
+function readNumberKeys({ tests }: ScoringRule): (string | undefined)[] {
+  const values = (start: string) =>
+    tests.filter(({ name }) => name.startsWith(start)).map(getValue);
   const [lows, highs] = [values("vargt"), values("varlt")];
   if (lows.length !== highs.length) return [undefined];
   const outside = values("varequal").filter(
     (one) => !(Number(one) >= Number(lows[0]) && Number(one) <= Number(highs[0])),
   );
   return [
-    ...lows.map((low, at) => between(low, highs[at] ?? "")),
-    ...outside.map((one) => near(one)),
+    ...lows.map((low, at) => parseRangeKey(low, highs[at] ?? "")),
+    ...outside.map((one) => parseToleranceKey(one)),
   ];
 }
 
 /** Each left side is a response of its own, with all right sides as its options. */
-function readPairs(question: Found, responses: Tag[], rules: Rule[]): void {
+function readPairs(question: FoundQuestion, responses: Tag[], rules: ScoringRule[]): void {
   const rights = new Map(
-    rules.flatMap(({ tests }) => tests.map((one) => [idOf(one), valueOf(one)])),
+    rules.flatMap(({ tests }) => tests.map((one) => [getId(one), getValue(one)])),
   );
   const pairs = responses.flatMap((response): Pair[] => {
-    const labels = all(response, "response_label");
-    const right = labels.find((one) => idOf(one) === rights.get(idOf(response)));
+    const labels = findAll(response, "response_label");
+    const right = labels.find((one) => getId(one) === rights.get(getId(response)));
     return [
-      [material(response), material(right)],
-      ...labels.map((one): Pair => [{}, material(one)]),
+      [readMaterial(response), readMaterial(right)],
+      ...labels.map((one): Pair => [{}, readMaterial(one)]),
     ];
   });
   setPairs(question, pairs);

@@ -3,20 +3,20 @@
 import Papa from "papaparse";
 
 import { writeMarking } from "../answers/scoring";
-import { type Draft, letterOf } from "../model";
-import { OWN_HEADER } from "../tables/columns";
+import { type Draft, toLetter } from "../model";
+import { EXPORT_HEADER } from "../tables/columns";
 
 /** Excel cuts a cell off at 32,767 characters. */
 const CELL_CHARS = 30_000;
 
 /** An apostrophe keeps a spreadsheet from running a formula, or making a date of 1/2. */
-const guarded = (text: string): string =>
+const guardCell = (text: string): string =>
   /^[-=+@'\s]|^(true|false)$/i.test(text) ||
   (/^[\d.,($€£]/.test(text) && !/^(0|[1-9]\d{0,9})$|\p{L}{4}|\?/u.test(text))
     ? `'${text}`
     : text;
 
-function pieces(text = ""): string[] {
+function splitIntoCells(text = ""): string[] {
   return Array.from({ length: Math.ceil(text.length / CELL_CHARS) }, (_, at) =>
     text.slice(at * CELL_CHARS, (at + 1) * CELL_CHARS),
   );
@@ -32,12 +32,12 @@ export function writeCsv(title: string, drafts: Draft[]): string {
     );
   const ifUsed = (...column: Column): Column[] => (drafts.some(column[1]) ? [column] : []);
   const columns: Column[] = [
-    [OWN_HEADER, ({ question }) => question],
+    [EXPORT_HEADER, ({ question }) => question],
     ["Kind", ({ kind }) => kind],
     ...numbered("Option", ({ options }) => options.map(({ text }) => text), 2),
     [
       "Correct answer",
-      ({ options }) => options.flatMap(({ right }, at) => (right ? [letterOf(at)] : [])).join(", "),
+      ({ options }) => options.flatMap(({ right }, at) => (right ? [toLetter(at)] : [])).join(", "),
     ],
     ...numbered("Match", ({ options, distractors = [] }) => [
       ...options.flatMap(({ match }) => match ?? []),
@@ -49,12 +49,12 @@ export function writeCsv(title: string, drafts: Draft[]): string {
     ["Time limit (sec)", ({ seconds }) => seconds?.toString()],
     ["Lesson", (_, index) => (index === 0 ? title : "")],
     ["Picture description", ({ picture }) => picture?.alt],
-    ...numbered("Picture data", ({ picture }) => pieces(picture?.source)),
+    ...numbered("Picture data", ({ picture }) => splitIntoCells(picture?.source)),
     ...ifUsed("Marking in ftweb", writeMarking),
   ];
   const header = columns.map(([name]) => name);
   const rows = drafts.map((draft, index) =>
-    columns.map(([, cell]) => guarded(cell(draft, index) ?? "")),
+    columns.map(([, cell]) => guardCell(cell(draft, index) ?? "")),
   );
   // Without the byte order mark, Excel reads the local code page. Quotes keep it from splitting at ";".
   return `\uFEFF${Papa.unparse([header, ...rows], { quotes: (cell: string) => /[;\t]/.test(cell) })}\r\n`;

@@ -1,55 +1,55 @@
 /** Writes a lesson in ftweb's own Markdown. text/markdown.ts describes the format and reads it. */
 
 import { writeMarking } from "../answers/scoring";
-import { type Draft, usualKind } from "../model";
-import { doubtAbout, inSamePlace } from "../report/flags";
-import { AS_TYPED, readOwn } from "../text/markdown";
+import { type Draft, inferKind } from "../model";
+import { findDoubt, findSamePlaceAnswers } from "../report/flags";
+import { AS_TYPED, readOwnFormat } from "../text/markdown";
 
-const field = (name: string, text: string | undefined): string[] =>
+const formatField = (name: string, text: string | undefined): string[] =>
   text ? [`${name} ${text.replaceAll("\n", "\n  > ")}`] : [];
 
-function linesOf(draft: Draft, pictureNumber: number, typed: boolean): string[] {
+function formatQuestion(draft: Draft, pictureNumber: number, typed: boolean): string[] {
   const { kind, question, options, seconds, picture, accepted = [], distractors = [] } = draft;
   const [first, ...more] = question.split("\n");
   return [
     `## ${first}`,
     ...(typed ? [AS_TYPED] : []),
     ...more.map((line) => `> ${line}`.trimEnd()),
-    ...(kind === usualKind(options) ? [] : [`kind: ${kind}`]),
+    ...(kind === inferKind(options) ? [] : [`kind: ${kind}`]),
     ...(seconds ? [`time: ${seconds}`] : []),
-    ...field("marking:", writeMarking(draft)),
+    ...formatField("marking:", writeMarking(draft)),
     ...(picture ? [`![${picture.alt}][picture ${pictureNumber}]`] : []),
     ...options.flatMap(({ text, right, match }) =>
-      field(right ? "- [x]" : typed ? "- [ ]" : "-", text).concat(field("  ->", match)),
+      formatField(right ? "- [x]" : typed ? "- [ ]" : "-", text).concat(formatField("  ->", match)),
     ),
-    ...distractors.flatMap((text) => field("distractor:", text)),
-    ...accepted.flatMap((text) => field("answer:", text)),
-    ...field("unit:", draft.unit),
-    ...field("explanation:", draft.explanation),
+    ...distractors.flatMap((text) => formatField("distractor:", text)),
+    ...accepted.flatMap((text) => formatField("answer:", text)),
+    ...formatField("unit:", draft.unit),
+    ...formatField("explanation:", draft.explanation),
   ];
 }
 
-const texts = (one: Pick<Draft, "question" | "options">) =>
+const serializeTexts = (one: Pick<Draft, "question" | "options">) =>
   JSON.stringify([one.question, one.options.map(({ text, right }) => [text, right])]);
 
 /** Pictures go to the end of the file, out of the way. */
 export function writeMarkdown(title: string, drafts: Draft[]): string {
   const pictures: string[] = [];
   // Without the mark, such a lesson would be flagged like one that a person has typed.
-  const samePlace = inSamePlace(drafts.map((draft) => ({ draft }))).length > 0;
+  const samePlace = findSamePlaceAnswers(drafts.map((draft) => ({ draft }))).length > 0;
   const questions = drafts.map((draft) => {
     const number = draft.picture ? pictures.push(draft.picture.source) : 0;
-    const usual = linesOf(draft, number, false).join("\n");
+    const usual = formatQuestion(draft, number, false).join("\n");
     const [read, ...others] =
-      readOwn(`# \n${usual}`.split("\n").map((text) => ({ number: 0, text })))?.found ?? [];
+      readOwnFormat(`# \n${usual}`.split("\n").map((text) => ({ number: 0, text })))?.found ?? [];
     const same =
       !samePlace &&
       read &&
       others.length === 0 &&
       read.notes.length === 0 &&
-      texts(read) === texts(draft) &&
-      !doubtAbout(draft);
-    return `${same ? usual : linesOf(draft, number, true).join("\n")}\n`;
+      serializeTexts(read) === serializeTexts(draft) &&
+      !findDoubt(draft);
+    return `${same ? usual : formatQuestion(draft, number, true).join("\n")}\n`;
   });
   return [
     `# ${title}\n`,

@@ -1,6 +1,6 @@
 /** Where an export means something else in Moodle. ftweb itself reads each back unchanged. */
 
-import { type Draft, type Format, type Note, note } from "../model";
+import { createNote, type Draft, type Format, type Note } from "../model";
 
 /** A note's `line` is the place of its draft, from 1. */
 export function exportNotes(format: Format, drafts: Draft[]): Note[] {
@@ -9,7 +9,7 @@ export function exportNotes(format: Format, drafts: Draft[]): Note[] {
     const rights = draft.options.filter(({ right }) => right).length;
     // Moodle's grades go from a tenth straight to a twentieth.
     if (draft.kind === "multiple" && rights > 10 && rights < 20)
-      return [note("moodleGrade", at + 1, rights)];
+      return [createNote("moodleGrade", at + 1, rights)];
     const differs =
       draft.strict === true ||
       /^(rating|ranking)$/.test(draft.kind) ||
@@ -17,6 +17,6 @@ export function exportNotes(format: Format, drafts: Draft[]): Note[] {
       (draft.kind === "number" && !draft.accepted?.length) ||
       draft.accepted?.some((one) => one.includes("->")) ||
       draft.options.some(({ match = "" }) => match.length > 255 || /\n|\$.+\$/.test(match));
-    return differs ? [note("moodleDiffers", at + 1)] : [];
+    return differs ? [createNote("moodleDiffers", at + 1)] : [];
   });
 }

@@ -40,7 +40,7 @@ function decodeAs(encoding: string, bytes: Uint8Array): string {
   return decoder.decode(bytes, { stream: true }) + decoder.decode();
 }
 
-const count = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
+const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
 /**
  * @param polyglot whether the text may mix languages, as a list of names does.
@@ -51,14 +51,14 @@ export function decode(
   polyglot = false,
 ): { text: string; guessed: string | undefined } {
   const known = unicodeOf(bytes);
-  let text = known === "utf-32" ? fromUtf32(bytes) : decodeAs(known ?? "utf-8", bytes);
+  let text = known === "utf-32" ? decodeUtf32(bytes) : decodeAs(known ?? "utf-8", bytes);
   let guessed: string | undefined;
   if (known === undefined && text.includes("\uFFFD")) {
     const declared = /^<\?xml[^>]*encoding=["']((?:iso-8859|windows)-\d+)/i.exec(text)?.[1];
     // UTF-8 with a few damaged bytes is still UTF-8.
     const sample = text.slice(0, 1_000_000);
-    const whole = count(sample, /[\u0080-\uFFFC]/g) > 2 * count(sample, /\uFFFD/g);
-    guessed = whole ? "utf-8" : (supported(declared) ?? guess(bytes, polyglot));
+    const whole = countMatches(sample, /[\u0080-\uFFFC]/g) > 2 * countMatches(sample, /\uFFFD/g);
+    guessed = whole ? "utf-8" : (normalizeEncodingName(declared) ?? guessCodePage(bytes, polyglot));
     text = decodeAs(guessed, bytes);
   }
   // The noncharacters are inline.ts's own marks. Old DOS editors end a file with Ctrl+Z.
@@ -68,7 +68,7 @@ export function decode(
   return { text: text.endsWith("\u001A") ? text.slice(0, -1) : text, guessed };
 }
 
-function supported(encoding: string | undefined): string | undefined {
+function normalizeEncodingName(encoding: string | undefined): string | undefined {
   try {
     return encoding && new TextDecoder(encoding).encoding;
   } catch {
@@ -86,19 +86,20 @@ export function unicodeOf(bytes: Uint8Array): string | undefined {
   return zeros(0) > head.length / 16 + 8 * zeros(1) ? "utf-16be" : undefined;
 }
 
-function fromUtf32(bytes: Uint8Array): string {
+function decodeUtf32(bytes: Uint8Array): string {
   const points = new Uint32Array(bytes.slice(4, bytes.length - (bytes.length % 4)).buffer);
   return Array.from(points, (one) => String.fromCodePoint(Math.min(one, 0x10ffff))).join("");
 }
 
-function guess(bytes: Uint8Array, polyglot: boolean): string {
+function guessCodePage(bytes: Uint8Array, polyglot: boolean): string {
   const start = Math.max(0, bytes.findIndex((byte) => byte > 127) - 200);
   const sample = bytes.subarray(start, start + 20_000);
   const opinions = analyse(sample);
   const scored = [...Object.keys(ALPHABETS), ...Object.keys(WIDE)].map((name, place) => {
-    const opinion = opinions.find((one) => supported(one.name) === name)?.confidence ?? 0;
-    const text = supported(name) && decodeAs(name, sample);
-    const score = text ? fit(name, text, polyglot) : -Infinity;
+    const opinion =
+      opinions.find((one) => normalizeEncodingName(one.name) === name)?.confidence ?? 0;
+    const text = normalizeEncodingName(name) && decodeAs(name, sample);
+    const score = text ? scoreText(name, text, polyglot) : -Infinity;
     return { name, text, score: score + (polyglot ? 0 : opinion / 1_000) - place / 200 };
   });
   const best = scored.reduce((most, one) => (one.score > most.score ? one : most));
@@ -107,15 +108,15 @@ function guess(bytes: Uint8Array, polyglot: boolean): string {
 }
 
 /** About 1 if the text looks like a language, and less the more of it does not. */
-function fit(encoding: string, text: string, polyglot: boolean): number {
+function scoreText(encoding: string, text: string, polyglot: boolean): number {
   const unusual = text.toLowerCase().match(/[\u0080-\uFFFF]/g) ?? [];
   const odd =
-    count(text.slice(0, -1), /[\uFFFD\u0080-\u009F]/g) * 3 +
-    count(text, /\p{Ll}(?![A-Z])\p{Lu}|(?![a-z])\p{Ll}[A-Z]|\p{L}[„‚‡†‰ˆ¿¡§•]\p{L}/gu) +
-    count(text, /[À-ɏ]{4}/g) * 2;
+    countMatches(text.slice(0, -1), /[\uFFFD\u0080-\u009F]/g) * 3 +
+    countMatches(text, /\p{Ll}(?![A-Z])\p{Lu}|(?![a-z])\p{Ll}[A-Z]|\p{L}[„‚‡†‰ˆ¿¡§•]\p{L}/gu) +
+    countMatches(text, /[À-ɏ]{4}/g) * 2;
   const wide = WIDE[encoding];
   if (wide) return (wide.test(text) ? 1.15 : 0.4) - odd / unusual.length;
-  const mixed = count(text, /[a-z][\u0370-\u0E7F]|[\u0370-\u0E7F][a-z]/gi);
+  const mixed = countMatches(text, /[a-z][\u0370-\u0E7F]|[\u0370-\u0E7F][a-z]/gi);
   const alphabets = ALPHABETS[encoding] ?? [];
   const fitting = (polyglot ? [alphabets.join("")] : alphabets).map(
     (alphabet) =>

@@ -1,6 +1,6 @@
 /** Recognises the type of a file by its bytes, and refuses the types that ftweb cannot import. */
 
-import { type InputFile, note, type Note, Refused } from "../model";
+import { createNote, FileRefusedError, type InputFile, type Note } from "../model";
 import { decode } from "./encoding";
 
 /** Files that are known by their first bytes, and the format to save them in if there is one. */
@@ -32,15 +32,17 @@ const PACKAGES: [RegExp, string, string?][] = [
   [/^moodle_backup\.xml$/, "Moodle backup", "Moodle XML, GIFT"],
 ];
 
-function refuse(known: [RegExp, string, string?] | undefined): void {
+function refuseType(known: [RegExp, string, string?] | undefined): void {
   if (known)
-    throw known[2] ? new Refused("saveAs", known[1], known[2]) : new Refused("otherFile", known[1]);
+    throw known[2]
+      ? new FileRefusedError("saveAs", known[1], known[2])
+      : new FileRefusedError("otherFile", known[1]);
 }
 
-const headOf = (bytes: Uint8Array): string => String.fromCharCode(...bytes.subarray(0, 16));
+const readSignature = (bytes: Uint8Array): string => String.fromCharCode(...bytes.subarray(0, 16));
 
 export const isZip = (bytes: Uint8Array): boolean =>
-  /^PK\p{Cc}{2}/u.test(headOf(bytes)) && (bytes[2] ?? 9) < 8;
+  /^PK\p{Cc}{2}/u.test(readSignature(bytes)) && (bytes[2] ?? 9) < 8;
 
 export function isBinary(text: string): boolean {
   const start = text.slice(0, 4_000).trimStart();
@@ -48,20 +50,20 @@ export function isBinary(text: string): boolean {
 }
 
 export function refuseKnownFile({ name, bytes }: InputFile): void {
-  const head = headOf(bytes);
+  const head = readSignature(bytes);
   // Office wraps a file with a password in its old format.
-  if (head.startsWith("ÐÏ") && /\.(docx|xlsx)$/i.test(name)) throw new Refused("locked");
-  refuse(SIGNATURES.find(([pattern]) => pattern.test(head)));
+  if (head.startsWith("ÐÏ") && /\.(docx|xlsx)$/i.test(name)) throw new FileRefusedError("locked");
+  refuseType(SIGNATURES.find(([pattern]) => pattern.test(head)));
 }
 
 export function refuseKnownPackage(files: InputFile[]): void {
   const type = files.find(({ name }) => name === "mimetype");
   if (type && decode(type.bytes).text.includes("presentation"))
-    throw new Refused("saveAs", "OpenDocument", "PDF");
-  refuse(PACKAGES.find(([pattern]) => files.some((file) => pattern.test(file.name))));
+    throw new FileRefusedError("saveAs", "OpenDocument", "PDF");
+  refuseType(PACKAGES.find(([pattern]) => files.some((file) => pattern.test(file.name))));
 }
 
-export function encodingNote(guessed: string): Note {
+export function createEncodingNote(guessed: string): Note {
   const name = guessed.replace(/^(w|utf|iso|koi|ibm|euc|gb)/, (one) => one.toUpperCase());
-  return note("encoding", 0, name);
+  return createNote("encoding", 0, name);
 }

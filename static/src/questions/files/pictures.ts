@@ -18,15 +18,15 @@ const TYPES: Record<string, string> = {
   svg: "svg+xml",
 };
 
-export function pictureType(name: string): string | undefined {
+export function getPictureType(name: string): string | undefined {
   return new Map(Object.entries(TYPES)).get(name.replace(/^.*\./s, "").toLowerCase());
 }
 
 /** Letter case and the way an accent is stored differ between systems. */
-const key = (path: string): string => path.normalize("NFC").toLowerCase();
-const fileName = (path: string): string => path.replace(/^.*[/\\]/s, "");
+const normalizePath = (path: string): string => path.normalize("NFC").toLowerCase();
+const getFileName = (path: string): string => path.replace(/^.*[/\\]/s, "");
 
-function unescaped(address: string): string {
+function decodeAddress(address: string): string {
   try {
     return decodeURIComponent(address);
   } catch {
@@ -34,29 +34,33 @@ function unescaped(address: string): string {
   }
 }
 
-function dataUrl({ name, bytes }: InputFile): string {
+function toDataUrl({ name, bytes }: InputFile): string {
   let binary = "";
   for (let at = 0; at < bytes.length; at += 8192)
     binary += String.fromCharCode(...bytes.subarray(at, at + 8192));
-  return `data:image/${pictureType(name)};base64,${btoa(binary)}`;
+  return `data:image/${getPictureType(name)};base64,${btoa(binary)}`;
 }
 
 /** Looks by path, starting from the file that asks, and then by name alone if only one has it. */
-export function pictureFinder(files: InputFile[]): (from: string) => FindPicture {
+export function createPictureFinder(files: InputFile[]): (from: string) => FindPicture {
   const byPath = new Map<string, InputFile>();
   const byName = new Map<string, InputFile | undefined>();
-  for (const file of files.filter(({ name }) => pictureType(name))) {
-    const name = key(fileName(file.name));
-    byPath.set(key(file.name), file);
+  for (const file of files.filter(({ name }) => getPictureType(name))) {
+    const name = normalizePath(getFileName(file.name));
+    byPath.set(normalizePath(file.name), file);
     byName.set(name, byName.has(name) ? undefined : file);
   }
   const urls = new Map<InputFile, string>();
   return (from) => (source) => {
     if (source.startsWith("data:")) return source.startsWith("data:image/") ? source : undefined;
-    const file = [source, unescaped(source.replace(/[?#].*/s, ""))]
-      .map((path) => byPath.get(key(resolvePath(from, path))) ?? byName.get(key(fileName(path))))
+    const file = [source, decodeAddress(source.replace(/[?#].*/s, ""))]
+      .map(
+        (path) =>
+          byPath.get(normalizePath(resolvePath(from, path))) ??
+          byName.get(normalizePath(getFileName(path))),
+      )
       .find(Boolean);
-    if (file && !urls.has(file)) urls.set(file, dataUrl(file));
+    if (file && !urls.has(file)) urls.set(file, toDataUrl(file));
     return file && urls.get(file);
   };
 }

@@ -1,6 +1,6 @@
 /** Presentations, which ftweb shows only as PDF. Their name is enough, since many are too large to open. */
 
-import { type Note, note } from "../model";
+import { createNote, type Note } from "../model";
 
 const PROGRAMS = Object.entries({
   PowerPoint: /\.(ppt|pps|pot)[xm]?$/i,
@@ -8,7 +8,7 @@ const PROGRAMS = Object.entries({
   Keynote: /\.key$/i,
 });
 
-export function slidesNote(name: string): Note | undefined {
+export function getSlidesRefusal(name: string): Note | undefined {
   const program = PROGRAMS.find(([, ending]) => ending.test(name))?.[0];
-  return program ? note("saveAs", 0, program, "PDF") : undefined;
+  return program ? createNote("saveAs", 0, program, "PDF") : undefined;
 }

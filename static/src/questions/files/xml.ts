@@ -2,7 +2,7 @@
 
 import { Parser } from "htmlparser2";
 
-import { type InputFile, last, LIMITS, Refused } from "../model";
+import { FileRefusedError, type InputFile, last, LIMITS } from "../model";
 import { decode } from "./encoding";
 import { resolvePath } from "./zip";
 
@@ -16,9 +16,9 @@ export interface Tag {
   cutOff?: true;
 }
 
-const plainName = (name: string): string => name.toLowerCase().replace(/^.*:|^qti-|-/g, "");
+const normalizeName = (name: string): string => name.toLowerCase().replace(/^.*:|^qti-|-/g, "");
 
-export function parse(text: string, language: "xml" | "html" = "xml"): Tag {
+export function parseTree(text: string, language: "xml" | "html" = "xml"): Tag {
   const root: Tag = { name: "", attributes: {}, children: [], line: 1 };
   const open = [root];
   let [line, lineEnd, tags, ended] = [1, text.indexOf("\n"), 0, false];
@@ -28,11 +28,12 @@ export function parse(text: string, language: "xml" | "html" = "xml"): Tag {
         for (; lineEnd >= 0 && lineEnd < parser.startIndex; line++) {
           lineEnd = text.indexOf("\n", lineEnd + 1);
         }
-        const tag: Tag = { name: plainName(name), attributes: {}, children: [], line };
-        for (const key in given) tag.attributes[plainName(key)] = given[key];
+        const tag: Tag = { name: normalizeName(name), attributes: {}, children: [], line };
+        for (const key in given) tag.attributes[normalizeName(key)] = given[key];
         last(open)?.children.push(tag);
-        if (open.push(tag) > LIMITS.xmlDepth) throw new Refused("tooDeep", LIMITS.xmlDepth);
-        if (++tags > LIMITS.parts) throw new Refused("tooManyParts", LIMITS.parts);
+        if (open.push(tag) > LIMITS.xmlDepth)
+          throw new FileRefusedError("tooDeep", LIMITS.xmlDepth);
+        if (++tags > LIMITS.parts) throw new FileRefusedError("tooManyParts", LIMITS.parts);
       },
       ontext(part) {
         const siblings = last(open)?.children ?? [];
@@ -53,40 +54,46 @@ export function parse(text: string, language: "xml" | "html" = "xml"): Tag {
   return root;
 }
 
-export function children(tag: Tag | undefined, name?: string): Tag[] {
+export function findChildren(tag: Tag | undefined, name?: string): Tag[] {
   return (tag?.children ?? []).filter(
     (one): one is Tag => typeof one !== "string" && (name === undefined || one.name === name),
   );
 }
 
-export const child = (tag: Tag | undefined, name: string): Tag | undefined =>
-  children(tag, name)[0];
+export const findChild = (tag: Tag | undefined, name: string): Tag | undefined =>
+  findChildren(tag, name)[0];
 
 /** The outermost descendants with this name. */
-export function all(tag: Tag | undefined, name: string | RegExp, into: Tag[] = []): Tag[] {
+export function findAll(tag: Tag | undefined, name: string | RegExp, into: Tag[] = []): Tag[] {
   for (const one of tag?.children ?? []) {
     if (typeof one === "string") continue;
     if (typeof name === "string" ? one.name === name : name.test(one.name)) into.push(one);
-    else all(one, name, into);
+    else findAll(one, name, into);
   }
   return into;
 }
 
-export function textOf(tag: Tag | string | undefined): string {
-  return typeof tag === "string" ? tag : (tag?.children.map(textOf).join("") ?? "");
+export function getText(tag: Tag | string | undefined): string {
+  return typeof tag === "string" ? tag : (tag?.children.map(getText).join("") ?? "");
 }
 
 /** A part of an Office file. */
-export function partOf(files: InputFile[], path: string): Tag | undefined {
+export function readOfficePart(files: InputFile[], path: string): Tag | undefined {
   const file = files.find(({ name }) => name.toLowerCase() === path.toLowerCase());
-  const part = file && parse(decode(file.bytes).text);
-  if (children(part)[0]?.cutOff) throw new Refused("damaged");
+  const part = file && parseTree(decode(file.bytes).text);
+  if (findChildren(part)[0]?.cutOff) throw new FileRefusedError("damaged");
   return part;
 }
 
 /** The paths that a part of an Office file refers to, by id. */
-export function relations(files: InputFile[], path: string): Map<string | undefined, string> {
-  const listed = all(partOf(files, path.replace(/[^/]*$/, "_rels/$&.rels")), "relationship");
+export function readRelationships(
+  files: InputFile[],
+  path: string,
+): Map<string | undefined, string> {
+  const listed = findAll(
+    readOfficePart(files, path.replace(/[^/]*$/, "_rels/$&.rels")),
+    "relationship",
+  );
   return new Map(
     listed.map(({ attributes }) => [
       attributes["id"],

@@ -2,38 +2,40 @@
 
 import { unzipSync } from "fflate";
 
-import { type InputFile, LIMITS, MEGABYTE, Refused } from "../model";
+import { FileRefusedError, type InputFile, LIMITS, MEGABYTE } from "../model";
 
 /** What one import may still unpack. Archives inside archives draw on the same amount. */
-export interface Allowance {
+export interface UnzipBudget {
   bytes: number;
   entries: number;
 }
 
-export function allowance(): Allowance {
+export function createUnzipBudget(): UnzipBudget {
   return { bytes: LIMITS.unpackedMegabytes * MEGABYTE, entries: LIMITS.zipEntries };
 }
 
 /** Not a folder, and not what a system has hidden in one. */
-const isOwn = ({ name }: { name: string }) => !/(^|\/)(__MACOSX\/|\.(?!rels))|\/$/.test(name);
+const isVisibleFile = ({ name }: { name: string }) =>
+  !/(^|\/)(__MACOSX\/|\.(?!rels))|\/$/.test(name);
 
 /** Sizes are checked before anything is unpacked, and fflate writes no more than they say. */
-export function unzip(bytes: Uint8Array, left: Allowance): InputFile[] {
-  if ((bytes[6] ?? 0) & 1) throw new Refused("locked");
+export function unzip(bytes: Uint8Array, left: UnzipBudget): InputFile[] {
+  if ((bytes[6] ?? 0) & 1) throw new FileRefusedError("locked");
   let [unpacked, entries] = [0, 0];
   unzipSync(bytes, {
     filter({ size, originalSize }) {
       // Packing adds next to nothing, so this entry understates its size.
-      if (size > originalSize * 1.1 + 1_000) throw new Refused("damaged");
+      if (size > originalSize * 1.1 + 1_000) throw new FileRefusedError("damaged");
       unpacked += originalSize;
-      if (unpacked > left.bytes) throw new Refused("unpacksTooLarge", LIMITS.unpackedMegabytes);
-      if (++entries > left.entries) throw new Refused("tooManyParts", LIMITS.zipEntries);
+      if (unpacked > left.bytes)
+        throw new FileRefusedError("unpacksTooLarge", LIMITS.unpackedMegabytes);
+      if (++entries > left.entries) throw new FileRefusedError("tooManyParts", LIMITS.zipEntries);
       return false;
     },
   });
   left.bytes -= unpacked;
   left.entries -= entries;
-  return Object.entries(unzipSync(bytes, { filter: isOwn })).map(([name, content]) => ({
+  return Object.entries(unzipSync(bytes, { filter: isVisibleFile })).map(([name, content]) => ({
     name: name.replaceAll("\\", "/"),
     bytes: content,
   }));

@@ -6,11 +6,11 @@
 import MarkdownIt from "markdown-it";
 
 import { parse as parseMarks, type Piece } from "../../text/markup";
-import { all, children, parse, type Tag, textOf } from "../files/xml";
+import { findAll, findChildren, getText, parseTree, type Tag } from "../files/xml";
 import type { Picture } from "../model";
-import { fromMathMl } from "./formulas";
+import { convertMathMl } from "./formulas";
 
-export interface Rich {
+export interface RichText {
   text: string;
   pictures: Picture[];
 }
@@ -18,23 +18,23 @@ export interface Rich {
 /** Within plain text, these noncharacters enclose what a word processor or a web page has styled. */
 export const [BOLD, ITALIC, CODE, MATHS] = ["\uFDD0", "\uFDD1", "\uFDD2", "\uFDD3"];
 
-const shown = (pieces: readonly Piece[]): string =>
+const getVisibleText = (pieces: readonly Piece[]): string =>
   pieces
     .map((one) =>
       typeof one === "string"
         ? one
         : "inside" in one
-          ? shown(one.inside)
+          ? getVisibleText(one.inside)
           : "source" in one
             ? one.source
             : one.text,
     )
     .join("");
-const drawn = (text: string): Piece[] => parseMarks(text, ["code", "emphasis", "maths"]);
+const parsePieces = (text: string): Piece[] => parseMarks(text, ["code", "emphasis", "maths"]);
 
-function escaped(text: string): string {
+function escapeMarkup(text: string): string {
   const formulas = new Set(
-    drawn(text.replace(/[*`]/g, "×")).flatMap((one) =>
+    parsePieces(text.replace(/[*`]/g, "×")).flatMap((one) =>
       typeof one !== "string" && "source" in one ? [one.source] : [],
     ),
   );
@@ -46,7 +46,7 @@ function escaped(text: string): string {
 }
 
 /** Encloses code in more backticks than it has in a row. */
-export function asCode(code: string): string {
+export function formatCode(code: string): string {
   const longest = (code.match(/`+/g) ?? []).reduce((most, run) => Math.max(most, run.length), 0);
   const ticks = "`".repeat(Math.max(longest + 1, code.includes("\n") ? 3 : 1));
   if (code.includes("\n")) return `${ticks}\n${code.replace(/^\n+/, "").trimEnd()}\n${ticks}`;
@@ -54,9 +54,9 @@ export function asCode(code: string): string {
 }
 
 /** Styles become marks. Those are drawn only around words, so spaces move out of them. */
-export function withMarks(text: string): string {
+export function convertStylesToMarkup(text: string): string {
   return text
-    .replace(/\uFDD2([^\uFDD2]*)\uFDD2/g, (_, code: string) => asCode(code))
+    .replace(/\uFDD2([^\uFDD2]*)\uFDD2/g, (_, code: string) => formatCode(code))
     .replace(
       /\uFDD3([^\uFDD3]*)\uFDD3/g,
       (_, tex: string) => tex.trim() && `$${tex.trim().replace(/\s+/g, " ")}$`,
@@ -71,24 +71,25 @@ export function withMarks(text: string): string {
     .replace(/[\uFDD0-\uFDD3]/g, "");
 }
 
-const squeezed = (some: string) => some.replace(/[\s\uFDD0-\uFDD2]/g, "");
+const stripSpacesAndStyles = (some: string) => some.replace(/[\s\uFDD0-\uFDD2]/g, "");
 
 /** Formulas stay formulas, also Moodle's `\(x\)`. Backslashes are added only where they are needed. */
-export function fromPlain(given: string): string {
+export function convertPlainText(given: string): string {
   if (given.length > 10_000 || !/[$*`\\\uFDD0-\uFDD3]/.test(given)) return given;
   const text = given.replace(
     /\\\((.+?)\\\)|\\\[(.+?)\\\]/g,
     (_, a?: string, b?: string) => MATHS + (a ?? b ?? "") + MATHS,
   );
-  const wanted = squeezed(text).replaceAll(MATHS, "$");
+  const wanted = stripSpacesAndStyles(text).replaceAll(MATHS, "$");
   const safe = text.replace(
     /(\uFDD2[^\uFDD2]*\uFDD2|\uFDD3[^\uFDD3]*\uFDD3)|[^\uFDD2\uFDD3]+/g,
-    (part, kept?: string) => kept ?? escaped(part),
+    (part, kept?: string) => kept ?? escapeMarkup(part),
   );
-  const unstyled = withMarks(safe.replace(/[\uFDD0\uFDD1]/g, ""));
+  const unstyled = convertStylesToMarkup(safe.replace(/[\uFDD0\uFDD1]/g, ""));
   return (
-    [withMarks(text), withMarks(safe)].find((one) => squeezed(shown(drawn(one))) === wanted) ??
-    unstyled
+    [convertStylesToMarkup(text), convertStylesToMarkup(safe)].find(
+      (one) => stripSpacesAndStyles(getVisibleText(parsePieces(one))) === wanted,
+    ) ?? unstyled
   );
 }
 
@@ -98,7 +99,7 @@ const SMALL = {
 } as const;
 
 /** 10<sup>2</sup> must not become 102. */
-export function raised(text: string, where: "sup" | "sub"): string {
+export function convertScript(text: string, where: "sup" | "sub"): string {
   const [normal, small] = SMALL[where];
   const letters = Array.from(text.trim());
   if (letters.every((one) => normal.includes(one)))
@@ -111,7 +112,7 @@ const BLOCKS =
   /^(p|div|h\d|li|ul|ol|tr|table|blockquote|prompt|dt|dd|hr|figure|figcaption|caption)$/;
 
 /** `tag`'s content. */
-export function fromHtml(tag: Tag): Rich {
+export function convertHtml(tag: Tag): RichText {
   const pictures: Picture[] = [];
   let item = 0;
   const inner = (parent: Tag, within: string): string =>
@@ -129,24 +130,24 @@ export function fromHtml(tag: Tag): Rich {
       /display:\s*none/.test(attributes["style"] ?? "")
     )
       return "";
-    if (tex !== undefined || name === "math") return MATHS + (tex ?? fromMathMl(node)) + MATHS;
+    if (tex !== undefined || name === "math") return MATHS + (tex ?? convertMathMl(node)) + MATHS;
     if (name === "img" || name === "object") {
       pictures.push({
-        alt: attributes["alt"] ?? textOf(node).trim(),
+        alt: attributes["alt"] ?? getText(node).trim(),
         source: attributes["src"] ?? attributes["data"] ?? "",
       });
       return "";
     }
     if (name === "br") return "\n";
-    if (name === "pre") return `\uFDD4${CODE}${codeOf(node).trimEnd()}\n${CODE}\uFDD4`;
+    if (name === "pre") return `\uFDD4${CODE}${getCodeText(node).trimEnd()}\n${CODE}\uFDD4`;
     if (/^(code|tt|kbd|samp)$/.test(name))
-      return textOf(node).trim() && CODE + codeOf(node).trim() + CODE;
-    if (name === "sup" || name === "sub") return raised(textOf(node), name);
+      return getText(node).trim() && CODE + getCodeText(node).trim() + CODE;
+    if (name === "sup" || name === "sub") return convertScript(getText(node), name);
     if (style && !within.includes(style)) return style + inner(node, within + style) + style;
     if (name === "ol" && parent.name !== "li") item = 0;
     const text = inner(node, within);
     if (name === "tr")
-      return `\uFDD4${children(node).length > 0 ? text.replace(/\| *$/, "") : text}\uFDD4`;
+      return `\uFDD4${findChildren(node).length > 0 ? text.replace(/\| *$/, "") : text}\uFDD4`;
     if (name === "td" || name === "th") return `${text.replace(/[\n\uFDD4]/g, " ")} | `;
     const bullet = name !== "li" ? "" : parent.name === "ol" ? `${++item}. ` : "• ";
     return BLOCKS.test(name) ? `\uFDD4${bullet}${text.replace(/^[ \uFDD4]+/, "")}\uFDD4` : text;
@@ -156,11 +157,11 @@ export function fromHtml(tag: Tag): Rich {
     /(\uFDD2[^\uFDD2]*\uFDD2)|[ \n\uFDD4]+/g,
     (gap, code?: string) => code ?? (/[\n\uFDD4]/.test(gap) ? "\n" : " "),
   );
-  return { text: fromPlain(text.replaceAll("\u00A0", " ").trim()), pictures };
+  return { text: convertPlainText(text.replaceAll("\u00A0", " ").trim()), pictures };
 }
 
-const codeOf = (tag: Tag | string): string =>
-  typeof tag === "string" ? tag : tag.name === "br" ? "\n" : tag.children.map(codeOf).join("");
+const getCodeText = (tag: Tag | string): string =>
+  typeof tag === "string" ? tag : tag.name === "br" ? "\n" : tag.children.map(getCodeText).join("");
 
 /** A run of backticks without its partner is passed over whole. */
 const CODE_SPANS = /(`+)(?!`)(?:[^]*?[^`]\1(?!`))?/.source;
@@ -170,7 +171,7 @@ const PICTURE = new RegExp(
 );
 
 /** Takes the pictures out of a Markdown text. A reference such as `[picture 1]` keeps its brackets. */
-export function takePictures(source: string): Rich {
+export function takePictures(source: string): RichText {
   const pictures: Picture[] = [];
   if (!/!\[|<img/i.test(source)) return { text: source, pictures };
   const text = source.replace(
@@ -179,7 +180,7 @@ export function takePictures(source: string): Rich {
       if (ticks) return whole;
       if (alt === undefined) {
         const { src = "", alt: description = "" } =
-          all(parse(whole, "html"), "img")[0]?.attributes ?? {};
+          findAll(parseTree(whole, "html"), "img")[0]?.attributes ?? {};
         pictures.push({ alt: description, source: src });
       } else {
         const file = address
@@ -203,23 +204,23 @@ const KEPT = new RegExp(
 );
 
 /** Links become their text, and underscores and HTML become the marks that pages know. */
-export function fromMarkdown(source: string): Rich {
+export function convertMarkdown(source: string): RichText {
   const { text, pictures } = takePictures(source);
   if (text.length > 10_000 || !/[_<&\\]|\]\(/.test(text))
-    return { text: withMarks(text), pictures };
+    return { text: convertStylesToMarkup(text), pictures };
   const kept: string[] = [];
   const keep = (part: string) =>
     `\uFDD5${kept.push(part.replace(/^\\\((.+)\\\)$/, `${MATHS}$1${MATHS}`)) - 1}\uFDD6`;
   // A tag without its partner is what the question is about.
-  const hidden = withMarks(text)
+  const hidden = convertStylesToMarkup(text)
     .replace(KEPT, keep)
     .replace(new RegExp(`</?(${TAGS})\\b[^<>]*>`, "gi"), (tag, name: string) =>
       text.includes(`</${name}>`) && text.includes(`<${name}`) ? tag : keep(tag),
     );
   const html = markdown.renderInline(hidden.replace(/\n(?=\n)/g, () => `\n${keep("")}`));
-  const converted = fromHtml(parse(html, "html")).text;
+  const converted = convertHtml(parseTree(html, "html")).text;
   return {
-    text: withMarks(
+    text: convertStylesToMarkup(
       converted.replace(/\uFDD5(\d+)\uFDD6/g, (_, at: string) => kept[Number(at)] ?? ""),
     ),
     pictures,

@@ -1,22 +1,22 @@
 /** Turns the formulas of web pages (MathML) and of Word (OMML) into TeX. */
 
-import { all, child, children, type Tag, textOf } from "../files/xml";
+import { findAll, findChild, findChildren, getText, type Tag } from "../files/xml";
 
-const symbols = (text: string): string =>
+const escapeTex = (text: string): string =>
   text.replace(/[{}%#&$_]/g, "\\$&").replace(/[\u2061-\u2064]/g, "");
 
-const matrix = (rows: string[][]): string =>
+const formatMatrix = (rows: string[][]): string =>
   `\\begin{matrix}${rows.map((row) => row.join("&")).join("\\\\")}\\end{matrix}`;
 
-export function fromMathMl(tag: Tag): string {
-  const source = all(tag, "annotation").find((one) =>
+export function convertMathMl(tag: Tag): string {
+  const source = findAll(tag, "annotation").find((one) =>
     /tex/i.test(one.attributes["encoding"] ?? ""),
   );
-  if (source) return textOf(source);
+  if (source) return getText(source);
   if (tag.name.startsWith("annotation")) return "";
   if (tag.name === "mtable")
-    return matrix(children(tag).map((row) => children(row).map(fromMathMl)));
-  const parts = children(tag).map(fromMathMl);
+    return formatMatrix(findChildren(tag).map((row) => findChildren(row).map(convertMathMl)));
+  const parts = findChildren(tag).map(convertMathMl);
   const [a = "", b = "", c = ""] = parts;
   const forms: Record<string, string> = {
     mfrac: `\\frac{${a}}{${b}}`,
@@ -29,33 +29,33 @@ export function fromMathMl(tag: Tag): string {
     mroot: `\\sqrt[${b}]{${a}}`,
   };
   if (tag.name === "msqrt") return `\\sqrt{${parts.join("")}}`;
-  if (tag.name === "mtext") return `\\text{${symbols(textOf(tag))}}`;
+  if (tag.name === "mtext") return `\\text{${escapeTex(getText(tag))}}`;
   if (tag.name === "mfenced") {
     const { open = "(", close = ")" } = tag.attributes;
-    return symbols(open) + parts.join(",") + symbols(close);
+    return escapeTex(open) + parts.join(",") + escapeTex(close);
   }
-  if (parts.length === 0) return symbols(textOf(tag).trim());
+  if (parts.length === 0) return escapeTex(getText(tag).trim());
   return tag.name.startsWith("m") ? (forms[tag.name] ?? parts.join("")) : parts.join("");
 }
 
-export function fromOmml(tag: Tag): string {
-  if (tag.name === "t") return symbols(textOf(tag));
-  const part = (name: string) => children(tag, name).map(fromOmml).join("");
+export function convertOmml(tag: Tag): string {
+  if (tag.name === "t") return escapeTex(getText(tag));
+  const part = (name: string) => findChildren(tag, name).map(convertOmml).join("");
   const setting = (name: string, usual: string) =>
-    symbols(child(child(tag, `${tag.name}pr`), name)?.attributes["val"] ?? usual);
+    escapeTex(findChild(findChild(tag, `${tag.name}pr`), name)?.attributes["val"] ?? usual);
   switch (tag.name) {
     case "f":
       return `\\frac{${part("num")}}{${part("den")}}`;
     case "ssup":
     case "ssub":
     case "ssubsup":
-      return `{${part("e")}}${scripts(part("sub"), part("sup"))}`;
+      return `{${part("e")}}${formatScripts(part("sub"), part("sup"))}`;
     case "spre":
-      return `{}${scripts(part("sub"), part("sup"))}${part("e")}`;
+      return `{}${formatScripts(part("sub"), part("sup"))}${part("e")}`;
     case "rad":
       return `\\sqrt${part("deg").replace(/.+/, "[$&]")}{${part("e")}}`;
     case "nary":
-      return `${setting("chr", "∫")}${scripts(part("sub"), part("sup"))}${part("e")}`;
+      return `${setting("chr", "∫")}${formatScripts(part("sub"), part("sup"))}${part("e")}`;
     case "limlow":
       return `\\underset{${part("lim")}}{${part("e")}}`;
     case "bar":
@@ -65,17 +65,19 @@ export function fromOmml(tag: Tag): string {
     case "d":
       return (
         setting("begchr", "(") +
-        children(tag, "e").map(fromOmml).join(setting("sepchr", "|")) +
+        findChildren(tag, "e").map(convertOmml).join(setting("sepchr", "|")) +
         setting("endchr", ")")
       );
     case "m":
-      return matrix(children(tag, "mr").map((row) => children(row, "e").map(fromOmml)));
+      return formatMatrix(
+        findChildren(tag, "mr").map((row) => findChildren(row, "e").map(convertOmml)),
+      );
     case "eqarr":
-      return matrix(children(tag, "e").map((row) => [fromOmml(row)]));
+      return formatMatrix(findChildren(tag, "e").map((row) => [convertOmml(row)]));
     default:
-      return children(tag).map(fromOmml).join("");
+      return findChildren(tag).map(convertOmml).join("");
   }
 }
 
-const scripts = (below: string, above: string): string =>
+const formatScripts = (below: string, above: string): string =>
   (below && `_{${below}}`) + (above && `^{${above}}`);

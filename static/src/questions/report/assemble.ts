@@ -3,19 +3,19 @@
 import type { FindPicture } from "../files/pictures";
 import {
   type Accounted,
+  createNote,
+  FileRefusedError,
   LIMITS,
-  note,
   type Note,
-  type Reading,
-  Refused,
+  type ReaderResult,
   type Report,
 } from "../model";
-import { judge, type Result } from "./flags";
-import { check } from "./validate";
+import { flagQuestions, type ImportedQuestion } from "./flags";
+import { validateQuestion } from "./validate";
 
-export function reportOf(reading: Reading, file: string, findPicture: FindPicture): Report {
+export function buildReport(reading: ReaderResult, file: string, findPicture: FindPicture): Report {
   const { format, title, found, table } = reading;
-  if (found.length > LIMITS.questions) throw new Refused("tooMany", LIMITS.questions);
+  if (found.length > LIMITS.questions) throw new FileRefusedError("tooMany", LIMITS.questions);
   const source = reading.source.map((one): Accounted => ({ ...one, fate: "unused" }));
   const lines = new Map(source.map((one) => [one.line, one]));
   const at = (numbers: number[] = []) =>
@@ -25,10 +25,10 @@ export function reportOf(reading: Reading, file: string, findPicture: FindPictur
     return within ? { ...one, file: within } : one;
   };
   for (const line of at(reading.frame)) line.fate = "frame";
-  const results: Result[] = [];
+  const results: ImportedQuestion[] = [];
   const notes = [...reading.notes];
   for (const given of found) {
-    const checked = check(given, findPicture);
+    const checked = validateQuestion(given, findPicture);
     const [used, owner] = [at(given.used), given.line];
     for (const line of at(given.keyLines)) Object.assign(line, { fate: "key", owner });
     if ("code" in checked) {
@@ -37,7 +37,7 @@ export function reportOf(reading: Reading, file: string, findPicture: FindPictur
       continue;
     }
     const result = { ...checked, given };
-    const holds = holder(result);
+    const holds = createLineMatcher(result);
     results.push(result);
     for (const line of used)
       if (
@@ -48,13 +48,13 @@ export function reportOf(reading: Reading, file: string, findPicture: FindPictur
         Object.assign(line, { fate: "question", owner });
   }
   const unused = source.filter(({ fate }) => fate === "unused");
-  notes.push(...judge(results, found, unused));
+  notes.push(...flagQuestions(results, found, unused));
   const others = notes.filter(
     ({ code, line }) => code !== "ignored" || lines.get(line)?.fate !== "unused",
   );
   const empty = found.length === 0;
-  const refusal = table?.sure === false ? [] : [note("noQuestions", 0)];
-  const left = empty ? refusal : unused.map(({ line, text }) => note("ignored", line, text));
+  const refusal = table?.sure === false ? [] : [createNote("noQuestions", 0)];
+  const left = empty ? refusal : unused.map(({ line, text }) => createNote("ignored", line, text));
   return {
     file,
     format: empty ? "" : format,
@@ -66,7 +66,7 @@ export function reportOf(reading: Reading, file: string, findPicture: FindPictur
   };
 }
 
-const wordsOf = (text: string): string[] =>
+const splitWords = (text: string): string[] =>
   text
     .normalize("NFKC")
     .toLowerCase()
@@ -77,7 +77,7 @@ const MARKUP =
   /<[^<>]*>|&#?\w+;|!\[[^[\]]*\](?:\[[^[\]]*\]|\([^()]*\)?)|\]\([^()]*\)|%-?[\d.]+%|\\n/g;
 
 /** Tests a reader's claim to a line: the line has one of the question's texts, or half of it is in them. */
-function holder({ draft, given }: Result): (line: string) => boolean {
+function createLineMatcher({ draft, given }: ImportedQuestion): (line: string) => boolean {
   if (given.exact) return () => true;
   const texts = [
     draft.question,
@@ -85,10 +85,10 @@ function holder({ draft, given }: Result): (line: string) => boolean {
     ...draft.options.flatMap(({ text, match }) => [text, match]),
     ...(draft.accepted ?? []),
     ...(draft.distractors ?? []),
-  ].flatMap((text) => (text ? wordsOf(text).join(" ") : []));
+  ].flatMap((text) => (text ? splitWords(text).join(" ") : []));
   const whole = texts.join(" ");
   return (line) => {
-    const words = wordsOf(line.slice(0, 5_000).replace(MARKUP, " "));
+    const words = splitWords(line.slice(0, 5_000).replace(MARKUP, " "));
     const long = words.filter((word) => word.length > 1);
     if (long.filter((word) => whole.includes(word)).length * 2 >= long.length) return true;
     const own = ` ${words.join(" ")} `;

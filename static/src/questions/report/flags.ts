@@ -6,43 +6,52 @@
 import {
   type Checked,
   type Code,
+  createNote,
   type Draft,
-  type Found,
+  type FoundQuestion,
   last,
-  letterOf,
-  note,
   type Note,
   type SourceLine,
+  toLetter,
 } from "../model";
 
-export type Result = Checked & { given: Found };
+export type ImportedQuestion = Checked & { given: FoundQuestion };
 
 const isChoice = ({ kind }: Draft): boolean => kind === "single" || kind === "multiple";
 const hasRight = ({ options }: Draft): boolean => options.some(({ right }) => right);
 const hasKey = (draft: Draft): boolean =>
   hasRight(draft) || draft.accepted !== undefined || /^(matching|ordering)$/.test(draft.kind);
 
-const isExported = ({ given }: Result): boolean => given.exact === true && !given.handwritten;
+const isExported = ({ given }: ImportedQuestion): boolean =>
+  given.exact === true && !given.handwritten;
 
-function flag({ notes, line }: Result, code: Code, ...values: (string | number)[]): void {
-  if (!notes.some((one) => one.code === code)) notes.push(note(code, line, ...values));
+function addFlag(
+  { notes, line }: ImportedQuestion,
+  code: Code,
+  ...values: (string | number)[]
+): void {
+  if (!notes.some((one) => one.code === code)) notes.push(createNote(code, line, ...values));
 }
 
-function counted<T>(items: T[]): Map<T, number> {
+function countOccurrences<T>(items: T[]): Map<T, number> {
   const counts = new Map<T, number>();
   for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1);
   return counts;
 }
 
 /** `found` also has the questions that were skipped. Returns the remarks on the file as a whole. */
-export function judge(results: Result[], found: Found[], unused: SourceLine[]): Note[] {
+export function flagQuestions(
+  results: ImportedQuestion[],
+  found: FoundQuestion[],
+  unused: SourceLine[],
+): Note[] {
   const foreign = results.filter(({ given }) => !given.exact);
   for (const result of results) {
     const { given, draft } = result;
     const doubt = (given.exact ? !given.handwritten : given.kind === "text")
       ? undefined
-      : doubtAbout(draft);
-    if (doubt) flag(result, ...doubt);
+      : findDoubt(draft);
+    if (doubt) addFlag(result, ...doubt);
   }
   flagRepeatedRemarks(foreign);
   flagGaps(results, found);
@@ -59,31 +68,31 @@ export function judge(results: Result[], found: Found[], unused: SourceLine[]): 
   );
   flagStatements(foreign, quiz);
   flagMisreadLists(foreign);
-  const same = inSamePlace(results.filter(({ given }) => !given.shuffle));
-  for (const one of same) if (!isExported(one)) flag(one, "samePlace");
+  const same = findSamePlaceAnswers(results.filter(({ given }) => !given.shuffle));
+  for (const one of same) if (!isExported(one)) addFlag(one, "samePlace");
   // A lesson that was exported can be taught again at once.
-  return same.some(isExported) ? [note("ownSamePlace", 0)] : [];
+  return same.some(isExported) ? [createNote("ownSamePlace", 0)] : [];
 }
 
 /** What a question shows by itself. */
-export function doubtAbout(draft: Draft): [Code, string] | undefined {
+export function findDoubt(draft: Draft): [Code, string] | undefined {
   if (isChoice(draft) && draft.options.every(({ right }) => right)) return ["allRight", ""];
-  const telling = tellingText(draft);
+  const telling = findGiveaway(draft);
   if (telling) return ["telling", telling];
-  const odd = isChoice(draft) && oddOption(draft);
+  const odd = isChoice(draft) && findOddOption(draft);
   return odd ? ["oddOption", odd] : undefined;
 }
 
-const plain = (text: string): string => text.toLowerCase().replace(/[*\s]+|[.。]$/g, "");
-const withoutCode = (text: string): string => text.replace(/(`+)[^]*?\1|\$[^$\n]+\$/g, "`");
+const normalizeText = (text: string): string => text.toLowerCase().replace(/[*\s]+|[.。]$/g, "");
+const maskCode = (text: string): string => text.replace(/(`+)[^]*?\1|\$[^$\n]+\$/g, "`");
 
 /** In brackets, behind the question mark, behind a colon or an arrow, or written into a blank. */
 const ASIDE =
   /(?:\B[([{]|[（【])([^()[\]{}（）【】\n]+)[)\]}）】]|(?:[?؟？:：→]|[-=]>|\s[-–—]\s)(?=([^?؟？:：\n]+)$)|__([^_\n]+)__/gm;
 
-function tellingText(draft: Draft): string | undefined {
+function findGiveaway(draft: Draft): string | undefined {
   const { kind, options, accepted = [] } = draft;
-  const text = withoutCode(draft.question);
+  const text = maskCode(draft.question);
   if (kind === "text") {
     // Something follows where the question has ended. Digits in brackets are mostly points.
     return (/[.!?؟？。]\**\s*([([（【]\s*[^\s\d()[\]_]{1,20}\s*[)\]）】]|(?:[-=]>|[-–—→=] ).+|\*\*[^*]+\*\*)$/.exec(
@@ -96,9 +105,9 @@ function tellingText(draft: Draft): string | undefined {
   }
   if (!isChoice(draft) && accepted.length === 0) return undefined;
   const asides = [...text.matchAll(ASIDE)].map((one) => (one[1] ?? one[2] ?? one[3] ?? "").trim());
-  const among = (name: string) => asides.find((one) => plain(one) === plain(name));
+  const among = (name: string) => asides.find((one) => normalizeText(one) === normalizeText(name));
   const named = options.flatMap(({ text: own, right }, at) => {
-    const aside = among(own) ?? among(letterOf(at)) ?? among(`${letterOf(at)})${own}`);
+    const aside = among(own) ?? among(toLetter(at)) ?? among(`${toLetter(at)})${own}`);
     return aside ? [{ aside, right }] : [];
   });
   // A question that names several options compares them.
@@ -116,10 +125,10 @@ const ODDITIES = [
   /\*\*\S.*\*\*|^\*\*\p{Lu}|\p{L}\*\*$/u,
 ];
 
-function oddOption(draft: Draft): string | undefined {
+function findOddOption(draft: Draft): string | undefined {
   const { options } = draft;
   const keyed = hasRight(draft);
-  const texts = options.map(({ text }) => withoutCode(text));
+  const texts = options.map(({ text }) => maskCode(text));
   // The pairs of a matching question.
   if (!keyed && texts.every((text) => /\S (?:[-=]>|[=→↔]) \S/.test(text))) return options[0]?.text;
   for (const pattern of ODDITIES) {
@@ -133,7 +142,7 @@ function oddOption(draft: Draft): string | undefined {
 }
 
 /** The same remark on one option of several questions is a mark, in whatever language. */
-function flagRepeatedRemarks(results: Result[]): void {
+function flagRepeatedRemarks(results: ImportedQuestion[]): void {
   const remarks = results.map(({ draft }) => {
     const [one, other] = isChoice(draft)
       ? draft.options.filter(({ text }) => REMARK.test(text))
@@ -141,31 +150,33 @@ function flagRepeatedRemarks(results: Result[]): void {
     return one && !other && (one.right || !hasRight(draft)) ? one.text : undefined;
   });
   const ends = remarks.map((text) => REMARK.exec(text ?? "")?.[1]);
-  const counts = counted([...new Set(remarks)].map((text) => REMARK.exec(text ?? "")?.[1]));
+  const counts = countOccurrences(
+    [...new Set(remarks)].map((text) => REMARK.exec(text ?? "")?.[1]),
+  );
   results.forEach((result, at) => {
     const text = remarks[at];
-    if (text && (counts.get(ends[at]) ?? 0) > 1) flag(result, "oddOption", text);
+    if (text && (counts.get(ends[at]) ?? 0) > 1) addFlag(result, "oddOption", text);
   });
 }
 
 /** A section may count from 1 again, and in Markdown every number may be 1. */
-function flagGaps(results: Result[], found: Found[]): void {
+function flagGaps(results: ImportedQuestion[], found: FoundQuestion[]): void {
   const resultOf = new Map(results.map((one) => [one.given, one]));
   let before = 0;
   for (const given of found) {
     const [{ number }, result] = [given, resultOf.get(given)];
     if (number === undefined) continue;
-    if (result && number > 1 && number !== before + 1) flag(result, "gap", number, before + 1);
+    if (result && number > 1 && number !== before + 1) addFlag(result, "gap", number, before + 1);
     before = number;
   }
 }
 
 /** A written question that asks nothing may be a title, an entry of a key, or have lost its answer. */
-function flagStatements(results: Result[], quiz: boolean): void {
+function flagStatements(results: ImportedQuestion[], quiz: boolean): void {
   const written = results.filter(
     ({ draft, given }) => draft.kind === "text" && !given.kind && !draft.explanation,
   );
-  const numbers = counted(results.map(({ given }) => given.number));
+  const numbers = countOccurrences(results.map(({ given }) => given.number));
   const statements = new Set(written.filter(({ draft }) => !/[?؟？]/.test(draft.question)));
   const repeated = new Set(
     [...statements]
@@ -174,17 +185,17 @@ function flagStatements(results: Result[], quiz: boolean): void {
   );
   for (const result of written) {
     const { draft, given, notes } = result;
-    const lines = withoutCode(draft.question).split("\n").length;
+    const lines = maskCode(draft.question).split("\n").length;
     const scrap = draft.question.length < (given.number ? 25 : 12);
     const behind = /[?؟？][*\s]*(?!\(\d[^()]*\)$)([([]?[\p{L}\p{N}][^?؟？]*)$/u.exec(
-      withoutCode(draft.question),
+      maskCode(draft.question),
     )?.[1];
-    if (behind) flag(result, "telling", behind);
+    if (behind) addFlag(result, "telling", behind);
     const doubtful =
       lines > 2 ||
       repeated.has(given.number) ||
       (statements.has(result) && (quiz || scrap || lines > 1));
-    if (doubtful && !notes.some(({ code }) => code === "telling")) flag(result, "noOptions");
+    if (doubtful && !notes.some(({ code }) => code === "telling")) addFlag(result, "noOptions");
   }
 }
 
@@ -192,12 +203,12 @@ function flagStatements(results: Result[], quiz: boolean): void {
 const UNREAD_OPTIONS = /(?:^|[\s"'(])a[.):] [^]*?[\s"'(]b[.):] |["'\]],$|[:=] ?\[\s*["']/im;
 
 /** Options that stayed in the text, and lists that are no options of this question. */
-function flagMisreadLists(results: Result[]): void {
+function flagMisreadLists(results: ImportedQuestion[]): void {
   results.forEach((result, at) => {
     const { draft, given } = result;
     if (given.kind === "text" || given.kind === "slide") return;
-    if (draft.options.length === 0 && UNREAD_OPTIONS.test(withoutCode(draft.question)))
-      flag(result, "noOptions");
+    if (draft.options.length === 0 && UNREAD_OPTIONS.test(maskCode(draft.question)))
+      addFlag(result, "noOptions");
     if (!isChoice(draft)) return;
     const questions =
       !hasRight(draft) && draft.options.every(({ text }) => /^\d+[.)] |[?؟？]$/.test(text));
@@ -208,14 +219,15 @@ function flagMisreadLists(results: Result[]): void {
       before?.given.number === given.number - 1 &&
       before.notes.some(({ code }) => code === "noOptions") &&
       !/[?؟？]/.test(draft.question);
-    if (questions || shared) flag(result, "guessedKind");
+    if (questions || shared) addFlag(result, "guessedKind");
   });
 }
 
-const scaleOf = ({ draft }: Result): string => draft.options.map(({ text }) => text).join("\n");
+const joinOptionTexts = ({ draft }: ImportedQuestion): string =>
+  draft.options.map(({ text }) => text).join("\n");
 
 /** A choice without a right answer may have a mark that nobody has thought of. */
-function flagMissingKeys(results: Result[], quiz: boolean, leftOver: boolean): void {
+function flagMissingKeys(results: ImportedQuestion[], quiz: boolean, leftOver: boolean): void {
   const open = results.filter(
     ({ draft, notes }) =>
       isChoice(draft) &&
@@ -224,26 +236,28 @@ function flagMissingKeys(results: Result[], quiz: boolean, leftOver: boolean): v
   );
   // A survey asks many questions with one scale. Two options may be true and false.
   const different = new Map(open.map((one) => [one.draft.question, one]));
-  const scales = counted(
+  const scales = countOccurrences(
     [...different.values()]
       .filter(
         ({ draft }) =>
           draft.options.length > 2 && draft.options.every(({ text }) => /\p{L}{2}/u.test(text)),
       )
-      .map(scaleOf),
+      .map(joinOptionTexts),
   );
-  const scaled = open.filter((one) => (scales.get(scaleOf(one)) ?? 0) > (open.length > 2 ? 2 : 1));
+  const scaled = open.filter(
+    (one) => (scales.get(joinOptionTexts(one)) ?? 0) > (open.length > 2 ? 2 : 1),
+  );
   const survey = scaled.length * 2 > open.length;
   const poll = results.length < 2 || open.every(({ given }) => given.informal);
   const remarked =
     !survey &&
     open.some(({ draft }) => draft.options.some(({ text }) => /\s\(\p{L}{3,}\)$/u.test(text)));
   if (quiz || leftOver || remarked || !(survey || poll))
-    for (const one of open) flag(one, quiz ? "noAnswer" : "noKey");
+    for (const one of open) addFlag(one, quiz ? "noAnswer" : "noKey");
 }
 
 /** In nine of ten questions, and more often than chance brings about in one of a hundred quizzes. */
-export function inSamePlace<T extends { draft: Draft }>(results: T[]): T[] {
+export function findSamePlaceAnswers<T extends { draft: Draft }>(results: T[]): T[] {
   const fixed = results.filter(
     ({ draft }) => !draft.shuffled && draft.options.filter(({ right }) => right).length === 1,
   );
@@ -253,7 +267,8 @@ export function inSamePlace<T extends { draft: Draft }>(results: T[]): T[] {
   for (const some of [fixed, fixed.filter(({ draft }) => draft.options.length > 2)])
     for (const placeOf of [first, fromEnd]) {
       const [place] =
-        [...counted(some.map(placeOf))].find(([, count]) => count >= some.length * 0.9) ?? [];
+        [...countOccurrences(some.map(placeOf))].find(([, count]) => count >= some.length * 0.9) ??
+        [];
       const same = some.filter((one) => placeOf(one) === place);
       const odds = same.slice(1).reduce((all, { draft }) => all * draft.options.length, 1);
       if (same.length > 3 && odds > 100) return same;

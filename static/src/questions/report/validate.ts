@@ -1,31 +1,31 @@
 /** The one check that every format's questions pass, so that the voting app refuses none of them. */
 
-import { answerIn } from "../answers/correct-options";
+import { parseAnswerLine } from "../answers/correct-options";
 import { isNumberKey } from "../answers/numbers";
-import { KINDS_WITH, readMarking } from "../answers/scoring";
+import { KINDS_BY_SWITCH, readMarking } from "../answers/scoring";
 import type { FindPicture } from "../files/pictures";
 import {
   type Checked,
+  createNote,
   type Draft,
-  type Found,
-  letterOf,
+  type FoundQuestion,
+  inferKind,
   LIMITS,
   type Note,
-  note,
   type Option,
   type Picture,
   SKIPS,
-  usualKind,
+  toLetter,
 } from "../model";
 
-const skips = ({ code }: Note): boolean => (SKIPS as readonly string[]).includes(code);
-const length = (text: string): number =>
+const isSkipReason = ({ code }: Note): boolean => (SKIPS as readonly string[]).includes(code);
+const countCharacters = (text: string): number =>
   text.length > 10_000 ? text.length : Array.from(text).length;
-const visible = (text: string): boolean =>
+const hasVisibleText = (text: string): boolean =>
   /[^\p{C}\p{M}\p{Z}\u115F\u1160\u2800\u3164\uFFA0]/u.test(text);
 
 /** As the server stores it (`clean_lines` in questions.py), so that both count the same. */
-function tidy(given: string): string {
+function cleanText(given: string): string {
   const lines = given.normalize("NFC").split(/[\n\v\f\u0085\u2028\u2029]/);
   const text = lines
     .map((line) => line.replace(/(?!\t)[\p{Cc}\p{Cs}\u202A-\u202E\u2066-\u2069]/gu, "").trimEnd())
@@ -33,163 +33,178 @@ function tidy(given: string): string {
     .replace(/^\n+/, "")
     .trimEnd();
   if (text.includes("\n")) return text;
-  return text.includes("`") ? text.trim() : oneLine(text);
+  return text.includes("`") ? text.trim() : collapseWhitespace(text);
 }
 
 /** @returns the question, or the reason why it is left out. */
-export function check(given: Found, findPicture: FindPicture): Checked | Note {
+export function validateQuestion(given: FoundQuestion, findPicture: FindPicture): Checked | Note {
   const { line } = given;
   const notes = [...given.notes];
-  const skip = notes.find(skips);
+  const skip = notes.find(isSkipReason);
   if (skip) return skip;
   const draft: Draft = {
     kind: "text",
-    question: tidy(given.question),
+    question: cleanText(given.question),
     options: given.options.map(({ text, right, match }) => ({
-      text: tidy(text),
+      text: cleanText(text),
       right,
-      ...(given.kind === "matching" && { match: tidy(match ?? "") }),
+      ...(given.kind === "matching" && { match: cleanText(match ?? "") }),
     })),
   };
-  if (!given.exact) withoutAnswers(draft, notes, line);
-  if (draft.options.some(({ text, right }) => right && !visible(text)))
-    notes.push(note("unclearMark", line));
-  draft.options = draft.options.filter(({ text }) => visible(text));
-  if (!visible(draft.question) && given.pictures.length > 0)
+  if (!given.exact) removeAnswerLines(draft, notes, line);
+  if (draft.options.some(({ text, right }) => right && !hasVisibleText(text)))
+    notes.push(createNote("unclearMark", line));
+  draft.options = draft.options.filter(({ text }) => hasVisibleText(text));
+  if (!hasVisibleText(draft.question) && given.pictures.length > 0)
     draft.question = given.pictures[0]?.alt || "?";
-  if (!visible(draft.question)) return note("noText", line);
-  if (draft.options.length > LIMITS.options) return note("manyOptions", line, LIMITS.options);
-  draft.kind = fittingKind(given, draft, notes);
+  if (!hasVisibleText(draft.question)) return createNote("noText", line);
+  if (draft.options.length > LIMITS.options) return createNote("manyOptions", line, LIMITS.options);
+  draft.kind = chooseKind(given, draft, notes);
   if (draft.kind === "short" || draft.kind === "number") addAccepted(given, draft, notes);
   if (draft.kind === "matching" || draft.kind === "ordering") {
     if (draft.kind === "matching") addDistractors(given, draft);
-    if (!arePairs(draft)) return note("badPairs", line, LIMITS.options, LIMITS.optionChars);
-  } else if (draft.kind !== "rating") withoutRepeats(draft, notes, line);
-  if (given.shuffle && KINDS_WITH.shuffled.includes(draft.kind)) {
-    draft.options = shuffled(draft);
-    notes.push(note("shuffled", line));
+    if (!canMatchOrOrder(draft))
+      return createNote("badPairs", line, LIMITS.options, LIMITS.optionChars);
+  } else if (draft.kind !== "rating") mergeRepeatedOptions(draft, notes, line);
+  if (given.shuffle && KINDS_BY_SWITCH.shuffled.includes(draft.kind)) {
+    draft.options = shuffleOptions(draft);
+    notes.push(createNote("shuffled", line));
   }
   if (["single", "multiple", "ranking"].includes(draft.kind) && draft.options.length < 2)
-    return note("fewOptions", line);
-  if (fitOptions(draft)) notes.push(note("lettered", line));
-  if (length(draft.question) > LIMITS.questionChars)
-    return note("tooLong", line, LIMITS.questionChars);
+    return createNote("fewOptions", line);
+  if (moveLongOptions(draft)) notes.push(createNote("lettered", line));
+  if (countCharacters(draft.question) > LIMITS.questionChars)
+    return createNote("tooLong", line, LIMITS.questionChars);
   addSettings(given, draft, notes);
   addExplanation(given, draft, notes);
-  const picture = pictureOf(given, findPicture, notes);
+  const picture = resolvePicture(given, findPicture, notes);
   return { line, draft: picture ? { ...draft, picture } : draft, notes };
 }
 
-function addSettings(given: Found, draft: Draft, notes: Note[]): void {
+function addSettings(given: FoundQuestion, draft: Draft, notes: Note[]): void {
   const { seconds, line } = given;
   if (seconds !== undefined) {
     const fits =
       seconds >= LIMITS.leastSeconds && seconds <= LIMITS.mostSeconds && draft.kind !== "slide";
     if (fits) draft.seconds = seconds;
-    else notes.push(note("badTime", line, String(seconds)));
+    else notes.push(createNote("badTime", line, String(seconds)));
   }
   if (given.marking) {
     const marking = readMarking(given.marking, draft);
     if (marking) Object.assign(draft, marking);
-    else notes.push(note("badMarking", line, given.marking));
+    else notes.push(createNote("badMarking", line, given.marking));
   }
   for (const name of ["strict", "shuffled"] as const)
-    if (given[name] && KINDS_WITH[name].includes(draft.kind)) draft[name] = true;
+    if (given[name] && KINDS_BY_SWITCH[name].includes(draft.kind)) draft[name] = true;
 }
 
-function addExplanation({ explanation = "", line }: Found, draft: Draft, notes: Note[]): void {
-  const [text, most] = [tidy(explanation), LIMITS.explanationChars];
-  if (!visible(text)) return;
-  if (draft.kind === "slide") notes.push(note("feedback", line));
-  else if (length(text) <= most) draft.explanation = text;
+function addExplanation(
+  { explanation = "", line }: FoundQuestion,
+  draft: Draft,
+  notes: Note[],
+): void {
+  const [text, most] = [cleanText(explanation), LIMITS.explanationChars];
+  if (!hasVisibleText(text)) return;
+  if (draft.kind === "slide") notes.push(createNote("feedback", line));
+  else if (countCharacters(text) <= most) draft.explanation = text;
   else {
     draft.explanation = `${Array.from(text)
       .slice(0, most - 1)
       .join("")}…`;
-    notes.push(note("longExplanation", line, most));
+    notes.push(createNote("longExplanation", line, most));
   }
 }
 
 /** Without a key, a short answer is a written one, and a number an estimate. */
-function addAccepted(given: Found, draft: Draft, notes: Note[]): void {
+function addAccepted(given: FoundQuestion, draft: Draft, notes: Note[]): void {
   const numeric = draft.kind === "number";
-  const all = [...new Set(given.accepted?.map((text) => oneLine(tidy(text))))].filter(visible);
+  const all = [
+    ...new Set(given.accepted?.map((text) => collapseWhitespace(cleanText(text)))),
+  ].filter(hasVisibleText);
   const kept = all
-    .filter((text) => length(text) <= LIMITS.acceptedChars && (!numeric || isNumberKey(text)))
+    .filter(
+      (text) => countCharacters(text) <= LIMITS.acceptedChars && (!numeric || isNumberKey(text)),
+    )
     .slice(0, LIMITS.accepted);
-  const unit = numeric ? oneLine(tidy(given.unit ?? "")) : "";
-  const lost = length(unit) > LIMITS.unitChars ? unit : all.find((text) => !kept.includes(text));
-  if (lost) notes.push(note("badKey", given.line, lost));
-  if (visible(unit) && lost !== unit) draft.unit = unit;
+  const unit = numeric ? collapseWhitespace(cleanText(given.unit ?? "")) : "";
+  const lost =
+    countCharacters(unit) > LIMITS.unitChars ? unit : all.find((text) => !kept.includes(text));
+  if (lost) notes.push(createNote("badKey", given.line, lost));
+  if (hasVisibleText(unit) && lost !== unit) draft.unit = unit;
   if (kept.length > 0) draft.accepted = kept;
   else if (!numeric) {
     draft.kind = "text";
-    if (!lost) notes.push(note("noAnswer", given.line));
+    if (!lost) notes.push(createNote("noAnswer", given.line));
   }
 }
 
 /** A match without a text of its own is one too. */
-function addDistractors({ options, distractors = [] }: Found, draft: Draft): void {
-  const all = new Set([...distractors, ...options.map(({ match }) => match ?? "")].map(tidy));
+function addDistractors({ options, distractors = [] }: FoundQuestion, draft: Draft): void {
+  const all = new Set([...distractors, ...options.map(({ match }) => match ?? "")].map(cleanText));
   const spare = [...all].filter(
-    (text) => visible(text) && !draft.options.some(({ match }) => match === text),
+    (text) => hasVisibleText(text) && !draft.options.some(({ match }) => match === text),
   );
   if (spare.length > 0) draft.distractors = spare;
 }
 
 /** Whether the options can be matched or put in order. Merging or lettering them would spoil the key. */
-function arePairs({ options, distractors = [] }: Draft): boolean {
+function canMatchOrOrder({ options, distractors = [] }: Draft): boolean {
   const texts = new Set(options.map(({ text }) => text));
   const matches = new Set([...options.map(({ text, match }) => match ?? text), ...distractors]);
   return (
     texts.size >= Math.max(2, options.length) &&
     matches.size >= 2 &&
     matches.size <= LIMITS.options &&
-    [...texts, ...matches].every((text) => visible(text) && length(text) <= LIMITS.optionChars)
+    [...texts, ...matches].every(
+      (text) => hasVisibleText(text) && countCharacters(text) <= LIMITS.optionChars,
+    )
   );
 }
 
 /** The last guard: whatever the format, a line of the question that gives the answer is removed. */
-function withoutAnswers(draft: Draft, notes: Note[], line: number): void {
+function removeAnswerLines(draft: Draft, notes: Note[], line: number): void {
   let code = false;
   const kept = draft.question.split("\n").filter((text, at) => {
     if (text.startsWith("```")) code = !code;
-    return code || at === 0 || !/[:：]/.test(text) || !/[\p{L}\p{N}]/u.test(answerIn(text) ?? "");
+    return (
+      code || at === 0 || !/[:：]/.test(text) || !/[\p{L}\p{N}]/u.test(parseAnswerLine(text) ?? "")
+    );
   });
-  if (kept.join("\n") !== draft.question) notes.push(note("feedback", line));
+  if (kept.join("\n") !== draft.question) notes.push(createNote("feedback", line));
   draft.question = kept
     .join("\n")
     .replace(/^\s*\n/, "")
     .trimEnd();
 }
 
-function fittingKind({ kind, line }: Found, draft: Draft, notes: Note[]): Draft["kind"] {
-  const usual = usualKind(draft.options);
+function chooseKind({ kind, line }: FoundQuestion, draft: Draft, notes: Note[]): Draft["kind"] {
+  const usual = inferKind(draft.options);
   if (kind === undefined) return usual;
   if (kind === "single" || kind === "multiple") return kind;
   if (kind === "rating" && ![0, 2, 5].includes(draft.options.length)) {
-    notes.push(note("badKind", line, kind));
+    notes.push(createNote("badKind", line, kind));
     return usual;
   }
   const listed = ["rating", "ranking", "matching", "ordering"].includes(kind);
-  if (draft.options.some(({ right }) => right || !listed)) notes.push(note("answerDropped", line));
+  if (draft.options.some(({ right }) => right || !listed))
+    notes.push(createNote("answerDropped", line));
   draft.options = listed ? draft.options.map((one) => ({ ...one, right: false })) : [];
   return kind;
 }
 
-const oneLine = (text: string): string => text.replace(/\s+/g, " ").trim();
+const collapseWhitespace = (text: string): string => text.replace(/\s+/g, " ").trim();
 
-function withoutRepeats(draft: Draft, notes: Note[], line: number): void {
+function mergeRepeatedOptions(draft: Draft, notes: Note[], line: number): void {
   const seen = new Map<string, Option>();
   for (const { text, right } of draft.options) {
     seen.set(text, { text, right: right || seen.get(text)?.right === true });
   }
-  if (seen.size < draft.options.length) notes.push(note("sameOptions", line));
+  if (seen.size < draft.options.length) notes.push(createNote("sameOptions", line));
   draft.options = [...seen.values()];
 }
 
 /** The same order each time, which for a ranking is never the given one. */
-function shuffled({ kind, question, options }: Draft): Option[] {
+function shuffleOptions({ kind, question, options }: Draft): Option[] {
   const hash = ({ text }: Option) =>
     Array.from(text + question).reduce(
       (sum, one) => Math.imul(sum ^ (sum >>> 15) ^ one.charCodeAt(0), 16_777_619),
@@ -204,33 +219,37 @@ function shuffled({ kind, question, options }: Draft): Option[] {
 }
 
 /** If an option is too long, all move into the question under letters, and students choose a letter. */
-function fitOptions(draft: Draft): boolean {
-  if (draft.options.every(({ text }) => length(text) <= LIMITS.optionChars)) return false;
+function moveLongOptions(draft: Draft): boolean {
+  if (draft.options.every(({ text }) => countCharacters(text) <= LIMITS.optionChars)) return false;
   draft.options = draft.options.map(({ text, right }, at) => {
-    draft.question += `\n**${letterOf(at)}**${text.startsWith("```") ? "\n" : " "}${text}`;
-    return { text: letterOf(at), right };
+    draft.question += `\n**${toLetter(at)}**${text.startsWith("```") ? "\n" : " "}${text}`;
+    return { text: toLetter(at), right };
   });
   return true;
 }
 
-function pictureOf(
-  { pictures, line }: Found,
+function resolvePicture(
+  { pictures, line }: FoundQuestion,
   findPicture: FindPicture,
   notes: Note[],
 ): Picture | undefined {
   const [first] = pictures;
   if (first === undefined) return undefined;
-  if (pictures.length > 1) notes.push(note("onePicture", line));
+  if (pictures.length > 1) notes.push(createNote("onePicture", line));
   const source = findPicture(first.source);
   if (source !== undefined)
     return {
-      alt: Array.from(oneLine(tidy(first.alt)))
+      alt: Array.from(collapseWhitespace(cleanText(first.alt)))
         .slice(0, 300)
         .join(""),
       source,
     };
   notes.push(
-    note("missingPicture", line, first.source.replace(/[?#].*/s, "").replace(/^.*[/\\]/s, "")),
+    createNote(
+      "missingPicture",
+      line,
+      first.source.replace(/[?#].*/s, "").replace(/^.*[/\\]/s, ""),
+    ),
   );
   return undefined;
 }

@@ -16,7 +16,7 @@ export interface Row {
 }
 
 /** This header tells ftweb's own tables from others, whose text is plain. */
-export const OWN_HEADER = "Question (Markdown)";
+export const EXPORT_HEADER = "Question (Markdown)";
 
 const PLACE = "(?:\\d\\d?|[a-t]|[أبجد]|one|two|three|four)";
 const HEADERS = {
@@ -50,7 +50,7 @@ const PATTERNS = Object.entries(HEADERS).map(([role, pattern]) => ({
 }));
 
 /** Templates add remarks: "Answer 1 - max 75 characters", "Time Limit (sec)", "3. Question:". */
-export function nameOf(header: string): string {
+export function normalizeHeader(header: string): string {
   return header
     .slice(0, 200)
     .normalize("NFKC")
@@ -63,8 +63,8 @@ export function nameOf(header: string): string {
     .trim();
 }
 
-function roleOf(header: string): Role {
-  const name = nameOf(header);
+function detectRole(header: string): Role {
+  const name = normalizeHeader(header);
   if (header.trim() === "#") return "number";
   return PATTERNS.find(({ pattern }) => pattern.test(name))?.role ?? "unknown";
 }
@@ -72,7 +72,7 @@ function roleOf(header: string): Role {
 export const isFilled = ({ cells }: Row): boolean => cells.some((cell) => cell.trim());
 
 export function isHeader({ cells }: Row): boolean {
-  const roles = cells.slice(0, 100).map(roleOf);
+  const roles = cells.slice(0, 100).map(detectRole);
   return (
     roles.includes("question") &&
     roles.some((role) => /^(options?|right|wrong|answer|accepted|kind)$/.test(role))
@@ -87,21 +87,21 @@ export function findHeader(rows: Row[]): number {
   );
 }
 
-export function rolesOf(header: string[]): Role[] {
-  const roles = header.map(roleOf);
+export function detectRoles(header: string[]): Role[] {
+  const roles = header.map(detectRole);
   // "Answer" is the right one, unless another column is. Then it is an option, or lists them.
   const listing = roles.includes("option") ? "explanation" : "options";
   const several = roles.indexOf("answer") !== roles.lastIndexOf("answer");
   const answer = several ? "option" : roles.includes("right") ? listing : "right";
   // If the options begin at 2, the right answer is the first.
   const second =
-    /\D2$/.test(nameOf(header[roles.indexOf("option")] ?? "")) &&
-    !header.some((name) => nameOf(name).endsWith("1"));
+    /\D2$/.test(normalizeHeader(header[roles.indexOf("option")] ?? "")) &&
+    !header.some((name) => normalizeHeader(name).endsWith("1"));
   return roles.map((role, at) => {
     // Without a tolerance beside it, "Unit" is more often a part of the course.
     if (
       roles.includes("tolerance") &&
-      /^(unit[sé]?|einheit|unidad)$/i.test(nameOf(header[at] ?? ""))
+      /^(unit[sé]?|einheit|unidad)$/i.test(normalizeHeader(header[at] ?? ""))
     )
       return "unit";
     return role === "answer" ? answer : role === "option" && second ? "wrong" : role;
@@ -109,10 +109,10 @@ export function rolesOf(header: string[]): Role[] {
 }
 
 /** The teacher chooses among fewer roles than a header can name. */
-export const offered = (role: Role | undefined): Columns["roles"][number] =>
+export const toSelectableRole = (role: Role | undefined): Columns["roles"][number] =>
   role === "accepted" ? "right" : (ROLES.find((one) => one === role) ?? "unused");
 
-export const widthOf = (rows: Row[]): number =>
+export const countColumns = (rows: Row[]): number =>
   rows.reduce(
     (most, { cells }) =>
       cells.reduce((width, cell, at) => (at >= width && cell.trim() ? at + 1 : width), most),
@@ -120,7 +120,7 @@ export const widthOf = (rows: Row[]): number =>
   );
 
 /** Whether a cell looks like the right answer among the row's others. */
-export function namesOption({ cells }: Row, column: number): boolean {
+export function isOptionReference({ cells }: Row, column: number): boolean {
   const value = cells[column]?.trim() ?? "";
   return (
     /^[a-f0-6](?:[,;] ?[a-f1-6])*$/i.test(value) ||
@@ -129,8 +129,8 @@ export function namesOption({ cells }: Row, column: number): boolean {
 }
 
 /** For the teacher to confirm. `rows` are the table's first. */
-export function suggest(rows: Row[]): Columns {
-  const columns = Array.from({ length: widthOf(rows) }, (_, at) => at);
+export function suggestColumns(rows: Row[]): Columns {
+  const columns = Array.from({ length: countColumns(rows) }, (_, at) => at);
   const asking = /[?؟？]|___/;
   const from = Math.max(
     0,
@@ -138,7 +138,7 @@ export function suggest(rows: Row[]): Columns {
   );
   const headed = !rows[from]?.cells.some((cell) => asking.test(cell) || /^\d+$|.{40}/.test(cell));
   const body = rows.slice(from + Number(headed));
-  const named = headed ? rolesOf(rows[from]?.cells ?? []) : [];
+  const named = headed ? detectRoles(rows[from]?.cells ?? []) : [];
   const texts = columns.map((at) => body.map(({ cells }) => cells[at]?.trim() ?? ""));
   const lengths = texts.map((some) => some.join("").length * (asking.test(some.join("")) ? 5 : 1));
   const question = named.includes("question")
@@ -147,12 +147,14 @@ export function suggest(rows: Row[]): Columns {
   const open = columns.filter(
     (at) => at > question && lengths[at] && (named[at] ?? "unknown") === "unknown",
   );
-  const keys = open.filter((at) => open.length === 1 || body.every((row) => namesOption(row, at)));
+  const keys = open.filter(
+    (at) => open.length === 1 || body.every((row) => isOptionReference(row, at)),
+  );
   const right = named.includes("right") ? undefined : keys.pop();
   const roles = columns.map((at) => {
     if (at === question || at === right) return at === right ? "right" : "question";
     const behind = right !== undefined && right > question + 2 && at > right;
-    return open.includes(at) && !behind ? "option" : offered(named[at]);
+    return open.includes(at) && !behind ? "option" : toSelectableRole(named[at]);
   });
   return { roles, header: rows[from - Number(!headed)]?.line ?? 0 };
 }

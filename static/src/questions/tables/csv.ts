@@ -2,13 +2,13 @@
 
 import Papa from "papaparse";
 
-import { type Columns, LIMITS, note, type Reading, Refused } from "../model";
+import { type Columns, createNote, FileRefusedError, LIMITS, type ReaderResult } from "../model";
 import { findHeader, isFilled, type Row } from "./columns";
 import { readSheet } from "./table";
 
 const SEPARATORS = [",", ";", "\t", "|", ":"];
 
-export function rowsOf(
+export function parseRows(
   text: string,
   delimiter: string,
   preview = 0,
@@ -25,25 +25,27 @@ export function rowsOf(
     step({ data, errors }) {
       if (errors.length > 0) broken.add(line);
       if (rows.push({ line, cells: data, split: true }) > LIMITS.parts)
-        throw new Refused("tooManyParts", LIMITS.parts);
+        throw new FileRefusedError("tooManyParts", LIMITS.parts);
       line += data.join("").split("\n").length;
     },
   });
   return { rows, broken };
 }
 
-function widest(
+function pickWidestSeparator(
   text: string,
   width: (rows: Row[], separator: string) => number,
 ): string | undefined {
   const head = text.slice(0, 100_000);
-  const widths = SEPARATORS.map((one) => width(rowsOf(head, one, 500).rows.filter(isFilled), one));
+  const widths = SEPARATORS.map((one) =>
+    width(parseRows(head, one, 500).rows.filter(isFilled), one),
+  );
   return SEPARATORS[widths.indexOf(Math.max(1, ...widths))];
 }
 
 /** The separator with which the text has a known header. */
-export function headerSeparator(text: string): string | undefined {
-  return widest(text, (rows, separator) => {
+export function findSeparatorByHeader(text: string): string | undefined {
+  return pickWidestSeparator(text, (rows, separator) => {
     const cells = rows[findHeader(rows)]?.cells.length ?? 0;
     // "Question: Answer" is more likely a line of text than a table.
     return separator === ":" && cells < 4 ? 0 : cells;
@@ -51,8 +53,8 @@ export function headerSeparator(text: string): string | undefined {
 }
 
 /** The separator that gives most rows the same cells. A file that is `named` a table may be ragged. */
-export function evenSeparator(text: string, named: boolean): string | undefined {
-  return widest(text, (rows, separator) => {
+export function findSeparatorByWidth(text: string, named: boolean): string | undefined {
+  return pickWidestSeparator(text, (rows, separator) => {
     // A tab also follows the label of a list, and a comma with a space is part of a sentence.
     const widths = rows.map(({ cells }) =>
       /^\s*(\(?\w\w?[.)]|\W?)$/.test(cells[0] ?? "") ? cells.length - 1 : cells.length,
@@ -65,15 +67,15 @@ export function evenSeparator(text: string, named: boolean): string | undefined 
   });
 }
 
-export function readCsv(text: string, separator: string, picked?: Columns): Reading {
-  const { rows, broken } = rowsOf(text, separator);
+export function readCsv(text: string, separator: string, picked?: Columns): ReaderResult {
+  const { rows, broken } = parseRows(text, separator);
   const reading = readSheet(rows, "", picked);
   const lines = broken.size > 0 ? text.split("\n") : [];
   const ends = new Map(rows.map(({ line }, at) => [line, rows[at + 1]?.line]));
   for (const { line, notes, question, used } of reading.found.filter((one) =>
     broken.has(one.line),
   )) {
-    notes.unshift(note("unreadable", line, question));
+    notes.unshift(createNote("unreadable", line, question));
     // A quote without its partner swallows the rows below it.
     for (let next = line + 1; next < (ends.get(line) ?? lines.length + 1); next++) {
       const swallowed = lines[next - 1]?.trim();

@@ -2,16 +2,16 @@
 
 import { decode } from "../files/encoding";
 import {
-  encodingNote,
+  createEncodingNote,
   isBinary,
   isZip,
   refuseKnownFile,
   refuseKnownPackage,
 } from "../files/file-types";
-import { allowance, unzip } from "../files/zip";
-import { type InputFile, LIMITS, note, Refused, type Sheets } from "../model";
+import { createUnzipBudget, unzip } from "../files/zip";
+import { createNote, FileRefusedError, type InputFile, LIMITS, type Sheets } from "../model";
 import { isFilled } from "./columns";
-import { rowsOf } from "./csv";
+import { parseRows } from "./csv";
 import { readSheets } from "./xlsx";
 
 /** A comma comes last, since it is the most likely to be part of a text. */
@@ -21,45 +21,48 @@ const PHRASE = /^[^,@"]*[\p{L}\p{M}.],\s[^,\d@"]+$/u;
 
 export function readCells({ name, bytes }: InputFile): Sheets {
   try {
-    if (isZip(bytes)) return readBook(bytes);
+    if (isZip(bytes)) return readWorkbookCells(bytes);
     refuseKnownFile({ name, bytes });
-    return readText(bytes);
+    return readCsvCells(bytes);
   } catch (error) {
-    return { sheets: [], notes: [error instanceof Refused ? error.note : note("damaged", 0)] };
+    return {
+      sheets: [],
+      notes: [error instanceof FileRefusedError ? error.note : createNote("damaged", 0)],
+    };
   }
 }
 
-function readBook(bytes: Uint8Array): Sheets {
-  const files = unzip(bytes, allowance());
+function readWorkbookCells(bytes: Uint8Array): Sheets {
+  const files = unzip(bytes, createUnzipBudget());
   refuseKnownPackage(files);
   if (!files.some(({ name }) => /^xl\/workbook\.xml$/i.test(name)))
-    throw new Refused("otherFile", "zip");
+    throw new FileRefusedError("otherFile", "zip");
   const sheets = readSheets(files)
     .filter(({ hidden }) => !hidden)
     .map(({ name, rows }) => ({ name, rows: rows.filter(isFilled) }));
-  if (sheets.length === 0) throw new Refused("damaged");
+  if (sheets.length === 0) throw new FileRefusedError("damaged");
   return { sheets, notes: [] };
 }
 
-function readText(bytes: Uint8Array): Sheets {
+function readCsvCells(bytes: Uint8Array): Sheets {
   const { text, guessed } = decode(bytes, true);
   // Some schools' programs save a web page, and call it .xls.
   if (isBinary(text) || /^\s*(<[?!a-z]|[[{]\s*[{"[]|MIME-Version:)/i.test(text))
-    throw new Refused("otherFile", "?");
+    throw new FileRefusedError("otherFile", "?");
   if (text.split("\n", LIMITS.parts + 1).length > LIMITS.parts)
-    throw new Refused("tooManyParts", LIMITS.parts);
+    throw new FileRefusedError("tooManyParts", LIMITS.parts);
   const [hint = "", named] = /^"?sep=([\t;|,:])"?$/m.exec(text.slice(0, 8)) ?? [];
-  const { rows, broken } = rowsOf(text.slice(hint.length), named ?? separatorOf(text));
+  const { rows, broken } = parseRows(text.slice(hint.length), named ?? guessSeparator(text));
   // A quote without its partner swallows the rows below it.
   const bad = rows.find(({ line }) => broken.has(line));
-  if (bad) return { sheets: [], notes: [note("unreadable", bad.line, bad.cells.join(" "))] };
+  if (bad) return { sheets: [], notes: [createNote("unreadable", bad.line, bad.cells.join(" "))] };
   return {
     sheets: [{ name: "", rows: rows.filter(isFilled) }],
-    notes: guessed ? [encodingNote(guessed)] : [],
+    notes: guessed ? [createEncodingNote(guessed)] : [],
   };
 }
 
-function separatorOf(text: string): string {
+function guessSeparator(text: string): string {
   const lines = text
     .slice(0, 100_000)
     .replace(/"[^"]*"/g, '""')

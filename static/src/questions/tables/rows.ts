@@ -1,23 +1,23 @@
 /** Makes a question of a table's row. */
 
 import {
-  type Answer,
-  answerIn,
-  byPlace,
-  byText,
-  settle,
+  markCorrectOptions,
+  matchByLabel,
+  matchByText,
+  parseAnswerLine,
+  type RawOption,
+  type StatedAnswer,
   takeBox,
-  type Typed,
 } from "../answers/correct-options";
-import { FALSE, kindOf, setTime, TRUE } from "../answers/keywords";
-import { setNumbers } from "../answers/numbers";
+import { FALSE, parseKind, setTime, TRUE } from "../answers/keywords";
+import { trySetNumbers } from "../answers/numbers";
 import { allowShuffling } from "../answers/shuffling";
-import { explain, pairOf, setAnswer } from "../answers/without-options";
-import { fromMarkdown, fromPlain } from "../markup/convert";
-import { type Found, found, KINDS, letterOf, note } from "../model";
-import { nameOf, type Role, type Row } from "./columns";
+import { addExplanation, parsePair, setAnswer } from "../answers/without-options";
+import { convertMarkdown, convertPlainText } from "../markup/convert";
+import { createNote, createQuestion, type FoundQuestion, KINDS, toLetter } from "../model";
+import { normalizeHeader, type Role, type Row } from "./columns";
 
-export interface Layout {
+export interface TableLayout {
   header: string[];
   roles: Role[];
   columns: Partial<Record<Role, number[]>>;
@@ -25,21 +25,21 @@ export interface Layout {
   width: number;
   format: string;
   exact: boolean;
-  prefer?: Answer["prefer"];
+  prefer?: StatedAnswer["prefer"];
   fromZero?: boolean;
   /** The header leaves open whether the right answer is one of the options, or one more. */
   guessed?: boolean;
 }
 
 /** An apostrophe keeps a spreadsheet from computing a cell (csv.ts). */
-export function cellsOf({ cells }: Row, { columns, exact }: Layout, role: Role): string[] {
+export function getCells({ cells }: Row, { columns, exact }: TableLayout, role: Role): string[] {
   return (columns[role] ?? []).map((at) =>
     (cells[at] ?? "").trim().replace(exact ? /^'/ : /^'(?=[-=+@][^']*$)/, ""),
   );
 }
 
-const textOf = (row: Row, layout: Layout, role: Role, between = "\n"): string =>
-  cellsOf(row, layout, role).filter(Boolean).join(between);
+const joinCells = (row: Row, layout: TableLayout, role: Role, between = "\n"): string =>
+  getCells(row, layout, role).filter(Boolean).join(between);
 
 /** Ways to label options within a cell, each with a star that may mark one, and the label. */
 const LABELS = [
@@ -51,7 +51,9 @@ const LABELS = [
 const ORDERS = ["abcdefghij", "123456789", "абвгде", "أبجد"];
 
 /** The text before a list, and the list. */
-function takeList(cell: string): { stem: string; items: Typed[]; lettered: boolean } | undefined {
+function takeList(
+  cell: string,
+): { stem: string; items: RawOption[]; lettered: boolean } | undefined {
   for (const pattern of LABELS) {
     let labels: RegExpExecArray[] = [];
     for (const one of cell.matchAll(pattern)) {
@@ -60,7 +62,7 @@ function takeList(cell: string): { stem: string; items: Typed[]; lettered: boole
       else if (stands(0) && labels.length < 2) labels = [one];
     }
     if (labels.length < 2) continue;
-    const items = labels.map((one, at): Typed => {
+    const items = labels.map((one, at): RawOption => {
       const text = cell.slice(one.index + one[0].length, labels[at + 1]?.index).trim();
       return Object.assign(takeBox(text, false), { label: one[2] }, one[1] && { box: "x" });
     });
@@ -69,7 +71,7 @@ function takeList(cell: string): { stem: string; items: Typed[]; lettered: boole
   return undefined;
 }
 
-function listIn(cell: string): Typed[] {
+function splitList(cell: string): RawOption[] {
   const list = takeList(cell);
   if (list?.stem === "") return list.items;
   const quoted = /^\[\s*["'].*\]$/s.test(cell) && cell.match(/"[^"]*"|'[^']*'/g);
@@ -80,26 +82,31 @@ function listIn(cell: string): Typed[] {
 }
 
 /** Empty cells keep their place among the options, since the answer counts columns. */
-function partsOf(row: Row, layout: Layout): { stem: string; typed: Typed[]; value: string } {
-  const [stem, listed] = [textOf(row, layout, "question"), textOf(row, layout, "options")];
-  const [texts, columns = []] = [cellsOf(row, layout, "option"), layout.columns.option];
-  let value = textOf(row, layout, "right", ";");
+function splitRow(
+  row: Row,
+  layout: TableLayout,
+): { stem: string; typed: RawOption[]; value: string } {
+  const [stem, listed] = [joinCells(row, layout, "question"), joinCells(row, layout, "options")];
+  const [texts, columns = []] = [getCells(row, layout, "option"), layout.columns.option];
+  let value = joinCells(row, layout, "right", ";");
   if (layout.exact) return { stem, typed: texts.map((text) => ({ text })), value };
   // The answer may be its column's header.
-  const named = columns.findIndex((at) => layout.header[at] === value && nameOf(value) !== "");
-  if (named >= 0 && !texts.includes(value) && !/^\d+$/.test(value)) value = letterOf(named);
+  const named = columns.findIndex(
+    (at) => layout.header[at] === value && normalizeHeader(value) !== "",
+  );
+  if (named >= 0 && !texts.includes(value) && !/^\d+$/.test(value)) value = toLetter(named);
   // Or each option has a column that says whether it is right.
-  const ticks = cellsOf(row, layout, "right");
+  const ticks = getCells(row, layout, "right");
   if (
     ticks.length > 1 &&
     ticks.length === texts.length &&
     ticks.every((one) => isOn(one) || isOff(one))
   )
-    value = ticks.flatMap((one, at) => (isOn(one) ? [letterOf(at)] : [])).join(",");
+    value = ticks.flatMap((one, at) => (isOn(one) ? [toLetter(at)] : [])).join(",");
   if (texts.some(Boolean) || listed) {
     const labelled = texts.every(
       (text, at) =>
-        text === "" || (text[0]?.toUpperCase() === letterOf(at) && /^.[.)] /.test(text)),
+        text === "" || (text[0]?.toUpperCase() === toLetter(at) && /^.[.)] /.test(text)),
     );
     const typed = texts.map((text, at) =>
       Object.assign(takeBox(labelled ? text.slice(3) : text, false), {
@@ -108,37 +115,41 @@ function partsOf(row: Row, layout: Layout): { stem: string; typed: Typed[]; valu
     );
     return {
       stem,
-      typed: [...(texts.some(Boolean) ? typed : []), ...(listed ? listIn(listed) : [])],
+      typed: [...(texts.some(Boolean) ? typed : []), ...(listed ? splitList(listed) : [])],
       value,
     };
   }
   const end = stem.lastIndexOf("\n");
-  const below = end > 0 && answerIn(stem.slice(end + 1));
+  const below = end > 0 && parseAnswerLine(stem.slice(end + 1));
   if (below) value ||= below;
-  const list = textOf(row, layout, "wrong")
+  const list = joinCells(row, layout, "wrong")
     ? undefined
     : takeList(below ? stem.slice(0, end) : stem);
   // Numbers and bullets also count statements, so the answer must name one.
-  if (list?.stem && (list.lettered || (byText(value, list.items) ?? byPlace(value, list.items))))
+  if (
+    list?.stem &&
+    (list.lettered || (matchByText(value, list.items) ?? matchByLabel(value, list.items)))
+  )
     return { stem: list.stem, typed: list.items, value };
   return { stem, typed: [], value };
 }
 
 /** Beside such options, the answer "2" may be a number in its own right. */
-const amongNumbers = (value: string, options: Typed[]): boolean =>
+const isAmongNumericOptions = (value: string, options: RawOption[]): boolean =>
   /^\d+$/.test(value) && options.every(({ text }) => /^$|^\W?\d/.test(text));
 
 /** Whether "2" is a place or a text, and whether places start at 0, is decided for the whole column. */
-export function judgeAnswers(rows: Row[], layout: Layout, told: boolean): void {
+export function detectAnswerStyle(rows: Row[], layout: TableLayout, told: boolean): void {
   const seen = new Set<"place" | "number" | "text" | "both" | "zero" | "other">();
   for (const row of rows) {
-    const { value, typed } = partsOf(row, layout);
+    const { value, typed } = splitRow(row, layout);
     const options = typed.slice(0, 50);
     if (value === "" || !options.some(({ text }) => text)) continue;
-    const [place, text] = [byPlace(value, options), byText(value, options)];
+    const [place, text] = [matchByLabel(value, options), matchByText(value, options)];
     if (text) seen.add(place ? "both" : "text");
-    else if (place) seen.add(amongNumbers(value, options) ? "number" : "place");
-    else if (value === "0") seen.add(amongNumbers(value, options) ? "number" : "place").add("zero");
+    else if (place) seen.add(isAmongNumericOptions(value, options) ? "number" : "place");
+    else if (value === "0")
+      seen.add(isAmongNumericOptions(value, options) ? "number" : "place").add("zero");
     else seen.add(/^\(?\p{L}([.):]| -|$)/u.test(value) ? "both" : "other");
   }
   const places = seen.has("place") || (seen.has("number") && !seen.has("other"));
@@ -160,11 +171,11 @@ const isOn = (cell: string): boolean =>
 
 const isOff = (cell: string): boolean => FALSE.test(cell) || /^(0|n|non?|nein|لا|)$/i.test(cell);
 
-export function readRow(row: Row, layout: Layout): Found {
+export function readRow(row: Row, layout: TableLayout): FoundQuestion {
   const [{ line }, { exact }] = [row, layout];
-  const one = (role: Role) => textOf(row, layout, role);
-  const { stem, typed, value } = partsOf(row, layout);
-  const question = found(line, {
+  const one = (role: Role) => joinCells(row, layout, role);
+  const { stem, typed, value } = splitRow(row, layout);
+  const question = createQuestion(line, {
     exact,
     pictures: [...(row.pictures ?? [])],
     marking: one("marking"),
@@ -174,28 +185,28 @@ export function readRow(row: Row, layout: Layout): Found {
     layout.header[layout.roles.indexOf("time")]?.replace(/min\W*\d.*/is, "") ?? "",
   );
   setTime(question, one("time"), line, minutes ? 60 : 1);
-  const source = textOf(row, layout, "data", "") || one("picture");
+  const source = joinCells(row, layout, "data", "") || one("picture");
   if (source) pictures.push({ alt: one("alt"), source });
   const typing =
     layout.format === "Blooket" && row.cells.slice(7).some((cell) => /^typing$/i.test(cell.trim()));
   const kind = typing
     ? "short"
-    : (KINDS.find((name) => name === one("kind")) ?? kindOf(one("kind") || "choice"));
+    : (KINDS.find((name) => name === one("kind")) ?? parseKind(one("kind") || "choice"));
   // A separator without quotes has moved the cells, so the answer may stand where an option should.
   if (row.split && !typing && row.cells.slice(layout.width).some((cell) => cell.trim()))
-    notes.push(note("extraCells", line));
+    notes.push(createNote("extraCells", line));
   if (kind === undefined) {
     const other = /match|draw|categori|hotspot|label|drag|cloze/i.test(one("kind"));
-    notes.push(note(other ? "otherKind" : "badKind", line, one("kind")));
+    notes.push(createNote(other ? "otherKind" : "badKind", line, one("kind")));
   } else if (kind !== "usual") question.kind = kind;
   question.question = stem;
   question.unit = one("unit");
   question.strict = isOn(one("strict"));
-  if (exact) readOwn(question, row, layout, typed, value);
+  if (exact) readExportedAnswers(question, row, layout, typed, value);
   else readAnswers(question, row, layout, typed, value);
-  explain(question, one("explanation"));
+  addExplanation(question, one("explanation"));
   if (isOn(one("shuffled"))) allowShuffling(question);
-  if (!exact) convert(question, row.marked === true);
+  if (!exact) convertTexts(question, row.marked === true);
   return question;
 }
 
@@ -204,46 +215,54 @@ const MARKUP =
   /^```\w*$|(^|\s)\*\*\p{L}[^*]*[^*\s]\*\*(?![\p{L}\p{N}])|^<(p|b|strong)>.*[?؟？]\s*<\/\2>$/mu;
 
 /** Puts the question's texts into the small Markdown. */
-function convert(question: Found, marked: boolean): void {
+function convertTexts(question: FoundQuestion, marked: boolean): void {
   const rich = (text = "") =>
-    marked || MARKUP.test(text) ? fromMarkdown(text) : { text: fromPlain(text), pictures: [] };
+    marked || MARKUP.test(text)
+      ? convertMarkdown(text)
+      : { text: convertPlainText(text), pictures: [] };
   const stem = rich(question.question);
   question.question = stem.text;
   question.pictures.push(...stem.pictures);
   question.explanation = rich(question.explanation).text;
   for (const option of question.options) {
     const { text, pictures } = rich(option.text);
-    if (pictures.length > 0) question.notes.push(note("pictureOptions", question.line));
+    if (pictures.length > 0) question.notes.push(createNote("pictureOptions", question.line));
     Object.assign(option, { text }, option.match && { match: rich(option.match).text });
   }
 }
 
-function readOwn(question: Found, row: Row, layout: Layout, typed: Typed[], value: string): void {
-  const places = value === "" ? [] : byPlace(value, typed);
-  const matches = cellsOf(row, layout, "match");
-  if (!places) question.notes.push(note("unclearMark", question.line));
+function readExportedAnswers(
+  question: FoundQuestion,
+  row: Row,
+  layout: TableLayout,
+  typed: RawOption[],
+  value: string,
+): void {
+  const places = value === "" ? [] : matchByLabel(value, typed);
+  const matches = getCells(row, layout, "match");
+  if (!places) question.notes.push(createNote("unclearMark", question.line));
   question.options = typed.map(({ text }, at) => ({
     text,
     right: places?.includes(at) ?? false,
     match: matches[at],
   }));
   question.distractors = matches.filter((_, at) => !typed[at]?.text);
-  question.accepted = cellsOf(row, layout, "accepted").filter(Boolean);
+  question.accepted = getCells(row, layout, "accepted").filter(Boolean);
 }
 
 function readAnswers(
-  question: Found,
+  question: FoundQuestion,
   row: Row,
-  layout: Layout,
-  typed: Typed[],
+  layout: TableLayout,
+  typed: RawOption[],
   given: string,
 ): void {
   const { line, notes, kind } = question;
-  const filled = (role: Role) => cellsOf(row, layout, role).filter(Boolean);
+  const filled = (role: Role) => getCells(row, layout, role).filter(Boolean);
   const texts = typed.flatMap(({ text }) => text || []);
   const [rights, matches] = [
     [...filled("right"), ...filled("accepted")],
-    cellsOf(row, layout, "match"),
+    getCells(row, layout, "match"),
   ];
   const listed = texts.length > 0;
   const value =
@@ -254,17 +273,17 @@ function readAnswers(
     (texts.length < 2 || !value || layout.format !== "table");
   if (kind === "matching" || matches.some(Boolean)) {
     question.kind = "matching";
-    question.options = (listed ? typed : listIn(value)).map(({ text }, at) =>
-      Object.assign({ text, right: false }, matches[at] ? { match: matches[at] } : pairOf(text)),
+    question.options = (listed ? typed : splitList(value)).map(({ text }, at) =>
+      Object.assign({ text, right: false }, matches[at] ? { match: matches[at] } : parsePair(text)),
     );
     // Then the pairs may stand as they are shown, and not as they belong.
-    if (listed && value) notes.push(note("twoReadings", line, value));
+    if (listed && value) notes.push(createNote("twoReadings", line, value));
   } else if (kind === "ordering" || kind === "ranking")
-    readOrder(question, listed ? typed : listIn(value), listed ? value : "");
+    readOrder(question, listed ? typed : splitList(value), listed ? value : "");
   else if (filled("wrong").length > 0 && !written) {
     const wrong = filled("wrong").flatMap((cell) =>
       layout.columns.wrong?.length === 1 && /^\[["']|[\n|;]/.test(cell)
-        ? listIn(cell).map(({ text }) => text)
+        ? splitList(cell).map(({ text }) => text)
         : cell,
     );
     question.options = [...rights, ...wrong, ...texts].map((text, at) => ({
@@ -274,62 +293,76 @@ function readAnswers(
     question.shuffle = true;
   } else if (listed && !written) readChoice(question, typed, value || rights.join(";"), layout);
   else {
-    const answers = listed && byPlace(value, typed) ? texts : [...rights, ...texts];
-    readWritten(question, answers, filled("tolerance")[0]);
-    if (answers.length === 0 && !kind && layout.columns.option) notes.push(note("noOptions", line));
+    const answers = listed && matchByLabel(value, typed) ? texts : [...rights, ...texts];
+    readWrittenAnswers(question, answers, filled("tolerance")[0]);
+    if (answers.length === 0 && !kind && layout.columns.option)
+      notes.push(createNote("noOptions", line));
     return;
   }
   if (kind === "short" || kind === "number") question.kind = undefined;
-  if (layout.guessed && value) notes.push(note("twoReadings", line, given));
+  if (layout.guessed && value) notes.push(createNote("twoReadings", line, given));
   // A column with an unknown header may hold the answers.
   const unmarked = !question.kind && !question.options.some(({ right }) => right);
   if (unmarked && !layout.columns.right && filled("unknown").length > 0)
-    notes.push(note("noAnswer", line));
+    notes.push(createNote("noAnswer", line));
 }
 
-function readChoice(question: Found, typed: Typed[], value: string, { prefer }: Layout): void {
-  const [place, text] = [byPlace(value, typed), byText(value, typed)];
+function readChoice(
+  question: FoundQuestion,
+  typed: RawOption[],
+  value: string,
+  { prefer }: TableLayout,
+): void {
+  const [place, text] = [matchByLabel(value, typed), matchByText(value, typed)];
   const places = prefer === "place" || !text ? place : undefined;
   const doubtful =
     place &&
     (text
       ? !prefer && String(place) !== String(text)
-      : prefer !== "place" && amongNumbers(value, typed));
+      : prefer !== "place" && isAmongNumericOptions(value, typed));
   // Without its empty cells, an option is still known by its column's letter.
   const filled = typed
-    .map((one, at) => Object.assign(one, { label: text && !places ? undefined : letterOf(at) }))
+    .map((one, at) => Object.assign(one, { label: text && !places ? undefined : toLetter(at) }))
     .filter((one) => one.text);
-  const named = doubtful ? "" : (places?.map(letterOf).join(",") ?? value);
-  const answer: Answer = { value: named, line: question.line, prefer: places ? "place" : "text" };
-  question.options = settle(question, filled, value ? answer : undefined);
+  const named = doubtful ? "" : (places?.map(toLetter).join(",") ?? value);
+  const answer: StatedAnswer = {
+    value: named,
+    line: question.line,
+    prefer: places ? "place" : "text",
+  };
+  question.options = markCorrectOptions(question, filled, value ? answer : undefined);
 }
 
 /** Without an answer, the options stand in the right order. */
-function readOrder(question: Found, typed: Typed[], value: string): void {
+function readOrder(question: FoundQuestion, typed: RawOption[], value: string): void {
   const items = typed.filter(({ text }) => text);
   const list = value.replace(/ ?(?:-?>|→|<) ?| - /g, ";");
   const places = value
-    ? (byText(list, typed) ?? byPlace(list.replaceAll("-", ";"), typed))
+    ? (matchByText(list, typed) ?? matchByLabel(list.replaceAll("-", ";"), typed))
     : undefined;
   const named = [...new Set(places)].flatMap((at) => (typed[at]?.text ? typed[at] : []));
   const whole = named.length === items.length;
   if (value) question.kind = whole ? "ordering" : "ranking";
-  if (value && !whole) question.notes.push(note("unclearMark", question.line));
+  if (value && !whole) question.notes.push(createNote("unclearMark", question.line));
   question.options = (whole ? named : items).map(({ text }) => ({ text, right: false }));
   question.shuffle = question.kind === "ranking";
 }
 
-function readWritten(question: Found, answers: string[], tolerance: string | undefined): void {
+function readWrittenAnswers(
+  question: FoundQuestion,
+  answers: string[],
+  tolerance: string | undefined,
+): void {
   const { line, notes } = question;
   if (answers.length === 0) return;
   if (
     tolerance &&
-    setNumbers(
+    trySetNumbers(
       question,
       answers.map((one) => `${one} ± ${tolerance.replace(/^(±|\+\/?-) ?/, "")}`),
     )
   )
     return;
-  if (tolerance) notes.push(note("badKey", line, tolerance));
+  if (tolerance) notes.push(createNote("badKey", line, tolerance));
   setAnswer(question, answers, line);
 }

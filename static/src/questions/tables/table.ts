@@ -1,21 +1,29 @@
 /** Any table with a question in each row. */
 
-import { type Columns, last, letterOf, LIMITS, note, type Reading, Refused } from "../model";
 import {
+  type Columns,
+  createNote,
+  FileRefusedError,
+  last,
+  LIMITS,
+  type ReaderResult,
+  toLetter,
+} from "../model";
+import {
+  countColumns,
+  detectRoles,
+  EXPORT_HEADER,
   findHeader,
   isFilled,
   isHeader,
-  nameOf,
-  namesOption,
-  offered,
-  OWN_HEADER,
+  isOptionReference,
+  normalizeHeader,
   type Role,
-  rolesOf,
   type Row,
-  suggest,
-  widthOf,
+  suggestColumns,
+  toSelectableRole,
 } from "./columns";
-import { cellsOf, judgeAnswers, type Layout, readRow } from "./rows";
+import { detectAnswerStyle, getCells, readRow, type TableLayout } from "./rows";
 
 export type { Row };
 
@@ -29,16 +37,19 @@ const TEMPLATES = Object.entries({
 const SAMPLE = { rows: 8, columns: 100, chars: 200 };
 
 /** 1 for "Option 1", 10 for "Option A". */
-const placeOf = (header = ""): number =>
-  Number.parseInt(/(\d+|\b[a-t])$/i.exec(nameOf(header))?.[0] ?? "", 36);
+const parseOptionNumber = (header = ""): number =>
+  Number.parseInt(/(\d+|\b[a-t])$/i.exec(normalizeHeader(header))?.[0] ?? "", 36);
 
-function layoutOf(head: Row | undefined, rows: Row[], picked?: Columns): Layout {
+function detectLayout(head: Row | undefined, rows: Row[], picked?: Columns): TableLayout {
   const header = head?.cells.map((cell) => cell.trim()) ?? [];
-  const named = rolesOf(header);
-  const roles = Array.from({ length: Math.max(header.length, widthOf(rows)) }, (_, at): Role => {
-    const [own = "unknown", told = "unused"] = [named[at], picked?.roles[at]];
-    return picked && (own === "unknown" || told !== offered(own)) ? told : own;
-  });
+  const named = detectRoles(header);
+  const roles = Array.from(
+    { length: Math.max(header.length, countColumns(rows)) },
+    (_, at): Role => {
+      const [own = "unknown", told = "unused"] = [named[at], picked?.roles[at]];
+      return picked && (own === "unknown" || told !== toSelectableRole(own)) ? told : own;
+    },
+  );
   // Beside the question's text, "Question" may be its number.
   for (const [at, role] of roles.entries()) {
     const counts = ({ cells }: Row) => /^\s*(?:Q?\d+[.)]?)?\s*$/.test(cells[at] ?? "");
@@ -46,14 +57,14 @@ function layoutOf(head: Row | undefined, rows: Row[], picked?: Columns): Layout 
       roles[at] = "number";
     if (at === 0 && role === "unknown" && !header[at] && rows.every(counts)) roles[at] = "number";
   }
-  const columns: Layout["columns"] = {};
+  const columns: TableLayout["columns"] = {};
   for (const [at, role] of roles.entries()) {
     if (columns[role] && /^(time|kind|picture|marking|lesson|unit|tolerance)$/.test(role))
       roles[at] = "unused";
     (columns[roles[at] ?? role] ??= []).push(at);
   }
   // "Answer 2" is the second option, wherever its column stands.
-  const place = (at: number) => placeOf(header[at]);
+  const place = (at: number) => parseOptionNumber(header[at]);
   for (const some of [columns.option, columns.match])
     if (!some?.map(place).some(Number.isNaN)) some?.sort((a, b) => place(a) - place(b));
   return {
@@ -62,12 +73,12 @@ function layoutOf(head: Row | undefined, rows: Row[], picked?: Columns): Layout 
     columns,
     width: picked ? picked.roles.length : header.length,
     format: TEMPLATES.find(([, pattern]) => pattern.test(header.join("|")))?.[0] ?? "table",
-    exact: header.includes(OWN_HEADER),
+    exact: header.includes(EXPORT_HEADER),
   };
 }
 
 /** A reading that has the rows as its source, and no questions yet. */
-function listRows(rows: Row[]): Reading {
+function listRows(rows: Row[]): ReaderResult {
   const source = rows.filter(isFilled).map(({ line, cells }) => ({
     line,
     text: cells.flatMap((cell) => cell.trim().slice(0, LIMITS.questionChars) || []).join(" | "),
@@ -76,18 +87,18 @@ function listRows(rows: Row[]): Reading {
 }
 
 /** A table within a document. Undefined if it has no known header. */
-export function readTable(given: Row[]): Reading | undefined {
+export function readEmbeddedTable(given: Row[]): ReaderResult | undefined {
   const rows = given.filter(isFilled);
   const head = rows[findHeader(rows)];
-  return head && readBelow(rows, head.line).reading;
+  return head && readRowsBelowHeader(rows, head.line).reading;
 }
 
 /** A table that is all of a file or sheet. The teacher is asked unless its header says enough. */
-export function readSheet(given: Row[], sheet: string, picked?: Columns): Reading {
+export function readSheet(given: Row[], sheet: string, picked?: Columns): ReaderResult {
   const rows = given.filter(isFilled);
   const at = findHeader(rows);
   const header = picked?.header ?? rows[at]?.line;
-  const read = header === undefined ? undefined : readBelow(rows, header, picked);
+  const read = header === undefined ? undefined : readRowsBelowHeader(rows, header, picked);
   const sample = rows.slice(0, at + 1 + SAMPLE.rows).map(({ line, cells }) => ({
     line,
     cells: cells.slice(0, SAMPLE.columns).map((cell) => cell.slice(0, SAMPLE.chars)),
@@ -97,20 +108,21 @@ export function readSheet(given: Row[], sheet: string, picked?: Columns): Readin
       ...read.reading,
       table: { roles: read.roles, header: header ?? 0, sheet, sure: true, sample },
     };
-  const table = { ...suggest(sample.slice(Math.max(0, at))), sheet, sure: false, sample };
-  return { ...listRows(rows), notes: [note("noHeader", 0)], table };
+  const table = { ...suggestColumns(sample.slice(Math.max(0, at))), sheet, sure: false, sample };
+  return { ...listRows(rows), notes: [createNote("noHeader", 0)], table };
 }
 
-function readBelow(rows: Row[], header: number, picked?: Columns) {
+function readRowsBelowHeader(rows: Row[], header: number, picked?: Columns) {
   const reading = listRows(rows);
   const head = rows.find(({ line }) => line === header);
   const sections = [{ head, body: [] as Row[] }];
-  const [first, own] = [String(head?.cells).toLowerCase(), head?.cells.includes(OWN_HEADER)];
+  const [first, own] = [String(head?.cells).toLowerCase(), head?.cells.includes(EXPORT_HEADER)];
   for (const row of rows.filter(({ line }) => line > header)) {
     // Printouts repeat the header, and a further part may have other columns.
     const same = String(row.cells).toLowerCase() === first;
     if (same && sections.length === 1) reading.frame.push(row.line);
-    else if (same || (!picked && !own && startsPart(row))) sections.push({ head: row, body: [] });
+    else if (same || (!picked && !own && isSectionHeader(row)))
+      sections.push({ head: row, body: [] });
     else last(sections)?.body.push(row);
   }
   const layouts = sections.map((one) => readSection(reading, one.head, one.body, picked));
@@ -119,21 +131,21 @@ function readBelow(rows: Row[], header: number, picked?: Columns) {
   for (const [at, { line, text }] of reading.source.entries())
     if (line < header && (reading.format !== "table" || (at < 3 && !/[?؟？]/.test(text))))
       reading.frame.push(line);
-  const roles = layouts[0]?.roles.slice(0, SAMPLE.columns).map(offered) ?? [];
-  return { reading, roles, sure: isClear(layouts[0], sections[0]?.body ?? []) };
+  const roles = layouts[0]?.roles.slice(0, SAMPLE.columns).map(toSelectableRole) ?? [];
+  return { reading, roles, sure: isLayoutCertain(layouts[0], sections[0]?.body ?? []) };
 }
 
-const startsPart = (row: Row): boolean =>
-  !/[?؟？]/.test(row.cells.join("")) && isHeader(row) && rolesOf(row.cells).includes("right");
+const isSectionHeader = (row: Row): boolean =>
+  !/[?؟？]/.test(row.cells.join("")) && isHeader(row) && detectRoles(row.cells).includes("right");
 
 /** Not if columns with unknown headers may hold the options, or the answers. */
-function isClear(layout: Layout | undefined, rows: Row[]): boolean {
+function isLayoutCertain(layout: TableLayout | undefined, rows: Row[]): boolean {
   const { unknown = [], right = [], option, options, wrong } = layout?.columns ?? {};
   const often = (test: (row: Row) => unknown) => rows.filter(test).length > rows.length / 2;
   const filled = unknown.filter((at) => often(({ cells }) => cells[at]?.trim()));
-  const names = (at: number) => often((row) => namesOption(row, at));
+  const names = (at: number) => often((row) => isOptionReference(row, at));
   // Letters and numbers would name other options if one's header was not understood.
-  const places = option?.map((at) => placeOf(layout?.header[at])) ?? [];
+  const places = option?.map((at) => parseOptionNumber(layout?.header[at])) ?? [];
   const gap = places.slice(0, 9).some((place, at) => place > at + 1 && place !== at + 10);
   if (gap && filled.length > 0) return false;
   if (option ?? options ?? wrong) return right.length > 0 || !filled.some(names);
@@ -141,16 +153,16 @@ function isClear(layout: Layout | undefined, rows: Row[]): boolean {
 }
 
 function readSection(
-  reading: Reading,
+  reading: ReaderResult,
   head: Row | undefined,
   rows: Row[],
   picked?: Columns,
-): Layout {
-  const layout = layoutOf(head, rows, picked);
+): TableLayout {
+  const layout = detectLayout(head, rows, picked);
   const line = head?.line ?? 0;
   reading.frame.push(line);
   const body = rows.filter((row) => {
-    const has = (role: Role) => cellsOf(row, layout, role).some(Boolean);
+    const has = (role: Role) => getCells(row, layout, role).some(Boolean);
     // Templates prepare their empty rows, Quizizz explains its columns, and chats add a fence.
     const idle =
       row.cells.join("").trim() === "```" ||
@@ -158,24 +170,24 @@ function readSection(
         (cell, at) =>
           !cell.trim() || (/^(number|time|kind)$/.test(layout.roles[at] ?? "") && cell.length < 20),
       ) ||
-      /^Text of the question\s+\(required\)/i.test(cellsOf(row, layout, "question")[0] ?? "");
+      /^Text of the question\s+\(required\)/i.test(getCells(row, layout, "question")[0] ?? "");
     if (idle) reading.frame.push(row.line);
     return !idle && (has("question") || has("option") || has("options") || has("right"));
   });
   if (reading.found.length + body.length > LIMITS.questions)
-    throw new Refused("tooMany", LIMITS.questions);
+    throw new FileRefusedError("tooMany", LIMITS.questions);
   const whole = body.filter(
     ({ split, cells }) => !split || !cells.slice(layout.width).join("").trim(),
   );
   layout.roles.forEach((role, at) => {
     if (/^un(known|used)$/.test(role) && whole.some(({ cells }) => cells[at]?.trim()))
       reading.notes.push(
-        note("column", line, layout.header[at] || (at < 26 ? letterOf(at) : at + 1)),
+        createNote("column", line, layout.header[at] || (at < 26 ? toLetter(at) : at + 1)),
       );
   });
-  if (!layout.exact) judgeAnswers(whole, layout, picked !== undefined);
-  if (layout.fromZero) reading.notes.push(note("fromZero", line));
-  reading.title ||= (body[0] && cellsOf(body[0], layout, "lesson")[0]) ?? "";
+  if (!layout.exact) detectAnswerStyle(whole, layout, picked !== undefined);
+  if (layout.fromZero) reading.notes.push(createNote("fromZero", line));
+  reading.title ||= (body[0] && getCells(body[0], layout, "lesson")[0]) ?? "";
   for (const row of body) reading.found.push(readRow(row, layout));
   return layout;
 }

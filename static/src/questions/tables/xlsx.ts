@@ -2,7 +2,15 @@
 
 import ssf from "ssf";
 
-import { all, child, children, partOf, relations, type Tag, textOf } from "../files/xml";
+import {
+  findAll,
+  findChild,
+  findChildren,
+  getText,
+  readOfficePart,
+  readRelationships,
+  type Tag,
+} from "../files/xml";
 import type { InputFile } from "../model";
 import type { Row } from "./columns";
 
@@ -11,25 +19,25 @@ const BOOK = "xl/workbook.xml";
 const COLUMNS = 500;
 
 export function readSheets(files: InputFile[]): { name: string; hidden: boolean; rows: Row[] }[] {
-  const paths = relations(files, BOOK);
-  const book = partOf(files, BOOK);
-  const strings = all(partOf(files, "xl/sharedStrings.xml"), "si").map(stringOf);
-  const styles = partOf(files, "xl/styles.xml");
+  const paths = readRelationships(files, BOOK);
+  const book = readOfficePart(files, BOOK);
+  const strings = findAll(readOfficePart(files, "xl/sharedStrings.xml"), "si").map(readString);
+  const styles = readOfficePart(files, "xl/styles.xml");
   const own = new Map(
-    all(styles, "numfmt").map(({ attributes }) => [
+    findAll(styles, "numfmt").map(({ attributes }) => [
       attributes["numfmtid"],
       attributes["formatcode"],
     ]),
   );
-  const formats = children(all(styles, "cellxfs")[0]).map(
+  const formats = findChildren(findAll(styles, "cellxfs")[0]).map(
     ({ attributes: { numfmtid } }) => own.get(numfmtid) ?? Number(numfmtid ?? 0),
   );
-  const date1904 = /^(1|true)$/.test(all(book, "workbookpr")[0]?.attributes["date1904"] ?? "");
+  const date1904 = /^(1|true)$/.test(findAll(book, "workbookpr")[0]?.attributes["date1904"] ?? "");
 
   function shown(cell: Tag): string {
-    const value = textOf(child(cell, "v"));
+    const value = getText(findChild(cell, "v"));
     const { t: type = "n", s: style = 0 } = cell.attributes;
-    if (type === "inlineStr") return stringOf(cell);
+    if (type === "inlineStr") return readString(cell);
     if (value === "") return "";
     if (type === "s") return strings[Number(value)] ?? "";
     if (type === "b") return value === "1" ? "TRUE" : "FALSE";
@@ -42,33 +50,35 @@ export function readSheets(files: InputFile[]): { name: string; hidden: boolean;
     }
   }
 
-  return all(book, "sheet").map(({ attributes }) => ({
+  return findAll(book, "sheet").map(({ attributes }) => ({
     name: attributes["name"] ?? "",
     hidden: /hidden/i.test(attributes["state"] ?? ""),
-    rows: all(partOf(files, paths.get(attributes["id"]) ?? ""), "row").map((row, index) => {
-      const cells: string[] = [];
-      let column = -1;
-      for (const cell of children(row, "c")) {
-        const letters = /^[A-Z]+/.exec(cell.attributes["r"] ?? "")?.[0];
-        column = letters
-          ? Array.from(letters).reduce((sum, one) => sum * 26 + one.charCodeAt(0) - 64, 0) - 1
-          : column + 1;
-        if (cell.children.length > 0)
-          cells[Math.min(column, Math.max(COLUMNS, cells.length))] = shown(cell);
-      }
-      return {
-        line: Number(row.attributes["r"]) || index + 1,
-        cells: Array.from(cells, (one?: string) => one ?? ""),
-      };
-    }),
+    rows: findAll(readOfficePart(files, paths.get(attributes["id"]) ?? ""), "row").map(
+      (row, index) => {
+        const cells: string[] = [];
+        let column = -1;
+        for (const cell of findChildren(row, "c")) {
+          const letters = /^[A-Z]+/.exec(cell.attributes["r"] ?? "")?.[0];
+          column = letters
+            ? Array.from(letters).reduce((sum, one) => sum * 26 + one.charCodeAt(0) - 64, 0) - 1
+            : column + 1;
+          if (cell.children.length > 0)
+            cells[Math.min(column, Math.max(COLUMNS, cells.length))] = shown(cell);
+        }
+        return {
+          line: Number(row.attributes["r"]) || index + 1,
+          cells: Array.from(cells, (one?: string) => one ?? ""),
+        };
+      },
+    ),
   }));
 }
 
 /** `rPh` holds the reading of Japanese text, which Excel does not show. */
-function stringOf(tag: Tag): string {
-  return all(tag, /^(t|rph)$/)
+function readString(tag: Tag): string {
+  return findAll(tag, /^(t|rph)$/)
     .filter(({ name }) => name === "t")
-    .map(textOf)
+    .map(getText)
     .join("")
     .replace(/_x([0-9A-F]{4})_/gi, (_, code: string) =>
       String.fromCharCode(Number.parseInt(code, 16)),

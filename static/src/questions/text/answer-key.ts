@@ -1,42 +1,43 @@
 /** An answer key: a list, after some questions, that has their numbers again. */
 
-import { answerIn } from "../answers/correct-options";
-import { asks, isKeyTitle } from "../answers/keywords";
-import { isTruth } from "../answers/without-options";
+import { parseAnswerLine } from "../answers/correct-options";
+import { isKeyTitle, looksLikeQuestion } from "../answers/keywords";
+import { isTrueOrFalse } from "../answers/without-options";
 import { last } from "../model";
-import { type Block, isAnswered, isFirst, isOpen, isOption } from "./blocks";
-import { linksIn } from "./matching-and-ordering";
+import { type Block, hasFirstLetter, isAnswered, isOption, isStemOpen } from "./blocks";
+import { parseLinks } from "./matching-and-ordering";
 import type { Token } from "./tokenize";
 
-interface Entry {
+interface KeyEntry {
   number: number;
   value: string;
 }
 
-const unstyled = (text: string): string => text.replace(/\*\*|[\uFDD0\uFDD1]/g, "");
+const stripEmphasis = (text: string): string => text.replace(/\*\*|[\uFDD0\uFDD1]/g, "");
 const ENTRY =
   /^(?:\p{L}{1,9}\.? ?)?\(?(\d{1,5})(?:\s*[|.):：=–—→、．-]+|\s|$|(?=[A-H]+\b))\s*(.*)$/su;
 const LETTER = /^\(?(?:[A-H]{1,5}|[a-hа-еА-Еأبجد])(?:[.)]?(?:$|\n)|\)|[.:,] |\s[-–—(])/u;
-const cellsOf = (row = ""): string[] =>
-  unstyled(row)
+const splitCells = (row = ""): string[] =>
+  stripEmphasis(row)
     .replace(/^\||\|$/g, "")
     .split("|")
     .map((cell) => cell.trim());
 
-const across = (one: Token | undefined) => /^\|[^|]*(\| *\d+ *){2,100}\|?$/.test(one?.raw ?? "");
+const isRowOfNumbers = (one: Token | undefined) =>
+  /^\|[^|]*(\| *\d+ *){2,100}\|?$/.test(one?.raw ?? "");
 
-function entriesAt(tokens: Token[], at: number): Entry[] {
+function parseEntriesAt(tokens: Token[], at: number): KeyEntry[] {
   const token = tokens[at];
   if (!token || token.type === "code" || token.section) return [];
   const row = token.raw.startsWith("|");
   // A table may run across.
   const above = tokens[/^[|:\s-]+$/.test(tokens[at - 1]?.raw ?? "") ? at - 2 : at - 1];
-  if (row && across(above) && /\p{L}/u.test(token.raw))
-    return cellsOf(token.raw)
-      .map((value, column) => ({ number: Number(cellsOf(above?.raw)[column]), value }))
+  if (row && isRowOfNumbers(above) && /\p{L}/u.test(token.raw))
+    return splitCells(token.raw)
+      .map((value, column) => ({ number: Number(splitCells(above?.raw)[column]), value }))
       .filter(({ number }) => number > 0);
-  if (across(token)) return [];
-  const text = unstyled(token.type === "answer" ? token.text : token.raw).replace(
+  if (isRowOfNumbers(token)) return [];
+  const text = stripEmphasis(token.type === "answer" ? token.text : token.raw).replace(
     /^(?:[|#>\s]|[-*•] )+/,
     "",
   );
@@ -50,10 +51,10 @@ function entriesAt(tokens: Token[], at: number): Entry[] {
       : [];
   });
   if (ranges.length > 0) return ranges;
-  const entryOf = (part: string): Entry[] => {
+  const entryOf = (part: string): KeyEntry[] => {
     const [, number, value = ""] = ENTRY.exec(part.replace(/[\s|]{1,40}$/, "")) ?? [];
     return number
-      ? [{ number: Number(number), value: row ? cellsOf(value).join("\n") : value }]
+      ? [{ number: Number(number), value: row ? splitCells(value).join("\n") : value }]
       : [];
   };
   const parts = text.split(
@@ -79,13 +80,13 @@ function beginsQuestion(tokens: Token[], at: number): boolean {
   const [first, second] = tokens.slice(from, from + 2);
   if (!first || !isOption(first) || second?.type !== first.type) return false;
   return first.type === "letter"
-    ? isFirst(first)
+    ? hasFirstLetter(first)
     : first.box !== undefined || /[?؟？]\W*$/.test(tokens[from - 1]?.raw ?? "");
 }
 
 const hasOptions = ({ options }: Block): boolean => options.length > 0;
 
-export class Keys {
+export class AnswerKeyReader {
   /** The questions since the last key, by their numbers. Sections may each count from 1. */
   private readonly numbered = new Map<number, Block[]>();
   private unnumbered: Block[] = [];
@@ -113,10 +114,10 @@ export class Keys {
       const entries =
         inner || (current && /^\p{L}*\s?\d+ \p{Ll}{2}/u.test(token.raw))
           ? []
-          : entriesAt(tokens, end);
+          : parseEntriesAt(tokens, end);
       // A number that comes again with a new question has ended the key.
       const again = entries.find(({ number, value }) => taken.has(number) && /[?؟？]$/.test(value));
-      if (again && unstyled(waiting(again.number)?.stem[0]?.text ?? "") !== again.value) break;
+      if (again && stripEmphasis(waiting(again.number)?.stem[0]?.text ?? "") !== again.value) break;
       if (entries.some(({ number }) => waiting(number))) {
         for (const { number, value } of entries) {
           // A letter passes over numbered instructions.
@@ -134,7 +135,7 @@ export class Keys {
           current?.key.push({ ...token, text: value });
         }
       } else if (entries.length > 0) {
-        if (asks(token.text) || tokens[end + 1]?.type === "answer") break;
+        if (looksLikeQuestion(token.text) || tokens[end + 1]?.type === "answer") break;
         if (entries[0] && (!current || LETTER.test(token.text)))
           taken.set(entries[0].number, Infinity);
         current = undefined;
@@ -144,7 +145,7 @@ export class Keys {
         (token.type !== "text" ||
           (token.apart && !/[.!]$/.test(token.raw) && last(current?.key ?? [])?.text !== ""))
       ) {
-        const [next] = entriesAt(tokens, this.afterTitles(end));
+        const [next] = parseEntriesAt(tokens, this.afterTitles(end));
         if (!next || !(waiting(next.number) ?? LETTER.test(next.value))) break;
         current = undefined;
         if (token.type !== "text") this.frame.push(token);
@@ -168,7 +169,8 @@ export class Keys {
       const own = Number(one.stem[0]?.label);
       if (own >= 0) {
         if (!this.numbered.get(own)?.push(one)) this.numbered.set(own, [one]);
-      } else if (one.options.length > 0 || asks(one.stem[0]?.text ?? "")) this.unnumbered.push(one);
+      } else if (one.options.length > 0 || looksLikeQuestion(one.stem[0]?.text ?? ""))
+        this.unnumbered.push(one);
       else if (one === last(this.blocks)) break;
     }
     return this.numbered.size > 0
@@ -179,7 +181,7 @@ export class Keys {
   private afterTitles(from: number): number {
     let at = from;
     for (let token = this.tokens[at]; token && at < from + 6; token = this.tokens[++at])
-      if (!isTitle(token) || entriesAt(this.tokens, at)[0]?.value) break;
+      if (!isTitle(token) || parseEntriesAt(this.tokens, at)[0]?.value) break;
     return at;
   }
 
@@ -187,8 +189,8 @@ export class Keys {
   private namesOptions(from: number): boolean {
     for (let at = from; at < from + 30; at++) {
       const token = this.tokens[at];
-      if (token?.type !== "number" || asks(token.text)) break;
-      const [entry] = entriesAt(this.tokens, at);
+      if (token?.type !== "number" || looksLikeQuestion(token.text)) break;
+      const [entry] = parseEntriesAt(this.tokens, at);
       if (
         entry &&
         LETTER.test(entry.value) &&
@@ -205,7 +207,7 @@ export class Keys {
     const [token, current, before] = [tokens[from], last(blocks), blocks[blocks.length - 2]];
     if (!token || !current || !before || token.type === "letter") return undefined;
     const at = this.afterTitles(from);
-    const entries = beginsQuestion(tokens, at) ? [] : entriesAt(tokens, at);
+    const entries = beginsQuestion(tokens, at) ? [] : parseEntriesAt(tokens, at);
     const [entry] = entries;
     const [question] = entry ? this.questions(entry.number) : [];
     if (!entry || !question) return undefined;
@@ -215,11 +217,11 @@ export class Keys {
     const counted = [...current.stem.slice(1), ...(current.options[0] ?? [])].some(({ raw }) =>
       /^[|\s]*1[.)]/.test(raw),
     );
-    if (own && token.type === "answer" && counted && linksIn(token.text)) return undefined;
+    if (own && token.type === "answer" && counted && parseLinks(token.text)) return undefined;
     if (
       own &&
       (question === current
-        ? counted || (isOpen(current) && (at === from || tokens[at + 1]?.label === "2"))
+        ? counted || (isStemOpen(current) && (at === from || tokens[at + 1]?.label === "2"))
         : !token.raw.startsWith("#") && isAnswered(before) && isAnswered(question))
     )
       return undefined;
@@ -231,15 +233,15 @@ export class Keys {
           : undefined;
     if (token.type === "answer")
       return entries.length > 1 && !isAnswered(question) ? at : undefined;
-    const value = answerIn(entry.value) ?? entry.value;
+    const value = parseAnswerLine(entry.value) ?? entry.value;
     const candidates = this.questions(entry.number).slice(0, 20);
     const answers =
       candidates.some(({ options }) =>
-        options.length > 0 ? LETTER.test(value) : isTruth(value),
+        options.length > 0 ? LETTER.test(value) : isTrueOrFalse(value),
       ) ||
       (at > from && this.namesOptions(at));
     const repeats = at > from && question.options.some(([one]) => one.text === value);
-    const listing = isOpen(current)
+    const listing = isStemOpen(current)
       ? at === from || (token.type === "text" && !token.apart) || question === current
       : at === from && counted;
     const sentence = token.type === "text" && at > from && token.raw.endsWith(".");
@@ -247,7 +249,7 @@ export class Keys {
       !listing &&
       !sentence &&
       question.options[0]?.[0].type !== "number" &&
-      !asks(value)
+      !looksLikeQuestion(value)
       ? at
       : undefined;
   }

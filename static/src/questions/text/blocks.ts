@@ -1,6 +1,6 @@
 /** The lines of one question, while outline.ts is collecting them. */
 
-import { asks } from "../answers/keywords";
+import { looksLikeQuestion } from "../answers/keywords";
 import { last } from "../model";
 import type { Token } from "./tokenize";
 
@@ -21,7 +21,7 @@ export interface Block {
   closed: boolean;
 }
 
-export const block = (stem: Token[], closed = false): Block => ({
+export const createBlock = (stem: Token[], closed = false): Block => ({
   stem,
   options: [],
   settings: [],
@@ -37,22 +37,22 @@ export const isOption = (token: Token | undefined): boolean =>
 
 export const isContent = ({ type }: Token): boolean => /^(text|code|picture|quote)$/.test(type);
 
-export const isOpen = (one: Block): boolean =>
+export const isStemOpen = (one: Block): boolean =>
   !one.closed && one.options.length === 0 && one.stem.length > 0;
 
 export const isAnswered = ({ settings }: Block): boolean =>
   settings.some(({ type }) => type === "answer");
 
-export const isFirst = ({ label }: Token): boolean => /^[aаأ]$/i.test(label ?? "");
+export const hasFirstLetter = ({ label }: Token): boolean => /^[aаأ]$/i.test(label ?? "");
 
-export const asText = (token: Token): Token => ({ ...token, type: "text", text: token.raw });
+export const toTextToken = (token: Token): Token => ({ ...token, type: "text", text: token.raw });
 
 /** A text such as "A" or ":" only holds the place of what stands below it. */
 export const isPlaceholder = (text: string): boolean =>
   /^(?:[A-Za-z][.:)]?|[:.\u00AD\u200B-\u200F]*|&shy;|&nbsp;)$/.test(text);
 
 /** The end of some left-over lines that may be the next question: a paragraph, and what it introduces. */
-export function lastParagraph(rest: Token[]): Token[] {
+export function findLastParagraph(rest: Token[]): Token[] {
   let from = rest.length;
   let worded = false;
   for (
@@ -73,7 +73,7 @@ export function lastParagraph(rest: Token[]): Token[] {
       (separate ||
         (token.type !== "text" &&
           next?.apart &&
-          asks(next.text) &&
+          looksLikeQuestion(next.text) &&
           rest[from - 2]?.type !== "text"))
     )
       break;
@@ -89,18 +89,23 @@ export function lastParagraph(rest: Token[]): Token[] {
 }
 
 /** Makes the end of the current block's rest the stem of a new one. */
-export function begin(blocks: Block[], stem: Token[]): void {
+export function startBlockFromRest(blocks: Block[], stem: Token[]): void {
   const before = last(blocks);
   if (!before) return;
-  const next = block(stem);
+  const next = createBlock(stem);
   before.rest.length -= stem.length;
   const own = ({ line }: Token) => line >= (stem[0]?.line ?? Infinity);
   next.settings = before.settings.filter(own);
   before.settings = before.settings.filter((one) => !own(one));
   // A heading above several questions is not part of the first.
   const [head, second] = before.stem;
-  if (head?.type === "heading" && head.label === undefined && second && !asks(head.text)) {
-    blocks.splice(-1, 0, block(before.stem.splice(0, 1)));
+  if (
+    head?.type === "heading" &&
+    head.label === undefined &&
+    second &&
+    !looksLikeQuestion(head.text)
+  ) {
+    blocks.splice(-1, 0, createBlock(before.stem.splice(0, 1)));
   }
   blocks.push(next);
 }

@@ -1,14 +1,28 @@
 /** Word documents. Paragraphs become the lines of a text, with the numbers and letters that Word shows. */
 
-import { all, child, children, partOf, relations, type Tag, textOf } from "../files/xml";
-import { BOLD, ITALIC, MATHS, raised } from "../markup/convert";
-import { fromOmml } from "../markup/formulas";
-import { type Columns, type InputFile, type Picture, type Reading, Refused } from "../model";
-import { readSheet, readTable, type Row } from "../tables/table";
-import { readText, sourceOf } from "./read";
+import {
+  findAll,
+  findChild,
+  findChildren,
+  getText,
+  readOfficePart,
+  readRelationships,
+  type Tag,
+} from "../files/xml";
+import { BOLD, convertScript, ITALIC, MATHS } from "../markup/convert";
+import { convertOmml } from "../markup/formulas";
+import {
+  type Columns,
+  FileRefusedError,
+  type InputFile,
+  type Picture,
+  type ReaderResult,
+} from "../model";
+import { readEmbeddedTable, readSheet, type Row } from "../tables/table";
+import { listSourceLines, readText } from "./read";
 import type { Line } from "./tokenize";
 
-interface Document {
+interface DocumentState {
   targets: Map<string | undefined, string>;
   styles: Map<string | undefined, Tag>;
   /** Counts a paragraph, and returns its label. */
@@ -26,30 +40,33 @@ interface Run {
   styles: string[];
 }
 
-const value = (tag: Tag | undefined, name: string): string | undefined =>
-  child(tag, name)?.attributes["val"];
+const getValue = (tag: Tag | undefined, name: string): string | undefined =>
+  findChild(tag, name)?.attributes["val"];
 
-export function readDocx(files: InputFile[], path: string, picked?: Columns): Reading {
-  const body = all(partOf(files, path), "body")[0];
-  if (!body) throw new Refused("damaged");
-  const document: Document = {
-    targets: relations(files, path),
+export function readDocx(files: InputFile[], path: string, picked?: Columns): ReaderResult {
+  const body = findAll(readOfficePart(files, path), "body")[0];
+  if (!body) throw new FileRefusedError("damaged");
+  const document: DocumentState = {
+    targets: readRelationships(files, path),
     styles: new Map(
-      all(partOf(files, "word/styles.xml"), "style").map((one) => [one.attributes["styleid"], one]),
+      findAll(readOfficePart(files, "word/styles.xml"), "style").map((one) => [
+        one.attributes["styleid"],
+        one,
+      ]),
     ),
-    label: labeller(partOf(files, "word/numbering.xml")),
+    label: createLabeller(readOfficePart(files, "word/numbering.xml")),
     count: 0,
     wide: [],
     inWide: new Set(),
   };
   const lines: Line[] = [];
-  const tables: Reading[] = [];
-  for (const part of partsOf(body)) {
-    const own = part.name === "p" ? linesOf(part, document) : readGrid(part, document);
+  const tables: ReaderResult[] = [];
+  for (const part of listParagraphsAndTables(body)) {
+    const own = part.name === "p" ? readParagraph(part, document) : readWordTable(part, document);
     if (Array.isArray(own)) for (const line of own) lines.push(line);
     else tables.push(own);
   }
-  const text = readText(fenced(lines));
+  const text = readText(addCodeFences(lines));
   const found = [text, ...tables].flatMap((one) => one.found).sort((a, b) => a.line - b.line);
   // If a table is most of the document, and is not understood as text, the teacher picks its columns.
   const cells = document.wide.flatMap((row) => row.cells).filter(Boolean);
@@ -63,7 +80,7 @@ export function readDocx(files: InputFile[], path: string, picked?: Columns): Re
   ) {
     const sheet = readSheet(document.wide, "", picked);
 
-    const around = sourceOf(lines.filter((line) => !document.inWide.has(line.number)));
+    const around = listSourceLines(lines.filter((line) => !document.inWide.has(line.number)));
     return {
       ...sheet,
       format: "Word",
@@ -75,7 +92,7 @@ export function readDocx(files: InputFile[], path: string, picked?: Columns): Re
     title: text.title,
     found,
     notes: [text, ...tables].flatMap(({ notes }) => notes),
-    source: [...sourceOf(lines), ...tables.flatMap(({ source }) => source)].sort(
+    source: [...listSourceLines(lines), ...tables.flatMap(({ source }) => source)].sort(
       (a, b) => a.line - b.line,
     ),
     frame: [text, ...tables].flatMap(({ frame }) => frame),
@@ -83,26 +100,28 @@ export function readDocx(files: InputFile[], path: string, picked?: Columns): Re
 }
 
 /** Paragraphs and tables. Those of a text box follow the one that holds it. */
-function partsOf(parent: Tag): Tag[] {
-  return all(parent, /^(p|tbl)$/).flatMap((part) =>
+function listParagraphsAndTables(parent: Tag): Tag[] {
+  return findAll(parent, /^(p|tbl)$/).flatMap((part) =>
     [part].concat(
-      all(part, /^(txbxcontent|fallback)$/).flatMap((box) =>
-        box.name === "fallback" ? [] : partsOf(box),
+      findAll(part, /^(txbxcontent|fallback)$/).flatMap((box) =>
+        box.name === "fallback" ? [] : listParagraphsAndTables(box),
       ),
     ),
   );
 }
 
-const numbered = (cells: (string | undefined)[] = []) =>
+const areNumbers = (cells: (string | undefined)[] = []) =>
   cells.length > 1 && cells.slice(1).every((cell) => /^\d+\.?$/.test(cell ?? ""));
 
-const lettered = (cells: (string | undefined)[] = []) =>
+const areLetters = (cells: (string | undefined)[] = []) =>
   cells.slice(1).every((cell) => /^[A-H]?$/i.test(cell ?? ""));
 
 /** A table with headers holds questions. Any other only lays out the text. */
-function readGrid(table: Tag, document: Document): Reading | Line[] {
-  const grid = all(table, "tr").map((row) =>
-    all(row, "tc").map((cell) => all(cell, "p").flatMap((one) => linesOf(one, document))),
+function readWordTable(table: Tag, document: DocumentState): ReaderResult | Line[] {
+  const grid = findAll(table, "tr").map((row) =>
+    findAll(row, "tc").map((cell) =>
+      findAll(cell, "p").flatMap((one) => readParagraph(one, document)),
+    ),
   );
   const rows = grid.map((cells): Row => ({
     line: cells[0]?.[0]?.number ?? 0,
@@ -112,11 +131,11 @@ function readGrid(table: Tag, document: Document): Reading | Line[] {
   }));
   const texts = rows.map(({ cells }) => cells.map((cell) => cell.trim()));
   // An answer key runs down or across.
-  const down = numbered(texts.map(([first]) => first));
+  const down = areNumbers(texts.map(([first]) => first));
   const isKey =
-    (numbered(texts[0]) && lettered(texts[1])) ||
-    (down && lettered(texts.map(([, second]) => second)));
-  const read = isKey || (down && texts[0]?.length === 2) ? undefined : readTable(rows);
+    (areNumbers(texts[0]) && areLetters(texts[1])) ||
+    (down && areLetters(texts.map(([, second]) => second)));
+  const read = isKey || (down && texts[0]?.length === 2) ? undefined : readEmbeddedTable(rows);
   if (read) return read;
   if (isKey)
     return rows.map(({ line }, at) => ({ number: line, text: `| ${texts[at]?.join(" | ")} |` }));
@@ -139,54 +158,57 @@ function readGrid(table: Tag, document: Document): Reading | Line[] {
   });
 }
 
-function labeller(numbering: Tag | undefined): Document["label"] {
+function createLabeller(numbering: Tag | undefined): DocumentState["label"] {
   const abstracts = new Map(
-    all(numbering, "abstractnum").map((one) => [one.attributes["abstractnumid"], one]),
+    findAll(numbering, "abstractnum").map((one) => [one.attributes["abstractnumid"], one]),
   );
-  const lists = new Map(all(numbering, "num").map((one) => [one.attributes["numid"], one]));
+  const lists = new Map(findAll(numbering, "num").map((one) => [one.attributes["numid"], one]));
   const counts = new Map<string | undefined, number[]>();
   return (properties) => {
     const [id, depth] = [
-      value(properties, "numid"),
-      Math.min(8, Math.abs(Number(value(properties, "ilvl"))) || 0),
+      getValue(properties, "numid"),
+      Math.min(8, Math.abs(Number(getValue(properties, "ilvl"))) || 0),
     ];
     if (id === undefined || id === "0") return "";
     const list = lists.get(id);
     const at = (tags: Tag[]) => tags.find(({ attributes }) => Number(attributes["ilvl"]) === depth);
     const level =
-      at(all(list, "lvl")) ?? at(children(abstracts.get(value(list, "abstractnumid")), "lvl"));
+      at(findAll(list, "lvl")) ??
+      at(findChildren(abstracts.get(getValue(list, "abstractnumid")), "lvl"));
     const start =
-      Number(value(at(children(list, "lvloverride")), "startoverride") ?? value(level, "start")) ||
-      1;
+      Number(
+        getValue(at(findChildren(list, "lvloverride")), "startoverride") ??
+          getValue(level, "start"),
+      ) || 1;
     // Lists with the same definition count on, unless one says where it starts.
     const shared =
-      all(list, "startoverride").length > 0 ? id : `of ${value(list, "abstractnumid")}`;
+      findAll(list, "startoverride").length > 0 ? id : `of ${getValue(list, "abstractnumid")}`;
     const counted = (counts.get(shared) ?? []).slice(0, depth + 1);
     const number = (counted[depth] = (counted[depth] ?? start - 1) + 1);
     counts.set(shared, counted);
-    const format = value(level, "numfmt") ?? "bullet";
+    const format = getValue(level, "numfmt") ?? "bullet";
     const indent = "  ".repeat(depth);
     if (format === "none") return "";
     if (format === "bullet")
-      return `${indent}${/[☐□☑☒✓✔\uF0FC]/.exec(value(level, "lvltext") ?? "")?.[0] ?? "•"} `;
+      return `${indent}${/[☐□☑☒✓✔\uF0FC]/.exec(getValue(level, "lvltext") ?? "")?.[0] ?? "•"} `;
     if (/roman/i.test(format))
       return `${indent}${["I", "II", "III", "IV", "V", "VI", "VII", "VIII"][number - 1] ?? number}. `;
     return `${indent}${/letter|alpha|abjad/i.test(format) ? `${String.fromCharCode(97 + ((number - 1) % 26))})` : `${number}.`} `;
   };
 }
 
-const grey = (rgb: string) => /^auto$|^(.).\1.\1.$/i.test(rgb);
+const isGrey = (rgb: string) => /^auto$|^(.).\1.\1.$/i.test(rgb);
 
-function stylesOf(properties: (Tag | undefined)[]): string[] {
+function readStyles(properties: (Tag | undefined)[]): string[] {
   const setting = (name: string) =>
-    properties.map((one) => child(one, name)).find(Boolean)?.attributes;
+    properties.map((one) => findChild(one, name)).find(Boolean)?.attributes;
   const on = (name: string) =>
     setting(name) !== undefined && !/^(0|false|none|off)$/.test(setting(name)?.["val"] ?? "");
   const [colour, fill] = [setting("color")?.["val"] ?? "auto", setting("shd")?.["fill"] ?? "auto"];
   return [
     ...["b", "i", "u", "highlight", "vanish"].filter(on),
-    ...(grey(colour) ? [] : [`colour ${colour}`]),
-    ...(grey(fill) ? [] : ["highlight"]),
+    ...(isGrey(colour) ? [] : [`colour ${colour}`]),
+    ...(isGrey(fill) ? [] : ["highlight"]),
     ...(/courier|consolas|mono|menlo/i.test(setting("rfonts")?.["ascii"] ?? "") ? ["code"] : []),
     ...(/^su(per|b)script$/.exec(setting("vertalign")?.["val"] ?? "")?.slice(0, 1) ?? []),
   ];
@@ -210,7 +232,7 @@ const SYMBOLS: Record<string, string> = {
   "57": "Ω",
 };
 
-function symbolOf({ attributes: { font = "", char = "" } }: Tag): string {
+function readSymbol({ attributes: { font = "", char = "" } }: Tag): string {
   const code = char.slice(-2).toUpperCase();
   if (/wingdings/i.test(font))
     return (
@@ -219,34 +241,37 @@ function symbolOf({ attributes: { font = "", char = "" } }: Tag): string {
   return SYMBOLS[code] ?? GREEK[Number.parseInt(code, 16) - 0x61] ?? "\uFFFD";
 }
 
-function runsOf(paragraph: Tag, document: Document, pictures: Picture[]): Run[] {
+function readRuns(paragraph: Tag, document: DocumentState, pictures: Picture[]): Run[] {
   // Deleted text, and the second form of a drawing, are not shown.
-  return all(paragraph, /^(r|omath|del|movefrom|ppr|fallback)$/).flatMap((run): Run[] => {
-    if (run.name === "omath") return [{ text: MATHS + fromOmml(run) + MATHS, styles: [] }];
+  return findAll(paragraph, /^(r|omath|del|movefrom|ppr|fallback)$/).flatMap((run): Run[] => {
+    if (run.name === "omath") return [{ text: MATHS + convertOmml(run) + MATHS, styles: [] }];
     if (run.name !== "r") return [];
-    const own = child(run, "rpr");
-    const styles = stylesOf([own, child(document.styles.get(value(own, "rstyle") ?? ""), "rpr")]);
-    for (const { attributes } of all(run, /^(blip|imagedata|fallback)$/).filter(
+    const own = findChild(run, "rpr");
+    const styles = readStyles([
+      own,
+      findChild(document.styles.get(getValue(own, "rstyle") ?? ""), "rpr"),
+    ]);
+    for (const { attributes } of findAll(run, /^(blip|imagedata|fallback)$/).filter(
       ({ name }) => name !== "fallback",
     )) {
       const target = document.targets.get(attributes["embed"] ?? attributes["id"]);
       pictures.push({
-        alt: all(run, "docpr")[0]?.attributes["descr"] ?? "",
+        alt: findAll(run, "docpr")[0]?.attributes["descr"] ?? "",
         source: `/${target ?? ""}`,
       });
     }
     const signs: Record<string, string> = { tab: "\t", br: "\n", cr: "\n", nobreakhyphen: "-" };
-    let text = children(run)
+    let text = findChildren(run)
       .map((one) =>
         one.name === "t"
-          ? textOf(one)
+          ? getText(one)
           : one.name === "sym"
-            ? symbolOf(one)
+            ? readSymbol(one)
             : (signs[one.name] ?? ""),
       )
       .join("");
-    if (styles.includes("superscript")) text = raised(text, "sup");
-    if (styles.includes("subscript")) text = raised(text, "sub");
+    if (styles.includes("superscript")) text = convertScript(text, "sup");
+    if (styles.includes("subscript")) text = convertScript(text, "sub");
     return styles.includes("vanish")
       ? []
       : [{ text, styles: styles.filter((one) => !one.endsWith("script")) }];
@@ -255,15 +280,17 @@ function runsOf(paragraph: Tag, document: Document, pictures: Picture[]): Run[] 
 
 const LABEL = /^\s*(?:\(?(?:\p{L}{0,9} ?\d+|\p{L})[.):]|[-•·*])?\s*/u;
 
-function linesOf(paragraph: Tag, document: Document): Line[] {
+function readParagraph(paragraph: Tag, document: DocumentState): Line[] {
   const number = ++document.count;
-  const properties = child(paragraph, "ppr");
-  const style = document.styles.get(value(properties, "pstyle") ?? "");
-  const name = value(style, "name") ?? value(properties, "pstyle") ?? "";
+  const properties = findChild(paragraph, "ppr");
+  const style = document.styles.get(getValue(properties, "pstyle") ?? "");
+  const name = getValue(style, "name") ?? getValue(properties, "pstyle") ?? "";
   const depth = /^title$/i.test(name) ? 1 : Number(/^heading ?([1-5])$/i.exec(name)?.[1] ?? -1) + 1;
-  const label = document.label(child(properties, "numpr") ?? child(child(style, "ppr"), "numpr"));
+  const label = document.label(
+    findChild(properties, "numpr") ?? findChild(findChild(style, "ppr"), "numpr"),
+  );
   const pictures: Picture[] = [];
-  const letters = runsOf(paragraph, document, pictures).flatMap(({ text, styles }) =>
+  const letters = readRuns(paragraph, document, pictures).flatMap(({ text, styles }) =>
     text.split("").map((one) => ({ text: one, styles })),
   );
   const whole = letters.map(({ text }) => text).join("");
@@ -272,7 +299,7 @@ function linesOf(paragraph: Tag, document: Document): Line[] {
     .filter(({ index }) => whole[index] === "\n" || index > whole.search(/\S/))
     .map(({ index }) => index);
   return [-1, ...ends].map((from, at) => {
-    const line = styled(letters.slice(from + 1, ends[at]), label !== "" && at === 0);
+    const line = mergeStyles(letters.slice(from + 1, ends[at]), label !== "" && at === 0);
     const start =
       at > 0
         ? ""
@@ -291,7 +318,7 @@ function linesOf(paragraph: Tag, document: Document): Line[] {
 }
 
 /** A style on a whole line or on its label may be a mark. Bold or italic words within it stay. */
-function styled(letters: Run[], labelled: boolean): Run {
+function mergeStyles(letters: Run[], labelled: boolean): Run {
   const whole = letters.map(({ text }) => text).join("");
   const start = labelled ? 0 : (LABEL.exec(whole)?.[0].length ?? 0);
   const inked = (some: Run[]) => some.filter(({ text }) => /[\p{L}\p{N}]/u.test(text));
@@ -319,7 +346,7 @@ const isCode = (line: Line | undefined) =>
   !/^\s*(\*?\(?[a-hA-H][.)]|\d+[.)]|•|answer:)\s/i.test(line.text);
 
 /** Lines in a typewriter's font are code, unless the options are set in it too. */
-function fenced(lines: Line[]): Line[] {
+function addCodeFences(lines: Line[]): Line[] {
   if (
     lines.filter(({ styles }) => styles?.includes("code")).length >
     lines.filter(({ text }) => text.trim()).length * 0.8

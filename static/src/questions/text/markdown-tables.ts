@@ -1,14 +1,14 @@
 /** Markdown in which tables hold some of the questions, or all. */
 
-import { type Columns, last, type Reading } from "../model";
-import { isHeader, rolesOf, type Row } from "../tables/columns";
-import { readSheet, readTable } from "../tables/table";
+import { type Columns, last, type ReaderResult } from "../model";
+import { detectRoles, isHeader, type Row } from "../tables/columns";
+import { readEmbeddedTable, readSheet } from "../tables/table";
 import { readMarkdown } from "./markdown";
 
-export const RULE = /^(?=.*\|)[ |:]*-[-|: ]*$/m;
+export const TABLE_RULE = /^(?=.*\|)[ |:]*-[-|: ]*$/m;
 
 /** Each table's rows, of which the second is the rule. */
-function tablesOf(lines: string[]): Row[][] {
+function findTables(lines: string[]): Row[][] {
   const runs: Row[][] = [];
   lines.forEach((text, at) => {
     if (!text.includes("|")) return;
@@ -30,18 +30,18 @@ function tablesOf(lines: string[]): Row[][] {
       marked: true,
     });
   });
-  return runs.filter(([head]) => RULE.test(lines[head?.line ?? 0] ?? ""));
+  return runs.filter(([head]) => TABLE_RULE.test(lines[head?.line ?? 0] ?? ""));
 }
 
-const withoutRule = (rows: Row[]): Row[] => rows.filter((_, at) => at !== 1);
+const dropRule = (rows: Row[]): Row[] => rows.filter((_, at) => at !== 1);
 
-export const hasKeys = ({ found }: Reading): boolean =>
+export const hasQuizQuestions = ({ found }: ReaderResult): boolean =>
   found.some(({ options, accepted, exact }) => options.length > 1 || accepted || exact);
 
 /** An answer key has a column "Question" too, but no options. */
-function holdsQuestions([head, , ...body]: Row[], besideOthers: boolean): boolean {
+function isQuestionTable([head, , ...body]: Row[], besideOthers: boolean): boolean {
   if (!head || !isHeader(head)) return false;
-  const roles = rolesOf(head.cells);
+  const roles = detectRoles(head.cells);
   const counts = body.every(({ cells }) =>
     /^\W*\p{L}*\W*\d+\W*$/u.test(cells[roles.lastIndexOf("question")]?.slice(0, 50) ?? ""),
   );
@@ -53,23 +53,23 @@ function holdsQuestions([head, , ...body]: Row[], besideOthers: boolean): boolea
   );
 }
 
-export function readRuled(text: string, picked?: Columns): Reading {
+export function readMarkdownWithTables(text: string, picked?: Columns): ReaderResult {
   const lines = text.split("\n");
-  const without = (some: Row[][]): Reading => {
+  const without = (some: Row[][]): ReaderResult => {
     const taken = new Set(some.flat().map(({ line }) => line));
     return readMarkdown(lines.map((one, at) => (taken.has(at + 1) ? "" : one)).join("\n"));
   };
-  const every = tablesOf(lines);
+  const every = findTables(lines);
   const around = without(every);
-  const others = hasKeys(around);
+  const others = hasQuizQuestions(around);
   const alone = around.found.length === 0 && every.length > 0;
-  const known = every.filter((rows) => holdsQuestions(rows, others));
+  const known = every.filter((rows) => isQuestionTable(rows, others));
   const tables = alone && known.length === 0 ? every : known;
   const rest = tables.length === every.length ? around : without(tables);
   if (tables.length === 0) return rest;
   const read = alone
-    ? [readSheet(tables.flatMap(withoutRule), "", picked)]
-    : tables.flatMap((rows) => readTable(withoutRule(rows)) ?? []);
+    ? [readSheet(tables.flatMap(dropRule), "", picked)]
+    : tables.flatMap((rows) => readEmbeddedTable(dropRule(rows)) ?? []);
   const rules = tables.flatMap((rows) => rows[1]?.line ?? []);
   const parts = [rest, ...read];
   return {

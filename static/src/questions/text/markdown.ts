@@ -7,19 +7,27 @@
  * all have boxes, and the further lines of any text begin with `>`.
  */
 
-import { answerIn, settle, takeBox } from "../answers/correct-options";
+import { markCorrectOptions, parseAnswerLine, takeBox } from "../answers/correct-options";
 import { isKeyTitle, setTime } from "../answers/keywords";
-import { isNumberKey, setNumbers } from "../answers/numbers";
+import { isNumberKey, trySetNumbers } from "../answers/numbers";
 import { MARKING_LINE } from "../answers/scoring";
-import { pairOf } from "../answers/without-options";
-import { type Found, found, KINDS, last, LIMITS, type Reading, Refused } from "../model";
-import { readText, sourceOf } from "./read";
+import { parsePair } from "../answers/without-options";
+import {
+  createQuestion,
+  FileRefusedError,
+  type FoundQuestion,
+  KINDS,
+  last,
+  LIMITS,
+  type ReaderResult,
+} from "../model";
+import { listSourceLines, readText } from "./read";
 import { ANSWER_BEHIND, type Line, takeLetter } from "./tokenize";
 
 export const AS_TYPED = "<!-- as typed -->";
 const KIND = new RegExp(`^kind: (${KINDS.join("|")})$`);
 
-export function readMarkdown(source: string): Reading {
+export function readMarkdown(source: string): ReaderResult {
   // Pictures' data would make the lines too long to look at.
   const data: string[] = [];
   const references = new Map<string, string>();
@@ -30,9 +38,9 @@ export function readMarkdown(source: string): Reading {
   const lines = short
     .split("\n", LIMITS.parts + 1)
     .map((text, at): Line => ({ number: at + 1, text }));
-  if (lines.length > LIMITS.parts) throw new Refused("tooManyParts", LIMITS.parts);
-  const listed = sourceOf(lines);
-  const typed = takeAsTyped(lines);
+  if (lines.length > LIMITS.parts) throw new FileRefusedError("tooManyParts", LIMITS.parts);
+  const listed = listSourceLines(lines);
+  const typed = takeVerbatimQuestions(lines);
   for (const line of lines) {
     const [, name, address] =
       /^\s*(\[[^\]]{2,200}\]):\s*<?(data:[^\s>]+|\S+[./]\w[^\s>]*)>?(?:\s+".*")?\s*$/.exec(
@@ -43,8 +51,8 @@ export function readMarkdown(source: string): Reading {
       line.text = "";
     }
   }
-  const own = readOwn(lines);
-  const rest = own ? lines : withoutComments(lines);
+  const own = readOwnFormat(lines);
+  const rest = own ? lines : removeComments(lines);
   const reading = { ...(own ?? readText(rest)), source: listed };
   for (const { line } of listed) if (!rest[line - 1]?.text.trim()) reading.frame.push(line);
   reading.found = [...reading.found, ...typed].sort((a, b) => a.line - b.line);
@@ -58,7 +66,7 @@ export function readMarkdown(source: string): Reading {
 }
 
 /** Reads a line of ftweb's own format into its question. False if it is none. */
-function addLine(question: Found, { text, number }: Line): boolean {
+function tryAddSetting(question: FoundQuestion, { text, number }: Line): boolean {
   const picture = /^!\[(.*)\](\[picture \d+\])$/s.exec(text);
   const kind = KINDS.find((one) => one === KIND.exec(text)?.[1]);
   if (picture) question.pictures.push({ alt: picture[1] ?? "", source: picture[2] ?? "" });
@@ -71,7 +79,7 @@ function addLine(question: Found, { text, number }: Line): boolean {
 
 const FIELD = /^ *(>|->|- \[[ xX]\]|answer:|unit:|distractor:|explanation:) ?(.*)$/s;
 
-function addField(question: Found, name: string, text: string): void {
+function addField(question: FoundQuestion, name: string, text: string): void {
   if (name === "##") question.question = text;
   else if (name === "->") Object.assign(last(question.options) ?? {}, { match: text });
   else if (name === "answer:") (question.accepted ??= []).push(text);
@@ -82,23 +90,23 @@ function addField(question: Found, name: string, text: string): void {
 }
 
 /** Lists that have ftweb's layout, but hold pairs, answers, questions or a test's lettered options. */
-function isForeign({ kind, question }: Found, options: string[]): boolean {
+function needsLenientReader({ kind, question }: FoundQuestion, options: string[]): boolean {
   if (options.length === 0 || options.some((text) => text.startsWith("[x] "))) return false;
   if (kind) return kind === "matching" || kind === "short" || kind === "number";
   return (
     isKeyTitle(question) ||
-    options.every(pairOf) ||
+    options.every(parsePair) ||
     options.every(takeLetter) ||
     (!/[?؟？]/.test(question) && options.every((text) => /^\d+[.)] |[?؟？]$/.test(text)))
   );
 }
 
 /** Reads the questions that are marked as typed, and blanks their lines. */
-function takeAsTyped(lines: Line[]): Found[] {
-  const questions: Found[] = [];
+function takeVerbatimQuestions(lines: Line[]): FoundQuestion[] {
+  const questions: FoundQuestion[] = [];
   lines.forEach((head, from) => {
     if (lines[from + 1]?.text.trimEnd() !== AS_TYPED || !head.text.startsWith("## ")) return;
-    const question = found(head.number, { question: head.text.slice(3), exact: true });
+    const question = createQuestion(head.number, { question: head.text.slice(3), exact: true });
     let end = from + 2;
     const fields: [name: string, text: string][] = [["##", question.question]];
     for (let line = lines[end]; line; line = lines[++end]) {
@@ -106,13 +114,13 @@ function takeAsTyped(lines: Line[]): Found[] {
       const before = last(fields);
       if (name === ">" && before) before[1] += `\n${text}`;
       else if (name) fields.push([name, text]);
-      else if (!addLine(question, line)) break;
+      else if (!tryAddSetting(question, line)) break;
     }
     // If somebody has added a line of another sort, the lenient reader takes the question.
     if (lines[end]?.text.trim() && !lines[end]?.text.startsWith("#")) return;
     for (const field of fields) addField(question, ...field);
     const { kind, accepted = [] } = question;
-    if (kind === "number" && !accepted.every(isNumberKey)) setNumbers(question, accepted);
+    if (kind === "number" && !accepted.every(isNumberKey)) trySetNumbers(question, accepted);
     if (accepted.length > 0 && kind !== "number" && kind !== "short") return;
     question.used = lines.slice(from, end).map(({ number }) => number);
     questions.push(question);
@@ -121,14 +129,14 @@ function takeAsTyped(lines: Line[]): Found[] {
   return questions;
 }
 
-export function readOwn(lines: Line[]): Omit<Reading, "source"> | undefined {
+export function readOwnFormat(lines: Line[]): Omit<ReaderResult, "source"> | undefined {
   const [title, ...others] = lines.filter(({ text }) => text.trim() !== "");
   if (!title || !/^#( |$)/.test(title.text)) return undefined;
-  const questions: { question: Found; options: string[] }[] = [];
+  const questions: { question: FoundQuestion; options: string[] }[] = [];
   for (const { text: whole, number } of others) {
     const [text, current] = [whole.trimEnd(), last(questions)];
     const special =
-      answerIn(text.slice(2, 200)) !== undefined ||
+      parseAnswerLine(text.slice(2, 200)) !== undefined ||
       /^(time|kind|explanation|feedback)\s*:/i.test(text.slice(2));
     if (
       text.length > 5_000 ||
@@ -139,15 +147,19 @@ export function readOwn(lines: Line[]): Omit<Reading, "source"> | undefined {
     if (special && /^(- |## \p{L}+( key)?:?$)/iu.test(text)) return undefined;
     if (text.startsWith("## "))
       questions.push({
-        question: found(number, { question: text.slice(3), exact: true, handwritten: true }),
+        question: createQuestion(number, {
+          question: text.slice(3),
+          exact: true,
+          handwritten: true,
+        }),
         options: [],
       });
     else if (current && /^- (?!\[ \] [^[]|\( \))/.test(text)) current.options.push(text.slice(2));
-    else if (!current || !addLine(current.question, { text, number })) return undefined;
+    else if (!current || !tryAddSetting(current.question, { text, number })) return undefined;
     last(questions)?.question.used.push(number);
   }
   for (const { question, options } of questions) {
-    if (isForeign(question, options)) return undefined;
+    if (needsLenientReader(question, options)) return undefined;
     // Beside a tick, all else is text. Only emphasis on just the right answers would give them away.
     const typed = options.map((text) => takeBox(text, false));
     const ticked =
@@ -159,7 +171,7 @@ export function readOwn(lines: Line[]): Omit<Reading, "source"> | undefined {
     question.options =
       ticked && !telling
         ? typed.map(({ box, text }) => ({ text, right: box === "x" }))
-        : settle(
+        : markCorrectOptions(
             question,
             typed.map(({ box, text }) => ({ text, box: box || undefined })),
           );
@@ -174,7 +186,7 @@ export function readOwn(lines: Line[]): Omit<Reading, "source"> | undefined {
 }
 
 /** Blanks front matter, but for its title, and comments. A comment that gives the answer stays as that. */
-function withoutComments(lines: Line[]): Line[] {
+function removeComments(lines: Line[]): Line[] {
   const matter =
     lines[0]?.text.trim() === "---" && /^\w+:/.test(lines[1]?.text ?? "")
       ? lines.findIndex(({ text }, at) => at > 0 && text.trim() === "---")
@@ -202,7 +214,7 @@ function withoutComments(lines: Line[]): Line[] {
     return {
       number,
       text:
-        own.trim() === "" && answerIn(comment)
+        own.trim() === "" && parseAnswerLine(comment)
           ? comment
           : /^(correct|right)$/i.test(comment)
             ? `${own} (correct)`

@@ -1,12 +1,12 @@
 /** Matching and ordering, as people type them. */
 
-import { byPlace, byText, type Typed } from "../answers/correct-options";
+import { matchByLabel, matchByText, type RawOption } from "../answers/correct-options";
 import { MATCH, ORDER } from "../answers/keywords";
-import { pairOf } from "../answers/without-options";
-import { type Found, note } from "../model";
+import { parsePair } from "../answers/without-options";
+import { createNote, type FoundQuestion } from "../model";
 
 /** The labels that a key such as "1-B, 2-A" joins. */
-export function linksIn(answer: string): [string, string][] | undefined {
+export function parseLinks(answer: string): [string, string][] | undefined {
   const link = /\b(\d\d?)[\s).:=>→–-]*([a-z])\b|\b([a-z])[\s).:=>→–-]*(\d\d?)\b/g;
   const text = answer.toLowerCase();
   const links = [...text.matchAll(link)].map((one): [string, string] => [
@@ -17,8 +17,12 @@ export function linksIn(answer: string): [string, string][] | undefined {
 }
 
 /** Two lists, one below the other or side by side, and a key that joins their labels. */
-export function setLinked(question: Found, typed: Typed[], answer: string): boolean {
-  const links = linksIn(answer);
+export function trySetLinkedLists(
+  question: FoundQuestion,
+  typed: RawOption[],
+  answer: string,
+): boolean {
+  const links = parseLinks(answer);
   if (!links) return false;
   const items = new Map<string, string>();
   const lines = [
@@ -48,12 +52,12 @@ export function setLinked(question: Found, typed: Typed[], answer: string): bool
 }
 
 /** Each option is a pair. */
-export function setPairs(question: Found): boolean {
+export function trySetPairs(question: FoundQuestion): boolean {
   const { kind, options } = question;
   const said = kind === "matching" || MATCH.test(question.question);
   const pairs = options.flatMap(
     ({ text }) =>
-      pairOf(text) ?? (said ? pairOf(text.replace(/ [-–—] |: /, " -> ")) : undefined) ?? [],
+      parsePair(text) ?? (said ? parsePair(text.replace(/ [-–—] |: /, " -> ")) : undefined) ?? [],
   );
   const texts = pairs.map(({ text }) => text).filter(Boolean);
   if (
@@ -64,27 +68,28 @@ export function setPairs(question: Found): boolean {
     return false;
   // A dash, or a label behind the sign, may only part two columns that are yet to be matched.
   const joined =
-    options.every(({ text }) => pairOf(text)) &&
+    options.every(({ text }) => parsePair(text)) &&
     !pairs.some(({ match }) => /^\(?\w[.)] /.test(match));
-  if (!kind && !(said && joined)) question.notes.push(note("guessedKind", question.line));
+  if (!kind && !(said && joined)) question.notes.push(createNote("guessedKind", question.line));
   question.kind = "matching";
   question.options = pairs.map(({ text, match }) => ({ text, match, right: false }));
   return true;
 }
 
 /** A key that names every option once. */
-export function setOrder(question: Found, typed: Typed[], answer: string): boolean {
+export function trySetOrder(question: FoundQuestion, typed: RawOption[], answer: string): boolean {
   const list = answer
     .replace(/^\d+[.)] /gm, "")
     .replace(/\b(\w)[-–](?=\w\b)/g, "$1; ")
     .replace(/\s*(?:-?>|[→<\n]|\s[-–]\s)\s*/g, "; ");
-  const order = byText(list, typed) ?? byPlace(list, typed) ?? [];
+  const order = matchByText(list, typed) ?? matchByLabel(list, typed) ?? [];
   if (order.length < 2 || order.length !== typed.length || new Set(order).size < order.length)
     return false;
   const said = question.kind === "ordering" || ORDER.test(question.question);
   const unmoved = order.every((place, at) => place === at);
   if ((question.kind ?? "ordering") !== "ordering" || (unmoved && !said)) return false;
-  if (!question.kind && (unmoved || !said)) question.notes.push(note("guessedKind", question.line));
+  if (!question.kind && (unmoved || !said))
+    question.notes.push(createNote("guessedKind", question.line));
   question.kind = "ordering";
   question.options = order.map((at) => ({ text: typed[at]?.text ?? "", right: false }));
   return true;

@@ -1,23 +1,23 @@
 /** Decides what a numbered line is. */
 
-import { asks } from "../answers/keywords";
+import { looksLikeQuestion } from "../answers/keywords";
 import { last } from "../model";
 import {
   type Block,
+  createBlock,
+  findLastParagraph,
   isAnswered,
-  block,
-  isOption,
   isContent,
-  isOpen,
-  asText,
-  lastParagraph,
-  begin,
+  isOption,
+  isStemOpen,
+  startBlockFromRest,
+  toTextToken,
 } from "./blocks";
-import { linksIn } from "./matching-and-ordering";
+import { parseLinks } from "./matching-and-ordering";
 import type { Token } from "./tokenize";
 
 /** Numbered lines that follow each other, counting up. */
-function runAt(tokens: Token[], from: number): Token[] {
+function findNumberedRun(tokens: Token[], from: number): Token[] {
   const run = tokens.slice(from, from + 1);
   for (let at = from + 1; run.length <= 30; at++) {
     const [before, next] = [last(run), tokens[at]];
@@ -35,7 +35,7 @@ function runAt(tokens: Token[], from: number): Token[] {
 }
 
 /** A list after the options or the answer explains them, if it looks unlike the questions. */
-function isExplaining(current: Block, tokens: Token[], at: number): boolean {
+function isExplanationItem(current: Block, tokens: Token[], at: number): boolean {
   const {
     stem: [head],
     options,
@@ -73,23 +73,23 @@ function isExplaining(current: Block, tokens: Token[], at: number): boolean {
 }
 
 /** Whether a line goes on with numbered options. */
-function countsOn({ options }: Block, token: Token): boolean {
+function continuesNumberedOptions({ options }: Block, token: Token): boolean {
   const previous = last(options)?.[0];
   return (
     previous?.type === "number" &&
     !token.apart &&
-    !asks(token.text) &&
+    !looksLikeQuestion(token.text) &&
     Number(token.label) === Number(previous.label) + 1 &&
     token.indent === previous.indent
   );
 }
 
 /** Numbers count questions, options, or statements within a question. */
-export function addNumbered(tokens: Token[], at: number, blocks: Block[]): number {
+export function addNumberedLine(tokens: Token[], at: number, blocks: Block[]): number {
   const [token, current] = [tokens[at], last(blocks)];
   if (!token || !current) return at;
 
-  const run = token.label === "1" ? runAt(tokens, at) : [token];
+  const run = token.label === "1" ? findNumberedRun(tokens, at) : [token];
   const end = at + run.length;
   const ahead = tokens.slice(end, end + 40);
   const following = ahead.find((one) => !isContent(one) && !/^(time|kind|marking)$/.test(one.type));
@@ -97,40 +97,42 @@ export function addNumbered(tokens: Token[], at: number, blocks: Block[]): numbe
     run.length > 1 &&
     current.options.length > 0 &&
     following?.type === "answer" &&
-    linksIn(following.text)
+    parseLinks(following.text)
   ) {
-    current.stem.push(...run.map(asText));
+    current.stem.push(...run.map(toTextToken));
     return end - 1;
   }
-  if (isExplaining(current, tokens, at)) {
-    current.rest.push(asText(token));
+  if (isExplanationItem(current, tokens, at)) {
+    current.rest.push(toTextToken(token));
     return at;
   }
-  const paragraph = isOpen(current) ? [] : lastParagraph(current.rest);
-  const above = isOpen(current) ? current.stem : paragraph;
+  const paragraph = isStemOpen(current) ? [] : findLastParagraph(current.rest);
+  const above = isStemOpen(current) ? current.stem : paragraph;
   // A section's title and its instructions have questions below them.
   const stem = above[0]?.section && !/[?؟？]/.test(last(above)?.text ?? "") ? [] : above;
   const numbered = stem[0]?.type === "number" || stem[0]?.label !== undefined;
   const marked =
     run.some(
       ({ box, text }) =>
-        box !== undefined || (/^\*|\*$|[✓✔✅]|\(correct\)/u.test(text) && !asks(text)),
+        box !== undefined || (/^\*|\*$|[✓✔✅]|\(correct\)/u.test(text) && !looksLikeQuestion(text)),
     ) || following?.type === "answer";
   // Below a numbered title, lines that ask are questions.
-  const owned = numbered && (marked || isOption(following) || stem.some(({ text }) => asks(text)));
+  const owned =
+    numbered && (marked || isOption(following) || stem.some(({ text }) => looksLikeQuestion(text)));
   const listed =
-    run.length > 1 && (owned || run.filter(({ text }) => asks(text)).length <= run.length / 2);
-  const asked = numbered || stem.some(({ text }) => asks(text));
+    run.length > 1 &&
+    (owned || run.filter(({ text }) => looksLikeQuestion(text)).length <= run.length / 2);
+  const asked = numbered || stem.some(({ text }) => looksLikeQuestion(text));
   const onward =
     ahead.find(({ type, box }) => type === "number" && box === undefined)?.label ===
     String(run.length + 1);
   const optioned =
     isOption(following) &&
     following?.type !== "number" &&
-    (ahead[0] === following || isOpen(current));
+    (ahead[0] === following || isStemOpen(current));
   if (listed && optioned && asked && (numbered || !onward)) {
-    const statements = run.map(asText);
-    (isOpen(current) ? current.stem : current.rest).push(...statements);
+    const statements = run.map(toTextToken);
+    (isStemOpen(current) ? current.stem : current.rest).push(...statements);
   } else if (
     listed &&
     !optioned &&
@@ -141,13 +143,13 @@ export function addNumbered(tokens: Token[], at: number, blocks: Block[]): numbe
         !blocks.slice(-4).some((one) => one.stem[0]?.type === "number") &&
         !run.some(({ text }) => /[.?؟？。]\W*$/.test(text))))
   ) {
-    if (!isOpen(current)) begin(blocks, paragraph);
+    if (!isStemOpen(current)) startBlockFromRest(blocks, paragraph);
     last(blocks)?.options.push(...run.map((one): [Token] => [one]));
-  } else if (countsOn(current, token) && !isOption(tokens[at + 1])) {
+  } else if (continuesNumberedOptions(current, token) && !isOption(tokens[at + 1])) {
     current.options.push([token]);
     return at;
   } else {
-    blocks.push(block([token]));
+    blocks.push(createBlock([token]));
     return at;
   }
   return end - 1;

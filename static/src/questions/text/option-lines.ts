@@ -1,34 +1,34 @@
 /** Decides where a line with a bullet, letter or box belongs. */
 
-import { asks } from "../answers/keywords";
+import { looksLikeQuestion } from "../answers/keywords";
 import { last, LIMITS } from "../model";
 import {
   type Block,
-  block,
-  isOption,
+  createBlock,
+  findLastParagraph,
+  hasFirstLetter,
   isContent,
-  isOpen,
-  isFirst,
-  asText,
-  lastParagraph,
-  begin,
+  isOption,
+  isStemOpen,
+  startBlockFromRest,
+  toTextToken,
 } from "./blocks";
 import type { Token } from "./tokenize";
 
 /** "A. Lincoln was born in …" and "I. …" are no options. */
-function asStatement(
+function toStatement(
   token: Token,
   previous: Token | undefined,
   next: Token | undefined,
 ): Token | undefined {
   if (token.type !== "letter") return undefined;
-  if (isFirst(token)) {
-    const initial = next?.type === "letter" && isFirst(next) && (token.apart || !previous);
-    return initial ? { ...asText(token), label: undefined } : undefined;
+  if (hasFirstLetter(token)) {
+    const initial = next?.type === "letter" && hasFirstLetter(next) && (token.apart || !previous);
+    return initial ? { ...toTextToken(token), label: undefined } : undefined;
   }
   const alone = next?.type !== "letter" && token.box === undefined;
   return previous?.type !== "letter" && (/^[ivx]$/i.test(token.label ?? "") || alone)
-    ? asText(token)
+    ? toTextToken(token)
     : undefined;
 }
 
@@ -36,12 +36,12 @@ export function addOption(token: Token, next: Token | undefined, blocks: Block[]
   const current = last(blocks);
   if (!current) return;
   const previous = last(current.options);
-  const statement = asStatement(token, previous?.[0], next);
-  if (statement) return void (isOpen(current) ? current.stem : current.rest).push(statement);
-  const paragraph = lastParagraph(current.rest);
+  const statement = toStatement(token, previous?.[0], next);
+  if (statement) return void (isStemOpen(current) ? current.stem : current.rest).push(statement);
+  const paragraph = findLastParagraph(current.rest);
   if (!previous) {
-    if (!isOpen(current) && paragraph.length > 0) begin(blocks, paragraph);
-    else if (current.stem.length === 0) blocks.push(block([]));
+    if (!isStemOpen(current) && paragraph.length > 0) startBlockFromRest(blocks, paragraph);
+    else if (current.stem.length === 0) blocks.push(createBlock([]));
     else if (current.closed && token.type === "bullet" && token.box === undefined)
       return void current.rest.push(token);
     last(blocks)?.options.push([token]);
@@ -53,7 +53,7 @@ export function addOption(token: Token, next: Token | undefined, blocks: Block[]
   );
   const restarts =
     token.type === "letter"
-      ? isFirst(token)
+      ? hasFirstLetter(token)
       : current.options.length > 1 && isOption(next) && next?.type === token.type;
   const headed = current.stem[0]?.type === "heading" || current.stem[0]?.type === "number";
   const boxed = token.box !== undefined || next?.box !== undefined;
@@ -61,7 +61,7 @@ export function addOption(token: Token, next: Token | undefined, blocks: Block[]
     ? paragraph.some(({ text }) => /[?؟？]\W*$/.test(text))
     : token.type === "letter" ||
       !headed ||
-      paragraph.some(({ text }) => asks(text) && (boxed || /[?؟？]/.test(text))) ||
+      paragraph.some(({ text }) => looksLikeQuestion(text) && (boxed || /[?؟？]/.test(text))) ||
       (boxed && !next?.apart && paragraph[0]?.indent === 0);
   if (
     !answered &&
@@ -71,14 +71,14 @@ export function addOption(token: Token, next: Token | undefined, blocks: Block[]
     // With the same letters twice, two questions may have run together.
     token.guessed ||= token.type === "letter" && token.label === current.options[0]?.[0].label;
     current.stem.push(
-      ...current.options.flat().map(asText),
+      ...current.options.flat().map(toTextToken),
       ...current.rest.splice(current.rest.length - since.length),
     );
     current.options = [[token]];
   } else if (restarts && paragraph.length > 0 && paragraph.length <= since.length && questionLike) {
-    begin(blocks, paragraph);
+    startBlockFromRest(blocks, paragraph);
     last(blocks)?.options.push([token]);
-  } else if (answered || !continues(current, previous[0], token, since))
+  } else if (answered || !isNextOption(current, previous[0], token, since))
     current.rest.push({
       ...token,
       type: token.box === undefined ? "feedback" : "other",
@@ -86,7 +86,7 @@ export function addOption(token: Token, next: Token | undefined, blocks: Block[]
     });
   else {
     current.rest.length -= since.length;
-    for (const one of since) (belongs(one, previous) ? previous : current.rest).push(one);
+    for (const one of since) (continuesOption(one, previous) ? previous : current.rest).push(one);
     current.options.push([token]);
   }
 }
@@ -98,7 +98,7 @@ function areStatements({ options }: Block, token: Token): boolean {
   if (!first || options.some(([one]) => one.box !== undefined) || token.indent > first.indent + 1)
     return false;
   if (token.type === "letter")
-    return isFirst(token) && (first.type !== "letter" || options.length > 1);
+    return hasFirstLetter(token) && (first.type !== "letter" || options.length > 1);
   return (
     token.box !== undefined &&
     (first.type !== token.type ||
@@ -108,7 +108,12 @@ function areStatements({ options }: Block, token: Token): boolean {
 }
 
 /** Whether a line is a further option, and not a remark below one, or a list in an explanation. */
-function continues({ options }: Block, previous: Token, token: Token, between: Token[]): boolean {
+function isNextOption(
+  { options }: Block,
+  previous: Token,
+  token: Token,
+  between: Token[],
+): boolean {
   if (token.box !== undefined && (previous.box !== undefined || between.length === 0)) return true;
   if (
     options.length > 2 &&
@@ -120,7 +125,8 @@ function continues({ options }: Block, previous: Token, token: Token, between: T
     return token.indent <= previous.indent && between.length === 0 && !token.apart;
   if (token.type === "letter")
     return (
-      !isFirst(token) && (between.length === 0 || (token.label ?? "") > (previous.label ?? ""))
+      !hasFirstLetter(token) &&
+      (between.length === 0 || (token.label ?? "") > (previous.label ?? ""))
     );
   if (token.indent >= previous.indent + 2) return false;
   if (previous.box !== undefined && token.apart && !previous.apart) return false;
@@ -134,7 +140,7 @@ const VERDICT =
   /^[^\p{L}]*(?:(?:in)?correct|right|wrong|yes|no|well done|because|richtig|falsch)\b[!.,:]|^\s*(?:\/\/|#|->|→)/iu;
 
 /** Whether a line below an option is more of it: its code, its picture, or its wrapped text. */
-export function belongs(token: Token, option: Token[]): boolean {
+export function continuesOption(token: Token, option: Token[]): boolean {
   if (token.type === "code" || token.type === "picture") return true;
   const empty = option.length === 1 && /^\W*$|^&\w+;$/.test(option[0]?.text ?? "");
   return token.type === "text" && (empty || !token.apart) && !VERDICT.test(token.text);

@@ -5,22 +5,22 @@
  * before or between its options can reach students. What follows is an explanation, or left out.
  */
 
-import { asks } from "../answers/keywords";
+import { looksLikeQuestion } from "../answers/keywords";
 import { last } from "../model";
-import { Keys } from "./answer-key";
+import { AnswerKeyReader } from "./answer-key";
 import {
   type Block,
-  block,
-  isOption,
-  isContent,
-  isOpen,
+  createBlock,
+  findLastParagraph,
   isAnswered,
-  asText,
+  isContent,
+  isOption,
   isPlaceholder,
-  lastParagraph,
-  begin,
+  isStemOpen,
+  startBlockFromRest,
+  toTextToken,
 } from "./blocks";
-import { addNumbered } from "./numbered-lines";
+import { addNumberedLine } from "./numbered-lines";
 import { addOption } from "./option-lines";
 import type { Token } from "./tokenize";
 
@@ -32,7 +32,7 @@ export interface Outline {
 }
 
 /** In Respondus's format, "Type: MR" stands above the number of its question. */
-function withTypesBelow(given: Token[]): Token[] {
+function moveTypeLinesDown(given: Token[]): Token[] {
   const tokens = [...given];
   given.forEach((token, at) => {
     if (token.type !== "kind" || !token.apart || !/^type/i.test(token.raw)) return;
@@ -44,10 +44,10 @@ function withTypesBelow(given: Token[]): Token[] {
   return tokens;
 }
 
-export function outline(given: Token[]): Outline {
-  const tokens = withTypesBelow(given);
-  const blocks = [block([], true)];
-  const keys = new Keys(tokens, blocks);
+export function buildOutline(given: Token[]): Outline {
+  const tokens = moveTypeLinesDown(given);
+  const blocks = [createBlock([], true)];
+  const keys = new AnswerKeyReader(tokens, blocks);
   // In text2qti's format, lines that begin with + or - are feedback.
   const starred = tokens.some(
     ({ type, raw }) =>
@@ -58,17 +58,17 @@ export function outline(given: Token[]): Outline {
     if (!token || !current) break;
     const keyEnd = keys.read(at);
     if (keyEnd > at) {
-      blocks.push(block([], true));
+      blocks.push(createBlock([], true));
       at = keyEnd - 1;
     } else if (beginsSection(current, token, tokens.slice(at + 1, at + 6)))
-      blocks.push({ ...block([], true), rest: [{ ...token, type: "other" }] });
+      blocks.push({ ...createBlock([], true), rest: [{ ...token, type: "other" }] });
     else if (continuesHeading(current, token)) current.stem.push(token);
-    else if (token.type === "heading" || token.named) blocks.push(block([token]));
-    else if (leadsList(current, token, tokens[at + 1]))
-      blocks.push(block([{ ...token, type: "text", label: undefined }]));
-    else if (fillsOption(current, token)) last(current.options)?.push(asText(token));
+    else if (token.type === "heading" || token.named) blocks.push(createBlock([token]));
+    else if (isBulletedQuestion(current, token, tokens[at + 1]))
+      blocks.push(createBlock([{ ...token, type: "text", label: undefined }]));
+    else if (isPartOfOption(current, token)) last(current.options)?.push(toTextToken(token));
     else if (token.type === "number" && token.box === undefined)
-      at = addNumbered(tokens, at, blocks);
+      at = addNumberedLine(tokens, at, blocks);
     else if (token.type === "key") at = addAnswerBelow(tokens, at, current);
     else if (/^(answer|time|kind|marking|title)$/.test(token.type)) addSetting(token, blocks);
     else if (
@@ -85,7 +85,7 @@ export function outline(given: Token[]): Outline {
         addOption({ ...token, styles: ["star"] }, tokens[at + 1], blocks);
       else current.rest.push({ ...token, type: "feedback", label: "hint" });
     } else if (isOption(token)) addOption(token, tokens[at + 1], blocks);
-    else if (isContent(token) && isOpen(current) && !interrupted(current, token))
+    else if (isContent(token) && isStemOpen(current) && !closeStemIfAnswered(current, token))
       current.stem.push(token);
     else if (token.label !== "options") current.rest.push(token);
   }
@@ -98,9 +98,9 @@ function beginsSection(current: Block, token: Token, ahead: Token[]): boolean {
   if (token.section) return last(current.stem)?.text !== "";
   return (
     token.apart &&
-    ahead.find(({ type, apart, text }) => type !== "text" || !apart || asks(text))?.type ===
-      "number" &&
-    isOpen(current) &&
+    ahead.find(({ type, apart, text }) => type !== "text" || !apart || looksLikeQuestion(text))
+      ?.type === "number" &&
+    isStemOpen(current) &&
     current.stem[0]?.type === "number" &&
     /[.?!؟？。]\**$/.test(current.stem[0].text) &&
     /^\**\p{L}[^.?!؟？。_=]{0,60}[\p{L}\p{N})]\**$/u.test(token.text)
@@ -113,30 +113,34 @@ function continuesHeading(current: Block, token: Token): boolean {
   return (
     token.type === "heading" &&
     !token.label &&
-    isOpen(current) &&
+    isStemOpen(current) &&
     head?.named === true &&
     head.level === token.level
   );
 }
 
 /** A question may itself be an item of a list, with its options indented below it. */
-function leadsList({ options, stem }: Block, token: Token, next: Token | undefined): boolean {
+function isBulletedQuestion(
+  { options, stem }: Block,
+  token: Token,
+  next: Token | undefined,
+): boolean {
   const [first] = options[0] ?? [];
   const outer = first
     ? token.indent < first.indent
-    : stem.length === 0 || !stem.some(({ text }) => asks(text));
+    : stem.length === 0 || !stem.some(({ text }) => looksLikeQuestion(text));
   return (
     token.type === "bullet" &&
     token.box === undefined &&
     outer &&
     isOption(next) &&
     (next?.indent ?? 0) > token.indent + 1 &&
-    (first !== undefined || asks(token.text))
+    (first !== undefined || looksLikeQuestion(token.text))
   );
 }
 
 /** Whether a list's item is part of the option above it. */
-function fillsOption({ options, rest }: Block, token: Token): boolean {
+function isPartOfOption({ options, rest }: Block, token: Token): boolean {
   const [first] = last(options) ?? [];
   if (first?.box === undefined || token.box !== undefined || (last(rest)?.line ?? 0) > first.line)
     return false;
@@ -146,7 +150,7 @@ function fillsOption({ options, rest }: Block, token: Token): boolean {
     token.type === "number" &&
     (deeper ||
       (isPlaceholder(first.text) &&
-        !asks(token.text) &&
+        !looksLikeQuestion(token.text) &&
         Number(token.label) === last(options)?.length))
   );
 }
@@ -157,24 +161,24 @@ function addSetting(token: Token, blocks: Block[]): void {
   if (
     current &&
     token.type === "answer" &&
-    !isOpen(current) &&
+    !isStemOpen(current) &&
     (current.stem[0]?.type ?? "text") === "text"
   ) {
-    const paragraph = lastParagraph(current.rest);
+    const paragraph = findLastParagraph(current.rest);
     const answered = current.stem.length === 0 || isAnswered(current);
-    if (answered && paragraph.length > 0) begin(blocks, paragraph);
+    if (answered && paragraph.length > 0) startBlockFromRest(blocks, paragraph);
   }
   last(blocks)?.settings.push(token);
 }
 
 /** Whatever follows an answer or an explanation is not the question any more. */
-function interrupted(current: Block, token: Token): boolean {
+function closeStemIfAnswered(current: Block, token: Token): boolean {
   const explained = current.rest.some(({ type }) => type === "feedback" || type === "rule");
   current.closed = token.type !== "picture" && (explained || isAnswered(current));
   return current.closed;
 }
 
-const sortOf = ({ type, raw }: Token) =>
+const getItemType = ({ type, raw }: Token) =>
   type === "feedback" && /^([-*]|\w[.)]) /.test(raw) ? "item" : type;
 
 /** "Answer:" has its value on the next line. "Answers:" may also introduce the options. */
@@ -190,11 +194,11 @@ function addAnswerBelow(tokens: Token[], at: number, current: Block): number {
   let end = tokens.indexOf(next, at);
   const counts = (one: Token) =>
     one.type !== "number" ||
-    (Number(one.label) === values.length + 1 && !asks(one.text) && !one.apart);
-  if (/^(letter|bullet|number|item)$/.test(sortOf(next)))
+    (Number(one.label) === values.length + 1 && !looksLikeQuestion(one.text) && !one.apart);
+  if (/^(letter|bullet|number|item)$/.test(getItemType(next)))
     for (
       let more = tokens[end + 1];
-      more && sortOf(more) === sortOf(next) && counts(more);
+      more && getItemType(more) === getItemType(next) && counts(more);
       more = tokens[++end + 1]
     )
       values.push(more);
@@ -207,7 +211,8 @@ function addAnswerBelow(tokens: Token[], at: number, current: Block): number {
   if (
     !listed &&
     (next.type === "number"
-      ? (current.options[0]?.[0].type !== "number" && next.label !== "1") || asks(next.text)
+      ? (current.options[0]?.[0].type !== "number" && next.label !== "1") ||
+        looksLikeQuestion(next.text)
       : /[?؟？]$/.test(next.text))
   )
     return at;

@@ -1,24 +1,24 @@
 /** Makes a question of its lines, and says which of them it has used. */
 
 import {
-  answerIn,
-  type Answer,
-  byList,
-  byText,
-  resolve,
-  settle,
+  markCorrectOptions,
+  matchByList,
+  matchByText,
+  parseAnswerLine,
+  type RawOption,
+  resolveAnswer,
+  type StatedAnswer,
   takeBox,
-  type Typed,
 } from "../answers/correct-options";
-import { asks, kindOf, ORDER, setTime } from "../answers/keywords";
-import { explain, isTruth, pairOf, setAnswer } from "../answers/without-options";
-import { type Found, found, last, letterOf, note } from "../model";
+import { looksLikeQuestion, ORDER, parseKind, setTime } from "../answers/keywords";
+import { addExplanation, isTrueOrFalse, parsePair, setAnswer } from "../answers/without-options";
+import { createNote, createQuestion, type FoundQuestion, last, toLetter } from "../model";
 import { type Block, isPlaceholder } from "./blocks";
-import { setLinked, setOrder, setPairs } from "./matching-and-ordering";
-import { belongs } from "./option-lines";
-import { linesOf, takeLetter, type Token } from "./tokenize";
+import { trySetLinkedLists, trySetOrder, trySetPairs } from "./matching-and-ordering";
+import { continuesOption } from "./option-lines";
+import { listLineNumbers, takeLetter, type Token } from "./tokenize";
 
-export interface Style {
+export interface TextStyle {
   /** Turns the file's text into the small Markdown. */
   convert: (text: string) => string;
   /** Some options have empty boxes, so a list without any is something else. */
@@ -26,41 +26,41 @@ export interface Style {
 }
 
 /** Adds the tokens that it uses to `taken`. */
-export function readBlock(block: Block, style: Style, taken: Set<Token>): Found {
+export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): FoundQuestion {
   const [head] = block.stem;
   const line = (head ?? block.options[0]?.[0])?.line ?? 0;
-  const question = found(line, { number: Number(head?.label) || undefined });
+  const question = createQuestion(line, { number: Number(head?.label) || undefined });
   const settings = readSettings(block, question);
   const given = takeAnswerLines(block, question);
-  const keyed = readKey(block, question);
+  const keyed = readKeyEntry(block, question);
   const inline = given.map(({ text, line: at }) => ({ value: text, line: at }));
   const answers = [...inline, ...keyed.answers];
-  if (answers.length === 0) answers.push(...takeFilledIn(block, question));
+  if (answers.length === 0) answers.push(...takeFilledInAnswer(block, question));
   finishLastOption(block);
-  findBareOptions(block, answers[0]);
-  const stem = withoutHints(block.stem, question);
-  question.question = converted(join(stem).replace(/^\*\*([^*]+)\*\*$/, "$1"), style);
+  takeOptionsFromStem(block, answers[0]);
+  const stem = removeHints(block.stem, question);
+  question.question = convertText(joinLines(stem).replace(/^\*\*([^*]+)\*\*$/, "$1"), style);
   question.pictures = stem.flatMap(({ pictures }) => pictures);
   const options = block.options.flat();
   if (options.some(({ pictures }) => pictures.length > 0))
-    question.notes.push(note("pictureOptions", line));
+    question.notes.push(createNote("pictureOptions", line));
   // Several lines may each name one of the right answers.
   if (options.length > 0 && inline.length > 1 && inline.every(({ value }) => value.length < 3))
     answers.splice(0, inline.length, { value: inline.map(({ value }) => value).join(","), line });
   readAnswers(block, question, answers, style);
   if ([...stem, ...options].some(({ guessed }) => guessed))
-    question.notes.push(note("guessedKind", line));
-  const reasons = explanationOf(block);
-  explain(
+    question.notes.push(createNote("guessedKind", line));
+  const reasons = collectExplanation(block);
+  addExplanation(
     question,
-    converted([...reasons.values(), ...keyed.reasons].filter(Boolean).join("\n"), style),
+    convertText([...reasons.values(), ...keyed.reasons].filter(Boolean).join("\n"), style),
   );
   const stray = block.rest.find(({ label, box }) => label === "option" && box !== undefined);
-  if (stray) question.notes.push(note("unclearMark", stray.line));
+  if (stray) question.notes.push(createNote("unclearMark", stray.line));
   if (stray) for (const option of question.options) option.right = false;
   const used = [...stem, ...options, ...settings, ...reasons.keys()];
-  question.used = used.flatMap(linesOf);
-  question.keyLines = [...given, ...block.key].flatMap(linesOf);
+  question.used = used.flatMap(listLineNumbers);
+  question.keyLines = [...given, ...block.key].flatMap(listLineNumbers);
   question.informal =
     !question.number &&
     options.every(
@@ -71,78 +71,85 @@ export function readBlock(block: Block, style: Style, taken: Set<Token>): Found 
   return question;
 }
 
-function readSettings({ settings }: Block, question: Found): Token[] {
+function readSettings({ settings }: Block, question: FoundQuestion): Token[] {
   const own = settings.filter(({ type }) => type !== "answer" && type !== "title");
   for (const { type, text, line } of own) {
-    const kind = type === "kind" ? kindOf(text) : "usual";
+    const kind = type === "kind" ? parseKind(text) : "usual";
     if (type === "time") setTime(question, text, line);
     else if (type === "marking") question.marking = text;
-    else if (kind === undefined) question.notes.push(note("badKind", line, text));
+    else if (kind === undefined) question.notes.push(createNote("badKind", line, text));
     else if (kind !== "usual") question.kind = kind;
   }
   return own;
 }
 
-function takeAnswerLines({ stem, options, settings }: Block, question: Found): Token[] {
+function takeAnswerLines({ stem, options, settings }: Block, question: FoundQuestion): Token[] {
   const given = settings.filter(({ type }) => type === "answer");
   const [only] = options.length === 1 ? (options[0] ?? []) : [];
   const typed = question.kind === "short" || question.kind === "number";
   // On a flash card, "A:" is the answer. text2qti puts a star before it.
   if (
     typed ||
-    (only && given.length === 0 && (/^(\**A:|\* )/.test(only.raw) || isTruth(only.text)))
+    (only && given.length === 0 && (/^(\**A:|\* )/.test(only.raw) || isTrueOrFalse(only.text)))
   )
     given.push(...options.splice(0).map(([one]) => one));
   const arrow = /^(?:[→⇒➡👉]\uFE0F?|[-=]+>|[AR]\d* ?[:/]+)\s*(?=\S)/u;
   const from = stem.findIndex(({ text }, at) => at > 0 && arrow.test(text));
   if (from > 0 && options.length + given.length === 0) {
     const lines = stem.splice(from);
-    const text = join(lines).replace(arrow, "");
-    if (lines[0]) given.push({ ...lines[0], text, end: last(lines.flatMap(linesOf)) });
+    const text = joinLines(lines).replace(arrow, "");
+    if (lines[0]) given.push({ ...lines[0], text, end: last(lines.flatMap(listLineNumbers)) });
   }
   if (given.some(({ label }) => label === "guess"))
-    question.notes.push(note("guessedMark", question.line));
+    question.notes.push(createNote("guessedMark", question.line));
   return given;
 }
 
-const lettersOf = (text: string): string => text.replace(/[^\p{L}\p{N}]/gu, "").toLowerCase();
+const stripToLetters = (text: string): string => text.replace(/[^\p{L}\p{N}]/gu, "").toLowerCase();
 
 /** An entry may repeat the question, and go on with a reason. */
-function readKey(
+function readKeyEntry(
   { key, stem, unsureKey }: Block,
-  question: Found,
-): { answers: Answer[]; reasons: string[] } {
+  question: FoundQuestion,
+): { answers: StatedAnswer[]; reasons: string[] } {
   const [entry, ...more] = key;
-  if (unsureKey) question.notes.push(note("unsureKey", question.line));
+  if (unsureKey) question.notes.push(createNote("unsureKey", question.line));
   if (!entry) return { answers: [], reasons: [] };
-  const asked = lettersOf(join(stem));
+  const asked = stripToLetters(joinLines(stem));
   const lines = [
     ...entry.text.split("\n"),
     ...more.map(({ type, text, raw }) => (/^(feedback|key|quote)$/.test(type) ? text : raw)),
-  ].filter((text) => text !== "" && lettersOf(text) !== asked);
+  ].filter((text) => text !== "" && stripToLetters(text) !== asked);
   const [own] = lines.splice(
     Math.max(
       0,
-      lines.findIndex((text) => answerIn(text)),
+      lines.findIndex((text) => parseAnswerLine(text)),
     ),
     1,
   );
   if (own === undefined) return { answers: [], reasons: [] };
 
-  const value = /^[-*•] /.test(own) ? [own, ...lines.splice(0)].join("\n") : answerIn(own) || own;
+  const value = /^[-*•] /.test(own)
+    ? [own, ...lines.splice(0)].join("\n")
+    : parseAnswerLine(own) || own;
   return { answers: [{ value, line: entry.line }], reasons: lines };
 }
 
-function readAnswers(block: Block, question: Found, answers: Answer[], style: Style): void {
+function readAnswers(
+  block: Block,
+  question: FoundQuestion,
+  answers: StatedAnswer[],
+  style: TextStyle,
+): void {
   const [answer, ...others] = answers;
-  const typed = typedOptions(block);
-  const values = answers.map(({ value }) => converted(value, style));
+  const typed = listRawOptions(block);
+  const values = answers.map(({ value }) => convertText(value, style));
   const [value = ""] = values;
   const shown =
     value.length < 3
       ? []
-      : typed.map(({ label, text }) => ({ label, text: converted(text, style) }));
-  if (setLinked(question, shown, value) || setOrder(question, shown, value)) return;
+      : typed.map(({ label, text }) => ({ label, text: convertText(text, style) }));
+  if (trySetLinkedLists(question, shown, value) || trySetOrder(question, shown, value)) return;
   if (typed.length === 0) {
     if (answer) setAnswer(question, values, answer.line);
     else if (/\b(true ?(\/|or) ?false|T ?\/ ?F)\W*$|^true or false\b/i.test(question.question))
@@ -152,17 +159,17 @@ function readAnswers(block: Block, question: Found, answers: Answer[], style: St
   // The arrow of a match that belongs to nothing is no mark.
   const spare =
     !answer &&
-    typed.every(({ text }) => pairOf(text)) &&
-    typed.some(({ text }) => !pairOf(text)?.text);
+    typed.every(({ text }) => parsePair(text)) &&
+    typed.some(({ text }) => !parsePair(text)?.text);
   const options = spare
     ? typed.map(({ text }) => ({ text, right: false }))
-    : settle(question, typed, answer);
-  question.options = options.map(({ text, right }) => ({ text: converted(text, style), right }));
+    : markCorrectOptions(question, typed, answer);
+  question.options = options.map(({ text, right }) => ({ text: convertText(text, style), right }));
   // A letter that is missing may have run into the option before it.
   const letters = typed.map(({ label }) => label?.toUpperCase() ?? "");
-  const missing = letters.findIndex((letter, at) => letter !== letterOf(at));
+  const missing = letters.findIndex((letter, at) => letter !== toLetter(at));
   if (missing >= 0 && letters.every((letter) => /^[A-H]$/.test(letter)))
-    question.notes.push(note("letterGap", question.line, letterOf(missing)));
+    question.notes.push(createNote("letterGap", question.line, toLetter(missing)));
   const rights = question.options.filter(({ right }) => right);
   // The line below an answer may name a further option.
   const near = block.rest.length < typed.length - 1 ? 2 : 1;
@@ -173,25 +180,26 @@ function readAnswers(block: Block, question: Found, answers: Answer[], style: St
   for (const { raw, line } of below.slice(0, 1))
     others.push({ value: raw.replace(/^(?:[-*•&]|\p{Ll}{1,3}) /u, ""), line });
   for (const other of others)
-    if (resolve(other, typed)?.some((at) => !question.options[at]?.right))
-      question.notes.push(note("twoReadings", other.line, other.value));
+    if (resolveAnswer(other, typed)?.some((at) => !question.options[at]?.right))
+      question.notes.push(createNote("twoReadings", other.line, other.value));
   // An answer that says more than its options gives a reason.
   const repeated = rights.reduce((sum, { text }) => sum + text.length + 3, 8);
   for (const text of values) {
     const reason = text.replace(/^\(?\p{L}[.):]?\s+[-–—]\s+|^\(?\p{L}[.):]\s+/u, "");
     const other =
       /\S \S+ \S+.*[.!]$/.test(reason) &&
-      !rights.some((one) => lettersOf(one.text) === lettersOf(reason));
-    if ((reason.length > repeated || other) && !byList(text, shown)) explain(question, reason);
+      !rights.some((one) => stripToLetters(one.text) === stripToLetters(reason));
+    if ((reason.length > repeated || other) && !matchByList(text, shown))
+      addExplanation(question, reason);
   }
-  if (answer || rights.length > 0 || setPairs(question) || question.kind) return;
+  if (answer || rights.length > 0 || trySetPairs(question) || question.kind) return;
   // Quizdown lists the items in their right order. A worksheet does not.
   const counted =
     typed.length > 1 &&
     block.options.every(([one]) => one.type === "number" && one.box === undefined);
   if (counted && (style.boxes || ORDER.test(question.question))) {
     question.kind = "ordering";
-    question.notes.push(note("guessedKind", question.line));
+    question.notes.push(createNote("guessedKind", question.line));
   }
 }
 
@@ -199,7 +207,7 @@ function readAnswers(block: Block, question: Found, answers: Answer[], style: St
  * The lines that are set off as an explanation, those that go on with one, and the rest of a written
  * answer. Any other paragraph may be a question that was not recognised, and is left for the report.
  */
-function explanationOf({ rest, options, settings }: Block): Map<Token, string> {
+function collectExplanation({ rest, options, settings }: Block): Map<Token, string> {
   const reasons = new Map<Token, string>();
   const answers = new Set(
     settings.filter(({ type }) => type === "answer").map(({ line, end }) => end ?? line),
@@ -229,7 +237,7 @@ function explanationOf({ rest, options, settings }: Block): Map<Token, string> {
   return reasons;
 }
 
-function join(tokens: Token[]): string {
+function joinLines(tokens: Token[]): string {
   const lines = tokens.filter(({ type, text }) => type !== "picture" && text !== "");
   const least = Math.min(
     ...lines
@@ -249,7 +257,7 @@ function join(tokens: Token[]): string {
 }
 
 /** Code blocks are already in the small Markdown. */
-function converted(text: string, { convert }: Style): string {
+function convertText(text: string, { convert }: TextStyle): string {
   return text
     .split(/^((`{3,}).*\n[^]*?\n\2)$/m)
     .flatMap((part, at) =>
@@ -270,18 +278,18 @@ const FILLED_WORD = [
 ];
 
 /** On a marked test paper the answer stands in the question: "Which barks? ( B )", "Ice floats. (True)". */
-function takeFilledIn({ stem, options }: Block, question: Found): Answer[] {
+function takeFilledInAnswer({ stem, options }: Block, question: FoundQuestion): StatedAnswer[] {
   const token = last(stem);
   if (!token || !options.every(([one]) => one.type === "letter" && one.box === undefined))
     return [];
   const patterns = options.length > 0 ? FILLED_LETTER : FILLED_WORD;
   const filled = patterns.map((one) => one.exec(token.text)).find(Boolean);
   const [, before = "", value = ""] = filled ?? [];
-  if (!filled || (options.length === 0 && !isTruth(value))) return [];
+  if (!filled || (options.length === 0 && !isTrueOrFalse(value))) return [];
   const after = token.text.slice(filled.index + filled[0].length);
   token.text = token.text.slice(0, filled.index) + before + (after && `( )${after}`);
   if (options.length > 0 || !/[.!。]\**$/.test(token.text))
-    question.notes.push(note("guessedMark", token.line));
+    question.notes.push(createNote("guessedMark", token.line));
   return [{ value, line: token.line }];
 }
 
@@ -294,7 +302,7 @@ function finishLastOption({ options, rest }: Block): void {
     .slice(0, -1)
     .some((one) => one.some(({ type }) => type === "code" || type === "picture"));
   const wrapped = options.slice(0, -1).some((one) => one.some(({ type }) => type === "text"));
-  for (let next = rest[from]; next && belongs(next, option); next = rest[from]) {
+  for (let next = rest[from]; next && continuesOption(next, option); next = rest[from]) {
     const placeholder =
       option.length === 1 &&
       isPlaceholder(option[0].text) &&
@@ -310,8 +318,8 @@ function finishLastOption({ options, rest }: Block): void {
 }
 
 /** Options without bullets are known by an answer line that repeats one, or by a mark. */
-function findBareOptions(block: Block, answer: Answer | undefined): void {
-  const from = block.stem.findIndex(({ text }) => asks(text)) + 1 || 1;
+function takeOptionsFromStem(block: Block, answer: StatedAnswer | undefined): void {
+  const from = block.stem.findIndex(({ text }) => looksLikeQuestion(text)) + 1 || 1;
   const lines = block.stem.slice(from);
   if (block.options.length > 0 || lines.length < 2 || lines.some(({ type }) => type !== "text"))
     return;
@@ -324,13 +332,13 @@ function findBareOptions(block: Block, answer: Answer | undefined): void {
     block.stem.length = from;
     return;
   }
-  const probe = settle(
-    found(0),
+  const probe = markCorrectOptions(
+    createQuestion(0),
     lines.map(({ text, styles }) => ({ text, styles })),
   );
   if (
     !probe.some(({ right }) => right) &&
-    !(answer && (byText(answer.value, lines) ?? /^[A-H]$/i.test(answer.value)))
+    !(answer && (matchByText(answer.value, lines) ?? /^[A-H]$/i.test(answer.value)))
   )
     return;
   block.options = lines.map((one) => [one]);
@@ -338,7 +346,7 @@ function findBareOptions(block: Block, answer: Answer | undefined): void {
 }
 
 /** Quizdown's hints are quotes. One stays only if the question introduces it. */
-function withoutHints(stem: Token[], question: Found): Token[] {
+function removeHints(stem: Token[], question: FoundQuestion): Token[] {
   let kept = false;
   return stem.filter((token, at) => {
     if (token.type !== "quote") return true;
@@ -348,14 +356,14 @@ function withoutHints(stem: Token[], question: Found): Token[] {
         before === "" ||
         /[:：]\W*$/.test(before) ||
         /^[*_]*["“„«]/.test(token.text) ||
-        stem.slice(at).some(({ type, text }) => type === "text" && asks(text));
-      if (!kept) question.notes.push(note("quote", token.line));
+        stem.slice(at).some(({ type, text }) => type === "text" && looksLikeQuestion(text));
+      if (!kept) question.notes.push(createNote("quote", token.line));
     }
     return kept;
   });
 }
 
-function typedOptions({ options }: Block): Typed[] {
+function listRawOptions({ options }: Block): RawOption[] {
   const letters = options.map(([first]) =>
     first.type === "bullet" ? takeLetter(first.text) : undefined,
   );
@@ -366,7 +374,7 @@ function typedOptions({ options }: Block): Typed[] {
     /^a?b?c?d?e?f?g?h?$|^A?B?C?D?E?$/.test(labels);
   const ringed = options.some(([first]) => first.label === "○");
   const mixed = options.some(([first]) => first.type !== "bullet");
-  return options.map(([first, ...more], at): Typed => {
+  return options.map(([first, ...more], at): RawOption => {
     const letter = lettered || (first.type === "bullet" && mixed) ? letters[at] : undefined;
     const own = letter
       ? { ...(letter.starred && { box: "x" }), ...takeBox(letter.text, false) }

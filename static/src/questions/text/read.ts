@@ -1,16 +1,16 @@
 /** Quizzes in Markdown or plain text: Aiken, text2qti, Quizdown, and what people write without a format. */
 
-import { asks } from "../answers/keywords";
-import { fromMarkdown, fromPlain, withMarks } from "../markup/convert";
-import { last, note, type Reading, type SourceLine } from "../model";
+import { looksLikeQuestion } from "../answers/keywords";
+import { convertMarkdown, convertPlainText, convertStylesToMarkup } from "../markup/convert";
+import { createNote, last, type ReaderResult, type SourceLine } from "../model";
 import type { Block } from "./blocks";
-import { outline } from "./outline";
-import { readBlock, type Style } from "./question";
-import { readInContext } from "./reclassify";
-import { type Line, linesOf, type Token, tokenize } from "./tokenize";
+import { buildOutline } from "./outline";
+import { readBlock, type TextStyle } from "./question";
+import { reclassifyTokens } from "./reclassify";
+import { type Line, listLineNumbers, type Token, tokenize } from "./tokenize";
 
 /** The lines of one paragraph share its number. */
-export function sourceOf(lines: Line[]): SourceLine[] {
+export function listSourceLines(lines: Line[]): SourceLine[] {
   const source: SourceLine[] = [];
   for (const { number, text: styled, pictures = [] } of lines) {
     const text =
@@ -23,17 +23,17 @@ export function sourceOf(lines: Line[]): SourceLine[] {
   return source;
 }
 
-export function readText(lines: Line[]): Omit<Reading, "source"> {
+export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
   const markdown = lines.some(({ text }) =>
     /^\s*(?:#{1,6} |##|```|[-*] \[[ xX]\]|\*[a-z]\) .*[`*]|\*\*\S.*\*\*)|(?:^|\s)\*\*\w[^*]*\*\*(?!\w)|!\[.*\]\(/.test(
       text.slice(0, 500),
     ),
   );
   const all = tokenize(lines, markdown);
-  const tokens = readInContext(all.filter(({ type }) => type !== "markup"));
-  const { blocks, frame } = outline(tokens);
-  const style: Style = {
-    convert: markdown ? (text) => fromMarkdown(text).text : fromPlain,
+  const tokens = reclassifyTokens(all.filter(({ type }) => type !== "markup"));
+  const { blocks, frame } = buildOutline(tokens);
+  const style: TextStyle = {
+    convert: markdown ? (text) => convertMarkdown(text).text : convertPlainText,
     boxes: tokens.some(({ box }) => box === ""),
   };
   const levels = new Set(
@@ -44,7 +44,7 @@ export function readText(lines: Line[]): Omit<Reading, "source"> {
   const asked = blocks.filter((block, at) => {
     if (isQuestion(block, blocks[at + 1], levels)) return true;
     const first = [...block.stem, ...block.rest].find(({ type }) => type !== "rule");
-    if (at < 2 && first && /^(heading|text)$/.test(first.type) && !asks(first.text))
+    if (at < 2 && first && /^(heading|text)$/.test(first.type) && !looksLikeQuestion(first.text))
       title ??= first;
     return false;
   });
@@ -69,10 +69,10 @@ export function readText(lines: Line[]): Omit<Reading, "source"> {
     );
   return {
     format: markdown ? "Markdown" : aiken ? "Aiken" : "text",
-    title: withMarks(title?.text ?? "").replaceAll("**", ""),
+    title: convertStylesToMarkup(title?.text ?? "").replaceAll("**", ""),
     found,
-    notes: left.map(({ line, raw }) => note("ignored", line, raw)),
-    frame: [...frame, ...understood].flatMap(linesOf),
+    notes: left.map(({ line, raw }) => createNote("ignored", line, raw)),
+    frame: [...frame, ...understood].flatMap(listLineNumbers),
   };
 }
 
@@ -98,6 +98,6 @@ function isQuestion(
   return (
     levels.has(level) ||
     /[?؟？]/.test(head.text) ||
-    (level > 1 && (levels.size === 0 || asks(head.text)))
+    (level > 1 && (levels.size === 0 || looksLikeQuestion(head.text)))
   );
 }

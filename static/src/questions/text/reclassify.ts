@@ -1,37 +1,41 @@
 /** Corrects what lines.ts has made of a line, where only its neighbours tell. */
 
-import { asks } from "../answers/keywords";
-import { isFirst, isOption } from "./blocks";
+import { looksLikeQuestion } from "../answers/keywords";
+import { hasFirstLetter, isOption } from "./blocks";
 import type { Token } from "./tokenize";
-import { findBareBlocks, findBareLetters, splitRows } from "./unlabelled-options";
+import {
+  markPlainLinesAsOptions,
+  markUnpunctuatedLetters,
+  splitInlineOptions,
+} from "./unlabelled-options";
 
-const endsAsking = (token: Token | undefined): boolean =>
+const endsWithQuestionMark = (token: Token | undefined): boolean =>
   /[?؟？][*"”\uFDD0\uFDD1]*$/.test(token?.text ?? "");
 
-export function readInContext(given: Token[]): Token[] {
-  findBareLetters(given);
-  const tokens = splitRows(given);
-  findBareNumbers(tokens);
+export function reclassifyTokens(given: Token[]): Token[] {
+  markUnpunctuatedLetters(given);
+  const tokens = splitInlineOptions(given);
+  markUnpunctuatedNumbers(tokens);
   tokens.forEach((token, at) => {
     // In "3. ( ) barks", with options below it, the brackets are a blank.
-    if (token.type === "number" && token.box === "" && isFirst(tokens[at + 1] ?? token))
+    if (token.type === "number" && token.box === "" && hasFirstLetter(tokens[at + 1] ?? token))
       Object.assign(token, { box: undefined, text: `( ) ${token.text}` });
-    findAnswerLetter(token, tokens[at - (tokens[at - 1]?.type === "rule" ? 2 : 1)], tokens[at + 1]);
-    if (token.type === "number" || (!isOption(token) && endsAsking(token)))
-      findMarkedLines(tokens, at + 1);
+    markAnswerLetter(token, tokens[at - (tokens[at - 1]?.type === "rule" ? 2 : 1)], tokens[at + 1]);
+    if (token.type === "number" || (!isOption(token) && endsWithQuestionMark(token)))
+      markOptionsAroundSign(tokens, at + 1);
   });
-  findBareBlocks(tokens);
-  findListedQuestions(tokens);
+  markPlainLinesAsOptions(tokens);
+  markListedQuestions(tokens);
   return tokens;
 }
 
 /** "5 Which …", as text from a PDF has it. */
-function findBareNumbers(tokens: Token[]): void {
+function markUnpunctuatedNumbers(tokens: Token[]): void {
   const numbered = tokens.filter(
     ({ type, text }, at) =>
       type === "text" &&
       /^\d{1,4}\s+[\p{Lu}¿]/u.test(text) &&
-      tokens.slice(at + 1, at + 4).some(isFirst),
+      tokens.slice(at + 1, at + 4).some(hasFirstLetter),
   );
   const numbers = numbered.map(({ text }) => Number.parseInt(text, 10));
   numbered.forEach((token, at) => {
@@ -46,7 +50,7 @@ function findBareNumbers(tokens: Token[]): void {
 }
 
 /** A letter below the options, alone or behind a word of any language. */
-function findAnswerLetter(token: Token, before: Token | undefined, next: Token | undefined): void {
+function markAnswerLetter(token: Token, before: Token | undefined, next: Token | undefined): void {
   if (
     token.type !== "text" ||
     !isOption(before) ||
@@ -61,23 +65,23 @@ function findAnswerLetter(token: Token, before: Token | undefined, next: Token |
   if (text) Object.assign(token, { type: "answer", text, label: "guess" });
 }
 
-const signed = ({ type, raw }: Token) => type === "bullet" && /^[*+✓✔✅]/u.test(raw);
+const hasCorrectSign = ({ type, raw }: Token) => type === "bullet" && /^[*+✓✔✅]/u.test(raw);
 
 /** Options without bullets, of which the right one has a sign that looks like a bullet, or a style. */
-function findMarkedLines(tokens: Token[], from: number): void {
+function markOptionsAroundSign(tokens: Token[], from: number): void {
   const lines: Token[] = [];
   for (const token of tokens.slice(from, from + 9)) {
     if (
       (token.apart && lines.length > 0) ||
-      !(token.type === "text" || signed(token)) ||
-      asks(token.text)
+      !(token.type === "text" || hasCorrectSign(token)) ||
+      looksLikeQuestion(token.text)
     )
       break;
-    if (signed(token) || token.indent <= (lines[0] ?? token).indent) lines.push(token);
+    if (hasCorrectSign(token) || token.indent <= (lines[0] ?? token).indent) lines.push(token);
     else return;
   }
   const marked = lines.filter(
-    (one) => signed(one) || one.styles.length > 0 || /^\*[^*]+$|[✓✔✅]$/u.test(one.raw),
+    (one) => hasCorrectSign(one) || one.styles.length > 0 || /^\*[^*]+$|[✓✔✅]$/u.test(one.raw),
   );
   const after = tokens[from + lines.length];
   if (
@@ -87,12 +91,13 @@ function findMarkedLines(tokens: Token[], from: number): void {
     isOption(after)
   )
     return;
-  if (lines.length < 3 && !lines.some(signed)) return;
-  for (const one of lines) if (!signed(one)) Object.assign(one, { type: "bullet", label: "" });
+  if (lines.length < 3 && !lines.some(hasCorrectSign)) return;
+  for (const one of lines)
+    if (!hasCorrectSign(one)) Object.assign(one, { type: "bullet", label: "" });
 }
 
 /** Lines that all ask, below one that does not, are questions and not its options. */
-function findListedQuestions(tokens: Token[]): void {
+function markListedQuestions(tokens: Token[]): void {
   for (let from = 0, end = 1; from < tokens.length; from = end++) {
     const [above, first] = [tokens[from - 1], tokens[from]];
     if (!first) break;
@@ -106,14 +111,15 @@ function findListedQuestions(tokens: Token[]): void {
       (first.type === "text"
         ? tokens[end]?.type === "heading"
         : /^(heading|rule|text)$/.test(tokens[end]?.type ?? ""));
-    if (first.type === "text" && !above && !endsAsking(first)) list.shift();
-    const asking = list.filter(endsAsking).length;
+    if (first.type === "text" && !above && !endsWithQuestionMark(first)) list.shift();
+    const asking = list.filter(endsWithQuestionMark).length;
     if (!headed || !ended || list.some(({ box }) => box !== undefined)) continue;
     const sure =
       first.type === "text"
         ? asking === list.length && (asking > 1 || !above)
         : asking * 2 > list.length;
-    const likely = asking > 2 && list.filter(({ text }) => asks(text)).length > list.length * 0.6;
+    const likely =
+      asking > 2 && list.filter(({ text }) => looksLikeQuestion(text)).length > list.length * 0.6;
     if (sure || likely)
       for (const one of list) Object.assign(one, { named: true, label: undefined, guessed: !sure });
   }

@@ -1,18 +1,18 @@
 /** Says what each line of a quiz in Markdown or plain text is. outline.ts makes questions of them. */
 
-import { answerIn, takeBox } from "../answers/correct-options";
+import { parseAnswerLine, takeBox } from "../answers/correct-options";
 import {
   ANSWER,
   FEEDBACK,
-  kindOf,
   OPTION,
+  parseKind,
   QUESTION,
   RIGHT,
   SECTION,
   TIME,
 } from "../answers/keywords";
 import { MARKING_LINE } from "../answers/scoring";
-import { asCode, takePictures } from "../markup/convert";
+import { formatCode, takePictures } from "../markup/convert";
 import { last, type Picture } from "../model";
 
 export interface Line {
@@ -23,7 +23,7 @@ export interface Line {
   pictures?: Picture[] | undefined;
 }
 
-type Type =
+type TokenType =
   | "heading"
   | "number"
   | "letter"
@@ -44,7 +44,7 @@ type Type =
   | "rule";
 
 export interface Token {
-  type: Type;
+  type: TokenType;
   line: number;
   /** Its last line, if it has several. */
   end?: number | undefined;
@@ -70,10 +70,10 @@ export interface Token {
   box?: string | undefined;
 }
 
-export const linesOf = ({ line, end = line }: Token): number[] =>
+export const listLineNumbers = ({ line, end = line }: Token): number[] =>
   end === line ? [line] : Array.from({ length: end - line + 1 }, (_, at) => line + at);
 
-type Parts = Partial<Token> & { type: Type };
+type Classification = Partial<Token> & { type: TokenType };
 
 const BULLET =
   /^(?:([-*+–—])\s+|([•·◦▪▫■‣⁃○●➢➤►\uF0B7\uF0A7\uF0D8\uF076])\s*|(o)\t|([-–])(?=[\p{L}[(]))(.*)$/su;
@@ -110,7 +110,7 @@ const OTHER =
 const OPTION_NAME = new RegExp(`^(?:${OPTION}) (?=[a-h][.:)] )`, "iu");
 
 /** Moves emphasis that begins before a label behind it: `**b) Dog**` becomes `b) **Dog**`. */
-function liftLabel(text: string): string {
+function moveLabelOutOfEmphasis(text: string): string {
   const [, stars = "", label = "", rest = ""] =
     /^(\*\*|__)(\p{L}{1,9} ?\d{1,5} ?(?:[-=]+>|: -|[-–—→/:])(?= )|\(?(?:\p{L}{0,9} ?\d{1,5}|\p{L})[.):]|\p{L}{1,9} ?\d{1,5}(?=\*\*|__)|\p{L}{1,9}:)(.*)$/su.exec(
       text,
@@ -125,25 +125,30 @@ function liftLabel(text: string): string {
 
 /** The number of a question, if its text begins with one. */
 function takeNumber(text: string): Partial<Token> {
-  const lifted = liftLabel(text);
+  const lifted = moveLabelOutOfEmphasis(text);
   const named = NAMED.exec(lifted);
   if (named) return { label: named[1], text: named[2] ?? "", named: true };
   const number = NUMBER.exec(lifted);
   return number ? { label: number[2], text: number[3] ?? "" } : { text };
 }
 
-function setting(text: string): Parts | undefined {
+function parseSetting(text: string): Classification | undefined {
   const marking = MARKING_LINE.exec(text)?.[1];
   if (marking) return { type: "marking", text: marking };
   const [, time, kind, type, title, value = ""] =
     SETTING.exec(text.replace(/\*\*|[\uFDD0\uFDD1]/g, "")) ?? [];
   if (time) return { type: "time", text: value };
-  if (kind ?? (type && kindOf(value))) return { type: "kind", text: value };
+  if (kind ?? (type && parseKind(value))) return { type: "kind", text: value };
   return title ? { type: "title", text: value } : undefined;
 }
 
-function item(text: string, round: boolean): Parts | undefined {
-  const boxed = (type: Type, label: string | undefined, rest = "", star?: string): Parts => ({
+function parseListItem(text: string, round: boolean): Classification | undefined {
+  const boxed = (
+    type: TokenType,
+    label: string | undefined,
+    rest = "",
+    star?: string,
+  ): Classification => ({
     type,
     label,
     ...(star && { box: "x" }),
@@ -152,7 +157,7 @@ function item(text: string, round: boolean): Parts | undefined {
   // A disc is a tick only beside rings.
   const alone = /^[●○]/.test(text) ? { text, box: undefined } : takeBox(text, round);
   if (alone.box !== undefined) {
-    const inner = /^[✓✔✅❌]/u.test(text) ? item(alone.text, round) : undefined;
+    const inner = /^[✓✔✅❌]/u.test(text) ? parseListItem(alone.text, round) : undefined;
     return inner?.type === "letter"
       ? { ...inner, box: alone.box }
       : { type: "bullet", label: "", ...alone };
@@ -175,7 +180,7 @@ function item(text: string, round: boolean): Parts | undefined {
 export function takeLetter(
   text: string,
 ): { label: string; text: string; starred: boolean } | undefined {
-  const letter = LETTER.exec(liftLabel(text));
+  const letter = LETTER.exec(moveLabelOutOfEmphasis(text));
   return letter
     ? {
         label: letter[2] ?? letter[3] ?? letter[4] ?? "",
@@ -186,7 +191,7 @@ export function takeLetter(
 }
 
 /** A hint, a link, or what is said only after a right or a wrong answer, explains nothing. */
-function feedback(raw: string): Parts {
+function parseFeedback(raw: string): Classification {
   const text = raw
     .replace(EXPLAINS, "")
     .replace(/^(\.\.\.|~|@)\s/, "")
@@ -200,31 +205,33 @@ function feedback(raw: string): Parts {
 const MARKUP =
   /^(?:(?:<\/?(?:div|span|p|br|hr|center|section|ol|ul|quiz|a|blockquote)\b[^<>]*>|&nbsp;)\s*)+$|^(?:\{[:%].*\}|\{\{[<%].*\}\}|:{3,}\s*(?:\{.*\})?|\\newpage)$/i;
 
-function classify(raw: string, round: boolean): Parts {
+function classifyLine(raw: string, round: boolean): Classification {
   if (/^([-*=–—])(\s*\1){2,}$/.test(raw)) return { type: "rule" };
   if (OPTIONS.test(raw) && /[:#*]/.test(raw)) return { type: "rule", label: "options" };
   if (KEY.test(raw.replace(/<\/?\w+>/g, "")) && !/^[-+•]|^\* /.test(raw))
     return { type: "key", text: "" };
   const listed = /^Q:/i.test(raw)
     ? undefined
-    : item(liftLabel(raw).replace(OPTION_NAME, ""), round);
+    : parseListItem(moveLabelOutOfEmphasis(raw).replace(OPTION_NAME, ""), round);
   const own = listed?.type === "bullet" && listed.box === undefined ? (listed.text ?? "") : raw;
   // Word gives an answer line the next letter, and people put a tick before it.
   const lettered =
     listed?.type === "letter" &&
     /[:：]/.test(listed.text ?? "") &&
     !/^[aA]$/.test(listed.label ?? "");
-  const answer = answerIn(lettered ? (listed.text ?? "") : listed?.label && own === raw ? "" : own);
-  if (lettered && EXPLAINS.test(listed.text ?? "")) return feedback(listed.text ?? "");
+  const answer = parseAnswerLine(
+    lettered ? (listed.text ?? "") : listed?.label && own === raw ? "" : own,
+  );
+  if (lettered && EXPLAINS.test(listed.text ?? "")) return parseFeedback(listed.text ?? "");
   if (answer)
     return /^[\\_.… ]{3,}$/.test(answer) ? { type: "markup" } : { type: "answer", text: answer };
-  const set = setting(own);
+  const set = parseSetting(own);
   if (set && (own === raw || set.type === "kind" || /^\d/.test(set.text ?? ""))) return set;
   if (
     (EXPLAINS.test(raw) && (!listed || (own !== raw && /:/.test(own)))) ||
     /^(\.\.\.|~|@)\s|^<(details|summary)/i.test(raw)
   )
-    return feedback(raw);
+    return parseFeedback(raw);
   const heading = /^(#{2,6}|#(?=\s|$|\p{Lu}))\s*(.*?)(?:\s+#+)?$/su.exec(raw);
   if (heading && SECTION.test(raw))
     return {
@@ -253,7 +260,7 @@ function splitLine(text: string, next: string): string[] {
   const joined = NAMED_BEHIND.exec(text);
   if (joined) return joined.slice(1);
   const behind =
-    answerIn(text) === undefined && !EXPLAINS.test(text) && !text.startsWith("<")
+    parseAnswerLine(text) === undefined && !EXPLAINS.test(text) && !text.startsWith("<")
       ? ANSWER_BEHIND.exec(text)
       : null;
   const own = text.slice(0, behind?.index).trimEnd();
@@ -293,18 +300,18 @@ function splitOptions(text: string, next: string): string[] {
     .filter(Boolean);
 }
 
-const indentOf = (text: string): number =>
+const measureIndent = (text: string): number =>
   (/^[ \t\u00A0]*/.exec(text)?.[0] ?? "").replaceAll("\t", "    ").length;
 
 /** A block of code that begins at `from`, and the place after it. */
-function codeAt(
+function readCodeBlock(
   lines: Line[],
   from: number,
   before: Token | undefined,
   indented: boolean,
 ): [string, number] | undefined {
   const first = lines[from]?.text ?? "";
-  const indent = indentOf(first);
+  const indent = measureIndent(first);
   const body = (start: number, end: number, cut: number) =>
     lines
       .slice(start, end)
@@ -326,7 +333,7 @@ function codeAt(
     // Code may begin right after the backticks.
     const named = /^[\w+#.-]*$/.test(language);
     const start = named || /^\{|^\w+ +(\{|\w+=")/.test(language) ? "" : `${language}\n`;
-    const code = asCode(`${start}${body(from + 1, stop, indent)}\n`).replace(
+    const code = formatCode(`${start}${body(from + 1, stop, indent)}\n`).replace(
       "\n",
       `${named ? language : ""}\n`,
     );
@@ -340,16 +347,16 @@ function codeAt(
     return undefined;
   while (
     end < lines.length &&
-    (indentOf(lines[end]?.text ?? "") >= indent || !lines[end]?.text.trim())
+    (measureIndent(lines[end]?.text ?? "") >= indent || !lines[end]?.text.trim())
   )
     end++;
   const code = body(from, end, indent);
   // Indented options are no code: options must follow, and it must have no mark.
   const followed =
-    item(lines[end]?.text.trim() ?? "", false)?.type.match(/bullet|letter/) ??
-    !item(first.trim(), false);
+    parseListItem(lines[end]?.text.trim() ?? "", false)?.type.match(/bullet|letter/) ??
+    !parseListItem(first.trim(), false);
   return followed && !/\[[ xX]\] |^\s*answer:/im.test(code)
-    ? [asCode(`${code}\n`), end]
+    ? [formatCode(`${code}\n`), end]
     : undefined;
 }
 
@@ -370,14 +377,15 @@ export function tokenize(lines: Line[], markdown: boolean): Token[] {
       pictures: given = [],
     } = lines[at] ?? { number: 0, text: "" };
     const before = last(tokens);
-    const base = { line, indent: indentOf(whole), apart, pictures: given, styles };
+    const base = { line, indent: measureIndent(whole), apart, pictures: given, styles };
     if (folded < Infinity && whole.trim() && base.indent <= folded)
       [hidden, folded] = [false, Infinity];
     if (markdown && MARKUP.test(whole.slice(0, LINE_CHARS).trim())) {
       tokens.push({ ...base, type: "markup", text: "", raw: whole });
       continue;
     }
-    const code = whole.trim() === "" ? undefined : codeAt(lines, at, before, markdown && apart);
+    const code =
+      whole.trim() === "" ? undefined : readCodeBlock(lines, at, before, markdown && apart);
     const { text, pictures } = takePictures(
       whole.slice(0, LINE_CHARS).replace(/^[\s\u200B\u200E\u200F]+/, ""),
     );
@@ -421,12 +429,12 @@ export function tokenize(lines: Line[], markdown: boolean): Token[] {
           apart: apart && part === 0,
           pictures: part === 0 ? base.pictures : [],
         };
-        const token: Token = Object.assign(own, classify(raw, round));
+        const token: Token = Object.assign(own, classifyLine(raw, round));
         if (/^(number|heading)$/.test(token.type)) token.text = token.text.replace(NAMED_AGAIN, "");
         if (FOLD.test(raw)) [hidden, folded] = [true, token.indent];
         else if (/^<details/i.test(raw)) hidden = true;
         else if (token.type === "heading" && token.label) hidden = false;
-        tokens.push(hidden ? concealed(token) : token);
+        tokens.push(hidden ? classifyHiddenLine(token) : token);
         if (/<\/details>/i.test(raw)) hidden = false;
       });
     }
@@ -439,10 +447,10 @@ const REVEALS = new RegExp(`${ANSWER}|(?:reveal|spoiler)\\W*<`, "iu");
 const FOLD = /^\?{3}\+? [^?]*$/;
 
 /** What a `<details>` element hides is the answer and its explanation. */
-function concealed(token: Token): Token {
+function classifyHiddenLine(token: Token): Token {
   const inline = /<summary>.*<\/summary>\s*(.+?)\s*(?:<\/details>)?$/i.exec(token.raw)?.[1];
   if (inline && !inline.startsWith("<"))
-    return { ...token, type: "answer", text: answerIn(inline) ?? inline };
+    return { ...token, type: "answer", text: parseAnswerLine(inline) ?? inline };
   if (/^(<\/?\w+[^<>]*>\s*)+$/.test(token.raw))
     return { ...token, type: token.raw.includes("</details") ? "rule" : "markup" };
   if (/<summary/i.test(token.raw) || FOLD.test(token.raw))

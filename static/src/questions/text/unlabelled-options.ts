@@ -1,34 +1,34 @@
 /** Finds options that lack a bullet or a proper letter, by their layout. */
 
-import { asks } from "../answers/keywords";
+import { looksLikeQuestion } from "../answers/keywords";
 import { isOption } from "./blocks";
 import type { Token } from "./tokenize";
 
 const GUESSED_OPTION = { type: "bullet", label: "", guessed: true } as const;
 const BOLD = /\*\*|\uFDD0/g;
 
-const isAsking = ({ text }: Token): boolean =>
-  /[?؟？]|___/.test(text) || (text.length > 30 && asks(text));
-const mayAsk = ({ type }: Token): boolean => /^(text|number|heading)$/.test(type);
-const letterCode = (token: Token | undefined): number =>
+const isQuestionLine = ({ text }: Token): boolean =>
+  /[?؟？]|___/.test(text) || (text.length > 30 && looksLikeQuestion(text));
+const canBeQuestion = ({ type }: Token): boolean => /^(text|number|heading)$/.test(type);
+const getLetterCode = (token: Token | undefined): number =>
   /^([a-h])[.)\s]\s*[^\s=]/i.exec(token?.raw ?? "")?.[1]?.charCodeAt(0) ?? NaN;
 
 /** "b true", among lines whose letters count up from a. */
-export function findBareLetters(tokens: Token[]): void {
+export function markUnpunctuatedLetters(tokens: Token[]): void {
   tokens.forEach((first, from) => {
     if (!/^a/i.test(first.raw)) return;
     let end = from + 1;
-    while (letterCode(tokens[end]) === letterCode(first) + end - from) end++;
+    while (getLetterCode(tokens[end]) === getLetterCode(first) + end - from) end++;
     const run = tokens.slice(from, end);
     const guessed = !run.some(isOption);
     const next = tokens[end];
     if (
       run.length < (guessed ? 3 : 2) ||
-      (next?.type === "letter" && letterCode(next) < letterCode(first) + run.length)
+      (next?.type === "letter" && getLetterCode(next) < getLetterCode(first) + run.length)
     )
       return;
     for (const one of run)
-      if (one.type === "text" && !isAsking(one))
+      if (one.type === "text" && !isQuestionLine(one))
         Object.assign(one, {
           type: "letter",
           label: one.raw[0],
@@ -39,7 +39,7 @@ export function findBareLetters(tokens: Token[]): void {
 }
 
 /** "Cat | Dog | Cow", or "Cat, **Dog**, Cow". */
-function optionsIn({ type, text }: Token): Pick<Token, "text" | "styles">[] {
+function parseInlineOptions({ type, text }: Token): Pick<Token, "text" | "styles">[] {
   if (type !== "text" || /^\||[`$={}?\uFDD2\uFDD3]/.test(text)) return [];
   const bold = new Set(
     text
@@ -59,11 +59,12 @@ function optionsIn({ type, text }: Token): Pick<Token, "text" | "styles">[] {
 }
 
 /** Splits a line that has all the options of the question above it. */
-export function splitRows(tokens: Token[]): Token[] {
+export function splitInlineOptions(tokens: Token[]): Token[] {
   let usual = false;
   return tokens.flatMap((token, at) => {
-    const [head, next, parts] = [tokens[at - 1], tokens[at + 1], optionsIn(token)];
-    if (parts.length < 2 || !head || !mayAsk(head) || !(usual || isAsking(head))) return token;
+    const [head, next, parts] = [tokens[at - 1], tokens[at + 1], parseInlineOptions(token)];
+    if (parts.length < 2 || !head || !canBeQuestion(head) || !(usual || isQuestionLine(head)))
+      return token;
     if (isOption(next) || [head, next].some((one) => one?.raw.includes("|"))) return token;
     usual = true;
     return Array.from(parts, (part) => ({ ...token, ...GUESSED_OPTION, ...part, apart: false }));
@@ -71,15 +72,19 @@ export function splitRows(tokens: Token[]): Token[] {
 }
 
 /** Most questions have equally many plain lines below them, or the right one is repeated. */
-export function findBareBlocks(tokens: Token[]): void {
+export function markPlainLinesAsOptions(tokens: Token[]): void {
   const blocks = tokens.flatMap((head, at) => {
-    if (!mayAsk(head) || !isAsking(head)) return [];
+    if (!canBeQuestion(head) || !isQuestionLine(head)) return [];
     const lines: Token[] = [];
     for (const token of tokens.slice(at + 1, at + 10)) {
       if (isOption(token) || /^(answer|key)$/.test(token.type) || /[,{]$/.test(token.raw))
         return { head, lines: [] };
       // An option may be a sign such as "#".
-      if ((token.type !== "text" && token.raw.length > 1) || token.raw === "" || isAsking(token))
+      if (
+        (token.type !== "text" && token.raw.length > 1) ||
+        token.raw === "" ||
+        isQuestionLine(token)
+      )
         break;
       if (token.apart && lines.length > 0) break;
       if (lines.length > 1 && lines.some(({ raw }) => raw === token.raw))

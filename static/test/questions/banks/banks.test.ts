@@ -8,40 +8,40 @@ import gift from "gift-pegjs";
 import { exportNotes } from "../../../src/questions/export/moodle-warnings";
 import { WRITERS } from "../../../src/questions/export/writers";
 import type { Draft } from "../../../src/questions/model";
-import { holds } from "../assertions";
+import { assertFirstQuestion } from "../assertions";
 import { brief, codes, read, zip } from "../support";
 
 const PAIRS = { options: "Dog > barks | Cat > purrs", distractors: ["sings"], partial: true };
 
 test("GIFT: typed answers", () => {
-  holds("A {=dog =hound ####It guards.} barks.", {
+  assertFirstQuestion("A {=dog =hound ####It guards.} barks.", {
     question: "A ___ barks.",
     accepted: ["dog", "hound"],
     explanation: "It guards.",
   });
-  holds("Who? {=dog* =%50%wolf}", { accepted: ["dog"] }, "partialCredit", "wildcard");
-  holds("Which? {=a\\*b}", { accepted: ["a*b"] });
-  holds("Solve it {=x=1}", {}, "twoReadings");
-  holds(
+  assertFirstQuestion("Who? {=dog* =%50%wolf}", { accepted: ["dog"] }, "partialCredit", "wildcard");
+  assertFirstQuestion("Which? {=a\\*b}", { accepted: ["a*b"] });
+  assertFirstQuestion("Solve it {=x=1}", {}, "twoReadings");
+  assertFirstQuestion(
     "How many? {#\n=9,81:0.05\n=0.1..0.3\n=6e23\n~#No\n}",
     { accepted: ["9.81±0.05", "0.2±0.1", "6e23"] },
     "feedback",
   );
-  holds("How many? {#1,000}", { accepted: undefined }, "noAnswer");
-  holds("A {1:SAC:=Dog} barks.", { accepted: ["Dog"], strict: true });
-  holds("A {=dog} and a {=cat}.", {}, "otherKind");
+  assertFirstQuestion("How many? {#1,000}", { accepted: undefined }, "noAnswer");
+  assertFirstQuestion("A {1:SAC:=Dog} barks.", { accepted: ["Dog"], strict: true });
+  assertFirstQuestion("A {=dog} and a {=cat}.", {}, "otherKind");
 });
 
 test("GIFT: pairs, orders and marks", () => {
-  holds("Match {=Dog -> barks =Cat -> purrs = -> sings}", PAIRS);
-  holds("Sort {>2 ALL VERTICAL ALL_OR_NOTHING\nHen\n1\n}", {
+  assertFirstQuestion("Match {=Dog -> barks =Cat -> purrs = -> sings}", PAIRS);
+  assertFirstQuestion("Sort {>2 ALL VERTICAL ALL_OR_NOTHING\nHen\n1\n}", {
     kind: "ordering",
     options: "Hen | 1",
     partial: undefined,
   });
   for (const answers of ["~Cat~=Dog", "\n~Cat\n~ = Dog\n", "\n~Cat\n~\n=Dog\n"])
-    holds(`Which? {${answers}}`, { options: "Cat | +Dog" });
-  holds("Which? {\n~Cat =Dog\n~Hen\n}", { options: "Cat | +Dog | Hen" });
+    assertFirstQuestion(`Which? {${answers}}`, { options: "Cat | +Dog" });
+  assertFirstQuestion("Which? {\n~Cat =Dog\n~Hen\n}", { options: "Cat | +Dog | Hen" });
   const { source } = read("// Pets\n::a::\nWhich? {\n~Cat\n=Dog\n}\n\nOpen {~a\n=b");
   assert.deepEqual(source.map(({ fate }) => fate[0]).join(""), "fqqqqqss");
 });
@@ -57,14 +57,14 @@ const unit = (name: string, times: number) =>
 const pair = (left: string, right: string) => text("subquestion", left, text("answer", right));
 
 test("Moodle XML: each kind", () => {
-  holds(
+  assertFirstQuestion(
     moodle(
       "shortanswer",
       `<usecase>1</usecase>${answer("&lt;b>")}${answer("*", 0)}${text("generalfeedback", "Bold.")}`,
     ),
     { accepted: ["<b>"], strict: true, explanation: "Bold." },
   );
-  holds(
+  assertFirstQuestion(
     moodle(
       "numerical",
       answer("1.250", 100, "<tolerance>0.1</tolerance>") + unit("m", 1) + unit("cm", 100),
@@ -72,22 +72,25 @@ test("Moodle XML: each kind", () => {
     { accepted: ["1.25±0.1"], unit: "m" },
     "unit",
   );
-  holds(moodle("matching", pair("Dog", "barks") + pair("Cat", "purrs") + pair("", "sings")), PAIRS);
-  holds(moodle("ordering", answer("Egg", 1) + answer("Hen", 2)), {
+  assertFirstQuestion(
+    moodle("matching", pair("Dog", "barks") + pair("Cat", "purrs") + pair("", "sings")),
+    PAIRS,
+  );
+  assertFirstQuestion(moodle("ordering", answer("Egg", 1) + answer("Hen", 2)), {
     kind: "ordering",
     options: "Egg | Hen",
   });
-  holds(moodle("order", pair("Hen", "2") + pair("Egg", "1")), {}, "twoReadings");
-  holds(moodle("cloze", "", "It has {:NM:=4:1} legs."), {
+  assertFirstQuestion(moodle("order", pair("Hen", "2") + pair("Egg", "1")), {}, "twoReadings");
+  assertFirstQuestion(moodle("cloze", "", "It has {:NM:=4:1} legs."), {
     question: "It has ___ legs.",
     accepted: ["4±1"],
   });
-  holds(moodle("cloze", "", "A {1:MCS:cat~=dog} barks."), {
+  assertFirstQuestion(moodle("cloze", "", "A {1:MCS:cat~=dog} barks."), {
     options: "cat | +dog",
     shuffled: true,
   });
-  holds(moodle("cloze", "", "{1:SA:=a} {1:SA:=b}"), {}, "otherKind");
-  holds(
+  assertFirstQuestion(moodle("cloze", "", "{1:SA:=a} {1:SA:=b}"), {}, "otherKind");
+  assertFirstQuestion(
     moodle(
       "gapselect",
       text("selectoption", "cat") + text("selectoption", "dog"),
@@ -95,13 +98,15 @@ test("Moodle XML: each kind", () => {
     ),
     { question: "A _____ barks.", options: "cat | +dog" },
   );
-  holds(moodle("truefalse", answer("false") + answer("true", 0)), { options: "True | +False" });
-  holds(moodle("calculated", answer("{a}+{b}")), {}, "otherKind");
+  assertFirstQuestion(moodle("truefalse", answer("false") + answer("true", 0)), {
+    options: "True | +False",
+  });
+  assertFirstQuestion(moodle("calculated", answer("{a}+{b}")), {}, "otherKind");
 });
 
 test("options that refer to places are not shuffled", () => {
   for (const other of ["Cat", "None of the above", "A and B", "Todas las anteriores", "以上都对"])
-    holds(
+    assertFirstQuestion(
       moodle(
         "multichoice",
         `<shuffleanswers>1</shuffleanswers>${answer("Dog")}${answer(other, 0)}`,
@@ -128,11 +133,11 @@ const canvas = (type: string, responses: string, tests: string, stem = "Which?")
   `<questestinterop><assessment title="Pets"><item><qtimetadatafield><fieldlabel>question_type</fieldlabel><fieldentry>${type}_question</fieldentry></qtimetadatafield><presentation>${material(stem)}${responses}</presentation><respcondition>${tests}<setvar>100</setvar></respcondition><itemfeedback ident="general_fb">${material("Because.")}</itemfeedback></item></assessment></questestinterop>`;
 
 test("QTI 1.2: each kind", () => {
-  holds(canvas("short_answer", "<response_str/>", equal("dog") + equal("hound")), {
+  assertFirstQuestion(canvas("short_answer", "<response_str/>", equal("dog") + equal("hound")), {
     accepted: ["dog", "hound"],
     explanation: "Because.",
   });
-  holds(
+  assertFirstQuestion(
     canvas(
       "numerical",
       "<response_str/>",
@@ -140,12 +145,12 @@ test("QTI 1.2: each kind", () => {
     ),
     { accepted: ["9.81±0.05"] },
   );
-  holds(
+  assertFirstQuestion(
     canvas("fill_in_multiple_blanks", lid("dog", ["dog", "hound"]), equal("dog"), "A [dog] barks."),
     { question: "A ___ barks.", options: "", accepted: ["dog", "hound"] },
   );
   const sounds = ["sings", "purrs", "barks"];
-  holds(
+  assertFirstQuestion(
     canvas(
       "matching",
       lid("Dog", sounds) + lid("Cat", sounds),
@@ -153,7 +158,7 @@ test("QTI 1.2: each kind", () => {
     ),
     { question: "Which?", ...PAIRS },
   );
-  holds(
+  assertFirstQuestion(
     canvas(
       "ordering",
       lid("", ["Hen", "Egg"], 'rcardinality="Ordered"'),
@@ -169,8 +174,8 @@ const choices = (...names: string[]) =>
   names.map((one) => `<simpleChoice identifier="${one}">${one}</simpleChoice>`).join("");
 
 test("QTI 2: each kind", () => {
-  holds(qti("string", ["dog"], "<textEntryInteraction/>"), { accepted: ["dog"] });
-  holds(
+  assertFirstQuestion(qti("string", ["dog"], "<textEntryInteraction/>"), { accepted: ["dog"] });
+  assertFirstQuestion(
     qti(
       "float",
       ["50"],
@@ -179,7 +184,7 @@ test("QTI 2: each kind", () => {
     ),
     { accepted: ["50±5"] },
   );
-  holds(
+  assertFirstQuestion(
     qti(
       "identifier",
       ["Egg", "Hen"],
@@ -187,7 +192,7 @@ test("QTI 2: each kind", () => {
     ),
     { kind: "ordering", options: "Egg | Hen" },
   );
-  holds(
+  assertFirstQuestion(
     qti(
       "directedPair",
       ["Cat purrs", "Dog barks"],
@@ -265,12 +270,14 @@ test("our GIFT is HTML, and an edit by hand counts", () => {
   ]);
   for (const part of ["[html]", "&gt; 5", "%__init__", "List&lt;String&gt;", "\\\\(x^2\\\\)"])
     assert.ok(written.includes(part), part);
-  holds(written, { question: "Look.\n\n**Which**?" });
-  holds(written.replace("<strong>Which", "<strong>What"), { question: "Look.\n**What**?" });
+  assertFirstQuestion(written, { question: "Look.\n\n**Which**?" });
+  assertFirstQuestion(written.replace("<strong>Which", "<strong>What"), {
+    question: "Look.\n**What**?",
+  });
 });
 
 test("the GIFT of ftweb 1.1 is read as it was", () => {
-  holds(
+  assertFirstQuestion(
     "// ftweb title: Old\n\n// ftweb: kind=single time=20 picture\n[markdown]<b>_a_</b>\\n![A](data\\:image/png;base64,AQID) {\n\t=a -> b\n\t=[markdown]%c\n}\n",
     {
       question: "<b>_a_</b>",

@@ -5,16 +5,16 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { found } from "../../../src/questions/model";
-import { reportOf } from "../../../src/questions/report/assemble";
-import { flagsOf } from "../summaries";
+import { createQuestion } from "../../../src/questions/model";
+import { buildReport } from "../../../src/questions/report/assemble";
+import { listFlags } from "../summaries";
 import { codes, read } from "../support";
 
 declare const FTWEB_ROOT: string;
 
 const expect = (text: string, ...flags: string[]): void =>
   assert.deepEqual(
-    read(text).questions.map((one) => flagsOf(one).join()),
+    read(text).questions.map((one) => listFlags(one).join()),
     flags,
     text,
   );
@@ -38,8 +38,8 @@ test("a reader's claim to a line is tested", () => {
     line: at + 1,
     text,
   }));
-  const claim = found(1, { question: "Why is the sky blue?", used: [1, 2, 3] });
-  const report = reportOf(
+  const claim = createQuestion(1, { question: "Why is the sky blue?", used: [1, 2, 3] });
+  const report = buildReport(
     { format: "text", title: "", found: [claim], notes: [], source, frame: [] },
     "file",
     () => undefined,

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { readFiles } from "../../../src/questions/read";
-import { holds } from "../assertions";
+import { assertFirstQuestion } from "../assertions";
 import { brief, bytesOf, codes, read, xlsx } from "../support";
 
 const BARKS = { question: "Which barks?", options: "Cat | +Dog" };
@@ -55,13 +55,17 @@ test("her choice overrules a header", () => {
 });
 
 test("a number is no place in a column whose other numbers are none", () => {
-  holds(
+  assertFirstQuestion(
     "Question,A,B,Answer\nSum?,3,4,2\nMore?,6,7,8",
     { options: "3 | 4" },
     "unclearMark",
     "unclearMark",
   );
-  holds("Question,A,B,Answer\nSum?,3,4,2\nMore?,6,7,7", { options: "3 | 4" }, "unclearMark");
+  assertFirstQuestion(
+    "Question,A,B,Answer\nSum?,3,4,2\nMore?,6,7,7",
+    { options: "3 | 4" },
+    "unclearMark",
+  );
 });
 
 test("options in the question's cell, in one cell, or each with its tick", () => {
@@ -74,37 +78,48 @@ test("options in the question's cell, in one cell, or each with its tick", () =>
     "\nA、Cat\nB、Dog",
   ])
     for (const answer of ["B", "Dog"]) {
-      holds(`Question,Answer\n"Which barks?${list}",${answer}`, BARKS);
-      holds(`Question,Options,Answer\nWhich barks?,"${list}",${answer}`, BARKS);
+      assertFirstQuestion(`Question,Answer\n"Which barks?${list}",${answer}`, BARKS);
+      assertFirstQuestion(`Question,Options,Answer\nWhich barks?,"${list}",${answer}`, BARKS);
     }
-  holds('Question,Answer\n"Which barks?\na) Cat\nb) Dog\nAnswer: b",', BARKS);
-  holds("Question,Option 1,Correct 1,Option 2,Correct 2\nWhich barks?,Cat,,Dog,1", BARKS);
-  holds("Question,Answer\nWhich barks?,B", {}, "noOptions");
+  assertFirstQuestion('Question,Answer\n"Which barks?\na) Cat\nb) Dog\nAnswer: b",', BARKS);
+  assertFirstQuestion(
+    "Question,Option 1,Correct 1,Option 2,Correct 2\nWhich barks?,Cat,,Dog,1",
+    BARKS,
+  );
+  assertFirstQuestion("Question,Answer\nWhich barks?,B", {}, "noOptions");
 });
 
 test("a table that was copied from a chat", () => {
-  holds("```csv\nQuestion,A,B,Answer\nWhich is **not** 8?,2**3,2*3*4,B\n```", {
+  assertFirstQuestion("```csv\nQuestion,A,B,Answer\nWhich is **not** 8?,2**3,2*3*4,B\n```", {
     question: "Which is **not** 8?",
     options: "2**3 | +2*3*4",
   });
 });
 
 test("each kind in a table", () => {
-  holds("Question,Answer,Explanation,Case sensitive\nWho?,Dog,It guards.,yes", {
+  assertFirstQuestion("Question,Answer,Explanation,Case sensitive\nWho?,Dog,It guards.,yes", {
     accepted: ["Dog"],
     explanation: "It guards.",
     strict: true,
   });
-  holds("Question;Answer;Tolerance;Unit\nHow far?;9,81;0,05;m", {
+  assertFirstQuestion("Question;Answer;Tolerance;Unit\nHow far?;9,81;0,05;m", {
     accepted: ["9.81±0.05"],
     unit: "m",
   });
   const header = "Question,Type,A,B,Answer,Shuffle\nWhich?,";
-  holds(`${header}Fill in the blank,dog,hound`, { accepted: ["dog", "hound"], options: "" });
-  holds(`${header}Fill in the blank,Cat,Dog,B,yes`, { options: "Cat | +Dog", shuffled: true });
-  holds(`${header}Matching,Dog -> barks,Cat -> purrs`, { options: "Dog > barks | Cat > purrs" });
+  assertFirstQuestion(`${header}Fill in the blank,dog,hound`, {
+    accepted: ["dog", "hound"],
+    options: "",
+  });
+  assertFirstQuestion(`${header}Fill in the blank,Cat,Dog,B,yes`, {
+    options: "Cat | +Dog",
+    shuffled: true,
+  });
+  assertFirstQuestion(`${header}Matching,Dog -> barks,Cat -> purrs`, {
+    options: "Dog > barks | Cat > purrs",
+  });
   for (const row of ["Egg,Hen", 'Hen,Egg,"2, 1"', ",,Egg|Hen"])
-    holds(`${header}Ordering,${row}`, { kind: "ordering", options: "Egg | Hen" });
+    assertFirstQuestion(`${header}Ordering,${row}`, { kind: "ordering", options: "Egg | Hen" });
 });
 
 test("no row, cell or sheet vanishes", () => {

@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { readNumber } from "../../../src/questions/answers/numbers";
-import { results } from "../summaries";
+import { parseNumberAnswer } from "../../../src/questions/answers/numbers";
+import { readSummaries } from "../summaries";
 
 const expect = (text: string, ...questions: string[]): void =>
-  assert.deepEqual(results(text), questions, text);
+  assert.deepEqual(readSummaries(text), questions, text);
 
 test("the answer decides the kind of a question without options", () => {
   const answers = {
@@ -54,8 +54,12 @@ test("the answer decides the kind of a question without options", () => {
 });
 
 test("a unit is told from an exponent and from a relative tolerance", () => {
-  assert.deepEqual(readNumber("1e-9 eV"), { key: "1e-9", unit: "eV", doubtful: false });
-  assert.deepEqual(readNumber("-3 % ± 1.1250 %"), { key: "-3±1.125", unit: "%", doubtful: false });
+  assert.deepEqual(parseNumberAnswer("1e-9 eV"), { key: "1e-9", unit: "eV", doubtful: false });
+  assert.deepEqual(parseNumberAnswer("-3 % ± 1.1250 %"), {
+    key: "-3±1.125",
+    unit: "%",
+    doubtful: false,
+  });
 });
 
 test("matching", () => {
@@ -123,8 +127,11 @@ test("a key has any title, and many forms", () => {
 });
 
 test("a key that fits two sections, or contradicts an answer line, is flagged", () => {
-  assert.match(results(`${QUIZ}${QUIZ}Answers\n1. B\n2. A`).join(), /(!unsureKey.*){4}/);
-  assert.match(results(`${QUIZ}Answer: B\n\n## Answers\n1. B\n2. A`)[1] ?? "", /!twoReadings/);
+  assert.match(readSummaries(`${QUIZ}${QUIZ}Answers\n1. B\n2. A`).join(), /(!unsureKey.*){4}/);
+  assert.match(
+    readSummaries(`${QUIZ}Answer: B\n\n## Answers\n1. B\n2. A`)[1] ?? "",
+    /!twoReadings/,
+  );
 });
 
 test("layouts that only the neighbouring lines explain", () => {

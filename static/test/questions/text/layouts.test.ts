@@ -4,13 +4,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { writeMarkdown } from "../../../src/questions/export/markdown";
-import { results } from "../summaries";
+import { readSummaries } from "../summaries";
 import { codes, read } from "../support";
 
 const expect = (text: string, ...questions: string[]): void =>
-  assert.deepEqual(results(text), questions, text);
+  assert.deepEqual(readSummaries(text), questions, text);
 function flagged(text: string): void {
-  const all = results(text);
+  const all = readSummaries(text);
   assert.deepEqual(
     all.filter((one) => !one.includes(" !")),
     [],

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { type Draft, letterOf } from "../../../src/questions/model";
-import { flagsOf, shown } from "../summaries";
+import { type Draft, toLetter } from "../../../src/questions/model";
+import { listFlags, summarizeDraft } from "../summaries";
 import { docx, paragraph, read, seeded } from "../support";
 
 const ROUNDS = Number(process.env["FTWEB_INPUTS"] ?? 200);
@@ -69,13 +69,13 @@ function questionOf(random: Random, name: string, truths: string[]): [Draft, str
           options: options([...words.slice(1), word]),
         },
         words,
-        words.map((_, at) => letterOf((at + 1) % words.length)).join(", "),
+        words.map((_, at) => toLetter((at + 1) % words.length)).join(", "),
       ];
     case 6: {
       const rights = words.length > 3 ? [0, 2, 3] : [0, 2];
       const style = pick(random, "%", "%", "(%)", "%) @");
       const names = rights.map((at) =>
-        style.replace("%", letterOf(at)).replace("@", words[at] ?? ""),
+        style.replace("%", toLetter(at)).replace("@", words[at] ?? ""),
       );
       const and = pick(random, ", ", ", and ", " and ", " & ", " und ", " y ", " ja ", " و", "和");
       const list = `${names.slice(0, -1).join(", ")}${and}${names.pop()}`;
@@ -90,7 +90,7 @@ function questionOf(random: Random, name: string, truths: string[]): [Draft, str
       return [
         { kind: "single", question, options: options(words, place) },
         words,
-        letterOf(place) + pick(random, "", `) ${words[place]}`),
+        toLetter(place) + pick(random, "", `) ${words[place]}`),
       ];
   }
 }
@@ -113,7 +113,7 @@ function quizOf(random: Random): { lines: string[]; drafts: Draft[] } {
     const bullet = pick(random, "%) ", "%. ", "% ) ", "   (%) ", "- ", "● ", "- %) ");
     const mark = pick(random, "", "", "@ ✓", `@ (${right})`, "[x] @", "@ *");
     const [inKey, gap] = [keyed && random(5) > 0, random(4) > 0 ? [""] : []];
-    const above = sections > 1 ? ["", `${heading}${part} ${letterOf(section)}`, ""] : [];
+    const above = sections > 1 ? ["", `${heading}${part} ${toLetter(section)}`, ""] : [];
     lines.push(...above);
     if (inKey) key.push(...above);
     if (restarts) number = 1;
@@ -126,7 +126,7 @@ function quizOf(random: Random): { lines: string[]; drafts: Draft[] } {
       );
       items.forEach((text, at) =>
         lines.push(
-          bullet.replace("%", letterOf(at)) +
+          bullet.replace("%", toLetter(at)) +
             (marked && draft.options[at]?.right ? mark.replace("@", text) : text),
         ),
       );
@@ -145,12 +145,15 @@ test("no question is wrong or missing in silence, and most are right", (context)
     const { lines, drafts } = quizOf(seeded(seed * 7_919));
     const text = lines.join("\n");
     const report = read(seed % 4 ? text : docx(lines.map((line) => paragraph(line))));
-    const wanted = new Set(drafts.map(shown));
+    const wanted = new Set(drafts.map(summarizeDraft));
     const message = `seed ${seed}:\n${text}`;
     assert.equal(report.source.length, lines.filter(Boolean).length, message);
     for (const question of report.questions) {
-      const [same, flagged] = [wanted.has(shown(question.draft)), flagsOf(question).length > 0];
-      assert.ok(same || flagged, `${shown(question.draft)}, ${message}`);
+      const [same, flagged] = [
+        wanted.has(summarizeDraft(question.draft)),
+        listFlags(question).length > 0,
+      ];
+      assert.ok(same || flagged, `${summarizeDraft(question.draft)}, ${message}`);
       right += Number(same);
       calm += Number(!flagged);
     }
@@ -158,7 +161,7 @@ test("no question is wrong or missing in silence, and most are right", (context)
       const line = report.source.find((one) => one.text.includes(question));
       const owner = report.questions.find((one) => one.line === line?.owner);
       const told = owner
-        ? owner.line === line?.line || flagsOf(owner).length > 0
+        ? owner.line === line?.line || listFlags(owner).length > 0
         : /unused|skipped/.test(line?.fate ?? "");
       assert.ok(told, `${question}, ${message}`);
     }
