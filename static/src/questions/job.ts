@@ -1,4 +1,7 @@
-/** What the page asks of the worker. The answer is a list of reports, sheets, or the text of a file. */
+/**
+ * The message that the page sends to the worker. The reply is a list of reports, the sheets of a
+ * table, or the text of an exported file.
+ */
 
 import type { Draft, Format, InputFile, Picked } from "./model";
 

@@ -1,4 +1,10 @@
-/** What the readers of question files share: their result, the report's codes, and the limits. */
+/**
+ * The types and constants that all readers and writers of question files share.
+ *
+ * A reader turns a file into a `ReaderResult`, which holds a `FoundQuestion` for each question.
+ * report/ validates each into a `Draft`, and gives the page a `Report`. Whatever was guessed,
+ * changed or left out on the way is recorded in a `Note`. A question's "key" is its right answer.
+ */
 
 export const KINDS = [
   "single",
@@ -23,7 +29,7 @@ export interface Option {
   match?: string | undefined;
 }
 
-/** What only some questions have. An ordering's options are in the right order. */
+/** The fields that only some questions have. An ordering's options are in the right order. */
 export interface Extras {
   /** The right spellings of a short answer, or the right numbers, as `-3`, `6e23` or `9.81±0.05`. */
   accepted?: string[] | undefined;
@@ -38,13 +44,19 @@ export interface Extras {
   shuffled?: boolean | undefined;
 }
 
-/** `source` is a `data:` URL. Until the check has resolved it, it may be a file's name. */
+/**
+ * A question's picture. `source` is a `data:` URL, but may be a file's name until
+ * report/validate.ts has resolved it.
+ */
 export interface Picture {
   alt: string;
   source: string;
 }
 
-/** A question. Its texts are in the small Markdown that pages draw (inline.ts). */
+/**
+ * A question as the voting app takes it. Its texts are in the markup that pages draw, a small
+ * subset of Markdown (static/src/text/markup.ts).
+ */
 export interface Draft extends Extras {
   kind: Kind;
   question: string;
@@ -145,6 +157,7 @@ export interface Note {
   lines?: number;
 }
 
+/** Creates a note. Texts among its values are shortened to one line. */
 export function createNote(code: Code, line: number, ...values: (string | number)[]): Note {
   return {
     code,
@@ -174,7 +187,7 @@ export class FileRefusedError extends Error {
   }
 }
 
-/** A question as a reader has found it, before the check. */
+/** A question as a reader has found it, before it is validated. */
 export interface FoundQuestion extends Extras {
   line: number;
   /** The lines that it was made of, and those elsewhere that gave its right answer. */
@@ -186,9 +199,9 @@ export interface FoundQuestion extends Extras {
   notes: Note[];
   kind?: Kind | undefined;
   seconds?: number | undefined;
-  /** As marking.ts writes it. */
+  /** As answers/scoring.ts writes it. */
   marking?: string | undefined;
-  /** ftweb wrote it, so its text needs no second look. */
+  /** It is in one of ftweb's own formats, so its text is taken exactly as it stands. */
   exact?: boolean;
   /** It is `exact` by its layout alone, which a person may have typed. */
   handwritten?: boolean;
@@ -196,7 +209,7 @@ export interface FoundQuestion extends Extras {
   number?: number | undefined;
   /** It has no number, letters or boxes, as a test would. */
   informal?: boolean;
-  /** The options' order would give the answer away. */
+  /** The import must reorder the options, since their order would give the answer away. */
   shuffle?: boolean;
 }
 
@@ -225,7 +238,10 @@ export interface SourceLine {
   file?: string;
 }
 
-/** What became of a line. `owner` is the `line` of its question, imported or skipped. */
+/**
+ * A source line, and what became of it. `owner` is the `line` of its question,
+ * imported or skipped.
+ */
 export interface Accounted extends SourceLine {
   fate: "question" | "key" | "frame" | "skipped" | "unused";
   owner?: number;
@@ -272,13 +288,16 @@ export interface Report {
   table?: ReaderResult["table"];
 }
 
-/** Its rows that are not empty, each with its number in the file. */
+/** A sheet of a spreadsheet: the rows that are not empty, each with its number in the file. */
 export interface Sheet {
   name: string;
   rows: { line: number; cells: string[] }[];
 }
 
-/** Without a sheet, `notes` says why. Else it may name an encoding that was guessed. */
+/**
+ * The result of `readTable`. If there is no sheet, `notes` says why. Otherwise it may name an
+ * encoding that was guessed.
+ */
 export interface Sheets {
   sheets: Sheet[];
   notes: Note[];
@@ -294,7 +313,7 @@ export type Format = "md" | "gift" | "csv";
 
 export const MEGABYTE = 1_000_000;
 
-/** docs/questions.md states these. The first ten are the voting app's. */
+/** The limits of an import, which docs/questions.md states. The first ten are the voting app's. */
 export const LIMITS = {
   questionChars: 2_000,
   optionChars: 300,
@@ -321,7 +340,7 @@ export const LIMITS = {
   readSeconds: 30,
 } as const;
 
-/** The kind of a question whose file names none. */
+/** Returns the kind of a question whose file names none. */
 export function inferKind(options: Option[]): Kind {
   if (options.length === 0) return "text";
   return options.filter(({ right }) => right).length > 1 ? "multiple" : "single";
@@ -331,4 +350,5 @@ export function last<T>(items: readonly T[]): T | undefined {
   return items[items.length - 1];
 }
 
+/** Returns "A" for 0, "B" for 1, and so on. */
 export const toLetter = (index: number): string => String.fromCharCode(65 + index);

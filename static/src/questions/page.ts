@@ -2,7 +2,19 @@
  * `/ftweb/questions.js`: reads and writes the voting app's question files (docs/questions.md).
  *
  * The parsers run in a worker, which is loaded for each call. So the page stays responsive, and a file
- * that takes too long can be given up.
+ * that takes too long can be given up. In the worker, read.ts picks the reader for each file.
+ *
+ * - export/ writes Markdown, GIFT and CSV.
+ * - text/ reads Markdown, plain text and Word.
+ * - tables/ reads CSV and Excel, and the tables within a text.
+ * - banks/ reads GIFT, Moodle XML and QTI.
+ * - report/ validates and flags what any reader has found.
+ * - answers/ recognises right answers, numbers, times and kinds, for all formats.
+ * - markup/ converts HTML, Markdown and formulas into the markup that pages draw.
+ * - files/ handles encodings, zip files, XML and pictures.
+ *
+ * No folder imports from one that is listed above it, which .oxlintrc.json checks. v1.1/ is the
+ * frozen reader for apps that were copied from ftweb 1.1 (detect-app.ts).
  */
 
 import { otherVersion, startWorker } from "../module";
@@ -24,7 +36,7 @@ import {
 /** Defined by the build, as in client/page.ts. */
 declare const FTWEB_BUILD: string;
 
-/** Resolves to undefined if the time runs out. */
+/** Runs a job in a new worker. Resolves to undefined if the time runs out. */
 function runInWorker<T>(job: Job): Promise<T | undefined> {
   // 1.1 had no `readTable`.
   const script = isVotingApp11() && !("table" in job) ? "questions-worker-1.1" : "questions-worker";
@@ -99,7 +111,7 @@ export async function readTable(file: File): Promise<Sheets> {
   return read ?? { sheets: [], notes: [createNote("tooSlow", 0, LIMITS.readSeconds)] };
 }
 
-/** The text of a file that `readQuestions` reads back unchanged. */
+/** Returns the text of a file that `readQuestions` reads back unchanged. */
 export async function writeQuestions(
   format: Format,
   title: string,

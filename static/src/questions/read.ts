@@ -1,4 +1,4 @@
-/** Recognises each file by its content, and has the right reader and the check turn it into a report. */
+/** Picks the reader for each file by its content, and turns the reader's result into a report. */
 
 import { shuffleIfPredictable } from "./answers/shuffling";
 import { type FileResult, joinQtiItems, selectLessons, sortByManifest } from "./banks/cartridge";
@@ -43,7 +43,10 @@ interface ImportContext {
   picked: Picked[];
 }
 
-/** One report for each file that is no picture, or for each question file in a zip file. */
+/**
+ * Reads the files of one import. Returns a report for each file that is not a picture, and for each
+ * question file in a zip file.
+ */
 export function readFiles(files: InputFile[], picked: Picked[] = []): Report[] {
   const others = files.filter(({ name }) => !getPictureType(name));
   if (others.length === 0)
@@ -54,7 +57,7 @@ export function readFiles(files: InputFile[], picked: Picked[] = []): Report[] {
   return others.flatMap((file) => readFile(file, finder(file.name), shared, 1)).map(finishReport);
 }
 
-/** The parsers throw errors of their own at damaged files. */
+/** Returns the note for an error. The parsers throw errors of their own at damaged files. */
 const describeError = (error: unknown): Note =>
   error instanceof FileRefusedError ? error.note : createNote("damaged", 0);
 
@@ -100,6 +103,7 @@ function readFile(
   }
 }
 
+/** Detects the format of a text file, and reads it. */
 function readTextFile(text: string, name: string, picked: Picked | undefined): ReaderResult {
   const start = text.slice(0, 4_000).trimStart();
   if (isBinary(text)) throw new FileRefusedError("otherFile", /\.\w{1,8}$/.exec(name)?.[0] ?? "?");
@@ -144,6 +148,7 @@ function readXml(text: string): ReaderResult {
   throw new FileRefusedError("otherFile", top?.name === "svg" ? "SVG" : "XML");
 }
 
+/** Reads a Word document, an Excel workbook, a QTI package, or a zip file of question files. */
 function readZip(
   name: string,
   bytes: Uint8Array,
@@ -176,7 +181,10 @@ function readZip(
   return packaged ? selectLessons(name, files, parts) : joinQtiItems(name, parts);
 }
 
-/** Each sheet is a lesson. Beside a table, one with a single column holds remarks. */
+/**
+ * Reads each sheet as a lesson. Beside a sheet with a table, one with a single column only holds
+ * remarks, and is left out.
+ */
 function readWorkbook(
   name: string,
   files: InputFile[],

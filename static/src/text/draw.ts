@@ -1,4 +1,7 @@
-/** Draws typed text (marks.ts). It makes elements and text nodes only, so no text becomes markup. */
+/**
+ * Draws typed text with its markup (markup.ts). It makes elements and text nodes only, so no text
+ * becomes HTML.
+ */
 
 import { h } from "../kit/dom";
 import { loadModule } from "../module";

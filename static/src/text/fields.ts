@@ -1,4 +1,6 @@
-/** Fields that take text as people type and paste it. */
+/**
+ * Helps text fields cope with what people type and paste: input methods, and text that is too long.
+ */
 
 import { h, setAttribute, setText } from "../kit/dom";
 

@@ -29,6 +29,9 @@ type ParseResult = readonly [Piece, number] | undefined;
 const WORD = /[\d_\p{sc=Latin}\p{sc=Greek}\p{sc=Cyrillic}]/u;
 const START = /\\[$*`]|`+|\$+|\*+|\b[a-z]:\\[^\s*`]*(?:\*(?!\*))?|\b(?:https?:\/\/|www\.)/gi;
 
+/**
+ * Splits a text into plain and marked pieces. Only the kinds of markup in `marks` are recognised.
+ */
 export function parse(text: string, marks: readonly Mark[]): Piece[] {
   const pieces: Piece[] = [];
   const add = (piece: Piece): void => {

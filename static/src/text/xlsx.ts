@@ -93,7 +93,11 @@ function checkNames(names: readonly string[]): void {
   }
 }
 
-/** @param texts - the workbook's texts with their numbers; this sheet's are added. */
+/**
+ * Writes the XML of one sheet.
+ *
+ * @param texts - the workbook's texts with their numbers; this sheet's are added.
+ */
 function writeWorksheet(rows: Sheet["rows"], texts: Map<string, number>, rtl: boolean): string {
   const widths: number[] = [];
   const lines = rows.map((row, line) => {
@@ -118,14 +122,17 @@ ${columns.length > 0 ? `<cols>${columns.join("")}</cols>` : ""}\
 <sheetData>${lines.join("")}</sheetData></worksheet>`;
 }
 
-/** A, B, … Z, AA, AB, … */
+/** Returns A, B, … Z, AA, AB, … for 0, 1, and so on. */
 function toColumnName(at: number): string {
   return (
     (at < 26 ? "" : toColumnName(Math.floor(at / 26) - 1)) + String.fromCharCode(65 + (at % 26))
   );
 }
 
-/** What XML cannot hold is written as `_x0001_`, so a text that looks like that is escaped too. */
+/**
+ * Escapes a text for a cell. What XML cannot hold is written as `_x0001_`, so a text that looks
+ * like that is escaped too.
+ */
 function escapeXml(text: string): string {
   if (text.length > CELL_CHARS)
     throw new RangeError(`A cell holds up to ${CELL_CHARS} characters.`);

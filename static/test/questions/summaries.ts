@@ -29,6 +29,6 @@ export function summarizeDraft({
 export const listFlags = ({ notes }: Checked): string[] =>
   notes.map(({ code }) => code).filter((code) => FLAGS.some((one) => one === code));
 
-/** Each question, with "!code" for each of its flags. */
+/** Reads a file, and returns each question's summary, with "!code" for each of its flags. */
 export const readSummaries = (content: Content): string[] =>
   read(content).questions.map((one) => [summarizeDraft(one.draft), ...listFlags(one)].join(" !"));

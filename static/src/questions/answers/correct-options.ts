@@ -1,15 +1,15 @@
 /**
- * Finds out which options are right, and takes every mark out of their text.
+ * Finds out which options are right, and removes the marks that say so from their text.
  *
- * A tick or an answer line is certain. Bold type or a star is a guess, which counts only if there is
- * nothing certain. What contradicts itself or is unknown makes no option right. Guesses and doubts
- * are flagged.
+ * A tick or an answer line is certain. Bold type or a star is a guess, which counts only if there
+ * is nothing certain. What contradicts itself or is unknown makes no option right. Guesses and
+ * doubts are flagged.
  */
 
 import { createNote, type FoundQuestion, LIMITS, type Note, toLetter } from "../model";
 import { ANSWER, FALSE, OPTION, RIGHT, TRUE, WRONG } from "./keywords";
 
-/** An option as it was typed. */
+/** An option as it stands in the file, before its marks are removed. */
 export interface RawOption {
   text: string;
   label?: string | undefined;
@@ -19,6 +19,7 @@ export interface RawOption {
   styles?: string[] | undefined;
 }
 
+/** What an answer line, an answer key or a table's cell gives as the right answer. */
 export interface StatedAnswer {
   value: string;
   line: number;
@@ -50,9 +51,13 @@ export function takeBox(text: string, round: boolean): { box?: string; text: str
   return ring ? { box: "x", text: text.slice(ring[0].length) } : { text };
 }
 
+/** Builds a pattern for phrases around some words, such as "the correct answer". */
 const buildVerdictPattern = (words: string) =>
   `(?:the )?(?:(?:${ANSWER}) )?(?:${words})(?: (?:${ANSWER}|${OPTION}|one))?`;
-/** "(correct)", "<- right", "// correct: because …". After a dash, "right" may be a direction. */
+/**
+ * Builds a pattern for "(correct)", "<- right" or "// correct: because …". After a dash, "right"
+ * may be a direction.
+ */
 const buildCommentPattern = (words: string) =>
   `[*_]{0,2}[([]\\s*(?:${buildVerdictPattern(words)})(?:[!.]?|[:,!] [^)\\]]*)\\s*[)\\]][*_]{0,2}|(?:<[-=–—]+|[←⬅👈]\\uFE0F?|\\s//|\\s#|\\s[-–—=]+>?(?! ?right$))\\s*[*_]{0,2}(?:${buildVerdictPattern(words)})(?:[:!.].*|[*_]{0,2})`;
 const ENDS_RIGHT = new RegExp(
@@ -89,7 +94,7 @@ const EMPHASES = [
   /^\*\*([^*]+)\*\*\s+[-–—(].+$/s,
 ];
 
-/** @returns the options' texts without marks, and which are right. Notes go to `question`. */
+/** Returns the options without their marks, and says which are right. Notes go to `question`. */
 export function markCorrectOptions(
   question: FoundQuestion,
   typed: RawOption[],
@@ -128,7 +133,10 @@ export function markCorrectOptions(
   return options.map(({ text, right }) => ({ text, right: right && !unclear }));
 }
 
-/** Each option may say what it is, as in "Dog (true)", or all wrong ones may be struck out. */
+/**
+ * Reads options that each say what they are, as in "Dog (true)", or of which all the wrong ones are
+ * struck out.
+ */
 function readVerdicts(typed: RawOption[]): FoundQuestion["options"] | undefined {
   if (typed.length < 2 || typed.some(({ box }) => box)) return undefined;
   const verdicts = typed.map(({ text }) => /^(.*\S)\s+[([](?:(true)|false)[)\]]$/is.exec(text));
@@ -142,6 +150,7 @@ function readVerdicts(typed: RawOption[]): FoundQuestion["options"] | undefined 
   }));
 }
 
+/** Reads and removes a mark that leaves no doubt, such as a ticked box or "(correct)". */
 function readExplicitMark({ text, box }: RawOption): FoundQuestion["options"][number] {
   const ticked = box !== undefined && TICKED.test(box);
   // Marks are short. Looking at the end alone keeps long options quick.
@@ -211,7 +220,7 @@ const NAMED = new RegExp(
   "iu",
 );
 
-/** The places of the options whose text an answer repeats. */
+/** Returns the indexes of the options whose text an answer repeats. */
 export function matchByText(value: string, options: RawOption[]): number[] | undefined {
   const place = (wanted: string): number => {
     const same = (fold: (text: string) => string) =>
@@ -234,7 +243,9 @@ export function matchByText(value: string, options: RawOption[]): number[] | und
     .find((some) => !some.includes(-1));
 }
 
-/** The places of the options that an answer names by letter or number, as in "B" or "1, 3". */
+/**
+ * Returns the indexes of the options that an answer names by letter or number, as in "B" or "1, 3".
+ */
 export function matchByLabel(value: string, options: RawOption[]): number[] | undefined {
   const text = normalizeText(value)
     .replace(NAMED, "")
@@ -257,7 +268,10 @@ export function matchByLabel(value: string, options: RawOption[]): number[] | un
   return some.length > 0 && !some.includes(-1) ? some : undefined;
 }
 
-/** The places of the options that an answer names, in whatever way. A doubt goes to `notes`. */
+/**
+ * Returns the indexes of the options that an answer names, in whatever way. A doubt goes to
+ * `notes`.
+ */
 export function resolveAnswer(
   { value, prefer, line }: StatedAnswer,
   options: RawOption[],
@@ -290,13 +304,13 @@ export function resolveAnswer(
   return some;
 }
 
-/** The places of the options that an answer lists, if it says nothing else. */
+/** Returns the indexes of the options that an answer lists, if it says nothing else. */
 export function matchByList(value: string, options: RawOption[]): number[] | undefined {
   const short = removeOptionTexts(value, options).replace(AROUND, "");
   return matchByLabel(short, options) ?? matchByText(short, options);
 }
 
-/** "A) Cat and C) Dog" becomes "A and C". */
+/** Shortens "A) Cat and C) Dog" to "A and C". */
 function removeOptionTexts(value: string, options: RawOption[]): string {
   return options.slice(0, LIMITS.options).reduce((rest, { text, label }, at) => {
     if (text.length > 1_000 || !rest.toLowerCase().includes(normalizeText(text).toLowerCase()))
@@ -312,7 +326,10 @@ const ARTICLES =
   /(?:(?:[-–—.:)] |\()A|[^,] [aeав]) (?!(?:is|and|too|also)\b)(?=\p{L}{2})|\p{L}['’]\p{L}|\b(?:e\.g|i\.e)\./gu;
 const LETTERS = /^[A-H](?:(?:, ?[A-H])+,?)?(?: ?[\p{Ll}\p{Lo}]{1,6} ?|, ?)[A-H]\b/u;
 
-/** The options that a sentence seems to name: by letter or number, or by their text within a list. */
+/**
+ * Finds the options that a sentence seems to name: by letter or number, or by their text within a
+ * list.
+ */
 function findMentionedOptions(sentence: string, options: RawOption[]): number[] {
   const long = sentence.split(" ").length > 7;
   const words: string[] =
@@ -337,6 +354,7 @@ function findMentionedOptions(sentence: string, options: RawOption[]): number[] 
     );
 }
 
+/** Returns the indexes of the options that the beginning of an answer names. */
 function matchByStart(value: string, options: RawOption[]): number[] | undefined {
   // "B) Dog", or "B. Dogs bark because …", unless the text is that of another option.
   const [, label = "", rest = ""] =
@@ -353,7 +371,10 @@ const ANSWER_LINE = new RegExp(
   "isu",
 );
 
-/** What a line such as "**Answer:** B" gives as the answer. It is empty if the next line has it. */
+/**
+ * Returns the answer in a line such as "**Answer:** B", or undefined for any other line. The result
+ * is empty if the answer is on the next line.
+ */
 export function parseAnswerLine(line: string): string | undefined {
   const text = line
     .replace(/<\/?(?:b|strong|p|summary|details|em|i)>|\*\*|[\uFDD0\uFDD1]|\uFE0F/g, "")

@@ -1,4 +1,7 @@
-/** The words by which files name answers, times and kinds, in the pages' languages and a few more. */
+/**
+ * Recognises the words that files use for answers, times and kinds, in the pages' languages and a
+ * few more.
+ */
 
 import { createNote, type FoundQuestion, type Kind } from "../model";
 
@@ -49,7 +52,7 @@ const TRUTHS = [
 export const TRUE = new RegExp(`^(t|${TRUTHS.map(([word]) => word).join("|")})$`, "i");
 export const FALSE = new RegExp(`^(f|${TRUTHS.map(([, word]) => word).join("|")})$`, "i");
 
-/** The two options of a true-or-false question, in the language of its answer. */
+/** Creates the two options of a true-or-false question, in the language of its answer. */
 export function createTrueFalseOptions(answer: string): FoundQuestion["options"] {
   const own = TRUTHS.find((one) => one.some((word) => word.toLowerCase() === answer.toLowerCase()));
   // The wording must not depend on which is right.
@@ -70,7 +73,7 @@ export function looksLikeQuestion(text: string): boolean {
   );
 }
 
-/** "usual" leaves it to the options.  */
+/** The names that files give to kinds of question. With "usual", the options decide the kind. */
 const KIND_NAMES: [RegExp, Kind | "usual"][] = [
   [/^(single(choice|answer|select)?|oneanswer|radio)$/, "single"],
   [/^(multiple(answers?|select|response)?|multiselect|checkbox(es)?|several|m[ar])$/, "multiple"],
@@ -95,7 +98,10 @@ export function parseKind(name: string): Kind | "usual" | undefined {
   return KIND_NAMES.find(([pattern]) => pattern.test(letters))?.[1];
 }
 
-/** Reads "20", "20 seconds", "1:30", "1.5 min" or "1 min 30 s". The check tests the range. */
+/**
+ * Sets the time limit from "20", "20 seconds", "1:30", "1.5 min" or "1 min 30 s".
+ * report/validate.ts tests the range.
+ */
 export function setTime(question: FoundQuestion, given: string, line: number, unit = 1): void {
   const text = given.trim().toLowerCase().replace(",", ".");
   const clock = /^(?:(\d+):)?(\d+):(\d\d)(?:\s*min\p{L}*)?$/u.exec(text);

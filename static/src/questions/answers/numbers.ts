@@ -1,4 +1,7 @@
-/** The key of a number question, as files write it: "9,81 ± 0,05 m/s²", "5 +- 10%", "[1, 2]" or "1..2". */
+/**
+ * Reads the right answer to a number question, as files write it: "9,81 ± 0,05 m/s²", "5 +- 10%",
+ * "[1, 2]" or "1..2".
+ */
 
 import { createNote, type FoundQuestion, LIMITS } from "../model";
 
@@ -9,7 +12,7 @@ const BETWEEN = new RegExp(
   `^(?:\\[ ?(-?${DIGITS})(?:, |; ?)(-?${DIGITS}) ?\\]|(-?${DIGITS}) ?\\.\\. ?(-?${DIGITS})) ?${UNIT}$`,
   "u",
 );
-/** A thousand and more in one country, and less than that in the next. */
+/** A number such as "1,500", which is over a thousand in one country and under two in the next. */
 const AMBIGUOUS_NUMBER = /^[-+]?[1-9]\d{0,2}[.,]\d{3}$/;
 
 function parseDigits(typed: string): number {
@@ -22,7 +25,10 @@ function parseDigits(typed: string): number {
 const formatNumber = (value: number, digits: number): string =>
   String(Number.isInteger(value) ? value : Number(value.toPrecision(digits))).replace("+", "");
 
-/** An entry of `accepted`. Rounding hides the errors of computing a range's middle and width. */
+/**
+ * Formats an entry of `accepted`, such as "9.81±0.05". Rounding hides the errors of computing a
+ * range's middle and width.
+ */
 export function formatNumberKey(value: number, tolerance = 0): string {
   return (
     formatNumber(value, 15) + (tolerance === 0 ? "" : `±${formatNumber(Math.abs(tolerance), 10)}`)
@@ -58,7 +64,10 @@ export function parseNumberAnswer(
   return { key, unit, doubtful: typed.some((one) => AMBIGUOUS_NUMBER.test(one ?? "")) };
 }
 
-/** Makes it a number question, if all texts are numbers with the same unit. */
+/**
+ * Makes a question a number question if all texts are numbers with the same unit. Returns whether
+ * it did.
+ */
 export function trySetNumbers(
   question: FoundQuestion,
   texts: string[],

@@ -1,4 +1,7 @@
-/** How a question is marked. Each export writes it as `weight=2 partial strict shuffled`, or a part of that. */
+/**
+ * Reads and writes a question's marking, which says how it is scored. Each export writes it as
+ * `weight=2 partial strict shuffled`, or a part of that.
+ */
 
 import { type Draft, type Kind, LIMITS } from "../model";
 
@@ -6,13 +9,17 @@ const SWITCHES = ["partial", "strict", "shuffled"] as const;
 
 export type Marking = Pick<Draft, "weight" | (typeof SWITCHES)[number]>;
 
+/** The kinds of question that each switch applies to. */
 export const KINDS_BY_SWITCH: Record<(typeof SWITCHES)[number], Kind[]> = {
   partial: ["multiple", "matching", "ordering"],
   strict: ["short"],
   shuffled: ["single", "multiple", "ranking"],
 };
 
-/** Narrow, since a question's own text may have a line that begins with "Marking:". */
+/**
+ * Matches a line that gives the marking. It is strict, since a question's own text may have a line
+ * that begins with "Marking:".
+ */
 export const MARKING_LINE =
   /^marking: *(?=\w)((?:(?:partial|strict|shuffled) *)*(?:weight *=.*)?)$/i;
 
@@ -22,7 +29,9 @@ export function writeMarking(marking: Marking): string {
   return (weight === 1 ? words : [`weight=${weight}`, ...words]).join(" ");
 }
 
-/** Undefined if the text is none, or does not fit the question. */
+/**
+ * Parses a marking. Returns undefined if the text is not one, or does not fit the question's kind.
+ */
 export function readMarking(text: string, { kind }: Draft): Marking | undefined {
   const marking: Marking = {};
   for (const word of text.toLowerCase().trim().replace(/ *= */, "=").split(/\s+/)) {

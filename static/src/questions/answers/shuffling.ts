@@ -2,7 +2,10 @@
 
 import type { FoundQuestion } from "../model";
 
-/** "None of the above", "Both A and B", or a letter of its own. */
+/**
+ * Texts that depend on the options' order: "None of the above", "Both A and B", or a letter of its
+ * own.
+ */
 const REFERENCES_TO_OPTIONS = [
   /^\(?b[.)] /i,
   /\b(above|below|previous|preceding|(all|none|both|neither) of (these|them)|oben|obige|genannte|vorherige|anterior|ci-dess|précédent|precedent|acima|bovenstaand|powyższ|di atas)|выше|перечисленн|以上|上述|上記|سبق|أعلاه|السابق/i,
@@ -10,6 +13,7 @@ const REFERENCES_TO_OPTIONS = [
   /\b(options?|answers?|choices?|antwort(en)?|réponses?|opci[oó]n(es)?|both) \(?[a-e1-5]\b/i,
 ];
 
+/** Lets each phone shuffle the options, unless one of them refers to the others. */
 export function allowShuffling(question: FoundQuestion): void {
   const { kind = "single", options } = question;
   const refers = options.some(({ text }) => REFERENCES_TO_OPTIONS.some((one) => one.test(text)));
@@ -17,7 +21,10 @@ export function allowShuffling(question: FoundQuestion): void {
     question.shuffled = true;
 }
 
-/** Who relies on shuffling often writes the right answer in one place, which the projector shows. */
+/**
+ * Has the import reorder the options if most right answers stand in the same place. Authors who
+ * rely on shuffling often write them so, and the projector would show it.
+ */
 export function shuffleIfPredictable(questions: FoundQuestion[]): void {
   const shuffled = questions.filter((one) => one.shuffled && !one.exact);
   const counts = new Map<number, number>();

@@ -1,4 +1,7 @@
-/** What the answer to a question without options makes of it: true or false, a number, a short or a written answer. */
+/**
+ * Reads the answer to a question that has no options. The answer decides the kind: true or false, a
+ * number, a short answer or a written one.
+ */
 
 import { createNote, type FoundQuestion } from "../model";
 import { createTrueFalseOptions, FALSE, looksLikeQuestion, TRUE } from "./keywords";
@@ -11,7 +14,7 @@ export function addExplanation(question: FoundQuestion, text: string): void {
   if (text.trim()) question.explanation = [question.explanation, text].filter(Boolean).join("\n");
 }
 
-/** As a student would type it. */
+/** Returns an answer as a student would type it: without markup, quotes and full stop. */
 const stripDecoration = (text: string): string =>
   text
     .replace(/\*\*|`|\\(?=[$*])/g, "")
@@ -26,12 +29,15 @@ const isShort = (text: string, words: number): boolean =>
   text.length <= words * (/[\p{sc=Han}\p{sc=Hiragana}]/u.test(text) ? 3 : 13) &&
   !/[,;] |[，；、\n]|\$.*\$|[^.]{2}[.。:]$|^$|\b(?:vary|varies)\b/.test(text);
 
-/** "007", "3D" and "2nd" are words. */
+/** Whether an answer is a number, perhaps with a unit. "007", "3D" and "2nd" are words. */
 const isNumber = (text: string): boolean =>
   /^\S*$/.test(parseNumberAnswer(text)?.unit ?? " ") &&
   !/^0\d|^\d+(?![kcm]?[gml]\b|e-?\d)[a-z]|^\d+(\.\d+){3}/i.test(text);
 
-/** Several `texts` are each right. A kind that the question already has is kept. */
+/**
+ * Gives a question its answer. Each of `texts` is right. A kind that the question already has is
+ * kept.
+ */
 export function setAnswer(question: FoundQuestion, texts: string[], line = question.line): void {
   const { kind, notes } = question;
   const whole = texts.join("\n");
@@ -101,7 +107,9 @@ function trySetShortAnswer(question: FoundQuestion, texts: string[], line: numbe
   return true;
 }
 
-/** "Oak -> acorn". Without a text, the match belongs to nothing. */
+/**
+ * Splits a pair such as "Oak -> acorn". If the left side is empty, the match belongs to nothing.
+ */
 export function parsePair(line: string): { text: string; match: string } | undefined {
   const [text, match, more] = line.split(/(?:^|\s)(?:<?-{1,2}>|=>|=|::)\s|\s*(?:[→↔⟶]|\/\/\/)\s*/);
   return text !== undefined && match && more === undefined

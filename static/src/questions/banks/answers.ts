@@ -1,4 +1,7 @@
-/** What the question banks of Moodle, Canvas and others share: answers with weights, and feedback. */
+/**
+ * Sets a question's answers and feedback from what question banks give. GIFT, Moodle XML and QTI
+ * all have answers with weights, so their readers share this.
+ */
 
 import { formatNumberKey } from "../answers/numbers";
 import type { RichText } from "../markup/convert";
@@ -12,14 +15,14 @@ export interface WeightedAnswer {
   pictures?: RichText["pictures"];
 }
 
-/** The last part of a path such as `$course$/top/Pets`, in which `//` is a slash. */
+/** Returns the last part of a path such as `$course$/top/Pets`, in which `//` is a slash. */
 export function parseCategoryName(path: string): string {
   return (last(path.trim().match(/(?:[^/]|\/\/)+/g) ?? []) ?? "")
     .replaceAll("//", "/")
     .replace(/^(top|\$\w+\$)$/, "");
 }
 
-/** The answers that earn the most. */
+/** Returns the answers that earn the most, and notes if others earn partial credit. */
 export function pickBestAnswers<T extends { weight: number }>(
   question: FoundQuestion,
   answers: T[],
@@ -36,7 +39,10 @@ function refusePictures(question: FoundQuestion, options: Partial<RichText>[]): 
     question.notes.push(createNote("pictureOptions", question.line));
 }
 
-/** With one answer to choose, only the best is right. With several, all that earn something are. */
+/**
+ * Sets the options. With one answer to choose, only the best is right. With several, all that earn
+ * something are.
+ */
 export function setChoices(
   question: FoundQuestion,
   answers: WeightedAnswer[],
@@ -55,6 +61,7 @@ function shortenBlank(question: FoundQuestion): void {
   if (!question.exact) question.question = question.question.replace(/_{4,}/, "___");
 }
 
+/** Makes a question a short answer that accepts these spellings. */
 export function setSpellings(question: FoundQuestion, spellings: string[], strict = false): void {
   shortenBlank(question);
   const accepted = [...new Set(spellings.map((one) => one.trim()).filter(Boolean))];
@@ -62,7 +69,10 @@ export function setSpellings(question: FoundQuestion, spellings: string[], stric
   else Object.assign(question, { kind: "short", accepted }, strict && { strict });
 }
 
-/** In Moodle a star stands for any text, unless it has a backslash. */
+/**
+ * Sets the spellings from Moodle's patterns, in which a star stands for any text unless it has a
+ * backslash.
+ */
 export function setWildcardSpellings(
   question: FoundQuestion,
   answers: WeightedAnswer[],
@@ -79,7 +89,10 @@ export function setWildcardSpellings(
 
 const NUMBER = /^[-+]?(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?$/i;
 
-/** Programs write these, so a point is a decimal one. NaN for "1,000", which has two readings. */
+/**
+ * Parses a number that a program wrote, so a point is a decimal one. Returns NaN for "1,000", which
+ * is ambiguous.
+ */
 function parseNumber(given: string): number {
   const text = given.trim().replace("−", "-");
   return NUMBER.test(text) && !/^-?[1-9]\d{0,2},\d{3}$/.test(text)
@@ -90,7 +103,7 @@ function parseNumber(given: string): number {
 const formatFiniteKey = (value: number, tolerance: number): string | undefined =>
   Number.isFinite(value + tolerance) ? formatNumberKey(value, tolerance) : undefined;
 
-/** A number's key. The tolerance may be a percentage. */
+/** Returns the key for a number and its tolerance, which may be a percentage. */
 export function parseToleranceKey(value: string, tolerance = ""): string | undefined {
   const [middle, margin] = [
     parseNumber(value),
@@ -104,7 +117,7 @@ export function parseRangeKey(from: string, to: string): string | undefined {
   return formatFiniteKey((low + high) / 2, (high - low) / 2);
 }
 
-/** A key is undefined if it could not be read. */
+/** Makes a question a number question. A key is undefined if it could not be read. */
 export function setNumberKeys(question: FoundQuestion, keys: (string | undefined)[]): void {
   shortenBlank(question);
   const accepted = [...new Set(keys.filter((one) => one !== undefined))];
@@ -113,7 +126,7 @@ export function setNumberKeys(question: FoundQuestion, keys: (string | undefined
   else if (keys.includes(undefined)) question.notes.push(createNote("unclearMark", question.line));
 }
 
-/** Moodle writes `3.14:0.01` or `1..5`. */
+/** Sets number keys that are written as in Moodle: `3.14:0.01` or `1..5`. */
 export function setMoodleNumbers(question: FoundQuestion, answers: WeightedAnswer[]): void {
   const keys = pickBestAnswers(question, answers).map(({ text }) => {
     const [first = "", second = "", third] = text.split(/\.\.|:/);
@@ -125,7 +138,10 @@ export function setMoodleNumbers(question: FoundQuestion, answers: WeightedAnswe
 
 export type Pair = [Partial<RichText>, Partial<RichText>];
 
-/** A pair without its left side is a distractor. Moodle and Canvas give credit for each pair. */
+/**
+ * Makes a question a matching. A pair without its left side is a distractor. Moodle and Canvas give
+ * credit for each pair.
+ */
 export function setPairs(question: FoundQuestion, pairs: Pair[]): void {
   refusePictures(question, pairs.flat());
   question.kind = "matching";
@@ -151,6 +167,10 @@ export function setOrder(
 /** Feedback on the right answer is an explanation if it says more than "Well done!". */
 const PRAISE_CHARS = 30;
 
+/**
+ * Makes the general feedback, or else that on the right answer, the explanation. Notes if any
+ * feedback is lost.
+ */
 export function setFeedback(
   question: FoundQuestion,
   general: RichText[],

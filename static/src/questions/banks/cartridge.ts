@@ -1,4 +1,4 @@
-/** QTI packages and course cartridges: which of their files make which lessons. */
+/** Decides which files of a QTI package or a course cartridge make which lessons. */
 
 import { allowShuffling } from "../answers/shuffling";
 import { decode } from "../files/encoding";
@@ -6,14 +6,17 @@ import { type FindPicture, getPictureType } from "../files/pictures";
 import { findAll, parseTree } from "../files/xml";
 import { createNote, type InputFile, last, type ReaderResult } from "../model";
 
-/** What becomes one report. A file that was refused has no format, and a note that says why. */
+/**
+ * The result for one file, which becomes one report. A file that was refused has no format, and a
+ * note that says why.
+ */
 export interface FileResult {
   file: string;
   reading: ReaderResult;
   findPicture: FindPicture;
 }
 
-/** As a QTI test or manifest lists them, or else by name. */
+/** Sorts files as a QTI test or manifest lists them, or else by name. */
 export function sortByManifest(files: InputFile[]): InputFile[] {
   const lists = files.filter(({ bytes }) =>
     /<(\w+:|qti-)?(assessment-?test|manifest)\b/i.test(decode(bytes.subarray(0, 1_000)).text),
@@ -33,7 +36,10 @@ export function sortByManifest(files: InputFile[]): InputFile[] {
   return [...files].sort((a, b) => place(a) - place(b) || byName.compare(a.name, b.name));
 }
 
-/** QTI 2 has a file for each question. Together they are one lesson, whose lines count the items. */
+/**
+ * Joins the files of QTI 2, which has one for each question, into one lesson. Its line numbers
+ * count the items.
+ */
 export function joinQtiItems(name: string, parts: FileResult[]): FileResult[] {
   const items = new Set(
     parts.filter(({ reading }) => reading.format === "QTI" && reading.title === ""),
@@ -76,8 +82,9 @@ const getQuizId = (path: string) =>
   (CANVAS_COPY.exec(path) ?? /(?:^|\/)([^/]*)\/[^/]*$/.exec(path))?.[1];
 
 /**
- * Canvas packs each quiz twice. The standard's copy lacks the kinds that the standard does not know,
- * and is needed only if it has a question that Canvas's own files lack.
+ * Finds the files that only repeat a quiz. Canvas packs each quiz twice. The standard's copy lacks
+ * the kinds that the standard does not know, and is needed only if it has a question that Canvas's
+ * own files lack.
  */
 function findRedundantCopies(parts: FileResult[]): Set<string> {
   const own = parts.filter(({ file }) => CANVAS_COPY.test(file));
@@ -95,7 +102,10 @@ function findRedundantCopies(parts: FileResult[]): Set<string> {
   return new Set(copies.map(({ file }) => file));
 }
 
-/** Canvas says it for the whole quiz, in another file. */
+/**
+ * Applies Canvas's setting to shuffle answers, which stands in another file and holds for the whole
+ * quiz.
+ */
 function applyShuffling(files: InputFile[], parts: FileResult[]): void {
   const settings = files.filter(
     ({ name, bytes }) =>
@@ -107,7 +117,10 @@ function applyShuffling(files: InputFile[], parts: FileResult[]): void {
       for (const one of reading.found) if (one.options[0]?.text !== "True") allowShuffling(one);
 }
 
-/** The parts with questions or faults. The first lists the package's other files. */
+/**
+ * Returns the results that have questions or faults. The first lesson also lists the package's
+ * other files.
+ */
 export function selectLessons(name: string, files: InputFile[], parts: FileResult[]): FileResult[] {
   const copies = findRedundantCopies(parts);
   const kept = parts.filter(

@@ -1,4 +1,7 @@
-/** Moodle's gaps within a text, such as `{1:SHORTANSWER:=Paris~%50%Lutetia#Long ago}`. */
+/**
+ * Reads Moodle's cloze questions, which have a gap such as
+ * `{1:SHORTANSWER:=Paris~%50%Lutetia#Long ago}` within their text.
+ */
 
 import { allowShuffling } from "../answers/shuffling";
 import { getText, parseTree } from "../files/xml";

@@ -1,6 +1,7 @@
 /**
- * Moodle's GIFT. It is read as leniently as Moodle reads it: gift-pegjs refuses a question with a bare
- * colon or equals sign, and drops the indentation of code.
+ * Reads Moodle's GIFT format, as leniently as Moodle does. The library gift-pegjs is not used,
+ * since it refuses a question with an unescaped colon or equals sign, and drops the indentation of
+ * code.
  */
 
 import { createTrueFalseOptions } from "../answers/keywords";
@@ -41,7 +42,10 @@ const revealEscapes = (text: string): string =>
 
 const ANSWERS = /\{\s*(?:(?:[=~#]|>\s*\d|\d*:[A-Z_]+:)[^{}]*|(?:T|F|TRUE|FALSE)\s*(?:#[^{}]*)?)\}/i;
 
-/** Braces also occur in code and formulas, so GIFT must be more common than lists of options. */
+/**
+ * Whether a text is GIFT. Braces also occur in code and formulas, so GIFT must be more common than
+ * lists of options.
+ */
 export function isGift(text: string): boolean {
   if (/^\/\/ ftweb:|^\$CATEGORY:/m.test(text)) return true;
   const outside = hideEscapes(text).replace(/^```[^]*?^```|`[^`\n]*`/gm, "");
@@ -59,7 +63,7 @@ interface Block {
   line: number;
   used: number[];
   text: string;
-  /** The comment that giftout.ts writes. */
+  /** The comment that export/gift.ts writes. */
   settings: string | undefined;
 }
 
@@ -243,7 +247,10 @@ function readAnswers(question: FoundQuestion, given: string, format: string): vo
   );
 }
 
-/** Each answer with its sign. As in Moodle, "~=" marks a right one. */
+/**
+ * Splits the text between the braces into answers, each with its sign. As in Moodle, "~=" marks a
+ * right one.
+ */
 function splitAnswers(question: FoundQuestion, given: string): string[] {
   const text = given.replace(/(^|\s)~[ \t]*=(?=[ \t]*[^\s=~#])/g, "$1=");
   // If each answer has its own line, an equals sign within a line is text.
@@ -270,7 +277,10 @@ interface Answer {
   feedback: string;
 }
 
-/** A typed answer needs no sign. */
+/**
+ * Parses an answer's text, weight and feedback. An answer that students type in is right without a
+ * sign.
+ */
 function parseAnswer(part: string, typed: boolean): Answer {
   const [, sign, percent, text = "", feedback = ""] =
     /^([=~]?)\s*(?:%(-?[\d.,]+)%)?([^#]*)#?(.*)/s.exec(part) ?? [];
@@ -292,6 +302,7 @@ function readTypedAnswers(question: FoundQuestion, answers: Answer[], numeric: b
   else setMoodleNumbers(question, answers);
 }
 
+/** Applies the comment in which ftweb's export keeps what GIFT cannot express. */
 function applySettings(question: FoundQuestion, settings: string): void {
   const seconds = /time=(\d+)/.exec(settings)?.[1];
   if (seconds) question.seconds = Number(seconds);

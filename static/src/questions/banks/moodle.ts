@@ -1,4 +1,4 @@
-/** Moodle XML. */
+/** Reads Moodle XML. */
 
 import { allowShuffling } from "../answers/shuffling";
 import { getPictureType } from "../files/pictures";
@@ -49,7 +49,7 @@ const getSetting = (item: Tag | undefined, name: string): string =>
   getPlainText(findChild(item, name));
 const isOn = (item: Tag, name: string): boolean => /^(1|true)$/i.test(getSetting(item, name));
 
-/** What matches `gaps` becomes a blank. */
+/** Reads an element's text and its pictures. What matches `gaps` becomes a blank. */
 function readRichText(holder: Tag | undefined, gaps?: RegExp): RichText {
   const tag = findChild(holder, "text") ?? holder;
   const text = gaps ? getPlainText(holder).replace(gaps, BLANK) : getPlainText(holder);
@@ -172,6 +172,7 @@ function readNumber(question: FoundQuestion, item: Tag): void {
   }
 }
 
+/** Reads a question whose one gap is filled from a list of words. */
 function readSlot(question: FoundQuestion, item: Tag): void {
   const [slot, another] = getSetting(item, "questiontext").matchAll(SLOTS);
   const words = findAll(item, /^(selectoption|dragbox)$/);

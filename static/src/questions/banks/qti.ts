@@ -1,4 +1,4 @@
-/** QTI files, and the items of versions 2 and 3. Those of version 1.2 are read by qti1.ts. */
+/** Reads QTI files, and the items of versions 2 and 3. Those of version 1.2 are read by qti1.ts. */
 
 import { allowShuffling } from "../answers/shuffling";
 import { findAll, findChild, findChildren, getText, type Tag } from "../files/xml";
@@ -55,7 +55,10 @@ export function readQti(root: Tag): ReaderResult {
 /** Feedback and notes for markers may stand anywhere in the text. */
 const HIDDEN = /feedback|^rubricblock$|^endattemptinteraction$/;
 
-/** The item's text as it leads up to one interaction. Others are left out, or shown as blanks. */
+/**
+ * Returns an item's content with only one interaction. The others are left out, or shown as an
+ * ellipsis within a sentence.
+ */
 function isolateInteraction(tag: Tag, own: Tag | undefined): Tag {
   const kept = tag.children.flatMap((one): Tag["children"] => {
     if (typeof one === "string") return [one];
@@ -71,7 +74,7 @@ function isolateInteraction(tag: Tag, own: Tag | undefined): Tag {
 
 const readRichText = (tag: Tag): RichText => convertHtml(isolateInteraction(tag, undefined));
 
-/** Each interaction is a question. */
+/** Reads an item of QTI 2 or 3. Each of its interactions becomes a question. */
 function readQti2Item(item: Tag, first: number, reading: ReaderResult): FoundQuestion[] {
   const body = findChild(item, "itembody") ?? { ...item, children: [] };
   const interactions = findAll(body, /^(?!endattempt).*interaction$/);

@@ -1,4 +1,4 @@
-/** The items of QTI 1.2, as Canvas, Blackboard, Brightspace and text2qti write them. */
+/** Reads the items of QTI 1.2, as Canvas, Blackboard, Brightspace and text2qti write them. */
 
 import { allowShuffling } from "../answers/shuffling";
 import { findAll, findChild, findChildren, getText, parseTree, type Tag } from "../files/xml";
@@ -27,7 +27,7 @@ export function getMetadataField(tag: Tag, label: RegExp): string {
   return getText(findChild(field, "fieldentry")).trim();
 }
 
-/** The text of the `material` elements, without those of the options. */
+/** Reads the text of the `material` elements, without those of the options. */
 function readMaterial(tag: Tag | undefined, without = /^response_label$/): RichText {
   const parts = findAll(
     tag,
@@ -163,7 +163,10 @@ function readChoices(question: FoundQuestion, response: Tag, rules: ScoringRule[
     allowShuffling(question);
 }
 
-/** Canvas lists a gap's right spellings as if they were options, and gives points to the first. */
+/**
+ * Reads a question with a gap in its text. Canvas lists a gap's right spellings as if they were
+ * options, and gives points to the first.
+ */
 function readGap(question: FoundQuestion, response: Tag, rules: ScoringRule[], type: string): void {
   const name = getId(response).replace("response_", "");
   for (const one of [name, readMaterial(response).text])
@@ -199,7 +202,10 @@ function readTypedAnswers(
   } else question.kind = "text";
 }
 
-/** Beside a range, Canvas and Blackboard also name its middle. */
+/**
+ * Reads the numbers and ranges that a rule accepts. Beside a range, Canvas and Blackboard also name
+ * its middle, which is dropped.
+ */
 function readNumberKeys({ tests }: ScoringRule): (string | undefined)[] {
   const values = (start: string) =>
     tests.filter(({ name }) => name.startsWith(start)).map(getValue);
@@ -214,7 +220,9 @@ function readNumberKeys({ tests }: ScoringRule): (string | undefined)[] {
   ];
 }
 
-/** Each left side is a response of its own, with all right sides as its options. */
+/**
+ * Reads a matching. Each left side is a response of its own, with all right sides as its options.
+ */
 function readPairs(question: FoundQuestion, responses: Tag[], rules: ScoringRule[]): void {
   const rights = new Map(
     rules.flatMap(({ tests }) => tests.map((one) => [getId(one), getValue(one)])),

@@ -1,10 +1,16 @@
-/** Lists the items of an XML file as a person would read them, whatever kind of question they are. */
+/**
+ * Finds the items of an XML question bank, and lists each as readable text for the report, whatever
+ * kind of question it is.
+ */
 
 import { findChildren, getText, parseTree, type Tag } from "../files/xml";
 import { convertHtml } from "../markup/convert";
 import { last, type ReaderResult } from "../model";
 
-/** An item whose end tag is missing holds the next ones. They are taken out of it. */
+/**
+ * Removes the items from the tree and returns them. An item whose end tag is missing holds the next
+ * ones, which are taken out of it too.
+ */
 export function takeItems(tag: Tag, name: RegExp, into: Tag[] = []): Tag[] {
   for (const one of findChildren(tag)) {
     if (name.test(one.name)) into.push(one);
@@ -14,7 +20,10 @@ export function takeItems(tag: Tag, name: RegExp, into: Tag[] = []): Tag[] {
   return into;
 }
 
-/** Pictures' data, and settings whose bare values say nothing. */
+/**
+ * The elements that the report does not show: pictures' data, and settings whose values say nothing
+ * by themselves.
+ */
 const UNLISTED_TAGS =
   /^(file|image_base64|itemmetadata|outcome.*|setvar|responseprocessing|default.*|penalty|hidden|idnumber|single|shuffleanswers|answernumbering|show.*|usecase|unit(grad|pen|sleft).*)$/;
 

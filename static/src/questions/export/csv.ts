@@ -9,7 +9,10 @@ import { EXPORT_HEADER } from "../tables/columns";
 /** Excel cuts a cell off at 32,767 characters. */
 const CELL_CHARS = 30_000;
 
-/** An apostrophe keeps a spreadsheet from running a formula, or making a date of 1/2. */
+/**
+ * Puts an apostrophe before a text that a spreadsheet would run as a formula, or turn into a date
+ * as it does 1/2.
+ */
 const guardCell = (text: string): string =>
   /^[-=+@'\s]|^(true|false)$/i.test(text) ||
   (/^[\d.,($€£]/.test(text) && !/^(0|[1-9]\d{0,9})$|\p{L}{4}|\?/u.test(text))

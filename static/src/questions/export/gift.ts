@@ -1,4 +1,7 @@
-/** Writes GIFT. What it cannot say goes into a comment, `// ftweb: kind=ranking time=20`. */
+/**
+ * Writes a lesson as GIFT. What GIFT cannot express goes into a comment, such as
+ * `// ftweb: kind=ranking time=20`.
+ */
 
 import { writeMarking } from "../answers/scoring";
 import { escapeHtml, toHtml } from "../markup/round-trip-html";
@@ -7,17 +10,23 @@ import type { Draft } from "../model";
 const escapeGift = (text: string): string =>
   text.replace(/[\\:#={}~]/g, "\\$&").replaceAll("\n", "\\n");
 
-/** A format's name keeps the start of a text from being read as a weight, a format or a sign. */
+/**
+ * Escapes an answer. The format's name goes first if the text's start could be read as a weight or
+ * a format.
+ */
 const escapeAnswer = (text: string, format: string): string =>
   (/^[%[]/.test(text) ? `[${format}]` : "") + escapeGift(text);
 
 const formatHtmlAnswer = (text: string): string => escapeAnswer(toHtml(text), "html");
 
-/** A star is a wildcard. One splits each arrow, which would make this a matching question. */
+/**
+ * Formats a short answer. Its stars are escaped, since a star is a wildcard. A wildcard is put into
+ * each arrow, which would otherwise make this a matching question.
+ */
 const formatSpelling = (text: string): string =>
   escapeAnswer(text.replaceAll("*", "\\*").replaceAll("->", "-*>"), "plain");
 
-/** In an ordering, Moodle undoes no escape but that of the backslash. */
+/** Formats an item of an ordering, in which Moodle undoes no escape but that of the backslash. */
 const formatOrderingItem = (text: string): string =>
   `<p>${toHtml(text)}</p>`
     .replaceAll("\\", "\\\\")
@@ -25,7 +34,7 @@ const formatOrderingItem = (text: string): string =>
     .replaceAll("}", "&rbrace;")
     .replaceAll("#", "&num;");
 
-/** What follows the opening brace, line by line. */
+/** Returns what follows the opening brace, line by line. */
 function formatAnswers({
   kind,
   options,

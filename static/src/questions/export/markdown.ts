@@ -32,7 +32,7 @@ function formatQuestion(draft: Draft, pictureNumber: number, typed: boolean): st
 const serializeTexts = (one: Pick<Draft, "question" | "options">) =>
   JSON.stringify([one.question, one.options.map(({ text, right }) => [text, right])]);
 
-/** Pictures go to the end of the file, out of the way. */
+/** Writes a lesson. Pictures go to the end of the file, out of the way. */
 export function writeMarkdown(title: string, drafts: Draft[]): string {
   const pictures: string[] = [];
   // Without the mark, such a lesson would be flagged like one that a person has typed.

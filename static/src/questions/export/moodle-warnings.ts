@@ -1,8 +1,11 @@
-/** Where an export means something else in Moodle. ftweb itself reads each back unchanged. */
+/**
+ * Warns of questions whose GIFT export means something else in Moodle. ftweb itself reads each back
+ * unchanged.
+ */
 
 import { createNote, type Draft, type Format, type Note } from "../model";
 
-/** A note's `line` is the place of its draft, from 1. */
+/** Returns the warnings for an export. A note's `line` is the place of its draft, from 1. */
 export function exportNotes(format: Format, drafts: Draft[]): Note[] {
   if (format !== "gift") return [];
   return drafts.flatMap((draft, at) => {

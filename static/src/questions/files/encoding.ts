@@ -34,7 +34,10 @@ const WIDE: Record<string, RegExp> = {
   "euc-kr": /[은는이가의을를다까요]/,
 };
 
-/** Streaming avoids a shortcut of Node 20 that mistakes Windows-1252 for Latin-1. */
+/**
+ * Decodes bytes in a given encoding. Streaming avoids a shortcut of Node 20 that mistakes
+ * Windows-1252 for Latin-1.
+ */
 function decodeAs(encoding: string, bytes: Uint8Array): string {
   const decoder = new TextDecoder(encoding);
   return decoder.decode(bytes, { stream: true }) + decoder.decode();
@@ -43,6 +46,8 @@ function decodeAs(encoding: string, bytes: Uint8Array): string {
 const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
 /**
+ * Decodes a text file, and guesses its encoding if it is not Unicode.
+ *
  * @param polyglot whether the text may mix languages, as a list of names does.
  * @returns the text with `\n` as line end, and the encoding's name if it is a guess.
  */
@@ -61,13 +66,14 @@ export function decode(
     guessed = whole ? "utf-8" : (normalizeEncodingName(declared) ?? guessCodePage(bytes, polyglot));
     text = decodeAs(guessed, bytes);
   }
-  // The noncharacters are inline.ts's own marks. Old DOS editors end a file with Ctrl+Z.
+  // The noncharacters mark styles in markup/convert.ts. Old DOS editors end a file with Ctrl+Z.
   text = text.replace(/\r*\n|\r/g, "\n").replace(/^\uFEFF+|[\uFDD0-\uFDEF]/g, "");
   // oxlint-disable-next-line no-control-regex -- text that was copied from a terminal has colour codes
   text = text.replace(/\u001B\[[\d;]*m/g, "");
   return { text: text.endsWith("\u001A") ? text.slice(0, -1) : text, guessed };
 }
 
+/** Returns the standard name of an encoding, or undefined if the browser cannot decode it. */
 function normalizeEncodingName(encoding: string | undefined): string | undefined {
   try {
     return encoding && new TextDecoder(encoding).encoding;
@@ -76,6 +82,7 @@ function normalizeEncodingName(encoding: string | undefined): string | undefined
   }
 }
 
+/** Detects UTF-16 and UTF-32, by a byte order mark or by the places of zero bytes. */
 export function unicodeOf(bytes: Uint8Array): string | undefined {
   const [first, second, third, fourth] = bytes;
   if (first === 255 && second === 254) return third === 0 && fourth === 0 ? "utf-32" : "utf-16le";
@@ -107,7 +114,7 @@ function guessCodePage(bytes: Uint8Array, polyglot: boolean): string {
   return (scored.find(({ text }) => text === best.text) ?? best).name;
 }
 
-/** About 1 if the text looks like a language, and less the more of it does not. */
+/** Scores a decoded text: about 1 if it looks like a language, and less the more of it does not. */
 function scoreText(encoding: string, text: string, polyglot: boolean): number {
   const unusual = text.toLowerCase().match(/[\u0080-\uFFFF]/g) ?? [];
   const odd =

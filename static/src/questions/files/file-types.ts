@@ -49,6 +49,7 @@ export function isBinary(text: string): boolean {
   return (start.match(/(?!\s)\p{Cc}/gu)?.length ?? 0) > start.length / 50;
 }
 
+/** Throws if the first bytes belong to a type that cannot be imported, such as PDF. */
 export function refuseKnownFile({ name, bytes }: InputFile): void {
   const head = readSignature(bytes);
   // Office wraps a file with a password in its old format.
@@ -56,6 +57,7 @@ export function refuseKnownFile({ name, bytes }: InputFile): void {
   refuseType(SIGNATURES.find(([pattern]) => pattern.test(head)));
 }
 
+/** Throws if the files of a zip file show a type that cannot be imported, such as PowerPoint. */
 export function refuseKnownPackage(files: InputFile[]): void {
   const type = files.find(({ name }) => name === "mimetype");
   if (type && decode(type.bytes).text.includes("presentation"))

@@ -18,11 +18,14 @@ const TYPES: Record<string, string> = {
   svg: "svg+xml",
 };
 
+/**
+ * Returns the subtype for a `data:image/` URL, or undefined if the name is not that of a picture.
+ */
 export function getPictureType(name: string): string | undefined {
   return new Map(Object.entries(TYPES)).get(name.replace(/^.*\./s, "").toLowerCase());
 }
 
-/** Letter case and the way an accent is stored differ between systems. */
+/** Normalizes a path, since systems differ in letter case and in how they store an accent. */
 const normalizePath = (path: string): string => path.normalize("NFC").toLowerCase();
 const getFileName = (path: string): string => path.replace(/^.*[/\\]/s, "");
 
@@ -41,7 +44,10 @@ function toDataUrl({ name, bytes }: InputFile): string {
   return `data:image/${getPictureType(name)};base64,${btoa(binary)}`;
 }
 
-/** Looks by path, starting from the file that asks, and then by name alone if only one has it. */
+/**
+ * Creates the search for pictures. It looks by path, starting from the file that names the picture,
+ * and then by name alone if only one file has that name.
+ */
 export function createPictureFinder(files: InputFile[]): (from: string) => FindPicture {
   const byPath = new Map<string, InputFile>();
   const byName = new Map<string, InputFile | undefined>();

@@ -1,4 +1,7 @@
-/** Presentations, which ftweb shows only as PDF. Their name is enough, since many are too large to open. */
+/**
+ * Refuses presentations, which ftweb shows only as PDF. It goes by the file's name, since many are
+ * too large to open.
+ */
 
 import { createNote, type Note } from "../model";
 
@@ -8,6 +11,7 @@ const PROGRAMS = Object.entries({
   Keynote: /\.key$/i,
 });
 
+/** Returns the advice to save a presentation as PDF, or undefined for any other file. */
 export function getSlidesRefusal(name: string): Note | undefined {
   const program = PROGRAMS.find(([, ending]) => ending.test(name))?.[0];
   return program ? createNote("saveAs", 0, program, "PDF") : undefined;

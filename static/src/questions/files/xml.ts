@@ -6,7 +6,9 @@ import { FileRefusedError, type InputFile, last, LIMITS } from "../model";
 import { decode } from "./encoding";
 import { resolvePath } from "./zip";
 
-/** Names are in lower case, without prefix and hyphens. That makes QTI 3 read like QTI 2. */
+/**
+ * An element. Names are in lower case, without prefix and hyphens, so that QTI 3 reads like QTI 2.
+ */
 export interface Tag {
   name: string;
   attributes: Record<string, string | undefined>;
@@ -63,7 +65,7 @@ export function findChildren(tag: Tag | undefined, name?: string): Tag[] {
 export const findChild = (tag: Tag | undefined, name: string): Tag | undefined =>
   findChildren(tag, name)[0];
 
-/** The outermost descendants with this name. */
+/** Finds the descendants with this name, without looking inside those that it finds. */
 export function findAll(tag: Tag | undefined, name: string | RegExp, into: Tag[] = []): Tag[] {
   for (const one of tag?.children ?? []) {
     if (typeof one === "string") continue;
@@ -77,7 +79,7 @@ export function getText(tag: Tag | string | undefined): string {
   return typeof tag === "string" ? tag : (tag?.children.map(getText).join("") ?? "");
 }
 
-/** A part of an Office file. */
+/** Parses one XML file inside a Word or Excel file. */
 export function readOfficePart(files: InputFile[], path: string): Tag | undefined {
   const file = files.find(({ name }) => name.toLowerCase() === path.toLowerCase());
   const part = file && parseTree(decode(file.bytes).text);
@@ -85,7 +87,7 @@ export function readOfficePart(files: InputFile[], path: string): Tag | undefine
   return part;
 }
 
-/** The paths that a part of an Office file refers to, by id. */
+/** Returns the paths that a part of an Office file refers to, by id. */
 export function readRelationships(
   files: InputFile[],
   path: string,

@@ -14,11 +14,14 @@ export function createUnzipBudget(): UnzipBudget {
   return { bytes: LIMITS.unpackedMegabytes * MEGABYTE, entries: LIMITS.zipEntries };
 }
 
-/** Not a folder, and not what a system has hidden in one. */
+/** Whether an entry is a file, and not one that an operating system has hidden in the folder. */
 const isVisibleFile = ({ name }: { name: string }) =>
   !/(^|\/)(__MACOSX\/|\.(?!rels))|\/$/.test(name);
 
-/** Sizes are checked before anything is unpacked, and fflate writes no more than they say. */
+/**
+ * Unpacks a zip file, and takes its size off the budget. Sizes are checked before anything is
+ * unpacked, and fflate writes no more than they say.
+ */
 export function unzip(bytes: Uint8Array, left: UnzipBudget): InputFile[] {
   if ((bytes[6] ?? 0) & 1) throw new FileRefusedError("locked");
   let [unpacked, entries] = [0, 0];
@@ -41,7 +44,7 @@ export function unzip(bytes: Uint8Array, left: UnzipBudget): InputFile[] {
   }));
 }
 
-/** The path that `target` means in the file at `from`. */
+/** Returns the path that `target` means in the file at `from`. */
 export function resolvePath(from: string, target: string): string {
   const parts = target.startsWith("/") ? [] : from.split("/").slice(0, -1);
   for (const part of target.split(/[/\\]/)) {

@@ -1,6 +1,7 @@
 /**
- * Turns plain text, HTML and full Markdown into the small Markdown that pages draw (text/marks.ts), so
- * that a question looks as it did in its file.
+ * Converts plain text, HTML and full Markdown into the markup that pages draw, so that a question
+ * looks as it did in its file. That markup is a small subset of Markdown
+ * (static/src/text/markup.ts).
  */
 
 import MarkdownIt from "markdown-it";
@@ -10,6 +11,7 @@ import { findAll, findChildren, getText, parseTree, type Tag } from "../files/xm
 import type { Picture } from "../model";
 import { convertMathMl } from "./formulas";
 
+/** A text in the pages' markup, and the pictures that were taken out of it. */
 export interface RichText {
   text: string;
   pictures: Picture[];
@@ -32,6 +34,7 @@ const getVisibleText = (pieces: readonly Piece[]): string =>
     .join("");
 const parsePieces = (text: string): Piece[] => parseMarks(text, ["code", "emphasis", "maths"]);
 
+/** Escapes `$`, `*` and backticks, except in formulas and Windows paths. */
 function escapeMarkup(text: string): string {
   const formulas = new Set(
     parsePieces(text.replace(/[*`]/g, "×")).flatMap((one) =>
@@ -53,7 +56,10 @@ export function formatCode(code: string): string {
   return longest > 0 ? `${ticks} ${code} ${ticks}` : ticks + code + ticks;
 }
 
-/** Styles become marks. Those are drawn only around words, so spaces move out of them. */
+/**
+ * Replaces the noncharacters that enclose a style with markup. Spaces move outside, since emphasis
+ * is drawn only around words.
+ */
 export function convertStylesToMarkup(text: string): string {
   return text
     .replace(/\uFDD2([^\uFDD2]*)\uFDD2/g, (_, code: string) => formatCode(code))
@@ -73,7 +79,10 @@ export function convertStylesToMarkup(text: string): string {
 
 const stripSpacesAndStyles = (some: string) => some.replace(/[\s\uFDD0-\uFDD2]/g, "");
 
-/** Formulas stay formulas, also Moodle's `\(x\)`. Backslashes are added only where they are needed. */
+/**
+ * Converts plain text. Formulas stay formulas, also Moodle's `\(x\)`. Backslashes are added only
+ * where they are needed.
+ */
 export function convertPlainText(given: string): string {
   if (given.length > 10_000 || !/[$*`\\\uFDD0-\uFDD3]/.test(given)) return given;
   const text = given.replace(
@@ -98,7 +107,7 @@ const SMALL = {
   sub: ["0123456789+-−=()n", "₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎ₙ"],
 } as const;
 
-/** 10<sup>2</sup> must not become 102. */
+/** Writes a superscript or subscript as plain text, so that 10<sup>2</sup> does not become 102. */
 export function convertScript(text: string, where: "sup" | "sub"): string {
   const [normal, small] = SMALL[where];
   const letters = Array.from(text.trim());
@@ -111,7 +120,7 @@ export function convertScript(text: string, where: "sup" | "sub"): string {
 const BLOCKS =
   /^(p|div|h\d|li|ul|ol|tr|table|blockquote|prompt|dt|dd|hr|figure|figcaption|caption)$/;
 
-/** `tag`'s content. */
+/** Converts the content of an HTML element. */
 export function convertHtml(tag: Tag): RichText {
   const pictures: Picture[] = [];
   let item = 0;
@@ -203,7 +212,10 @@ const KEPT = new RegExp(
   "gim",
 );
 
-/** Links become their text, and underscores and HTML become the marks that pages know. */
+/**
+ * Converts full Markdown. Links become their text, and underscores and HTML become the pages'
+ * markup.
+ */
 export function convertMarkdown(source: string): RichText {
   const { text, pictures } = takePictures(source);
   if (text.length > 10_000 || !/[_<&\\]|\]\(/.test(text))

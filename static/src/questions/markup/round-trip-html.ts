@@ -1,4 +1,7 @@
-/** A question's text as HTML that Moodle shows as ftweb does, and that is read back unchanged. */
+/**
+ * Writes a question's text as HTML for the GIFT export, and reads that HTML back unchanged. Moodle
+ * shows it as ftweb does.
+ */
 
 import { parse as parseMarks, type Piece } from "../../text/markup";
 import { findAll, parseTree } from "../files/xml";
@@ -32,13 +35,19 @@ const renderHtml = (text: string): string =>
 const readBackHtml = (text: string): string =>
   convertHtml(parseTree(renderHtml(text), "html")).text;
 
-/** Where HTML loses something, such as an empty line, an attribute has the text as it was typed. */
+/**
+ * Converts markup to HTML. Where HTML loses something, such as an empty line, an attribute keeps
+ * the text as it was typed.
+ */
 export function toHtml(text: string): string {
   if (readBackHtml(text) === text) return renderHtml(text);
   return `<span data-typed="${escapeHtml(text).replaceAll("<br>", "&NewLine;")}">${renderHtml(text)}</span>`;
 }
 
-/** The attribute counts only as long as nobody has edited the text beside it. */
+/**
+ * Reads what `toHtml` wrote. The attribute counts only as long as nobody has edited the text beside
+ * it.
+ */
 export function readExportedHtml(html: string): RichText {
   const root = parseTree(html, "html");
   const rich = convertHtml(root);

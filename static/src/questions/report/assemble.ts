@@ -1,4 +1,7 @@
-/** Turns what any reader has found into a report, in which each line of the file has its fate. */
+/**
+ * Builds the report from a reader's result. It has each question validated and flagged, and records
+ * the fate of each line of the file, so that the teacher sees what was not imported.
+ */
 
 import type { FindPicture } from "../files/pictures";
 import {
@@ -76,7 +79,10 @@ const splitWords = (text: string): string[] =>
 const MARKUP =
   /<[^<>]*>|&#?\w+;|!\[[^[\]]*\](?:\[[^[\]]*\]|\([^()]*\)?)|\]\([^()]*\)|%-?[\d.]+%|\\n/g;
 
-/** Tests a reader's claim to a line: the line has one of the question's texts, or half of it is in them. */
+/**
+ * Creates a test of whether a line really went into a question, as its reader claims. It did if it
+ * has one of the question's texts, or if half of its words are in them.
+ */
 function createLineMatcher({ draft, given }: ImportedQuestion): (line: string) => boolean {
   if (given.exact) return () => true;
   const texts = [

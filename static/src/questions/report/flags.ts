@@ -1,6 +1,6 @@
 /**
- * Flags the questions that look misread, or that give their answer away. It looks at the result and
- * knows no words, so it holds for every format and language.
+ * Flags the questions that look misread, or that give their answer away. It looks only at the
+ * imported questions and uses no keywords, so it works for every format and language.
  */
 
 import {
@@ -15,6 +15,7 @@ import {
   toLetter,
 } from "../model";
 
+/** A validated question, together with what its reader found. */
 export type ImportedQuestion = Checked & { given: FoundQuestion };
 
 const isChoice = ({ kind }: Draft): boolean => kind === "single" || kind === "multiple";
@@ -39,7 +40,10 @@ function countOccurrences<T>(items: T[]): Map<T, number> {
   return counts;
 }
 
-/** `found` also has the questions that were skipped. Returns the remarks on the file as a whole. */
+/**
+ * Adds flags to the questions' notes, and returns the notes on the file as a whole. `found` also
+ * has the questions that were skipped.
+ */
 export function flagQuestions(
   results: ImportedQuestion[],
   found: FoundQuestion[],
@@ -74,7 +78,10 @@ export function flagQuestions(
   return same.some(isExported) ? [createNote("ownSamePlace", 0)] : [];
 }
 
-/** What a question shows by itself. */
+/**
+ * Finds a reason to flag a question without looking at any other. Returns the code and the text at
+ * fault.
+ */
 export function findDoubt(draft: Draft): [Code, string] | undefined {
   if (isChoice(draft) && draft.options.every(({ right }) => right)) return ["allRight", ""];
   const telling = findGiveaway(draft);
@@ -90,6 +97,7 @@ const maskCode = (text: string): string => text.replace(/(`+)[^]*?\1|\$[^$\n]+\$
 const ASIDE =
   /(?:\B[([{]|[（【])([^()[\]{}（）【】\n]+)[)\]}）】]|(?:[?؟？:：→]|[-=]>|\s[-–—]\s)(?=([^?؟？:：\n]+)$)|__([^_\n]+)__/gm;
 
+/** Finds a part of the question's text that seems to give the answer away. */
 function findGiveaway(draft: Draft): string | undefined {
   const { kind, options, accepted = [] } = draft;
   const text = maskCode(draft.question);
@@ -125,6 +133,7 @@ const ODDITIES = [
   /\*\*\S.*\*\*|^\*\*\p{Lu}|\p{L}\*\*$/u,
 ];
 
+/** Finds an option whose look sets it apart, as a mark that was not recognised would. */
 function findOddOption(draft: Draft): string | undefined {
   const { options } = draft;
   const keyed = hasRight(draft);
@@ -141,7 +150,10 @@ function findOddOption(draft: Draft): string | undefined {
   return undefined;
 }
 
-/** The same remark on one option of several questions is a mark, in whatever language. */
+/**
+ * Flags a remark that stands on one option of several questions. It is probably a mark, in whatever
+ * language.
+ */
 function flagRepeatedRemarks(results: ImportedQuestion[]): void {
   const remarks = results.map(({ draft }) => {
     const [one, other] = isChoice(draft)
@@ -159,7 +171,10 @@ function flagRepeatedRemarks(results: ImportedQuestion[]): void {
   });
 }
 
-/** A section may count from 1 again, and in Markdown every number may be 1. */
+/**
+ * Flags gaps in the questions' numbers. A section may count from 1 again, and in Markdown every
+ * number may be 1.
+ */
 function flagGaps(results: ImportedQuestion[], found: FoundQuestion[]): void {
   const resultOf = new Map(results.map((one) => [one.given, one]));
   let before = 0;
@@ -171,7 +186,10 @@ function flagGaps(results: ImportedQuestion[], found: FoundQuestion[]): void {
   }
 }
 
-/** A written question that asks nothing may be a title, an entry of a key, or have lost its answer. */
+/**
+ * Flags written questions that ask nothing. Each may be a title or an entry of an answer key, or
+ * have lost its answer.
+ */
 function flagStatements(results: ImportedQuestion[], quiz: boolean): void {
   const written = results.filter(
     ({ draft, given }) => draft.kind === "text" && !given.kind && !draft.explanation,
@@ -202,7 +220,9 @@ function flagStatements(results: ImportedQuestion[], quiz: boolean): void {
 /** Lettered options, or the strings of a program. */
 const UNREAD_OPTIONS = /(?:^|[\s"'(])a[.):] [^]*?[\s"'(]b[.):] |["'\]],$|[:=] ?\[\s*["']/im;
 
-/** Options that stayed in the text, and lists that are no options of this question. */
+/**
+ * Flags options that stayed in the question's text, and lists that are not this question's options.
+ */
 function flagMisreadLists(results: ImportedQuestion[]): void {
   results.forEach((result, at) => {
     const { draft, given } = result;
@@ -226,7 +246,10 @@ function flagMisreadLists(results: ImportedQuestion[]): void {
 const joinOptionTexts = ({ draft }: ImportedQuestion): string =>
   draft.options.map(({ text }) => text).join("\n");
 
-/** A choice without a right answer may have a mark that nobody has thought of. */
+/**
+ * Flags choices without a right answer, unless the file looks like a survey. They may have a mark
+ * that was not recognised.
+ */
 function flagMissingKeys(results: ImportedQuestion[], quiz: boolean, leftOver: boolean): void {
   const open = results.filter(
     ({ draft, notes }) =>
@@ -256,7 +279,10 @@ function flagMissingKeys(results: ImportedQuestion[], quiz: boolean, leftOver: b
     for (const one of open) addFlag(one, quiz ? "noAnswer" : "noKey");
 }
 
-/** In nine of ten questions, and more often than chance brings about in one of a hundred quizzes. */
+/**
+ * Returns the questions whose right option is in the same place. That counts if it holds for nine
+ * of ten questions, and chance would do it in fewer than one of a hundred quizzes.
+ */
 export function findSamePlaceAnswers<T extends { draft: Draft }>(results: T[]): T[] {
   const fixed = results.filter(
     ({ draft }) => !draft.shuffled && draft.options.filter(({ right }) => right).length === 1,

@@ -1,4 +1,7 @@
-/** The one check that every format's questions pass, so that the voting app refuses none of them. */
+/**
+ * Cleans the questions of every format and applies the limits, so that the voting app refuses none
+ * of them.
+ */
 
 import { parseAnswerLine } from "../answers/correct-options";
 import { isNumberKey } from "../answers/numbers";
@@ -24,7 +27,10 @@ const countCharacters = (text: string): number =>
 const hasVisibleText = (text: string): boolean =>
   /[^\p{C}\p{M}\p{Z}\u115F\u1160\u2800\u3164\uFFA0]/u.test(text);
 
-/** As the server stores it (`clean_lines` in questions.py), so that both count the same. */
+/**
+ * Cleans a text as the server does (`clean_lines` in questions.py), so that both count the same
+ * length.
+ */
 function cleanText(given: string): string {
   const lines = given.normalize("NFC").split(/[\n\v\f\u0085\u2028\u2029]/);
   const text = lines
@@ -36,7 +42,7 @@ function cleanText(given: string): string {
   return text.includes("`") ? text.trim() : collapseWhitespace(text);
 }
 
-/** @returns the question, or the reason why it is left out. */
+/** Returns the question as the voting app accepts it, or a note that says why it is left out. */
 export function validateQuestion(given: FoundQuestion, findPicture: FindPicture): Checked | Note {
   const { line } = given;
   const notes = [...given.notes];
@@ -115,7 +121,10 @@ function addExplanation(
   }
 }
 
-/** Without a key, a short answer is a written one, and a number an estimate. */
+/**
+ * Adds the accepted answers. Without any, a short answer becomes a written one, and a number an
+ * estimate.
+ */
 function addAccepted(given: FoundQuestion, draft: Draft, notes: Note[]): void {
   const numeric = draft.kind === "number";
   const all = [
@@ -138,7 +147,7 @@ function addAccepted(given: FoundQuestion, draft: Draft, notes: Note[]): void {
   }
 }
 
-/** A match without a text of its own is one too. */
+/** Adds the matches that belong to no option, including those whose option has no text. */
 function addDistractors({ options, distractors = [] }: FoundQuestion, draft: Draft): void {
   const all = new Set([...distractors, ...options.map(({ match }) => match ?? "")].map(cleanText));
   const spare = [...all].filter(
@@ -161,7 +170,7 @@ function canMatchOrOrder({ options, distractors = [] }: Draft): boolean {
   );
 }
 
-/** The last guard: whatever the format, a line of the question that gives the answer is removed. */
+/** Removes any line of the question that gives the answer, in case the reader has missed it. */
 function removeAnswerLines(draft: Draft, notes: Note[], line: number): void {
   let code = false;
   const kept = draft.question.split("\n").filter((text, at) => {
@@ -177,6 +186,7 @@ function removeAnswerLines(draft: Draft, notes: Note[], line: number): void {
     .trimEnd();
 }
 
+/** Chooses the question's kind, and drops the options and marks that this kind cannot have. */
 function chooseKind({ kind, line }: FoundQuestion, draft: Draft, notes: Note[]): Draft["kind"] {
   const usual = inferKind(draft.options);
   if (kind === undefined) return usual;
@@ -203,7 +213,7 @@ function mergeRepeatedOptions(draft: Draft, notes: Note[], line: number): void {
   draft.options = [...seen.values()];
 }
 
-/** The same order each time, which for a ranking is never the given one. */
+/** Shuffles the options, in the same way at each import. A ranking never keeps its given order. */
 function shuffleOptions({ kind, question, options }: Draft): Option[] {
   const hash = ({ text }: Option) =>
     Array.from(text + question).reduce(
@@ -218,7 +228,10 @@ function shuffleOptions({ kind, question, options }: Draft): Option[] {
   return same ? [...mixed.slice(1), ...mixed.slice(0, 1)] : mixed;
 }
 
-/** If an option is too long, all move into the question under letters, and students choose a letter. */
+/**
+ * Moves all options into the question if one is too long, so that students choose a letter. Returns
+ * whether it did.
+ */
 function moveLongOptions(draft: Draft): boolean {
   if (draft.options.every(({ text }) => countCharacters(text) <= LIMITS.optionChars)) return false;
   draft.options = draft.options.map(({ text, right }, at) => {

@@ -1,4 +1,7 @@
-/** What a table's columns hold: as its header names them, or as a suggestion to the teacher. */
+/**
+ * Works out what each column of a table holds, which is called its role. The header names it, or
+ * else a guess is suggested to the teacher.
+ */
 
 import { ANSWER, FEEDBACK, OPTION, QUESTION, RIGHT, TIME, WRONG } from "../answers/keywords";
 import { type Columns, type Picture, ROLES } from "../model";
@@ -15,7 +18,7 @@ export interface Row {
   marked?: true;
 }
 
-/** This header tells ftweb's own tables from others, whose text is plain. */
+/** The first header of ftweb's own export. It tells that table from others, whose text is plain. */
 export const EXPORT_HEADER = "Question (Markdown)";
 
 const PLACE = "(?:\\d\\d?|[a-t]|[أبجد]|one|two|three|four)";
@@ -49,7 +52,10 @@ const PATTERNS = Object.entries(HEADERS).map(([role, pattern]) => ({
   pattern: new RegExp(`^(?:${pattern})$`, "iu"),
 }));
 
-/** Templates add remarks: "Answer 1 - max 75 characters", "Time Limit (sec)", "3. Question:". */
+/**
+ * Strips a header of the remarks that templates add: "Answer 1 - max 75 characters", "Time Limit
+ * (sec)", "3. Question:".
+ */
 export function normalizeHeader(header: string): string {
   return header
     .slice(0, 200)
@@ -79,7 +85,7 @@ export function isHeader({ cells }: Row): boolean {
   );
 }
 
-/** The place of the header, among the first rows that are not empty. */
+/** Returns the index of the header among the first rows that are not empty, or -1. */
 export function findHeader(rows: Row[]): number {
   let tried = 0;
   return rows.findIndex(
@@ -108,7 +114,7 @@ export function detectRoles(header: string[]): Role[] {
   });
 }
 
-/** The teacher chooses among fewer roles than a header can name. */
+/** Maps a role to one that the teacher can choose. A header can name more roles than those. */
 export const toSelectableRole = (role: Role | undefined): Columns["roles"][number] =>
   role === "accepted" ? "right" : (ROLES.find((one) => one === role) ?? "unused");
 
@@ -119,7 +125,10 @@ export const countColumns = (rows: Row[]): number =>
     0,
   );
 
-/** Whether a cell looks like the right answer among the row's others. */
+/**
+ * Whether a cell looks like the right answer: a letter, a number, or the text of another cell in
+ * its row.
+ */
 export function isOptionReference({ cells }: Row, column: number): boolean {
   const value = cells[column]?.trim() ?? "";
   return (
@@ -128,7 +137,7 @@ export function isOptionReference({ cells }: Row, column: number): boolean {
   );
 }
 
-/** For the teacher to confirm. `rows` are the table's first. */
+/** Guesses the columns' roles from the first rows of a table, for the teacher to confirm. */
 export function suggestColumns(rows: Row[]): Columns {
   const columns = Array.from({ length: countColumns(rows) }, (_, at) => at);
   const asking = /[?؟？]|___/;

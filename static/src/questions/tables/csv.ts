@@ -1,4 +1,4 @@
-/** Tables as text: CSV with any separator, and rows copied from a spreadsheet. */
+/** Reads tables that are text: CSV with any separator, and rows copied from a spreadsheet. */
 
 import Papa from "papaparse";
 
@@ -8,6 +8,7 @@ import { readSheet } from "./table";
 
 const SEPARATORS = [",", ";", "\t", "|", ":"];
 
+/** Splits a text into rows. `broken` has the lines of the rows whose quotes are malformed. */
 export function parseRows(
   text: string,
   delimiter: string,
@@ -43,7 +44,7 @@ function pickWidestSeparator(
   return SEPARATORS[widths.indexOf(Math.max(1, ...widths))];
 }
 
-/** The separator with which the text has a known header. */
+/** Finds the separator with which the text has a known header. */
 export function findSeparatorByHeader(text: string): string | undefined {
   return pickWidestSeparator(text, (rows, separator) => {
     const cells = rows[findHeader(rows)]?.cells.length ?? 0;
@@ -52,7 +53,10 @@ export function findSeparatorByHeader(text: string): string | undefined {
   });
 }
 
-/** The separator that gives most rows the same cells. A file that is `named` a table may be ragged. */
+/**
+ * Finds the separator that gives most rows the same number of cells. A file that is `named` as a
+ * table may have uneven rows.
+ */
 export function findSeparatorByWidth(text: string, named: boolean): string | undefined {
   return pickWidestSeparator(text, (rows, separator) => {
     // A tab also follows the label of a list, and a comma with a space is part of a sentence.

@@ -1,4 +1,7 @@
-/** Reads a spreadsheet's cells, whatever they hold. */
+/**
+ * Reads the cells of any spreadsheet as text, without looking for questions. It serves the page's
+ * `readTable`.
+ */
 
 import { decode } from "../files/encoding";
 import {

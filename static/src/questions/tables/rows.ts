@@ -1,4 +1,4 @@
-/** Makes a question of a table's row. */
+/** Reads one row of a table as a question. */
 
 import {
   markCorrectOptions,
@@ -17,6 +17,7 @@ import { convertMarkdown, convertPlainText } from "../markup/convert";
 import { createNote, createQuestion, type FoundQuestion, KINDS, toLetter } from "../model";
 import { normalizeHeader, type Role, type Row } from "./columns";
 
+/** What is known about a table's columns, and about how it writes its answers. */
 export interface TableLayout {
   header: string[];
   roles: Role[];
@@ -24,14 +25,19 @@ export interface TableLayout {
   /** A row with more cells than this was split in the wrong place. */
   width: number;
   format: string;
+  /** The table is ftweb's own export. */
   exact: boolean;
   prefer?: StatedAnswer["prefer"];
+  /** Its answers count the options from 0. */
   fromZero?: boolean;
   /** The header leaves open whether the right answer is one of the options, or one more. */
   guessed?: boolean;
 }
 
-/** An apostrophe keeps a spreadsheet from computing a cell (csv.ts). */
+/**
+ * Returns a row's cells with a role. It removes the apostrophe that keeps a spreadsheet from
+ * computing a cell (export/csv.ts).
+ */
 export function getCells({ cells }: Row, { columns, exact }: TableLayout, role: Role): string[] {
   return (columns[role] ?? []).map((at) =>
     (cells[at] ?? "").trim().replace(exact ? /^'/ : /^'(?=[-=+@][^']*$)/, ""),
@@ -50,7 +56,7 @@ const LABELS = [
 ];
 const ORDERS = ["abcdefghij", "123456789", "абвгде", "أبجد"];
 
-/** The text before a list, and the list. */
+/** Splits a cell into a list and the text before it. */
 function takeList(
   cell: string,
 ): { stem: string; items: RawOption[]; lettered: boolean } | undefined {
@@ -81,7 +87,10 @@ function splitList(cell: string): RawOption[] {
   );
 }
 
-/** Empty cells keep their place among the options, since the answer counts columns. */
+/**
+ * Splits a row into its question, options and answer. Empty cells keep their place among the
+ * options, since the answer counts columns.
+ */
 function splitRow(
   row: Row,
   layout: TableLayout,
@@ -134,11 +143,17 @@ function splitRow(
   return { stem, typed: [], value };
 }
 
-/** Beside such options, the answer "2" may be a number in its own right. */
+/**
+ * Whether the answer and all options are numbers, so that "2" may be an option's text instead of
+ * its place.
+ */
 const isAmongNumericOptions = (value: string, options: RawOption[]): boolean =>
   /^\d+$/.test(value) && options.every(({ text }) => /^$|^\W?\d/.test(text));
 
-/** Whether "2" is a place or a text, and whether places start at 0, is decided for the whole column. */
+/**
+ * Decides for the whole column whether "2" is an option's place or its text, and whether places
+ * start at 0. The result goes into `layout`.
+ */
 export function detectAnswerStyle(rows: Row[], layout: TableLayout, told: boolean): void {
   const seen = new Set<"place" | "number" | "text" | "both" | "zero" | "other">();
   for (const row of rows) {
@@ -214,7 +229,7 @@ export function readRow(row: Row, layout: TableLayout): FoundQuestion {
 const MARKUP =
   /^```\w*$|(^|\s)\*\*\p{L}[^*]*[^*\s]\*\*(?![\p{L}\p{N}])|^<(p|b|strong)>.*[?؟？]\s*<\/\2>$/mu;
 
-/** Puts the question's texts into the small Markdown. */
+/** Converts the question's texts into the pages' markup. */
 function convertTexts(question: FoundQuestion, marked: boolean): void {
   const rich = (text = "") =>
     marked || MARKUP.test(text)
@@ -333,7 +348,7 @@ function readChoice(
   question.options = markCorrectOptions(question, filled, value ? answer : undefined);
 }
 
-/** Without an answer, the options stand in the right order. */
+/** Reads an ordering or a ranking. Without an answer, the options stand in the right order. */
 function readOrder(question: FoundQuestion, typed: RawOption[], value: string): void {
   const items = typed.filter(({ text }) => text);
   const list = value.replace(/ ?(?:-?>|→|<) ?| - /g, ";");

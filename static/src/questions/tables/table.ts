@@ -1,4 +1,7 @@
-/** Any table with a question in each row. */
+/**
+ * Reads a table that has a question in each row, whether it comes from CSV, Excel, Word or
+ * Markdown.
+ */
 
 import {
   type Columns,
@@ -36,7 +39,7 @@ const TEMPLATES = Object.entries({
 /** Enough to recognise the columns by. */
 const SAMPLE = { rows: 8, columns: 100, chars: 200 };
 
-/** 1 for "Option 1", 10 for "Option A". */
+/** Returns 1 for "Option 1", and 10 for "Option A". */
 const parseOptionNumber = (header = ""): number =>
   Number.parseInt(/(\d+|\b[a-t])$/i.exec(normalizeHeader(header))?.[0] ?? "", 36);
 
@@ -77,7 +80,7 @@ function detectLayout(head: Row | undefined, rows: Row[], picked?: Columns): Tab
   };
 }
 
-/** A reading that has the rows as its source, and no questions yet. */
+/** Returns a result that has the rows as its source, and no questions yet. */
 function listRows(rows: Row[]): ReaderResult {
   const source = rows.filter(isFilled).map(({ line, cells }) => ({
     line,
@@ -86,14 +89,17 @@ function listRows(rows: Row[]): ReaderResult {
   return { format: "table", title: "", found: [], notes: [], source, frame: [] };
 }
 
-/** A table within a document. Undefined if it has no known header. */
+/** Reads a table within a document. Returns undefined if it has no known header. */
 export function readEmbeddedTable(given: Row[]): ReaderResult | undefined {
   const rows = given.filter(isFilled);
   const head = rows[findHeader(rows)];
   return head && readRowsBelowHeader(rows, head.line).reading;
 }
 
-/** A table that is all of a file or sheet. The teacher is asked unless its header says enough. */
+/**
+ * Reads a table that is all of a file or sheet. Unless its header says enough, the result asks the
+ * teacher to pick the columns.
+ */
 export function readSheet(given: Row[], sheet: string, picked?: Columns): ReaderResult {
   const rows = given.filter(isFilled);
   const at = findHeader(rows);
@@ -138,7 +144,10 @@ function readRowsBelowHeader(rows: Row[], header: number, picked?: Columns) {
 const isSectionHeader = (row: Row): boolean =>
   !/[?؟？]/.test(row.cells.join("")) && isHeader(row) && detectRoles(row.cells).includes("right");
 
-/** Not if columns with unknown headers may hold the options, or the answers. */
+/**
+ * Whether the header says enough. It does not if columns with unknown headers may hold the options
+ * or the answers.
+ */
 function isLayoutCertain(layout: TableLayout | undefined, rows: Row[]): boolean {
   const { unknown = [], right = [], option, options, wrong } = layout?.columns ?? {};
   const often = (test: (row: Row) => unknown) => rows.filter(test).length > rows.length / 2;

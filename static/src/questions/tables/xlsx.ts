@@ -74,7 +74,10 @@ export function readSheets(files: InputFile[]): { name: string; hidden: boolean;
   }));
 }
 
-/** `rPh` holds the reading of Japanese text, which Excel does not show. */
+/**
+ * Reads a cell's text. It leaves out `rPh`, the pronunciation of Japanese text, which Excel does
+ * not show.
+ */
 function readString(tag: Tag): string {
   return findAll(tag, /^(t|rph)$/)
     .filter(({ name }) => name === "t")

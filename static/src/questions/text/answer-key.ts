@@ -1,4 +1,7 @@
-/** An answer key: a list, after some questions, that has their numbers again. */
+/**
+ * Reads answer keys. An answer key is a list, after some questions, that repeats their numbers with
+ * their answers.
+ */
 
 import { parseAnswerLine } from "../answers/correct-options";
 import { isKeyTitle, looksLikeQuestion } from "../answers/keywords";
@@ -74,7 +77,7 @@ const isTitle = ({ type, raw, label }: Token): boolean =>
     ? !/\d/.test(label ?? "")
     : type === "text" && (raw.startsWith("|") || (raw.length < 80 && !/[?؟？]/.test(raw)));
 
-/** Options follow, perhaps after a further line. */
+/** Whether a token begins a question: options follow it, perhaps after a further line. */
 function beginsQuestion(tokens: Token[], at: number): boolean {
   const from = at + (tokens[at]?.named && tokens[at + 1]?.type === "text" ? 2 : 1);
   const [first, second] = tokens.slice(from, from + 2);
@@ -86,6 +89,7 @@ function beginsQuestion(tokens: Token[], at: number): boolean {
 
 const hasOptions = ({ options }: Block): boolean => options.length > 0;
 
+/** Finds the answer keys among the tokens, and hands each entry to the block of its question. */
 export class AnswerKeyReader {
   /** The questions since the last key, by their numbers. Sections may each count from 1. */
   private readonly numbered = new Map<number, Block[]>();

@@ -1,4 +1,7 @@
-/** The lines of one question, while outline.ts is collecting them. */
+/**
+ * Defines a block, which holds the lines of one question while outline.ts collects them. Its stem
+ * is the question's own text, without options and answer.
+ */
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { last } from "../model";
@@ -11,7 +14,7 @@ export interface Block {
   options: [Token, ...Token[]][];
   /** Answer lines, times and kinds. */
   settings: Token[];
-  /** What belongs to neither. */
+  /** All other lines, such as an explanation. */
   rest: Token[];
   /** Its entry in an answer key, and what continues that. */
   key: Token[];
@@ -37,21 +40,26 @@ export const isOption = (token: Token | undefined): boolean =>
 
 export const isContent = ({ type }: Token): boolean => /^(text|code|picture|quote)$/.test(type);
 
+/** Whether further lines can still join a block's stem. */
 export const isStemOpen = (one: Block): boolean =>
   !one.closed && one.options.length === 0 && one.stem.length > 0;
 
 export const isAnswered = ({ settings }: Block): boolean =>
   settings.some(({ type }) => type === "answer");
 
+/** Whether a token's label is the first letter of the Latin, Cyrillic or Arabic alphabet. */
 export const hasFirstLetter = ({ label }: Token): boolean => /^[aаأ]$/i.test(label ?? "");
 
 export const toTextToken = (token: Token): Token => ({ ...token, type: "text", text: token.raw });
 
-/** A text such as "A" or ":" only holds the place of what stands below it. */
+/** Whether a text, such as "A" or ":", only holds the place of what stands below it. */
 export const isPlaceholder = (text: string): boolean =>
   /^(?:[A-Za-z][.:)]?|[:.\u00AD\u200B-\u200F]*|&shy;|&nbsp;)$/.test(text);
 
-/** The end of some left-over lines that may be the next question: a paragraph, and what it introduces. */
+/**
+ * Finds the end of some left-over lines that may be the next question: a paragraph, and what it
+ * introduces.
+ */
 export function findLastParagraph(rest: Token[]): Token[] {
   let from = rest.length;
   let worded = false;

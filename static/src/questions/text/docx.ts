@@ -1,4 +1,7 @@
-/** Word documents. Paragraphs become the lines of a text, with the numbers and letters that Word shows. */
+/**
+ * Reads Word documents. Paragraphs become the lines of a text, with the numbers and letters that
+ * Word shows. Tables of questions go to tables/.
+ */
 
 import {
   findAll,
@@ -99,7 +102,7 @@ export function readDocx(files: InputFile[], path: string, picked?: Columns): Re
   };
 }
 
-/** Paragraphs and tables. Those of a text box follow the one that holds it. */
+/** Lists the paragraphs and tables. Those of a text box follow the one that holds it. */
 function listParagraphsAndTables(parent: Tag): Tag[] {
   return findAll(parent, /^(p|tbl)$/).flatMap((part) =>
     [part].concat(
@@ -116,7 +119,10 @@ const areNumbers = (cells: (string | undefined)[] = []) =>
 const areLetters = (cells: (string | undefined)[] = []) =>
   cells.slice(1).every((cell) => /^[A-H]?$/i.test(cell ?? ""));
 
-/** A table with headers holds questions. Any other only lays out the text. */
+/**
+ * Reads a table as questions if it has known headers. Any other table only lays out the text, and
+ * becomes lines.
+ */
 function readWordTable(table: Tag, document: DocumentState): ReaderResult | Line[] {
   const grid = findAll(table, "tr").map((row) =>
     findAll(row, "tc").map((cell) =>
@@ -158,6 +164,10 @@ function readWordTable(table: Tag, document: DocumentState): ReaderResult | Line
   });
 }
 
+/**
+ * Creates the function that counts the paragraphs of Word's lists, and returns their numbers,
+ * letters or bullets.
+ */
 function createLabeller(numbering: Tag | undefined): DocumentState["label"] {
   const abstracts = new Map(
     findAll(numbering, "abstractnum").map((one) => [one.attributes["abstractnumid"], one]),
@@ -317,7 +327,10 @@ function readParagraph(paragraph: Tag, document: DocumentState): Line[] {
   });
 }
 
-/** A style on a whole line or on its label may be a mark. Bold or italic words within it stay. */
+/**
+ * Joins letters into a line, and returns the styles that may mark it as right, such as one on the
+ * whole line or on its label. Bold or italic words within the line stay in its text.
+ */
 function mergeStyles(letters: Run[], labelled: boolean): Run {
   const whole = letters.map(({ text }) => text).join("");
   const start = labelled ? 0 : (LABEL.exec(whole)?.[0].length ?? 0);
@@ -345,7 +358,10 @@ const isCode = (line: Line | undefined) =>
   line?.styles?.includes("code") === true &&
   !/^\s*(\*?\(?[a-hA-H][.)]|\d+[.)]|•|answer:)\s/i.test(line.text);
 
-/** Lines in a typewriter's font are code, unless the options are set in it too. */
+/**
+ * Puts fences around lines in a typewriter's font, which are code unless nearly all the document is
+ * set in it.
+ */
 function addCodeFences(lines: Line[]): Line[] {
   if (
     lines.filter(({ styles }) => styles?.includes("code")).length >

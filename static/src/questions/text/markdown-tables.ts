@@ -1,13 +1,14 @@
-/** Markdown in which tables hold some of the questions, or all. */
+/** Reads Markdown in which tables hold some or all of the questions. */
 
 import { type Columns, last, type ReaderResult } from "../model";
 import { detectRoles, isHeader, type Row } from "../tables/columns";
 import { readEmbeddedTable, readSheet } from "../tables/table";
 import { readMarkdown } from "./markdown";
 
+/** The line of dashes below a table's header. */
 export const TABLE_RULE = /^(?=.*\|)[ |:]*-[-|: ]*$/m;
 
-/** Each table's rows, of which the second is the rule. */
+/** Returns each table's rows, of which the second is the rule. */
 function findTables(lines: string[]): Row[][] {
   const runs: Row[][] = [];
   lines.forEach((text, at) => {
@@ -35,10 +36,13 @@ function findTables(lines: string[]): Row[][] {
 
 const dropRule = (rows: Row[]): Row[] => rows.filter((_, at) => at !== 1);
 
+/**
+ * Whether a reader found more than loose text: options, accepted answers, or ftweb's own format.
+ */
 export const hasQuizQuestions = ({ found }: ReaderResult): boolean =>
   found.some(({ options, accepted, exact }) => options.length > 1 || accepted || exact);
 
-/** An answer key has a column "Question" too, but no options. */
+/** Whether a table holds questions. An answer key has a column "Question" too, but no options. */
 function isQuestionTable([head, , ...body]: Row[], besideOthers: boolean): boolean {
   if (!head || !isHeader(head)) return false;
   const roles = detectRoles(head.cells);

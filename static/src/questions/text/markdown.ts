@@ -1,10 +1,10 @@
 /**
- * ftweb's own Markdown. A file that has only its lines keeps each text as it is, as in ftweb 1.0. Any
- * other is read by text.ts.
+ * Reads Markdown. A file that has only the lines of ftweb's own format keeps each text as it is, as
+ * in ftweb 1.0. Any other goes to the lenient reader in text/read.ts.
  *
- * A question that would be read differently, say for an option that looks like a mark, is written
- * with the line `<!-- as typed -->`. So is one with a typed answer, pairs or an explanation. Its options
- * all have boxes, and the further lines of any text begin with `>`.
+ * A question that would be read differently, say for an option that looks like a mark, is exported
+ * with the line `<!-- as typed -->`. So is one with a typed answer, pairs or an explanation. Its
+ * options all have boxes, and the further lines of any text begin with `>`.
  */
 
 import { markCorrectOptions, parseAnswerLine, takeBox } from "../answers/correct-options";
@@ -65,7 +65,10 @@ export function readMarkdown(source: string): ReaderResult {
   return reading;
 }
 
-/** Reads a line of ftweb's own format into its question. False if it is none. */
+/**
+ * Reads a picture, kind, time or marking in ftweb's own format into its question. Returns false for
+ * any other line.
+ */
 function tryAddSetting(question: FoundQuestion, { text, number }: Line): boolean {
   const picture = /^!\[(.*)\](\[picture \d+\])$/s.exec(text);
   const kind = KINDS.find((one) => one === KIND.exec(text)?.[1]);
@@ -89,7 +92,10 @@ function addField(question: FoundQuestion, name: string, text: string): void {
   else question.options.push({ text, right: name !== "- [ ]" });
 }
 
-/** Lists that have ftweb's layout, but hold pairs, answers, questions or a test's lettered options. */
+/**
+ * Whether a list has ftweb's layout, but holds pairs, answers, questions or a test's lettered
+ * options.
+ */
 function needsLenientReader({ kind, question }: FoundQuestion, options: string[]): boolean {
   if (options.length === 0 || options.some((text) => text.startsWith("[x] "))) return false;
   if (kind) return kind === "matching" || kind === "short" || kind === "number";
@@ -129,6 +135,7 @@ function takeVerbatimQuestions(lines: Line[]): FoundQuestion[] {
   return questions;
 }
 
+/** Reads a file in ftweb's own format. Returns undefined if any line does not fit it. */
 export function readOwnFormat(lines: Line[]): Omit<ReaderResult, "source"> | undefined {
   const [title, ...others] = lines.filter(({ text }) => text.trim() !== "");
   if (!title || !/^#( |$)/.test(title.text)) return undefined;

@@ -1,11 +1,11 @@
-/** Matching and ordering, as people type them. */
+/** Recognises matching and ordering questions in a text, as people type them. */
 
 import { matchByLabel, matchByText, type RawOption } from "../answers/correct-options";
 import { MATCH, ORDER } from "../answers/keywords";
 import { parsePair } from "../answers/without-options";
 import { createNote, type FoundQuestion } from "../model";
 
-/** The labels that a key such as "1-B, 2-A" joins. */
+/** Returns the pairs of labels in an answer such as "1-B, 2-A". */
 export function parseLinks(answer: string): [string, string][] | undefined {
   const link = /\b(\d\d?)[\s).:=>→–-]*([a-z])\b|\b([a-z])[\s).:=>→–-]*(\d\d?)\b/g;
   const text = answer.toLowerCase();
@@ -16,7 +16,10 @@ export function parseLinks(answer: string): [string, string][] | undefined {
   return links.length > 1 && !/[\p{L}\p{N}]/u.test(text.replace(link, "")) ? links : undefined;
 }
 
-/** Two lists, one below the other or side by side, and a key that joins their labels. */
+/**
+ * Makes a question a matching if it has two lists, one below the other or side by side, and an
+ * answer that joins their labels. Returns whether it did.
+ */
 export function trySetLinkedLists(
   question: FoundQuestion,
   typed: RawOption[],
@@ -51,7 +54,7 @@ export function trySetLinkedLists(
   return true;
 }
 
-/** Each option is a pair. */
+/** Makes a question a matching if each option is a pair. Returns whether it did. */
 export function trySetPairs(question: FoundQuestion): boolean {
   const { kind, options } = question;
   const said = kind === "matching" || MATCH.test(question.question);
@@ -76,7 +79,7 @@ export function trySetPairs(question: FoundQuestion): boolean {
   return true;
 }
 
-/** A key that names every option once. */
+/** Makes a question an ordering if its answer names every option once. Returns whether it did. */
 export function trySetOrder(question: FoundQuestion, typed: RawOption[], answer: string): boolean {
   const list = answer
     .replace(/^\d+[.)] /gm, "")

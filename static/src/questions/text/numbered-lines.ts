@@ -1,4 +1,4 @@
-/** Decides what a numbered line is. */
+/** Decides whether a numbered line is a question, an option, or a statement within a question. */
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { last } from "../model";
@@ -16,7 +16,7 @@ import {
 import { parseLinks } from "./matching-and-ordering";
 import type { Token } from "./tokenize";
 
-/** Numbered lines that follow each other, counting up. */
+/** Returns the numbered lines that follow each other from here, counting up. */
 function findNumberedRun(tokens: Token[], from: number): Token[] {
   const run = tokens.slice(from, from + 1);
   for (let at = from + 1; run.length <= 30; at++) {
@@ -34,7 +34,10 @@ function findNumberedRun(tokens: Token[], from: number): Token[] {
   return run;
 }
 
-/** A list after the options or the answer explains them, if it looks unlike the questions. */
+/**
+ * Whether a numbered line after the options or the answer explains them. It does if it looks unlike
+ * the questions.
+ */
 function isExplanationItem(current: Block, tokens: Token[], at: number): boolean {
   const {
     stem: [head],
@@ -84,7 +87,10 @@ function continuesNumberedOptions({ options }: Block, token: Token): boolean {
   );
 }
 
-/** Numbers count questions, options, or statements within a question. */
+/**
+ * Adds a numbered line, or the list that it begins, to the blocks. Returns the index of the last
+ * token that it used.
+ */
 export function addNumberedLine(tokens: Token[], at: number, blocks: Block[]): number {
   const [token, current] = [tokens[at], last(blocks)];
   if (!token || !current) return at;

@@ -1,4 +1,4 @@
-/** Decides where a line with a bullet, letter or box belongs. */
+/** Decides whether a line with a bullet, letter or box is an option, and of which question. */
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { last, LIMITS } from "../model";
@@ -15,7 +15,10 @@ import {
 } from "./blocks";
 import type { Token } from "./tokenize";
 
-/** "A. Lincoln was born in …" and "I. …" are no options. */
+/**
+ * Returns a line as plain text if it only looks like an option, as "A. Lincoln was born in …" and
+ * "I. …" do.
+ */
 function toStatement(
   token: Token,
   previous: Token | undefined,
@@ -91,7 +94,10 @@ export function addOption(token: Token, next: Token | undefined, blocks: Block[]
   }
 }
 
-/** A list without marks that a list of another sort follows is part of the question. */
+/**
+ * Whether the options so far are really part of the question. They are if they have no marks, and a
+ * list of another sort follows.
+ */
 function areStatements({ options }: Block, token: Token): boolean {
   const first = options[0]?.[0];
   if (options.length > LIMITS.options) return false;

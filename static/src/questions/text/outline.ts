@@ -31,7 +31,10 @@ export interface Outline {
   frame: Token[];
 }
 
-/** In Respondus's format, "Type: MR" stands above the number of its question. */
+/**
+ * Moves a line such as "Type: MR" below the number of its question. Respondus's format has it
+ * above.
+ */
 function moveTypeLinesDown(given: Token[]): Token[] {
   const tokens = [...given];
   given.forEach((token, at) => {
@@ -92,7 +95,10 @@ export function buildOutline(given: Token[]): Outline {
   return { blocks, frame: keys.frame };
 }
 
-/** "Part B", or in any language a line by itself between a whole question and the next number. */
+/**
+ * Whether a line is a section's title: "Part B", or in any language a line by itself between a
+ * whole question and the next number.
+ */
 function beginsSection(current: Block, token: Token, ahead: Token[]): boolean {
   if (token.type !== "text" || token.named || isOption(ahead[0])) return false;
   if (token.section) return last(current.stem)?.text !== "";
@@ -107,7 +113,10 @@ function beginsSection(current: Block, token: Token, ahead: Token[]): boolean {
   );
 }
 
-/** A numbered question may go on in further headings of its level. */
+/**
+ * Whether a heading goes on with the numbered question in the heading above, which has the same
+ * level.
+ */
 function continuesHeading(current: Block, token: Token): boolean {
   const [head] = current.stem;
   return (
@@ -119,7 +128,7 @@ function continuesHeading(current: Block, token: Token): boolean {
   );
 }
 
-/** A question may itself be an item of a list, with its options indented below it. */
+/** Whether an item of a list is itself a question, with its options indented below it. */
 function isBulletedQuestion(
   { options, stem }: Block,
   token: Token,
@@ -155,7 +164,10 @@ function isPartOfOption({ options, rest }: Block, token: Token): boolean {
   );
 }
 
-/** A second answer belongs to the paragraph before it, which is a question without options. */
+/**
+ * Adds an answer, time, kind, marking or title to the current block. A second answer belongs to the
+ * paragraph before it, which is a question without options.
+ */
 function addSetting(token: Token, blocks: Block[]): void {
   const current = last(blocks);
   if (
@@ -171,7 +183,10 @@ function addSetting(token: Token, blocks: Block[]): void {
   last(blocks)?.settings.push(token);
 }
 
-/** Whatever follows an answer or an explanation is not the question any more. */
+/**
+ * Closes the stem once an answer, an explanation or a rule has come, since what follows is not the
+ * question any more. Returns whether it is closed.
+ */
 function closeStemIfAnswered(current: Block, token: Token): boolean {
   const explained = current.rest.some(({ type }) => type === "feedback" || type === "rule");
   current.closed = token.type !== "picture" && (explained || isAnswered(current));
@@ -181,7 +196,10 @@ function closeStemIfAnswered(current: Block, token: Token): boolean {
 const getItemType = ({ type, raw }: Token) =>
   type === "feedback" && /^([-*]|\w[.)]) /.test(raw) ? "item" : type;
 
-/** "Answer:" has its value on the next line. "Answers:" may also introduce the options. */
+/**
+ * Adds the answer that stands below a line "Answer:", unless that line introduces the options.
+ * Returns the index of the last token that it used.
+ */
 function addAnswerBelow(tokens: Token[], at: number, current: Block): number {
   const next = tokens.slice(at + 1, at + 4).find(({ type }) => type !== "other");
   if (!next || next.type === "answer" || next.type === "heading" || next.named) return at;

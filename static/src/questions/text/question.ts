@@ -1,4 +1,4 @@
-/** Makes a question of its lines, and says which of them it has used. */
+/** Turns a block of lines into a question, and records which lines it has used. */
 
 import {
   markCorrectOptions,
@@ -18,14 +18,15 @@ import { trySetLinkedLists, trySetOrder, trySetPairs } from "./matching-and-orde
 import { continuesOption } from "./option-lines";
 import { listLineNumbers, takeLetter, type Token } from "./tokenize";
 
+/** What holds for all questions of a file. */
 export interface TextStyle {
-  /** Turns the file's text into the small Markdown. */
+  /** Turns the file's text into the pages' markup. */
   convert: (text: string) => string;
   /** Some options have empty boxes, so a list without any is something else. */
   boxes: boolean;
 }
 
-/** Adds the tokens that it uses to `taken`. */
+/** Reads a block as a question, and adds the tokens that it uses to `taken`. */
 export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): FoundQuestion {
   const [head] = block.stem;
   const line = (head ?? block.options[0]?.[0])?.line ?? 0;
@@ -107,7 +108,10 @@ function takeAnswerLines({ stem, options, settings }: Block, question: FoundQues
 
 const stripToLetters = (text: string): string => text.replace(/[^\p{L}\p{N}]/gu, "").toLowerCase();
 
-/** An entry may repeat the question, and go on with a reason. */
+/**
+ * Reads a question's entry in the answer key. The entry may repeat the question, and go on with a
+ * reason.
+ */
 function readKeyEntry(
   { key, stem, unsureKey }: Block,
   question: FoundQuestion,
@@ -204,8 +208,9 @@ function readAnswers(
 }
 
 /**
- * The lines that are set off as an explanation, those that go on with one, and the rest of a written
- * answer. Any other paragraph may be a question that was not recognised, and is left for the report.
+ * Collects the lines that are set off as an explanation, those that go on with one, and the rest of
+ * a written answer. Any other paragraph may be a question that was not recognised, and is left for
+ * the report.
  */
 function collectExplanation({ rest, options, settings }: Block): Map<Token, string> {
   const reasons = new Map<Token, string>();
@@ -256,7 +261,7 @@ function joinLines(tokens: Token[]): string {
     .join("\n");
 }
 
-/** Code blocks are already in the small Markdown. */
+/** Converts a text into the pages' markup, except for its blocks of code, which already are. */
 function convertText(text: string, { convert }: TextStyle): string {
   return text
     .split(/^((`{3,}).*\n[^]*?\n\2)$/m)
@@ -277,7 +282,10 @@ const FILLED_WORD = [
   /([.!?。]\**)\s+(?:[-–—→=>]+\s*)?\**(\p{L}+)\**\.?$/u,
 ];
 
-/** On a marked test paper the answer stands in the question: "Which barks? ( B )", "Ice floats. (True)". */
+/**
+ * Takes out an answer that stands in the question, as on a marked test paper: "Which barks? ( B )",
+ * "Ice floats. (True)".
+ */
 function takeFilledInAnswer({ stem, options }: Block, question: FoundQuestion): StatedAnswer[] {
   const token = last(stem);
   if (!token || !options.every(([one]) => one.type === "letter" && one.box === undefined))
@@ -293,7 +301,10 @@ function takeFilledInAnswer({ stem, options }: Block, question: FoundQuestion): 
   return [{ value, line: token.line }];
 }
 
-/** The last option has code or a second line if the others have, or if it has no text of its own. */
+/**
+ * Gives the last option the code or the line below it, if the others have such lines too, or if it
+ * has no text of its own.
+ */
 function finishLastOption({ options, rest }: Block): void {
   const option = last(options);
   if (!option) return;
@@ -317,7 +328,10 @@ function finishLastOption({ options, rest }: Block): void {
   }
 }
 
-/** Options without bullets are known by an answer line that repeats one, or by a mark. */
+/**
+ * Moves options without bullets out of the stem. They are known by a mark, or by an answer line
+ * that repeats one.
+ */
 function takeOptionsFromStem(block: Block, answer: StatedAnswer | undefined): void {
   const from = block.stem.findIndex(({ text }) => looksLikeQuestion(text)) + 1 || 1;
   const lines = block.stem.slice(from);
@@ -345,7 +359,9 @@ function takeOptionsFromStem(block: Block, answer: StatedAnswer | undefined): vo
   block.stem.length = from;
 }
 
-/** Quizdown's hints are quotes. One stays only if the question introduces it. */
+/**
+ * Removes quotes, which Quizdown uses for hints. A quote stays only if the question introduces it.
+ */
 function removeHints(stem: Token[], question: FoundQuestion): Token[] {
   let kept = false;
   return stem.filter((token, at) => {

@@ -1,4 +1,12 @@
-/** Quizzes in Markdown or plain text: Aiken, text2qti, Quizdown, and what people write without a format. */
+/**
+ * Reads quizzes in Markdown or plain text: Aiken, text2qti, Quizdown, and what people write without
+ * a format. There are four steps:
+ *
+ * 1. tokenize.ts classifies each line by itself.
+ * 2. reclassify.ts corrects that where the neighbouring lines say otherwise.
+ * 3. outline.ts groups the lines into one block for each question.
+ * 4. question.ts turns each block into a question.
+ */
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { convertMarkdown, convertPlainText, convertStylesToMarkup } from "../markup/convert";
@@ -9,7 +17,7 @@ import { readBlock, type TextStyle } from "./question";
 import { reclassifyTokens } from "./reclassify";
 import { type Line, listLineNumbers, type Token, tokenize } from "./tokenize";
 
-/** The lines of one paragraph share its number. */
+/** Lists the lines for the report. The lines of one paragraph share its number, and are joined. */
 export function listSourceLines(lines: Line[]): SourceLine[] {
   const source: SourceLine[] = [];
   for (const { number, text: styled, pictures = [] } of lines) {
@@ -76,7 +84,10 @@ export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
   };
 }
 
-/** A heading without options may be a title, a section, or a question with written answers. */
+/**
+ * Whether a block is a question. A heading without options may be a title, a section, or a question
+ * with written answers.
+ */
 function isQuestion(
   { stem, options, settings, key }: Block,
   next: Block | undefined,

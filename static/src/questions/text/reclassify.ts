@@ -1,4 +1,4 @@
-/** Corrects what lines.ts has made of a line, where only its neighbours tell. */
+/** Corrects the type that tokenize.ts has given a line, where only its neighbours tell. */
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { hasFirstLetter, isOption } from "./blocks";
@@ -29,7 +29,7 @@ export function reclassifyTokens(given: Token[]): Token[] {
   return tokens;
 }
 
-/** "5 Which …", as text from a PDF has it. */
+/** Marks lines such as "5 Which …" as numbered. Text from a PDF often has them. */
 function markUnpunctuatedNumbers(tokens: Token[]): void {
   const numbered = tokens.filter(
     ({ type, text }, at) =>
@@ -49,7 +49,10 @@ function markUnpunctuatedNumbers(tokens: Token[]): void {
   });
 }
 
-/** A letter below the options, alone or behind a word of any language. */
+/**
+ * Marks a letter below the options as the answer. It stands alone, or behind a word of any
+ * language.
+ */
 function markAnswerLetter(token: Token, before: Token | undefined, next: Token | undefined): void {
   if (
     token.type !== "text" ||
@@ -67,7 +70,10 @@ function markAnswerLetter(token: Token, before: Token | undefined, next: Token |
 
 const hasCorrectSign = ({ type, raw }: Token) => type === "bullet" && /^[*+✓✔✅]/u.test(raw);
 
-/** Options without bullets, of which the right one has a sign that looks like a bullet, or a style. */
+/**
+ * Marks lines without bullets as options if the right one has a style, or a sign that looks like a
+ * bullet.
+ */
 function markOptionsAroundSign(tokens: Token[], from: number): void {
   const lines: Token[] = [];
   for (const token of tokens.slice(from, from + 9)) {
@@ -96,7 +102,9 @@ function markOptionsAroundSign(tokens: Token[], from: number): void {
     if (!hasCorrectSign(one)) Object.assign(one, { type: "bullet", label: "" });
 }
 
-/** Lines that all ask, below one that does not, are questions and not its options. */
+/**
+ * Marks lines that all ask something, below one that does not, as questions instead of its options.
+ */
 function markListedQuestions(tokens: Token[]): void {
   for (let from = 0, end = 1; from < tokens.length; from = end++) {
     const [above, first] = [tokens[from - 1], tokens[from]];

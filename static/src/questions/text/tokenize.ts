@@ -1,4 +1,7 @@
-/** Says what each line of a quiz in Markdown or plain text is. outline.ts makes questions of them. */
+/**
+ * Classifies each line of a quiz in Markdown or plain text: as a heading, an option, an answer and
+ * so on. outline.ts groups the resulting tokens into questions.
+ */
 
 import { parseAnswerLine, takeBox } from "../answers/correct-options";
 import {
@@ -18,7 +21,7 @@ import { last, type Picture } from "../model";
 export interface Line {
   number: number;
   text: string;
-  /** What a word processor has set the line off with. */
+  /** The styles that a word processor has given the line, such as bold type or a colour. */
   styles?: string[] | undefined;
   pictures?: Picture[] | undefined;
 }
@@ -43,6 +46,7 @@ type TokenType =
   | "markup"
   | "rule";
 
+/** A classified line, a part of a line that has several options, or a block of code. */
 export interface Token {
   type: TokenType;
   line: number;
@@ -67,6 +71,7 @@ export interface Token {
   section?: boolean;
   /** Only the layout says what it is. */
   guessed?: boolean;
+  /** What stands in its checkbox: "x" for `[x]`, and "" for `[ ]`. */
   box?: string | undefined;
 }
 
@@ -123,7 +128,7 @@ function moveLabelOutOfEmphasis(text: string): string {
     : label + rest.slice(2);
 }
 
-/** The number of a question, if its text begins with one. */
+/** Splits the number from a question's text, if it begins with one. */
 function takeNumber(text: string): Partial<Token> {
   const lifted = moveLabelOutOfEmphasis(text);
   const named = NAMED.exec(lifted);
@@ -190,7 +195,10 @@ export function takeLetter(
     : undefined;
 }
 
-/** A hint, a link, or what is said only after a right or a wrong answer, explains nothing. */
+/**
+ * Parses a line of feedback. A hint, a link, or what is said only after a right or a wrong answer
+ * is labelled "hint", and does not become the explanation.
+ */
 function parseFeedback(raw: string): Classification {
   const text = raw
     .replace(EXPLAINS, "")
@@ -256,6 +264,7 @@ function classifyLine(raw: string, round: boolean): Classification {
 export const ANSWER_BEHIND =
   /\s(?:[([]\s*)?(?:\*\*|\uFDD0)?(?:(?:correct|right) )?(?:answer|ans|antwort|lösung|réponse|respuesta)\s?:(?:\*\*|\uFDD0)?\s*[\p{L}\p{N}][^`?]*$/iu;
 
+/** Splits a line that also holds options, an answer, or the start of the next question. */
 function splitLine(text: string, next: string): string[] {
   const joined = NAMED_BEHIND.exec(text);
   if (joined) return joined.slice(1);
@@ -271,7 +280,7 @@ function splitLine(text: string, next: string): string[] {
   return [...splitOptions(own, next), behind[0].trim()];
 }
 
-/** "A) Cat  B) Dog" on one line, perhaps behind the question. */
+/** Splits "A) Cat  B) Dog" on one line, perhaps behind the question. */
 function splitOptions(text: string, next: string): string[] {
   const labels = [
     ...text.matchAll(/(?:\*{1,2})?\(?([a-hA-H])([.)](?=(?:\*\*)?[\s\p{Lo}])|[、．])/gu),
@@ -303,7 +312,7 @@ function splitOptions(text: string, next: string): string[] {
 const measureIndent = (text: string): number =>
   (/^[ \t\u00A0]*/.exec(text)?.[0] ?? "").replaceAll("\t", "    ").length;
 
-/** A block of code that begins at `from`, and the place after it. */
+/** Returns the block of code that begins at `from`, and the index of the line after it. */
 function readCodeBlock(
   lines: Line[],
   from: number,
@@ -446,7 +455,7 @@ export function tokenize(lines: Line[], markdown: boolean): Token[] {
 const REVEALS = new RegExp(`${ANSWER}|(?:reveal|spoiler)\\W*<`, "iu");
 const FOLD = /^\?{3}\+? [^?]*$/;
 
-/** What a `<details>` element hides is the answer and its explanation. */
+/** Classifies a line inside a `<details>` element, which hides the answer and its explanation. */
 function classifyHiddenLine(token: Token): Token {
   const inline = /<summary>.*<\/summary>\s*(.+?)\s*(?:<\/details>)?$/i.exec(token.raw)?.[1];
   if (inline && !inline.startsWith("<"))

@@ -13,7 +13,7 @@ const canBeQuestion = ({ type }: Token): boolean => /^(text|number|heading)$/.te
 const getLetterCode = (token: Token | undefined): number =>
   /^([a-h])[.)\s]\s*[^\s=]/i.exec(token?.raw ?? "")?.[1]?.charCodeAt(0) ?? NaN;
 
-/** "b true", among lines whose letters count up from a. */
+/** Marks a line such as "b true" as an option, among lines whose letters count up from a. */
 export function markUnpunctuatedLetters(tokens: Token[]): void {
   tokens.forEach((first, from) => {
     if (!/^a/i.test(first.raw)) return;
@@ -38,7 +38,7 @@ export function markUnpunctuatedLetters(tokens: Token[]): void {
   });
 }
 
-/** "Cat | Dog | Cow", or "Cat, **Dog**, Cow". */
+/** Splits "Cat | Dog | Cow", or "Cat, **Dog**, Cow". */
 function parseInlineOptions({ type, text }: Token): Pick<Token, "text" | "styles">[] {
   if (type !== "text" || /^\||[`$={}?\uFDD2\uFDD3]/.test(text)) return [];
   const bold = new Set(
@@ -71,7 +71,10 @@ export function splitInlineOptions(tokens: Token[]): Token[] {
   });
 }
 
-/** Most questions have equally many plain lines below them, or the right one is repeated. */
+/**
+ * Marks the plain lines below questions as options, if most questions have equally many. A line
+ * that repeats one of them is the answer.
+ */
 export function markPlainLinesAsOptions(tokens: Token[]): void {
   const blocks = tokens.flatMap((head, at) => {
     if (!canBeQuestion(head) || !isQuestionLine(head)) return [];
