@@ -178,7 +178,7 @@ function shortenText(text: string): string {
 }
 
 /** Thrown if a file cannot be read at all. */
-export class FileRefusedError extends Error {
+export class FileRefusal extends Error {
   readonly note: Note;
 
   constructor(code: (typeof REFUSALS)[number], ...values: (string | number)[]) {

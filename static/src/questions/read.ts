@@ -19,7 +19,7 @@ import { findAll, findChildren, parseTree } from "./files/xml";
 import { createUnzipBudget, unzip, type UnzipBudget } from "./files/zip";
 import {
   createNote,
-  FileRefusedError,
+  FileRefusal,
   type InputFile,
   LIMITS,
   MEGABYTE,
@@ -59,7 +59,7 @@ export function readFiles(files: InputFile[], picked: Picked[] = []): Report[] {
 
 /** Returns the note for an error. The parsers throw errors of their own at damaged files. */
 const describeError = (error: unknown): Note =>
-  error instanceof FileRefusedError ? error.note : createNote("damaged", 0);
+  error instanceof FileRefusal ? error.note : createNote("damaged", 0);
 
 function createRefusal(file: string, why: Note): FileResult {
   const reading = { format: "", title: "", found: [], notes: [why], source: [], frame: [] };
@@ -87,7 +87,7 @@ function readFile(
   if (slides) return [createRefusal(name, slides)];
   try {
     if (bytes.length > LIMITS.fileMegabytes * MEGABYTE)
-      throw new FileRefusedError("tooLarge", LIMITS.fileMegabytes);
+      throw new FileRefusal("tooLarge", LIMITS.fileMegabytes);
     if (isZip(bytes)) return readZip(name, bytes, findPicture, shared, depth);
     refuseKnownFile({ name, bytes });
     const { text, guessed } = decode(bytes);
@@ -106,7 +106,7 @@ function readFile(
 /** Detects the format of a text file, and reads it. */
 function readTextFile(text: string, name: string, picked: Picked | undefined): ReaderResult {
   const start = text.slice(0, 4_000).trimStart();
-  if (isBinary(text)) throw new FileRefusedError("otherFile", /\.\w{1,8}$/.exec(name)?.[0] ?? "?");
+  if (isBinary(text)) throw new FileRefusal("otherFile", /\.\w{1,8}$/.exec(name)?.[0] ?? "?");
   if (
     /^<(\?xml|!doctype|html|svg|manifest|quiz|questestinterop|(qti-)?assessment)/i.test(
       start.replace(/^(<!--[^]*?-->\s*)+/, ""),
@@ -114,7 +114,7 @@ function readTextFile(text: string, name: string, picked: Picked | undefined): R
   )
     return readXml(text);
   if (/^[[{]\s*[{"[]/.test(start) && /[\]}]$/.test(text.trimEnd()))
-    throw new FileRefusedError("otherFile", "JSON");
+    throw new FileRefusal("otherFile", "JSON");
   // An export's questions may look like anything.
   if (start.startsWith("// ftweb")) return readGift(text);
   const markdown = /^# .*\n\n## /.test(start);
@@ -144,8 +144,8 @@ function readXml(text: string): ReaderResult {
   if (top?.name === "quiz") return readMoodle(root);
   if (top?.name === "questestinterop" || findAll(root, "assessmentitem").length > 0)
     return readQti(root);
-  if (top?.name === "html") throw new FileRefusedError("saveAs", "HTML", ".docx, .txt");
-  throw new FileRefusedError("otherFile", top?.name === "svg" ? "SVG" : "XML");
+  if (top?.name === "html") throw new FileRefusal("saveAs", "HTML", ".docx, .txt");
+  throw new FileRefusal("otherFile", top?.name === "svg" ? "SVG" : "XML");
 }
 
 /** Reads a Word document, an Excel workbook, a QTI package, or a zip file of question files. */
@@ -156,7 +156,7 @@ function readZip(
   shared: ImportContext,
   depth: number,
 ): FileResult[] {
-  if (depth > LIMITS.zipDepth) throw new FileRefusedError("tooDeep", LIMITS.zipDepth);
+  if (depth > LIMITS.zipDepth) throw new FileRefusal("tooDeep", LIMITS.zipDepth);
   const files = unzip(bytes, shared.left);
   const finder = createPictureFinder(files);
   const from =
@@ -177,7 +177,7 @@ function readZip(
   const parts = sortByManifest(wanted).flatMap((file) =>
     readFile(file, from(file.name), shared, depth + 1),
   );
-  if (parts.length === 0) throw new FileRefusedError("noQuestions");
+  if (parts.length === 0) throw new FileRefusal("noQuestions");
   return packaged ? selectLessons(name, files, parts) : joinQtiItems(name, parts);
 }
 
@@ -197,7 +197,7 @@ function readWorkbook(
     rows.some(({ cells }) => cells.filter(Boolean).length > 1),
   );
   const sheets = tables.length > 0 ? tables : shown;
-  if (sheets.length === 0) throw new FileRefusedError("noQuestions");
+  if (sheets.length === 0) throw new FileRefusal("noQuestions");
   const parts = sheets.map(({ name: sheet, rows }) => {
     const file = sheets.length > 1 ? `${name}, ${sheet}` : name;
     const reading = readSheet(

@@ -11,7 +11,7 @@ import { readExportedHtml } from "../markup/round-trip-html";
 import {
   createNote,
   createQuestion,
-  FileRefusedError,
+  FileRefusal,
   type FoundQuestion,
   KINDS,
   LIMITS,
@@ -77,7 +77,7 @@ export function readGift(source: string): ReaderResult {
     frame: [],
   };
   const lines = source.split("\n", LIMITS.parts + 1);
-  if (lines.length > LIMITS.parts) throw new FileRefusedError("tooManyParts", LIMITS.parts);
+  if (lines.length > LIMITS.parts) throw new FileRefusal("tooManyParts", LIMITS.parts);
   const blocks: Block[] = [];
   let [open, settings]: [Block | undefined, string | undefined] = [undefined, undefined];
   // `braced` is the block from its last opening brace on, while that is not closed.

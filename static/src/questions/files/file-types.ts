@@ -1,6 +1,6 @@
 /** Recognises the type of a file by its bytes, and refuses the types that ftweb cannot import. */
 
-import { createNote, FileRefusedError, type InputFile, type Note } from "../model";
+import { createNote, FileRefusal, type InputFile, type Note } from "../model";
 import { decode } from "./encoding";
 
 /** Files that are known by their first bytes, and the format to save them in if there is one. */
@@ -35,8 +35,8 @@ const PACKAGES: [RegExp, string, string?][] = [
 function refuseType(known: [RegExp, string, string?] | undefined): void {
   if (known)
     throw known[2]
-      ? new FileRefusedError("saveAs", known[1], known[2])
-      : new FileRefusedError("otherFile", known[1]);
+      ? new FileRefusal("saveAs", known[1], known[2])
+      : new FileRefusal("otherFile", known[1]);
 }
 
 const readSignature = (bytes: Uint8Array): string => String.fromCharCode(...bytes.subarray(0, 16));
@@ -53,7 +53,7 @@ export function isBinary(text: string): boolean {
 export function refuseKnownFile({ name, bytes }: InputFile): void {
   const head = readSignature(bytes);
   // Office wraps a file with a password in its old format.
-  if (head.startsWith("ÐÏ") && /\.(docx|xlsx)$/i.test(name)) throw new FileRefusedError("locked");
+  if (head.startsWith("ÐÏ") && /\.(docx|xlsx)$/i.test(name)) throw new FileRefusal("locked");
   refuseType(SIGNATURES.find(([pattern]) => pattern.test(head)));
 }
 
@@ -61,7 +61,7 @@ export function refuseKnownFile({ name, bytes }: InputFile): void {
 export function refuseKnownPackage(files: InputFile[]): void {
   const type = files.find(({ name }) => name === "mimetype");
   if (type && decode(type.bytes).text.includes("presentation"))
-    throw new FileRefusedError("saveAs", "OpenDocument", "PDF");
+    throw new FileRefusal("saveAs", "OpenDocument", "PDF");
   refuseType(PACKAGES.find(([pattern]) => files.some((file) => pattern.test(file.name))));
 }
 

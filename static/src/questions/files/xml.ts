@@ -2,7 +2,7 @@
 
 import { Parser } from "htmlparser2";
 
-import { FileRefusedError, type InputFile, last, LIMITS } from "../model";
+import { FileRefusal, type InputFile, last, LIMITS } from "../model";
 import { decode } from "./encoding";
 import { resolvePath } from "./zip";
 
@@ -33,9 +33,8 @@ export function parseTree(text: string, language: "xml" | "html" = "xml"): Tag {
         const tag: Tag = { name: normalizeName(name), attributes: {}, children: [], line };
         for (const key in given) tag.attributes[normalizeName(key)] = given[key];
         last(open)?.children.push(tag);
-        if (open.push(tag) > LIMITS.xmlDepth)
-          throw new FileRefusedError("tooDeep", LIMITS.xmlDepth);
-        if (++tags > LIMITS.parts) throw new FileRefusedError("tooManyParts", LIMITS.parts);
+        if (open.push(tag) > LIMITS.xmlDepth) throw new FileRefusal("tooDeep", LIMITS.xmlDepth);
+        if (++tags > LIMITS.parts) throw new FileRefusal("tooManyParts", LIMITS.parts);
       },
       ontext(part) {
         const siblings = last(open)?.children ?? [];
@@ -83,7 +82,7 @@ export function getText(tag: Tag | string | undefined): string {
 export function readOfficePart(files: InputFile[], path: string): Tag | undefined {
   const file = files.find(({ name }) => name.toLowerCase() === path.toLowerCase());
   const part = file && parseTree(decode(file.bytes).text);
-  if (findChildren(part)[0]?.cutOff) throw new FileRefusedError("damaged");
+  if (findChildren(part)[0]?.cutOff) throw new FileRefusal("damaged");
   return part;
 }
 

@@ -2,7 +2,7 @@
 
 import { unzipSync } from "fflate";
 
-import { FileRefusedError, type InputFile, LIMITS, MEGABYTE } from "../model";
+import { FileRefusal, type InputFile, LIMITS, MEGABYTE } from "../model";
 
 /** What one import may still unpack. Archives inside archives draw on the same amount. */
 export interface UnzipBudget {
@@ -23,16 +23,15 @@ const isVisibleFile = ({ name }: { name: string }) =>
  * unpacked, and fflate writes no more than they say.
  */
 export function unzip(bytes: Uint8Array, left: UnzipBudget): InputFile[] {
-  if ((bytes[6] ?? 0) & 1) throw new FileRefusedError("locked");
+  if ((bytes[6] ?? 0) & 1) throw new FileRefusal("locked");
   let [unpacked, entries] = [0, 0];
   unzipSync(bytes, {
     filter({ size, originalSize }) {
       // Packing adds next to nothing, so this entry understates its size.
-      if (size > originalSize * 1.1 + 1_000) throw new FileRefusedError("damaged");
+      if (size > originalSize * 1.1 + 1_000) throw new FileRefusal("damaged");
       unpacked += originalSize;
-      if (unpacked > left.bytes)
-        throw new FileRefusedError("unpacksTooLarge", LIMITS.unpackedMegabytes);
-      if (++entries > left.entries) throw new FileRefusedError("tooManyParts", LIMITS.zipEntries);
+      if (unpacked > left.bytes) throw new FileRefusal("unpacksTooLarge", LIMITS.unpackedMegabytes);
+      if (++entries > left.entries) throw new FileRefusal("tooManyParts", LIMITS.zipEntries);
       return false;
     },
   });

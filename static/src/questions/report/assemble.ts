@@ -7,7 +7,7 @@ import type { FindPicture } from "../files/pictures";
 import {
   type Accounted,
   createNote,
-  FileRefusedError,
+  FileRefusal,
   LIMITS,
   type Note,
   type ReaderResult,
@@ -18,7 +18,7 @@ import { validateQuestion } from "./validate";
 
 export function buildReport(reading: ReaderResult, file: string, findPicture: FindPicture): Report {
   const { format, title, found, table } = reading;
-  if (found.length > LIMITS.questions) throw new FileRefusedError("tooMany", LIMITS.questions);
+  if (found.length > LIMITS.questions) throw new FileRefusal("tooMany", LIMITS.questions);
   const source = reading.source.map((one): Accounted => ({ ...one, fate: "unused" }));
   const lines = new Map(source.map((one) => [one.line, one]));
   const at = (numbers: number[] = []) =>

@@ -2,7 +2,7 @@
 
 import Papa from "papaparse";
 
-import { type Columns, createNote, FileRefusedError, LIMITS, type ReaderResult } from "../model";
+import { type Columns, createNote, FileRefusal, LIMITS, type ReaderResult } from "../model";
 import { findHeader, isFilled, type Row } from "./columns";
 import { readSheet } from "./table";
 
@@ -26,7 +26,7 @@ export function parseRows(
     step({ data, errors }) {
       if (errors.length > 0) broken.add(line);
       if (rows.push({ line, cells: data, split: true }) > LIMITS.parts)
-        throw new FileRefusedError("tooManyParts", LIMITS.parts);
+        throw new FileRefusal("tooManyParts", LIMITS.parts);
       line += data.join("").split("\n").length;
     },
   });

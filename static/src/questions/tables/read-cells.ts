@@ -12,7 +12,7 @@ import {
   refuseKnownPackage,
 } from "../files/file-types";
 import { createUnzipBudget, unzip } from "../files/zip";
-import { createNote, FileRefusedError, type InputFile, LIMITS, type Sheets } from "../model";
+import { createNote, FileRefusal, type InputFile, LIMITS, type Sheets } from "../model";
 import { isFilled } from "./columns";
 import { parseRows } from "./csv";
 import { readSheets } from "./xlsx";
@@ -30,7 +30,7 @@ export function readCells({ name, bytes }: InputFile): Sheets {
   } catch (error) {
     return {
       sheets: [],
-      notes: [error instanceof FileRefusedError ? error.note : createNote("damaged", 0)],
+      notes: [error instanceof FileRefusal ? error.note : createNote("damaged", 0)],
     };
   }
 }
@@ -39,11 +39,11 @@ function readWorkbookCells(bytes: Uint8Array): Sheets {
   const files = unzip(bytes, createUnzipBudget());
   refuseKnownPackage(files);
   if (!files.some(({ name }) => /^xl\/workbook\.xml$/i.test(name)))
-    throw new FileRefusedError("otherFile", "zip");
+    throw new FileRefusal("otherFile", "zip");
   const sheets = readSheets(files)
     .filter(({ hidden }) => !hidden)
     .map(({ name, rows }) => ({ name, rows: rows.filter(isFilled) }));
-  if (sheets.length === 0) throw new FileRefusedError("damaged");
+  if (sheets.length === 0) throw new FileRefusal("damaged");
   return { sheets, notes: [] };
 }
 
@@ -51,9 +51,9 @@ function readCsvCells(bytes: Uint8Array): Sheets {
   const { text, guessed } = decode(bytes, true);
   // Some schools' programs save a web page, and call it .xls.
   if (isBinary(text) || /^\s*(<[?!a-z]|[[{]\s*[{"[]|MIME-Version:)/i.test(text))
-    throw new FileRefusedError("otherFile", "?");
+    throw new FileRefusal("otherFile", "?");
   if (text.split("\n", LIMITS.parts + 1).length > LIMITS.parts)
-    throw new FileRefusedError("tooManyParts", LIMITS.parts);
+    throw new FileRefusal("tooManyParts", LIMITS.parts);
   const [hint = "", named] = /^"?sep=([\t;|,:])"?$/m.exec(text.slice(0, 8)) ?? [];
   const { rows, broken } = parseRows(text.slice(hint.length), named ?? guessSeparator(text));
   // A quote without its partner swallows the rows below it.

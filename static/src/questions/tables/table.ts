@@ -6,7 +6,7 @@
 import {
   type Columns,
   createNote,
-  FileRefusedError,
+  FileRefusal,
   last,
   LIMITS,
   type ReaderResult,
@@ -184,7 +184,7 @@ function readSection(
     return !idle && (has("question") || has("option") || has("options") || has("right"));
   });
   if (reading.found.length + body.length > LIMITS.questions)
-    throw new FileRefusedError("tooMany", LIMITS.questions);
+    throw new FileRefusal("tooMany", LIMITS.questions);
   const whole = body.filter(
     ({ split, cells }) => !split || !cells.slice(layout.width).join("").trim(),
   );

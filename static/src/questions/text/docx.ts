@@ -16,7 +16,7 @@ import { BOLD, convertScript, ITALIC, MATHS } from "../markup/convert";
 import { convertOmml } from "../markup/formulas";
 import {
   type Columns,
-  FileRefusedError,
+  FileRefusal,
   type InputFile,
   type Picture,
   type ReaderResult,
@@ -48,7 +48,7 @@ const getValue = (tag: Tag | undefined, name: string): string | undefined =>
 
 export function readDocx(files: InputFile[], path: string, picked?: Columns): ReaderResult {
   const body = findAll(readOfficePart(files, path), "body")[0];
-  if (!body) throw new FileRefusedError("damaged");
+  if (!body) throw new FileRefusal("damaged");
   const document: DocumentState = {
     targets: readRelationships(files, path),
     styles: new Map(

@@ -14,7 +14,7 @@ import { MARKING_LINE } from "../answers/scoring";
 import { parsePair } from "../answers/without-options";
 import {
   createQuestion,
-  FileRefusedError,
+  FileRefusal,
   type FoundQuestion,
   KINDS,
   last,
@@ -38,7 +38,7 @@ export function readMarkdown(source: string): ReaderResult {
   const lines = short
     .split("\n", LIMITS.parts + 1)
     .map((text, at): Line => ({ number: at + 1, text }));
-  if (lines.length > LIMITS.parts) throw new FileRefusedError("tooManyParts", LIMITS.parts);
+  if (lines.length > LIMITS.parts) throw new FileRefusal("tooManyParts", LIMITS.parts);
   const listed = listSourceLines(lines);
   const typed = takeVerbatimQuestions(lines);
   for (const line of lines) {
