@@ -35,7 +35,8 @@ STUDENTS, QUESTIONS = 400, 10
 MOST_GROWTH = 12
 KEY = "0100:salt"
 
-SPLIT = 'import { split } from "./web/classes/reopen-parts"; console.log(JSON.stringify(split(given)));'
+SPLIT = """import { splitIntoParts } from "./web/classes/reopen-parts";
+    console.log(JSON.stringify(splitIntoParts(given)));"""
 OPEN = """async name => {
     const find = handle => document.querySelector(`[data-testid="${handle}"]`);
     const [start, steps] = [performance.now(), new Set()];

@@ -31,8 +31,8 @@ SEED = """async text => {
     await connection.send({ type: "reopen_run", run_id: "r1", parts: parts.length });
 }"""
 """Puts a made-up run in the place of an archived one, which is quicker than 4,000 votes."""
-SPLIT = """import { split } from "./web/classes/reopen-parts";
-    console.log(JSON.stringify(JSON.stringify(split(given))));"""
+SPLIT = """import { splitIntoParts } from "./web/classes/reopen-parts";
+    console.log(JSON.stringify(JSON.stringify(splitIntoParts(given))));"""
 
 
 def lecture() -> dict[str, Any]:

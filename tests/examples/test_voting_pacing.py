@@ -15,8 +15,8 @@ QUIZ = {
     "key": {"sealed": "secret", "commitment": hashlib.sha256(KEY.encode()).hexdigest()},
 }
 STEPS = """
-    import { stepsOf } from "./web/paced/steps";
-    console.log(JSON.stringify(stepsOf(given, given.lessons[given.lesson])));
+    import { listPacedSteps } from "./web/paced/steps";
+    console.log(JSON.stringify(listPacedSteps(given, given.lessons[given.lesson])));
 """
 
 

@@ -16,10 +16,10 @@ def draft(question: str, options: str = "Ab", **more: Any) -> dict[str, Any]:
 
 def test_votes_stay_only_with_what_is_the_same_question(tmp_path: Path) -> None:
     script = """
-        import { pair } from "./web/import/pairing";
+        import { pairQuestions } from "./web/import/pairing";
         console.log(JSON.stringify(given.map(both => {
             const [old, fresh] = both.map(drafts => drafts.map((draft, id) => ({ id, draft })));
-            return fresh.map(one => pair(old, fresh).get(one)?.id ?? null);
+            return fresh.map(one => pairQuestions(old, fresh).get(one)?.id ?? null);
         })));
     """
     cases = [
@@ -36,12 +36,14 @@ def test_votes_stay_only_with_what_is_the_same_question(tmp_path: Path) -> None:
 
 def test_parts_slides_and_full_lessons(tmp_path: Path) -> None:
     script = """
-        import { families, reordered, spread } from "./web/import/pairing";
+        import { groupLessonParts, reorderIds, distributeQuestions } from "./web/import/pairing";
         const pairs = new Map([["a", { lesson: "l1" }], ["b", { lesson: "l2" }]]);
         console.log(JSON.stringify([
-            families(given.map((title, at) => [String(at), title])).map(ids => ids.join("")),
-            reordered([..."a1b2c"], [..."cab"]).join(""),
-            spread([..."axybz"], pairs, ["l1", "l2"], [1, 1]).map(part => part.join("")),
+            groupLessonParts(given.map((title, at) => [String(at), title]))
+                .map(ids => ids.join("")),
+            reorderIds([..."a1b2c"], [..."cab"]).join(""),
+            distributeQuestions([..."axybz"], pairs, ["l1", "l2"], [1, 1])
+                .map(part => part.join("")),
         ]));
     """
     titles = ["A 2/2", "A 1/2", "A", "A 1/2", "A 2/2", "B 2025/26", "B 2024/26"]

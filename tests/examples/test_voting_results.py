@@ -26,8 +26,9 @@ XLSX = PAGES.parents[2] / "static" / "dist" / "xlsx.js"
 
 TABLES = """
     import { toCsv } from "./web/results/csv";
-    import { byQuestion, byStudent } from "./web/results/tables";
-    console.log(JSON.stringify([toCsv(byQuestion(given)), toCsv(byStudent(given))]));
+    import { tabulateByQuestion, tabulateByStudent } from "./web/results/tables";
+    const tables = [tabulateByQuestion(given), tabulateByStudent(given)];
+    console.log(JSON.stringify(tables.map(toCsv)));
 """
 
 FORMULAS = ['=HYPERLINK("http://x","y")', "+1", "-1+2", "@SUM(A1)", "\uff1d1+1", " =1"]
@@ -181,9 +182,9 @@ def test_file_names_differ_and_are_safe(tmp_path: Path) -> None:
     runs = [usual, usual | {"date": 1_800_000_001}, usual | {"date": None}, usual | {"name": ""}]
     runs += [usual | {"title": text, "name": text} for text in odd]
     script = """
-        import { fileName } from "./web/results/file-names";
+        import { buildFileName } from "./web/results/file-names";
         process.env.TZ = "UTC";
-        console.log(JSON.stringify(given.map(fileName)));
+        console.log(JSON.stringify(given.map(buildFileName)));
     """
     names = run(tmp_path, script, runs)
     assert names[:4] == [
@@ -243,8 +244,8 @@ def test_the_parts_of_a_run_bring_it_back_whole(voting: Room, tmp_path: Path, fi
         seen = json.loads(json.dumps(whole))
         seen["polls"]["p1"]["mine"] = "mine"  # as this presenter sees a run that is waiting
         script = """
-            import { split, withoutMine } from "./web/classes/reopen-parts";
-            console.log(JSON.stringify(split(withoutMine(given))));
+            import { splitIntoParts, removeMine } from "./web/classes/reopen-parts";
+            console.log(JSON.stringify(splitIntoParts(removeMine(given))));
         """
         parts = run(tmp_path, script, seen)
         assert (len(parts) > 1) == bool(boxes)
@@ -265,7 +266,7 @@ def test_the_presenter_is_warned_before_each_limit(voting: Room, tmp_path: Path)
     boss.send({"type": "keep_open", "poll_id": ask(boss, "questions")})
     ask(boss, "rating")
     script = f"""
-        import {{ LIMITS, nearLimits }} from "./web/alerts/limits";
+        import {{ LIMITS, findNearLimits }} from "./web/alerts/limits";
         const many = count => Object.fromEntries(Array.from({{ length: count }}, (_, at) => [at,
         {{}}])); const near = share => {{
             const state = structuredClone(given), lesson = state.lessons.l0;
@@ -274,7 +275,7 @@ def test_the_presenter_is_warned_before_each_limit(voting: Room, tmp_path: Path)
             lesson.names._of = many(share * LIMITS.names);
             lesson._order = Object.keys(many(share * LIMITS.questions));
             state.polls.p1._bytes = share * LIMITS.answers;
-            return nearLimits(state, "l0", share * LIMITS.storage).map(({{ limit }}) => limit);
+            return findNearLimits(state, "l0", share * LIMITS.storage).map(({{ limit }}) => limit);
         }};
         const theirs = [{", ".join(constants[name] for name in theirs)}];
         console.log(JSON.stringify([LIMITS, theirs, near(0.5), near(0.9)]));

@@ -19,13 +19,13 @@ READ = (
     + """
     import * as table from "./web/classes/spreadsheet";
     function names({ rows }) {
-        const entries = table.entriesOf(rows, table.guessLayout(rows));
-        const remarks = table.remarksOn(entries, name => name === "Known");
+        const entries = table.extractNames(rows, table.guessLayout(rows));
+        const remarks = table.checkNames(entries, name => name === "Known");
         return entries.map(({ name, wanted }, at) =>
             name + (!wanted ? " (left out)" : remarks[at] ? ` (${remarks[at]})` : ""));
     }
     console.log(JSON.stringify(given.map(one => {
-        if (typeof one === "string") return names({ rows: table.pastedRows(one) });
+        if (typeof one === "string") return names({ rows: table.parsePastedRows(one) });
         const { sheets, notes } = readCells({ name: "list", bytes: Uint8Array.from(one) });
         return sheets.length > 0 ? sheets.flatMap(names) : notes[0].code;
     })));
@@ -136,7 +136,7 @@ def test_a_long_name_is_shortened_in_its_middle_first(tmp_path: Path) -> None:
         "𠮷" * 31: "𠮷" * 30,
     }
     script = """
-        import { shorten } from "./web/classes/spreadsheet";
-        console.log(JSON.stringify(given.map(shorten)));
+        import { shortenName } from "./web/classes/spreadsheet";
+        console.log(JSON.stringify(given.map(shortenName)));
     """
     assert run(tmp_path, script, list(cases)) == list(cases.values())

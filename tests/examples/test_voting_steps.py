@@ -10,8 +10,9 @@ from tests.examples.test_voting_pages import run
 from tests.examples.test_voting_slides import DECK, manifest
 
 ACTIONS = """
-    import { actionsFor, unmarked } from "./web/model/steps";
-    console.log(JSON.stringify([actionsFor(given, given.lessons[given.lesson]), unmarked(given)]));
+    import { planActions, listUnmarkedPolls } from "./web/model/steps";
+    const actions = planActions(given, given.lessons[given.lesson]);
+    console.log(JSON.stringify([actions, listUnmarkedPolls(given)]));
 """
 KEY = "01:salt"
 

@@ -3,7 +3,7 @@
 type Status = ReturnType<VotingConnection["status"]>;
 
 /** The key of its words. There is none in trouble, when nobody can tell who could take over. */
-export function coverOf(status: Status): string | undefined {
+export function chooseFailoverHint(status: Status): string | undefined {
   const inTrouble = ["offline", "no-quorum", "no-bridge"].includes(status.state);
   if (inTrouble || status.error?.code === "storage_failed") return undefined;
   const needsTab = status.hosting && status.awakeStandbys === 0;

@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { coverOf } from "./failover-hint";
-import { addressOf, goTo, place, PLACES } from "./model/place";
+import { chooseFailoverHint } from "./failover-hint";
+import { buildPlaceUrl, goTo, place, PLACES } from "./model/place";
 import type { Place } from "./model/place";
 import { status } from "./model/server";
 
@@ -12,9 +12,9 @@ export const Header = ({ ready }: { ready: boolean }): VNode => (
       <p id="brand" class="brand">
         {t("title")}
       </p>
-      {ready && <Links />}
+      {ready && <PlaceLinks />}
       <div class="connection">
-        {ready && <Cover />}
+        {ready && <FailoverHint />}
         <p id="status" class="status" role="status" data-testid="status" data-state="offline">
           {t("connecting")}
         </p>
@@ -26,21 +26,21 @@ export const Header = ({ ready }: { ready: boolean }): VNode => (
   </>
 );
 
-function visit(event: MouseEvent, wanted: Place): void {
+function followLink(event: MouseEvent, wanted: Place): void {
   if (event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
   event.preventDefault();
   goTo(wanted);
   document.getElementById(wanted)?.focus({ preventScroll: true });
 }
 
-const Links = (): VNode => (
+const PlaceLinks = (): VNode => (
   <nav data-repeat>
     {PLACES.map((one) => (
       <a
-        href={addressOf(one)}
+        href={buildPlaceUrl(one)}
         aria-current={place.value === one ? "page" : undefined}
         data-testid={`to-${one}`}
-        onClick={(event) => visit(event, one)}
+        onClick={(event) => followLink(event, one)}
       >
         {t(`place_${one}`)}
       </a>
@@ -48,9 +48,9 @@ const Links = (): VNode => (
   </nav>
 );
 
-function Cover(): VNode {
+function FailoverHint(): VNode {
   const { state, survivesLaptop } = status.value;
-  const key = coverOf(status.value);
+  const key = chooseFailoverHint(status.value);
   return (
     <p class="soft" data-testid="hosting" data-state={state} title={t("coverHow")}>
       <span data-testid="laptop-cover" data-covered={String(survivesLaptop)}>

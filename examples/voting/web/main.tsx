@@ -14,13 +14,13 @@ import { explain, explainOutcome, t, words } from "/lib/words.js";
 import { Claims } from "./alerts/claims";
 import { Warnings } from "./alerts/warnings";
 import { watchIdle } from "./classes/idle";
-import { watchOwed } from "./handover/pending";
+import { watchHandover } from "./handover/pending";
 import { Header } from "./header";
 import { watchFlags } from "./model/flags";
-import { follow } from "./model/server";
+import { attachConnection } from "./model/server";
 import { Places } from "./places";
 import { Dialogs } from "./ui/dialog";
-import { Notice, warn } from "./ui/notice";
+import { Notice, showNotice } from "./ui/notice";
 
 const ready = signal(false);
 const refusal = signal("");
@@ -39,12 +39,12 @@ const Page = (): VNode => (
         <Notice />
       </div>
     </header>
-    {ready.value ? <Places /> : <Waiting />}
+    {ready.value ? <Places /> : <WaitingScreen />}
     <Dialogs />
   </>
 );
 
-const Waiting = (): VNode => (
+const WaitingScreen = (): VNode => (
   <main id="waiting">
     <h1 id="waiting-title">{t(refusal.value ? "notJoined" : "connecting")}</h1>
     <p id="waiting-text" class="soft">
@@ -54,36 +54,36 @@ const Waiting = (): VNode => (
 );
 
 /** Without the laptop this page must still open and seal right answers, and save results. */
-function loadAhead(connection: VotingConnection): void {
+function preloadModules(connection: VotingConnection): void {
   void insist(() => Promise.all([connection.sealingKey(), sha256("")]));
   void load("/ftweb/xlsx.js");
   void loadText(connection);
 }
 
-async function start(connection: VotingConnection): Promise<void> {
+async function startPage(connection: VotingConnection): Promise<void> {
   connection.onStatus((status) => showStatus(status, words));
-  if (!connection.presenter) return refuse({ code: "bad_token" });
+  if (!connection.presenter) return showRefusal({ code: "bad_token" });
   connection.onOutcome(({ request, error, before, outOfReach }) => {
     const { type, question } = Object(request) as { type: string; question?: string };
     if (error ?? before.error ?? outOfReach !== undefined) {
-      warn(explainOutcome(question ?? type, error, outOfReach));
+      showNotice(explainOutcome(question ?? type, error, outOfReach));
     }
   });
-  loadAhead(connection);
-  await follow(connection);
-  watchOwed();
+  preloadModules(connection);
+  await attachConnection(connection);
+  watchHandover();
   watchIdle();
   watchFlags();
   ready.value = true;
 }
 
-function refuse(error: { code?: string }): void {
+function showRefusal(error: { code?: string }): void {
   refusal.value = error.code === "bad_token" ? t("presenters_only") : explain(error);
 }
 
 guardClicks();
 render(<Page />, byId("app"));
 connect<VotingState>("classroom-vote", { words: { ...words, rescueApp: "voting" } }).then(
-  start,
-  refuse,
+  startPage,
+  showRefusal,
 );

@@ -6,7 +6,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { Edit } from "./edit/edit";
 import { goTo, place, PLACES, stageOnly } from "./model/place";
-import { align, watch } from "./place-scrolling";
+import { scrollToCurrentPlace, watchStrip } from "./place-scrolling";
 import { Present } from "./present/present";
 import { Results } from "./results/results";
 import { Start } from "./start/start";
@@ -15,11 +15,11 @@ const CONTENT = { start: <Start />, edit: <Edit />, present: <Present />, result
 
 export function Places(): VNode {
   const strip = useRef<HTMLElement>(null);
-  useLayoutEffect(() => watch(strip.current as HTMLElement), []);
+  useLayoutEffect(() => watchStrip(strip.current as HTMLElement), []);
   useLayoutEffect(() => {
     // The browser's Back must not take the stage off the projector.
     if (stageOnly.value) goTo("present");
-    align(strip.current as HTMLElement);
+    scrollToCurrentPlace(strip.current as HTMLElement);
   }, [place.value, stageOnly.value]);
 
   return (

@@ -137,10 +137,10 @@ def test_a_correction_leaves_an_ordering_solved_only_to_keep_its_votes(school):
 
 def test_the_order_shown_gives_nothing_away(tmp_path):
     script = """
-        import { hideKey } from "./web/model/draft-key";
+        import { splitOffKey } from "./web/model/draft-key";
         let seed = 1;
         Math.random = () => (seed = (seed * 48271) % 2147483647) / 2147483647;
-        const keys = (draft) => Array.from({ length: 3000 }, () => hideKey(draft).right.join());
+        const keys = (draft) => Array.from({ length: 3000 }, () => splitOffKey(draft).right.join());
         console.log(JSON.stringify(given.map(keys)));
     """
     drafts = [
@@ -185,8 +185,8 @@ def test_a_histogram_has_every_number_once_in_a_few_columns(tmp_path):
     wild = [0, 5e-324, 1e308, -1e308, 0.1 + 0.2, 0.3, 1e15, 1e15 + 1, 1969]
     cases = [chance.choices(wild, k=chance.randint(1, 6)) for _ in range(300)]
     script = """
-        import { binsOf } from "./web/present/bins";
-        const count = (all) => binsOf(all, []).map(({ from, to }) =>
+        import { chooseBins } from "./web/present/bins";
+        const count = (all) => chooseBins(all, []).map(({ from, to }) =>
             all.filter((one) => one >= from && one < to).length);
         console.log(JSON.stringify(given.map(count)));
     """

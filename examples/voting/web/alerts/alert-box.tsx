@@ -2,7 +2,7 @@ import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { stageOnly } from "../model/place";
-import { useSteady } from "../ui/stable-value";
+import { useStableDuringPress } from "../ui/stable-value";
 
 interface Props {
   /** The handle, and the key of the title. */
@@ -12,8 +12,8 @@ interface Props {
 }
 
 /** What the teacher must hear of in any place. It unfolds for news, unless the class is looking. */
-export function Fold(props: Props): VNode {
-  const { name, count, children } = useSteady(props);
+export function AlertBox(props: Props): VNode {
+  const { name, count, children } = useStableDuringPress(props);
   const element = useRef<HTMLDetailsElement>(null);
   const empty = count === 0;
   useLayoutEffect(() => {

@@ -6,7 +6,7 @@ import { deviceNumber, rollCall } from "/ftweb/door.js";
 import { t } from "/lib/words.js";
 import { connection, lesson, send } from "../model/server";
 import { Button } from "../ui/controls";
-import { Fold } from "./alert-box";
+import { AlertBox } from "./alert-box";
 
 const ANSWERS = [
   { label: "allowClaim", handle: "allow-claim", answer: { allow: true } },
@@ -25,7 +25,7 @@ export function Claims(): VNode {
     }
   }
   return (
-    <Fold name="claims" count={claims.length}>
+    <AlertBox name="claims" count={claims.length}>
       <p class="soft small">
         {t("claimWhy")} {t("claimNameOnlyWhy")}
       </p>
@@ -44,7 +44,7 @@ export function Claims(): VNode {
           </Button>
         )}
       </div>
-    </Fold>
+    </AlertBox>
   );
 }
 

@@ -13,7 +13,7 @@ export const LIMITS = {
 /** The share of a limit at which the presenter is warned. A class can fill the last two in a minute. */
 const NEAR = { archive: 0.9, names: 0.9, lessons: 0.9, questions: 0.9, storage: 0.8, answers: 0.7 };
 
-interface Gauge {
+interface Usage {
   limit: keyof typeof LIMITS;
   /** An id, for limits that hold for each lesson or poll. */
   of: string;
@@ -21,7 +21,7 @@ interface Gauge {
   most: number;
 }
 
-const gauge = (limit: Gauge["limit"], used = 0, of = ""): Gauge => ({
+const makeUsage = (limit: Usage["limit"], used = 0, of = ""): Usage => ({
   limit,
   of,
   used,
@@ -29,22 +29,22 @@ const gauge = (limit: Gauge["limit"], used = 0, of = ""): Gauge => ({
 });
 
 /** How many runs are archived, paused, or both. */
-const earlierCount = ({ _archive, _paused }: VotingState): number =>
+const countPastRuns = ({ _archive, _paused }: VotingState): number =>
   Object.keys(_archive).length +
   Object.values(_paused).filter(({ id }) => !(id in _archive)).length;
 
 /** `lessonId` is the lesson that is being prepared, and `bytes` the state's size. */
-export function nearLimits(state: VotingState, lessonId: string, bytes: number): Gauge[] {
+export function findNearLimits(state: VotingState, lessonId: string, bytes: number): Usage[] {
   const open = [...new Set([state.current, state.run.kept_open])].flatMap((id) =>
     id && state.polls[id]?.status === "open" ? id : [],
   );
   const written = state.lessons[lessonId]?._order.filter((id) => !state._questions[id]?.page);
   return [
-    gauge("storage", bytes),
-    gauge("archive", earlierCount(state)),
-    gauge("names", Object.keys(state.lessons[state.lesson]?.names._of ?? {}).length),
-    gauge("lessons", Object.keys(state.lessons).length),
-    gauge("questions", written?.length, lessonId),
-    ...open.map((id) => gauge("answers", state.polls[id]?._bytes, id)),
+    makeUsage("storage", bytes),
+    makeUsage("archive", countPastRuns(state)),
+    makeUsage("names", Object.keys(state.lessons[state.lesson]?.names._of ?? {}).length),
+    makeUsage("lessons", Object.keys(state.lessons).length),
+    makeUsage("questions", written?.length, lessonId),
+    ...open.map((id) => makeUsage("answers", state.polls[id]?._bytes, id)),
   ].filter(({ limit, used, most }) => used >= NEAR[limit] * most);
 }

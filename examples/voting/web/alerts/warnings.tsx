@@ -4,14 +4,14 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { waitingRuns } from "../classes/runs";
-import { forgetCode, owedCode, payCode } from "../handover/pending";
-import { stageOnly, viewedId } from "../model/place";
+import { listUnsavedRuns } from "../classes/runs";
+import { cancelCodeChange, pendingCode, changeCodeNow } from "../handover/pending";
+import { stageOnly, viewedLessonId } from "../model/place";
 import { state, status } from "../model/server";
 import { Button } from "../ui/controls";
 import { tick } from "../ui/tick";
-import { Fold } from "./alert-box";
-import { nearLimits } from "./limits";
+import { AlertBox } from "./alert-box";
+import { findNearLimits } from "./limits";
 
 /** Archiving takes about a second. After this long something is wrong. */
 const STUCK_MS = 8000;
@@ -24,12 +24,12 @@ interface Warning {
 }
 
 /** Measuring reads the whole state, so it happens once per tick at most. */
-const sampled = computed(() => tick.value && state.peek());
-const bytes = computed(() => new Blob([JSON.stringify(sampled.value)]).size);
+const sampledState = computed(() => tick.value && state.peek());
+const bytes = computed(() => new Blob([JSON.stringify(sampledState.value)]).size);
 const hasLaptop = computed(() => status.value.bridges.length > 0);
 
-function limitWarnings(): Warning[] {
-  return nearLimits(state.value, viewedId.value, bytes.value).flatMap(
+function listLimitWarnings(): Warning[] {
+  return findNearLimits(state.value, viewedLessonId.value, bytes.value).flatMap(
     ({ limit, of, used, most }) => {
       if (stageOnly.value && ["lessons", "questions", "archive"].includes(limit)) return [];
       const percent = Math.min(100, Math.floor((100 * used) / most));
@@ -48,30 +48,35 @@ function limitWarnings(): Warning[] {
 }
 
 function useArchiveWarnings(): Warning[] {
-  const [oldest] = waitingRuns(state.value);
+  const [oldest] = listUnsavedRuns(state.value);
   const since = useMemo(() => Date.now(), [oldest]);
   if (oldest === undefined || tick.value - since <= STUCK_MS) return [];
   return [{ id: `waiting ${oldest}`, text: t(hasLaptop.value ? "stuckDisk" : "stuckLaptop") }];
 }
 
-function codeWarnings(): Warning[] {
-  const owed = owedCode.value;
+function listCodeWarnings(): Warning[] {
+  const owed = pendingCode.value;
   if (!owed || (hasLaptop.value && tick.value - owed.since <= STUCK_MS)) return [];
-  const action = <Button onPress={payCode}>{t("codeNow")}</Button>;
+  const action = <Button onPress={changeCodeNow}>{t("codeNow")}</Button>;
   return [
-    { id: "code", text: t(owed.keep ? "codeOwed" : "codeOwedShut"), action, dismiss: forgetCode },
+    {
+      id: "code",
+      text: t(owed.keep ? "codeOwed" : "codeOwedShut"),
+      action,
+      dismiss: cancelCodeChange,
+    },
   ];
 }
 
 export function Warnings(): VNode {
   const [dismissed, setDismissed] = useState<string[]>([]);
-  const all = [...limitWarnings(), ...useArchiveWarnings(), ...codeWarnings()];
+  const all = [...listLimitWarnings(), ...useArchiveWarnings(), ...listCodeWarnings()];
   // What has passed may be warned of again.
   const lasting = dismissed.filter((id) => all.some((warning) => warning.id === id));
   if (lasting.length < dismissed.length) setDismissed(lasting);
   const shown = all.filter(({ id }) => !lasting.includes(id));
   return (
-    <Fold name="warnings" count={shown.length}>
+    <AlertBox name="warnings" count={shown.length}>
       <ul class="entries">
         {shown.map(({ id, text, action, dismiss = () => setDismissed([...lasting, id]) }) => (
           <li key={id} data-testid="warning">
@@ -83,6 +88,6 @@ export function Warnings(): VNode {
           </li>
         ))}
       </ul>
-    </Fold>
+    </AlertBox>
   );
 }

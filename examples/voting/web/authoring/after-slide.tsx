@@ -2,16 +2,16 @@
 
 import { computed, signal } from "@preact/signals";
 import { t } from "/lib/words.js";
-import { opening, questionsOf } from "../model/lessons";
+import { abbreviateQuestion, listQuestions } from "../model/lessons";
 import { send, state } from "../model/server";
-import { dialog } from "../ui/dialog";
-import { blank, open, opened } from "./editor";
+import { showDialog } from "../ui/dialog";
+import { createBlankDraft, openDraft, openedDraft } from "./editor";
 
 /** By draft, the slide that it is to follow. */
-const places = signal<Record<string, string>>({});
+const slideByDraft = signal<Record<string, string>>({});
 
 /** The slide that the draft in the form is to follow. */
-export const awaitingSlide = computed(() => places.value[opened.value.id]);
+export const awaitingSlide = computed(() => slideByDraft.value[openedDraft.value.id]);
 
 async function moveAfter(slide: string, poll_id: string): Promise<void> {
   const lesson = Object.values(state.value.lessons).find(({ _order }) => _order.includes(slide));
@@ -20,29 +20,29 @@ async function moveAfter(slide: string, poll_id: string): Promise<void> {
 }
 
 /** Call it when a draft has become a question. */
-export async function putInPlace(draftId: string, pollId: string): Promise<void> {
-  const slide = places.value[draftId];
+export async function moveToPlannedPlace(draftId: string, pollId: string): Promise<void> {
+  const slide = slideByDraft.value[draftId];
   if (slide) await moveAfter(slide, pollId);
 }
 
-export async function askAfter(slide: string, lesson: string): Promise<void> {
-  const questions = questionsOf(state.value, lesson).filter(([, { page }]) => !page);
+export async function offerQuestionAfter(slide: string, lesson: string): Promise<void> {
+  const questions = listQuestions(state.value, lesson).filter(([, { page }]) => !page);
   const choice = (
     <label>
       {t("afterSlide", state.value._questions[slide]?.page?.number ?? "")}
       <select class="field" name="question" data-testid="question-after">
         <option value="">{t("aNewQuestion")}</option>
         {questions.map(([id, { question }]) => (
-          <option value={id}>{opening(question)}</option>
+          <option value={id}>{abbreviateQuestion(question)}</option>
         ))}
       </select>
     </label>
   );
   let chosen = "";
   const note = (form: FormData) => (chosen = form.get("question") as string);
-  if (questions.length > 0 && !(await dialog(choice, t("putThere"), note))) return;
+  if (questions.length > 0 && !(await showDialog(choice, t("putThere"), note))) return;
   if (chosen) return moveAfter(slide, chosen);
-  const draft = blank(lesson);
-  places.value = { ...places.value, [draft.id]: slide };
-  open(draft);
+  const draft = createBlankDraft(lesson);
+  slideByDraft.value = { ...slideByDraft.value, [draft.id]: slide };
+  openDraft(draft);
 }

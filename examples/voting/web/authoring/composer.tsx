@@ -5,51 +5,51 @@ import type { VNode } from "preact";
 import { isTyped } from "/lib/marks.js";
 import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { hasChoices, isQuiz, MOST } from "../model/fields";
+import { hasChoices, isQuiz, QUESTION_LIMITS } from "../model/fields";
 import { flags } from "../model/flags";
-import { isLive, votesIn } from "../model/lessons";
+import { isLive, countVotes } from "../model/lessons";
 import { state } from "../model/server";
 import { useAttempt } from "../ui/controls";
-import { tooLong } from "../ui/text";
+import { describeExcessLength } from "../ui/text";
 import {
-  change,
+  changeFields,
   discarded,
   draft,
   editing,
   fields,
-  leave,
-  open,
-  opened,
+  dropDraft,
+  openDraft,
+  openedDraft,
   problem,
   questionField,
 } from "./editor";
 import { Options } from "./options";
-import { save } from "./saving";
-import { Kinds, Marking, More, Scale } from "./settings";
-import { Field } from "./text-field";
-import { Distractors, Numbers, Spellings } from "./typed-answers";
-import { keep, unsavedOf } from "./unsaved-drafts";
+import { saveDraft } from "./saving";
+import { KindChoice, MarkingFields, MoreSettings, ScaleFields } from "./settings";
+import { TextField } from "./text-field";
+import { DistractorFields, NumberFields, SpellingFields } from "./typed-answers";
+import { storeDraft, findUnsavedDraft } from "./unsaved-drafts";
 
 /** Safari ends a composition before the key that confirms it, and marks that key only by this. */
 const IME_KEY = 229;
 const ENTER_STOPS = "textarea:not(#explanation), #scale input, .typed .field, #create, #save";
 
 const caution = computed(() => {
-  const { id, lesson } = opened.value;
-  const votes = votesIn(state.value, lesson, id);
+  const { id, lesson } = openedDraft.value;
+  const votes = countVotes(state.value, lesson, id);
   // Anonymous votes are never marked.
   const marked = isQuiz(draft.value) && state.value.polls[id]?.named;
   const kept = votes > 0 && t(marked ? "keepsAndMarks" : "keepsVotes", votes);
   return [flags.value[id], isLive(state.value, id) && t("isLive"), kept].filter(Boolean).join(" ");
 });
 
-const complaint = computed(() => {
+const formProblem = computed(() => {
   const { question, options, picture } = draft.value;
   return [
     problem.value,
-    tooLong(question, MOST.question),
-    ...options.map(({ text }) => tooLong(text, MOST.option)),
-    tooLong(picture?.alt ?? "", MOST.question),
+    describeExcessLength(question, QUESTION_LIMITS.question),
+    ...options.map(({ text }) => describeExcessLength(text, QUESTION_LIMITS.option)),
+    describeExcessLength(picture?.alt ?? "", QUESTION_LIMITS.question),
   ].find(Boolean);
 });
 
@@ -59,11 +59,11 @@ export function Composer(): VNode {
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
-    attempt(() => save(event.submitter?.id === "create"));
+    attempt(() => saveDraft(event.submitter?.id === "create"));
   }
 
   return (
-    <form id="composer" class="panel" autocomplete="off" onSubmit={submit} onKeyDown={pressEnter}>
+    <form id="composer" class="panel" autocomplete="off" onSubmit={submit} onKeyDown={handleEnter}>
       <div class="row">
         <h2>
           <label for="new-question">{t(editing.value ? "edit" : "newQuestion")}</label>
@@ -79,7 +79,7 @@ export function Composer(): VNode {
       <p id="caution" class="edit-note">
         {caution}
       </p>
-      <Field
+      <TextField
         multiline
         required
         id="new-question"
@@ -87,21 +87,21 @@ export function Composer(): VNode {
         aria-describedby="caution typing"
         fieldRef={questionField}
         value={question}
-        most={MOST.question}
-        onText={(text) => change({ question: text })}
+        most={QUESTION_LIMITS.question}
+        onText={(text) => changeFields({ question: text })}
       />
-      <Kinds />
+      <KindChoice />
       {hasChoices(kind) && <Options />}
-      {kind === "rating" && <Scale />}
-      {kind === "short" && <Spellings />}
-      {kind === "number" && <Numbers />}
-      {kind === "matching" && <Distractors />}
+      {kind === "rating" && <ScaleFields />}
+      {kind === "short" && <SpellingFields />}
+      {kind === "number" && <NumberFields />}
+      {kind === "matching" && <DistractorFields />}
       {isWritten({ kind }) && !isTyped({ kind }) && <p class="soft small">{t("identical")}</p>}
-      {isQuiz(draft.value) && <Marking />}
-      <More />
+      {isQuiz(draft.value) && <MarkingFields />}
+      <MoreSettings />
       <div class="row saving">
         <p id="problem" class="problem" role="alert">
-          {complaint.value}
+          {formProblem.value}
         </p>
         {!editing.value && (
           <button id="create" class="primary" data-testid="create-poll" {...busy}>
@@ -116,25 +116,25 @@ export function Composer(): VNode {
         >
           {t("save")}
         </button>
-        <Discarding />
+        <DiscardButtons />
       </div>
     </form>
   );
 }
 
-function Discarding(): VNode {
-  const [kept, gone] = [unsavedOf(opened.value.id), discarded.value];
+function DiscardButtons(): VNode {
+  const [kept, gone] = [findUnsavedDraft(openedDraft.value.id), discarded.value];
 
   function discard(): void {
-    leave(opened.value, editing.value);
+    dropDraft(openedDraft.value, editing.value);
     discarded.value = kept;
     questionField.current?.focus();
   }
 
   function restore(): void {
     if (!gone) return;
-    keep(gone);
-    open(gone);
+    storeDraft(gone);
+    openDraft(gone);
   }
 
   return (
@@ -158,7 +158,7 @@ function Discarding(): VNode {
   );
 }
 
-function pressEnter(event: KeyboardEvent): void {
+function handleEnter(event: KeyboardEvent): void {
   if (event.key !== "Enter" || event.isComposing || event.keyCode === IME_KEY) return;
   const [form, target] = [event.currentTarget as HTMLElement, event.target as HTMLElement];
   if (event.ctrlKey || event.metaKey) {

@@ -4,23 +4,29 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { canBeQuiz, canShuffle, MOST, unticked, withSpare } from "../model/fields";
+import {
+  canBeQuiz,
+  canShuffle,
+  QUESTION_LIMITS,
+  makeOption,
+  addSpareOption,
+} from "../model/fields";
 import type { Option } from "../model/fields";
-import { change, fields, locked, problem } from "./editor";
-import { Field } from "./text-field";
+import { changeFields, fields, locked, problem } from "./editor";
+import { TextField } from "./text-field";
 
-const setOptions = (options: Option[]): void => change({ options: withSpare(options) });
+const setOptions = (options: Option[]): void => changeFields({ options: addSpareOption(options) });
 
 function setOption(at: number, changes: Partial<Option>): void {
   const options = [...fields.value.options];
-  options[at] = { ...unticked(""), ...options[at], ...changes };
+  options[at] = { ...makeOption(""), ...options[at], ...changes };
   setOptions(options);
 }
 
 /** Two columns of a spreadsheet. */
-function paired(line: string): Option {
+function parsePair(line: string): Option {
   const [text = "", ...rest] = line.split("\t");
-  return { ...unticked(text), match: rest.join(" ") };
+  return { ...makeOption(text), match: rest.join(" ") };
 }
 
 export function Options(): VNode {
@@ -36,15 +42,15 @@ export function Options(): VNode {
     if (locked.value) return;
     event.preventDefault();
     const after = options.slice(at + 1).filter(({ text }) => text.trim());
-    const fitting = texts.slice(0, MOST.options - at - after.length);
+    const fitting = texts.slice(0, QUESTION_LIMITS.options - at - after.length);
     toFocus.current = Math.max(0, at + fitting.length - 1);
     setOptions([
       ...options.slice(0, at),
-      ...fitting.map(kind === "matching" ? paired : unticked),
+      ...fitting.map(kind === "matching" ? parsePair : makeOption),
       ...after,
     ]);
     const left = texts.length - fitting.length;
-    if (left > 0) problem.value = t("optionsLeftOut", MOST.options, left);
+    if (left > 0) problem.value = t("optionsLeftOut", QUESTION_LIMITS.options, left);
   }
 
   function paste(event: ClipboardEvent, at: number): void {
@@ -64,13 +70,13 @@ export function Options(): VNode {
             <b class="soft" aria-hidden="true">
               {kind === "ordering" ? at + 1 : letter(at)}
             </b>
-            <Field
+            <TextField
               multiline
               data-testid="new-option"
               aria-label={t("option", letter(at))}
               value={text}
               required={kind === "matching" && !!match.trim()}
-              most={MOST.option}
+              most={QUESTION_LIMITS.option}
               onText={(typed) => setOption(at, { text: typed })}
               onKeyDown={(event) =>
                 event.key === "Backspace" && !text && !match && replace(event, at, [])
@@ -80,13 +86,13 @@ export function Options(): VNode {
             {kind === "matching" && (
               <>
                 <b aria-hidden="true">=</b>
-                <Field
+                <TextField
                   multiline
                   data-testid="new-match"
                   aria-label={t("matchOf", letter(at))}
                   required={!!text.trim()}
                   value={match}
-                  most={MOST.option}
+                  most={QUESTION_LIMITS.option}
                   onText={(typed) => setOption(at, { match: typed })}
                 />
               </>
@@ -108,9 +114,11 @@ export function Options(): VNode {
         {/* They would overwrite what has been typed. */}
         {!canShuffle(kind) && <p>{t(`${kind}Hint`)}</p>}
         {canShuffle(kind) &&
-          readyMade().some((texts) => options.every(({ text }) => !text || texts.includes(text))) &&
-          readyMade().map((texts) => (
-            <button type="button" class="quiet" onClick={() => setOptions(texts.map(unticked))}>
+          listPresets().some((texts) =>
+            options.every(({ text }) => !text || texts.includes(text)),
+          ) &&
+          listPresets().map((texts) => (
+            <button type="button" class="quiet" onClick={() => setOptions(texts.map(makeOption))}>
               {texts.join(" / ")}
             </button>
           ))}
@@ -120,7 +128,7 @@ export function Options(): VNode {
   );
 }
 
-const readyMade = (): string[][] => [
+const listPresets = (): string[][] => [
   [t("yes"), t("no")],
   [t("true"), t("false")],
   ["A", "B", "C", "D"],

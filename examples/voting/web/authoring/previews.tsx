@@ -7,9 +7,9 @@ import { INPUTS } from "/lib/inputs.js";
 import { KINDS } from "/lib/kinds.js";
 import { LISTS } from "/lib/lists.js";
 import { t } from "/lib/words.js";
-import { targetsOf } from "../model/draft-key";
+import { listTargets } from "../model/draft-key";
 import { hasChoices } from "../model/fields";
-import { blobOf } from "../model/pictures";
+import { dataUrlToBlob } from "../model/pictures";
 import { Preview } from "../present/preview";
 import { draft } from "./editor";
 
@@ -19,9 +19,9 @@ const REVOKE_MS = 10_000;
 /** They repeat the form, so screen readers skip them. */
 export function Previews(): VNode {
   const { kind, question: text, options, picture, unit = "", strict = false } = draft.value;
-  const source = useShortAddress(picture?.source);
+  const source = useBlobUrl(picture?.source);
   const texts = hasChoices(kind) && !options.length ? ["…", "…"] : options.map((one) => one.text);
-  const targets = kind === "matching" && { targets: targetsOf(draft.value).sort() };
+  const targets = kind === "matching" && { targets: listTargets(draft.value).sort() };
   // Sorted, since a random order would change with every key.
   if (kind === "ordering") texts.sort();
   const question = {
@@ -43,7 +43,7 @@ export function Previews(): VNode {
       <figure>
         <figcaption>{t("onPhonePreview")}</figcaption>
         <div class="handset">
-          <Ballot question={question} source={source} />
+          <PhonePreview question={question} source={source} />
         </div>
       </figure>
     </div>
@@ -51,8 +51,8 @@ export function Previews(): VNode {
 }
 
 /** The previews are made anew with every key, and a `data:` address can have megabytes. */
-function useShortAddress(source: string | undefined): string | undefined {
-  const address = useMemo(() => source && URL.createObjectURL(blobOf(source)), [source]);
+function useBlobUrl(source: string | undefined): string | undefined {
+  const address = useMemo(() => source && URL.createObjectURL(dataUrlToBlob(source)), [source]);
   useEffect(
     () => () => {
       if (address) setTimeout(() => URL.revokeObjectURL(address), REVOKE_MS);
@@ -63,7 +63,13 @@ function useShortAddress(source: string | undefined): string | undefined {
 }
 
 /** Drawn by the phone's own code. */
-function Ballot({ question, source }: { question: Question; source: string | undefined }): VNode {
+function PhonePreview({
+  question,
+  source,
+}: {
+  question: Question;
+  source: string | undefined;
+}): VNode {
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const poll: Poll = { ...question, status: "open", shown: false, counts: {}, voters: 0 };

@@ -1,40 +1,43 @@
 // Sends the open draft to the server.
 
 import { t } from "/lib/words.js";
-import { bringClass } from "../handover/handover";
-import { seal } from "../model/drafts";
-import type { Sealed } from "../model/drafts";
-import { setFlags } from "../model/flags";
-import { isLive, opening, votesIn } from "../model/lessons";
+import { prepareClassFor } from "../handover/handover";
+import { sealDraft } from "../model/drafts";
+import type { SealedDraft } from "../model/drafts";
+import { setLocalFlags } from "../model/flags";
+import { isLive, abbreviateQuestion, countVotes } from "../model/lessons";
 import { goTo, place } from "../model/place";
 import { isRevealed } from "../model/rounds";
-import { newTag, send, state } from "../model/server";
-import { dialog } from "../ui/dialog";
-import { putInPlace } from "./after-slide";
-import { draft, leave, locked, opened, pictureTaken, questionField } from "./editor";
+import { createTag, send, state } from "../model/server";
+import { showDialog } from "../ui/dialog";
+import { moveToPlannedPlace } from "./after-slide";
+import { draft, dropDraft, locked, openedDraft, pictureTaken, questionField } from "./editor";
 
 /** The questions that this page has changed. */
-export const corrected = new Set<string>();
+export const correctedIds = new Set<string>();
 
 /** The stage gets the focus, and not "Next": a second Enter would reveal the answer. */
-export function toStage(): void {
+export function goToStage(): void {
   goTo("present");
   document.getElementById("stage")?.focus({ preventScroll: true });
 }
 
 /** A draft is dropped only once its question exists. With `ask`, a new one is asked at once. */
-export async function save(ask: boolean): Promise<void> {
+export async function saveDraft(ask: boolean): Promise<void> {
   locked.value = true;
   try {
     await pictureTaken;
-    const { id, lesson } = opened.value;
+    const { id, lesson } = openedDraft.value;
     const stored = state.value._questions[id];
-    const sealed = await seal(draft.value, stored);
-    if (!(await (stored ? correct(id, lesson, sealed) : create(lesson, sealed, ask)))) return;
-    const stayed = opened.value.id === id;
-    setFlags([[id, ""]]);
-    leave({ id, lesson }, !!stored);
-    if (stayed && ask) toStage();
+    const sealed = await sealDraft(draft.value, stored);
+    if (
+      !(await (stored ? updateQuestion(id, lesson, sealed) : createQuestion(lesson, sealed, ask)))
+    )
+      return;
+    const stayed = openedDraft.value.id === id;
+    setLocalFlags([[id, ""]]);
+    dropDraft({ id, lesson }, !!stored);
+    if (stayed && ask) goToStage();
     else if (stayed && place.value === "edit") questionField.current?.focus();
   } finally {
     locked.value = false;
@@ -42,37 +45,49 @@ export async function save(ask: boolean): Promise<void> {
 }
 
 /** Resolves to false if the teacher thinks better of it. */
-async function create(lesson_id: string, { members }: Sealed, open: boolean): Promise<boolean> {
-  const [draftId, tag] = [opened.value.id, newTag()];
-  if (open && !(await bringClass(lesson_id))) return false;
+async function createQuestion(
+  lesson_id: string,
+  { members }: SealedDraft,
+  open: boolean,
+): Promise<boolean> {
+  const [draftId, tag] = [openedDraft.value.id, createTag()];
+  if (open && !(await prepareClassFor(lesson_id))) return false;
   await send("create_poll", { ...members, lesson_id, open, tag });
-  await putInPlace(draftId, `p${tag}`);
+  await moveToPlannedPlace(draftId, `p${tag}`);
   return true;
 }
 
 /** Resolves to the id that the question has now, or to "" if the teacher thinks better of it. */
-export async function correct(poll_id: string, lesson: string, sealed: Sealed): Promise<string> {
+export async function updateQuestion(
+  poll_id: string,
+  lesson: string,
+  sealed: SealedDraft,
+): Promise<string> {
   // A student's phone may be the host, so it gets no key that the class has not seen.
   const key = sealed.opened && isRevealed(state.value, poll_id) ? { opened: sealed.opened } : {};
   try {
     await send("edit_poll", { ...sealed.members, ...key, poll_id });
-    corrected.add(poll_id);
+    correctedIds.add(poll_id);
     return poll_id;
   } catch (error) {
     if ((error as { code?: string }).code !== "ballots_differ") throw error;
-    return replace(poll_id, lesson, sealed);
+    return replaceQuestion(poll_id, lesson, sealed);
   }
 }
 
-async function replace(id: string, lesson: string, { members }: Sealed): Promise<string> {
-  const name = opening(state.value._questions[id]?.question ?? "");
+async function replaceQuestion(
+  id: string,
+  lesson: string,
+  { members }: SealedDraft,
+): Promise<string> {
+  const name = abbreviateQuestion(state.value._questions[id]?.question ?? "");
   const live = isLive(state.value, id) ? `${t("isLive")} ` : "";
-  const votes = votesIn(state.value, lesson, id);
+  const votes = countVotes(state.value, lesson, id);
   const warning = `“${name}” ${live}${t("votesMisfit")} ${t("deletesVotes", votes)}`;
-  if (votes > 0 && !(await dialog(warning, t("saveWithoutVotes")))) return "";
+  if (votes > 0 && !(await showDialog(warning, t("saveWithoutVotes")))) return "";
   const { current, polls } = state.value;
   const shown = id === (polls[current ?? ""]?.first ?? current);
-  const tag = newTag();
+  const tag = createTag();
   await send("create_poll", { ...members, replaces: id, open: false, tag });
   // The class should not be left with the join screen.
   if (shown && !("flag" in members && members.flag))

@@ -3,9 +3,9 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { canShuffle, hasParts, MOST } from "../model/fields";
-import { change, fields, locked, opened, takePicture } from "./editor";
-import { Field } from "./text-field";
+import { canShuffle, hasParts, QUESTION_LIMITS } from "../model/fields";
+import { changeFields, fields, locked, openedDraft, takePicture } from "./editor";
+import { TextField } from "./text-field";
 
 const KINDS: Kind[] = [
   "single",
@@ -22,7 +22,7 @@ const KINDS: Kind[] = [
   "slide",
 ];
 
-export const Kinds = (): VNode => (
+export const KindChoice = (): VNode => (
   <fieldset id="kinds" class="kinds">
     <legend class="unseen">{t("kind")}</legend>
     {KINDS.map((kind) => (
@@ -31,7 +31,7 @@ export const Kinds = (): VNode => (
           type="radio"
           name="kind"
           checked={fields.value.kind === kind}
-          onChange={() => change({ kind })}
+          onChange={() => changeFields({ kind })}
         />
         <span>{t(`${kind}Kind`)}</span>
       </label>
@@ -39,23 +39,23 @@ export const Kinds = (): VNode => (
   </fieldset>
 );
 
-export const Scale = (): VNode => (
+export const ScaleFields = (): VNode => (
   <div id="scale" class="inline-fields">
     {(["low", "high"] as const).map((end) => (
       <label class="grows">
         {end === "low" ? 1 : 5} =
-        <Field
+        <TextField
           data-testid={`label-${end}`}
           value={fields.value[end]}
-          most={MOST.option}
-          onText={(text) => change({ [end]: text })}
+          most={QUESTION_LIMITS.option}
+          onText={(text) => changeFields({ [end]: text })}
         />
       </label>
     ))}
   </div>
 );
 
-export function Marking(): VNode {
+export function MarkingFields(): VNode {
   const { kind, weight, leftOut, partial = false } = fields.value;
   return (
     <div class="inline-fields">
@@ -66,12 +66,12 @@ export function Marking(): VNode {
           data-testid="new-weight"
           type="number"
           min={0}
-          max={MOST.weight}
+          max={QUESTION_LIMITS.weight}
           step="any"
           disabled={leftOut}
           readOnly={locked.value}
           value={weight}
-          onInput={(event) => change({ weight: event.currentTarget.value })}
+          onInput={(event) => changeFields({ weight: event.currentTarget.value })}
         />
       </label>
       <label>
@@ -79,7 +79,7 @@ export function Marking(): VNode {
           type="checkbox"
           data-testid="new-left-out"
           checked={leftOut}
-          onChange={() => change({ leftOut: !leftOut })}
+          onChange={() => changeFields({ leftOut: !leftOut })}
         />
         {t("editLeftOut")}
       </label>
@@ -89,7 +89,7 @@ export function Marking(): VNode {
             type="checkbox"
             data-testid="new-partial"
             checked={partial}
-            onChange={() => change({ partial: !partial })}
+            onChange={() => changeFields({ partial: !partial })}
           />
           {t("editPartial")}
         </label>
@@ -98,22 +98,22 @@ export function Marking(): VNode {
   );
 }
 
-function choose({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
+function choosePicture({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
   if (input.files?.[0]) takePicture(input.files[0]);
   input.value = "";
 }
 
-export function More(): VNode {
+export function MoreSettings(): VNode {
   const { kind, seconds, picture, explanation = "", shuffled = false } = fields.value;
   const [fold, chooser] = [useRef<HTMLDetailsElement>(null), useRef<HTMLInputElement>(null)];
   const used = kind === "slide" || !!seconds || !!picture || !!explanation || shuffled;
   const unfold = () => fold.current?.setAttribute("open", "");
   useLayoutEffect(() => {
     if (used) unfold();
-  }, [used, picture?.source, opened.value.id]);
+  }, [used, picture?.source, openedDraft.value.id]);
 
   function remove(): void {
-    change({ picture: undefined, shared: undefined });
+    changeFields({ picture: undefined, shared: undefined });
     chooser.current?.focus();
   }
 
@@ -132,7 +132,7 @@ export function More(): VNode {
               max={3600}
               readOnly={locked.value}
               value={seconds}
-              onInput={(event) => change({ seconds: event.currentTarget.value })}
+              onInput={(event) => changeFields({ seconds: event.currentTarget.value })}
             />
           </label>
         )}
@@ -143,7 +143,7 @@ export function More(): VNode {
             type="file"
             accept="image/*"
             ref={chooser}
-            onChange={choose}
+            onChange={choosePicture}
           />
         </label>
       </div>
@@ -151,11 +151,11 @@ export function More(): VNode {
         <div class="inline-fields">
           <label class="grows">
             {t("alt")}
-            <Field
+            <TextField
               data-testid="alt"
               value={picture.alt}
-              most={MOST.question}
-              onText={(alt) => change({ picture: { ...picture, alt } })}
+              most={QUESTION_LIMITS.question}
+              onText={(alt) => changeFields({ picture: { ...picture, alt } })}
             />
           </label>
           <button type="button" class="quiet" onClick={remove}>
@@ -167,13 +167,13 @@ export function More(): VNode {
         <div class="inline-fields">
           <label class="grows">
             {t("editExplanation")}
-            <Field
+            <TextField
               multiline
               id="explanation"
               data-testid="new-explanation"
               value={explanation}
-              most={MOST.question}
-              onText={(text) => change({ explanation: text })}
+              most={QUESTION_LIMITS.question}
+              onText={(text) => changeFields({ explanation: text })}
             />
           </label>
           {canShuffle(kind) && (
@@ -182,7 +182,7 @@ export function More(): VNode {
                 type="checkbox"
                 data-testid="new-shuffled"
                 checked={shuffled}
-                onChange={() => change({ shuffled: !shuffled })}
+                onChange={() => changeFields({ shuffled: !shuffled })}
               />
               {t("editShuffled")}
             </label>

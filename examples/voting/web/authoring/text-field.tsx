@@ -1,6 +1,6 @@
 import type { RefObject, VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { tooLong } from "../ui/text";
+import { describeExcessLength } from "../ui/text";
 import { locked } from "./editor";
 
 const MOST_ROWS = 12;
@@ -20,10 +20,17 @@ interface Props {
 }
 
 /** It takes text of any length. One that is too long keeps the form from being saved. */
-export function Field({ most, onText, multiline, fieldRef, fault = "", ...rest }: Props): VNode {
+export function TextField({
+  most,
+  onText,
+  multiline,
+  fieldRef,
+  fault = "",
+  ...rest
+}: Props): VNode {
   const [input, own] = [useRef<HTMLInputElement>(null), useRef<HTMLTextAreaElement>(null)];
   const area = fieldRef ?? own;
-  const problem = tooLong(rest.value, most) || fault;
+  const problem = describeExcessLength(rest.value, most) || fault;
   useLayoutEffect(() => (area.current ?? input.current)?.setCustomValidity(problem), [problem]);
   const shared = {
     ...rest,

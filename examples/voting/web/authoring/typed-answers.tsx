@@ -2,65 +2,65 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { MOST } from "../model/fields";
+import { QUESTION_LIMITS } from "../model/fields";
 import { readRange } from "../model/ranges";
-import { change, fields } from "./editor";
-import { Field } from "./text-field";
+import { changeFields, fields } from "./editor";
+import { TextField } from "./text-field";
 
-const replaced = <Item,>(items: Item[], at: number, item: Item): Item[] =>
+const replaceAt = <Item,>(items: Item[], at: number, item: Item): Item[] =>
   items.map((one, index) => (index === at ? item : one));
 
 const LISTS = {
   accepted: {
     handle: "new-accepted",
     label: "editAccepted",
-    chars: MOST.answer,
-    most: MOST.accepted,
+    chars: QUESTION_LIMITS.answer,
+    most: QUESTION_LIMITS.accepted,
   },
   distractors: {
     handle: "new-distractor",
     label: "editDistractors",
-    chars: MOST.option,
-    most: MOST.options,
+    chars: QUESTION_LIMITS.option,
+    most: QUESTION_LIMITS.options,
   },
 };
 
 /** There is always an empty field to type into. */
-function Texts({ member }: { member: keyof typeof LISTS }): VNode {
+function TextList({ member }: { member: keyof typeof LISTS }): VNode {
   const [{ handle, label, chars, most }, given = []] = [LISTS[member], fields.value[member]];
   const texts = given.at(-1) === "" || given.length >= most ? given : [...given, ""];
   return (
     <fieldset class="typed new-options">
       <legend class="small">{t(label)}</legend>
       {texts.map((text, at) => (
-        <Field
+        <TextField
           multiline={member === "distractors"}
           data-testid={handle}
           aria-label={`${t(label)} ${at + 1}`}
           required={member === "accepted" && !texts.some(Boolean)}
           value={text}
           most={chars}
-          onText={(typed) => change({ [member]: replaced(texts, at, typed) })}
+          onText={(typed) => changeFields({ [member]: replaceAt(texts, at, typed) })}
         />
       ))}
     </fieldset>
   );
 }
 
-export const Distractors = (): VNode => <Texts member="distractors" />;
+export const DistractorFields = (): VNode => <TextList member="distractors" />;
 
-export function Spellings(): VNode {
+export function SpellingFields(): VNode {
   const { strict = false } = fields.value;
   return (
     <>
-      <Texts member="accepted" />
+      <TextList member="accepted" />
       <div class="inline-fields">
         <label>
           <input
             type="checkbox"
             data-testid="new-strict"
             checked={strict}
-            onChange={() => change({ strict: !strict })}
+            onChange={() => changeFields({ strict: !strict })}
           />
           {t("strictHint")}
         </label>
@@ -70,21 +70,21 @@ export function Spellings(): VNode {
   );
 }
 
-export function Numbers(): VNode {
+export function NumberFields(): VNode {
   const { ranges: given, unit = "" } = fields.value;
   const ranges = given.length > 0 ? given : [[]];
   const set = (at: number, range: string[]): void =>
-    change({ ranges: replaced(ranges, at, range) });
+    changeFields({ ranges: replaceAt(ranges, at, range) });
   return (
     <>
       {ranges.map(([value = "", tolerance = ""], at) => (
         <div class="typed numbers">
           <label>
             {t("rightAnswer")}
-            <Field
+            <TextField
               data-testid="new-number"
               value={value}
-              most={MOST.answer}
+              most={QUESTION_LIMITS.answer}
               required={!!tolerance}
               fault={readRange([value], unit).problem}
               onText={(text) => set(at, [text, tolerance])}
@@ -92,10 +92,10 @@ export function Numbers(): VNode {
           </label>
           <label>
             {t("editTolerance")}
-            <Field
+            <TextField
               data-testid="new-tolerance"
               value={tolerance}
-              most={MOST.answer}
+              most={QUESTION_LIMITS.answer}
               fault={readRange(["1", tolerance], unit).problem}
               onText={(text) => set(at, [value, text])}
             />
@@ -103,11 +103,11 @@ export function Numbers(): VNode {
           {at === 0 && (
             <label>
               {t("editUnit")}
-              <Field
+              <TextField
                 data-testid="new-unit"
                 value={unit}
-                most={MOST.unit}
-                onText={(text) => change({ unit: text })}
+                most={QUESTION_LIMITS.unit}
+                onText={(text) => changeFields({ unit: text })}
               />
             </label>
           )}

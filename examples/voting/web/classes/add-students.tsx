@@ -4,17 +4,17 @@ import type { VNode } from "preact";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { NAME_CHARS } from "../model/names";
-import { dialog } from "../ui/dialog";
-import { Intake } from "./name-import";
-import { canTurn, columnsOf, shorten, tidy } from "./spreadsheet";
-import type { Entry, Remark } from "./spreadsheet";
+import { showDialog } from "../ui/dialog";
+import { NameImport } from "./name-import";
+import { hasLastNameFirst, listUsedColumns, shortenName, cleanText } from "./spreadsheet";
+import type { NameEntry, Remark } from "./spreadsheet";
 
 /** A first name and two last names. */
 const MOST_PARTS = 3;
 const QUOTED_CHARS = 300;
 
 interface Props {
-  intake: Intake;
+  intake: NameImport;
 }
 
 /** `add` gets names that are new, different and short enough. Resolves to whether it took them. */
@@ -22,19 +22,21 @@ export function askForNames(
   known: (name: string) => boolean,
   add: (names: string[]) => Promise<void>,
 ): Promise<boolean> {
-  const intake = new Intake(known);
-  return dialog(<Adding intake={intake} />, t("listAdd"), async () => add(await intake.names()));
+  const intake = new NameImport(known);
+  return showDialog(<AddStudentsForm intake={intake} />, t("listAdd"), async () =>
+    add(await intake.collectNames()),
+  );
 }
 
-function Adding({ intake }: Props): VNode {
+function AddStudentsForm({ intake }: Props): VNode {
   function choose({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
-    intake.take(input.files?.[0]);
+    intake.takeFile(input.files?.[0]);
     input.value = "";
   }
 
   function drop(event: DragEvent): void {
     if (event.dataTransfer?.files[0]) event.preventDefault();
-    intake.take(event.dataTransfer?.files[0]);
+    intake.takeFile(event.dataTransfer?.files[0]);
   }
 
   return (
@@ -60,19 +62,19 @@ function Adding({ intake }: Props): VNode {
         <p class="problem" role="alert">
           {intake.problem.value || undefined}
         </p>
-        {intake.about.value && <p class="soft small">{intake.about.value}</p>}
-        <Columns intake={intake} />
-        <Reading intake={intake} />
+        {intake.fileNote.value && <p class="soft small">{intake.fileNote.value}</p>}
+        <ColumnChoice intake={intake} />
+        <LayoutOptions intake={intake} />
       </div>
-      <Found intake={intake} />
+      <FoundNames intake={intake} />
     </div>
   );
 }
 
-function Columns({ intake }: Props): VNode {
+function ColumnChoice({ intake }: Props): VNode {
   const [sheets, rows] = [intake.sheets.value, intake.rows.value];
   const { headings, columns, from, sure } = intake.layout.value;
-  const all = columnsOf(rows);
+  const all = listUsedColumns(rows);
   const first = rows.find(({ line }) => line >= from)?.cells;
   const label = (at: number) =>
     headings[at] || `${at < 26 ? letter(at) : at + 1}: ${first?.[at] ?? ""}`;
@@ -84,7 +86,7 @@ function Columns({ intake }: Props): VNode {
     const swapped = picked.map((one, at) =>
       one === column && at !== part ? (columns[part] ?? -1) : one,
     );
-    intake.arrange({ columns: swapped.filter((one) => one >= 0), sure: true });
+    intake.changeLayout({ columns: swapped.filter((one) => one >= 0), sure: true });
   }
 
   return (
@@ -96,7 +98,7 @@ function Columns({ intake }: Props): VNode {
             class="field"
             data-testid="names-sheet"
             value={intake.sheet.value}
-            onChange={(event) => intake.turnTo(event.currentTarget.selectedIndex)}
+            onChange={(event) => intake.selectSheet(event.currentTarget.selectedIndex)}
           >
             {sheets.map(({ name }, at) => (
               <option value={at}>{name}</option>
@@ -123,28 +125,28 @@ function Columns({ intake }: Props): VNode {
           ))}
         </fieldset>
       )}
-      <Quoted word="listUnused" texts={unused} />
+      <QuotedTexts word="listUnused" texts={unused} />
     </>
   );
 }
 
-function Reading({ intake }: Props): VNode {
+function LayoutOptions({ intake }: Props): VNode {
   const [rows, layout] = [intake.rows.value, intake.layout.value];
   const above = rows.filter(({ line }) => line < layout.from);
   return (
     <>
-      <Quoted word="listAbove" texts={above.map(({ cells }) => tidy(cells.join(" ")))} />
+      <QuotedTexts word="listAbove" texts={above.map(({ cells }) => cleanText(cells.join(" ")))} />
       {above.length > 0 && (
-        <button type="button" class="quiet small" onClick={() => intake.arrange({ from: 1 })}>
+        <button type="button" class="quiet small" onClick={() => intake.changeLayout({ from: 1 })}>
           {t("listAboveToo")}
         </button>
       )}
-      {canTurn(rows, layout) && (
+      {hasLastNameFirst(rows, layout) && (
         <label class="switch">
           <input
             type="checkbox"
             checked={layout.turn}
-            onChange={() => intake.arrange({ turn: !layout.turn })}
+            onChange={() => intake.changeLayout({ turn: !layout.turn })}
           />
           {t("listTurn")}
         </label>
@@ -153,7 +155,7 @@ function Reading({ intake }: Props): VNode {
   );
 }
 
-function Quoted({ word, texts }: { word: string; texts: string[] }): VNode | null {
+function QuotedTexts({ word, texts }: { word: string; texts: string[] }): VNode | null {
   const text = texts.join(" · ");
   if (!text) return null;
   return (
@@ -172,16 +174,17 @@ function ignoreEnter(event: KeyboardEvent): void {
   if (event.key === "Enter" && event.target instanceof HTMLInputElement) event.preventDefault();
 }
 
-function Found({ intake }: Props): VNode {
+function FoundNames({ intake }: Props): VNode {
   const [entries, remarks] = [intake.entries.value, intake.remarks.value];
   const [fresh, long] = [
-    intake.fresh.value.length,
+    intake.newEntries.value.length,
     entries.filter((_, at) => remarks[at] === "long"),
   ];
   const known = remarks.filter((one) => one === "known").length;
   const left = entries.length - fresh - known;
   const counts = [t("listNew", fresh), known && t("listKnown", known), left && t("listLeft", left)];
-  const shortenAll = () => long.forEach((one) => intake.correct(one, { name: shorten(one.name) }));
+  const shortenAll = () =>
+    long.forEach((one) => intake.correctEntry(one, { name: shortenName(one.name) }));
   return (
     <div>
       <p role="status" data-testid="names-count">
@@ -194,21 +197,22 @@ function Found({ intake }: Props): VNode {
       )}
       <ul class="scroller" onKeyDown={ignoreEnter}>
         {entries.map((entry, at) => (
-          <Name key={entry.line} intake={intake} entry={entry} remark={remarks[at]} />
+          <NameRow key={entry.line} intake={intake} entry={entry} remark={remarks[at]} />
         ))}
       </ul>
     </div>
   );
 }
 
-function Name({
+function NameRow({
   intake,
   entry,
   remark,
-}: Props & { entry: Entry; remark: Remark | undefined }): VNode {
+}: Props & { entry: NameEntry; remark: Remark | undefined }): VNode {
   const { line, name, wanted } = entry;
   const wrong = remark === "repeated" || remark === "long";
-  const rename = (text: string) => intake.correct(entry, { name: text, wanted: true, odd: false });
+  const rename = (text: string) =>
+    intake.correctEntry(entry, { name: text, wanted: true, odd: false });
   return (
     <li data-remark={remark}>
       <input
@@ -216,7 +220,7 @@ function Name({
         aria-label={`${t("listAdd")}: ${name}`}
         checked={wanted && remark !== "known"}
         disabled={remark === "known"}
-        onChange={() => intake.correct(entry, { wanted: !wanted })}
+        onChange={() => intake.correctEntry(entry, { wanted: !wanted })}
       />
       <input
         class="field"
@@ -236,9 +240,9 @@ function Name({
               type="button"
               class="quiet"
               data-testid="shorten-name"
-              onClick={() => rename(shorten(name))}
+              onClick={() => rename(shortenName(name))}
             >
-              {t("useShortName", shorten(name))}
+              {t("useShortName", shortenName(name))}
             </button>
           )}
         </p>

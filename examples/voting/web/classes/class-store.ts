@@ -5,19 +5,19 @@
 import { computed } from "@preact/signals";
 import { newCode } from "/lib/codes.js";
 import { explain, t } from "/lib/words.js";
-import { classKey, look } from "../model/names";
-import type { List } from "../model/names";
+import { hashClassName, normalizeName } from "../model/names";
+import type { StudentList } from "../model/names";
 import { connection, lesson, send, state } from "../model/server";
-import { lacking, listOf } from "./list";
-import type { Edit } from "./list";
-import { caption, earlierRuns, load, unseal } from "./runs";
+import { findListChanges, buildList } from "./list";
+import type { ListEdit } from "./list";
+import { describeRun, listPastRuns, loadRun, unsealChange } from "./runs";
 
 /** This many students fit into one message, both sealed and plain. */
-const PART = 50;
+const STUDENTS_PER_MESSAGE = 50;
 
-export interface Class {
+export interface LoadedClass {
   name: string;
-  list: List;
+  list: StudentList;
   /** The oldest first. */
   runs: ArchivedRun[];
   edits: number;
@@ -27,103 +27,109 @@ export interface Class {
 
 const archive = computed(() => state.value._archive);
 const paused = computed(() => state.value._paused);
-const edited = computed(() => state.value._classes ?? {});
-const nameNow = computed(() => state.value.run._name);
+const classEdits = computed(() => state.value._classes ?? {});
+const currentName = computed(() => state.value.run._name);
 
 /** The runs that are not in progress, the latest first. Votes leave it as it is. */
-export const earlier = computed(() =>
-  earlierRuns({ ...state.peek(), _archive: archive.value, _paused: paused.value }),
+export const pastRuns = computed(() =>
+  listPastRuns({ ...state.peek(), _archive: archive.value, _paused: paused.value }),
 );
 
 /** The latest first. */
 export const classNames = computed(() => {
-  const all = [{ name: nameNow.value }, ...earlier.value, ...Object.values(edited.value)];
+  const all = [{ name: currentName.value }, ...pastRuns.value, ...Object.values(classEdits.value)];
   const spellings = new Map<string, string>();
   for (const { name } of all)
-    if (look(name) && !spellings.has(look(name))) spellings.set(look(name), name);
+    if (normalizeName(name) && !spellings.has(normalizeName(name)))
+      spellings.set(normalizeName(name), name);
   return [...spellings.values()];
 });
 
-export const isInProgress = (name: string): boolean => look(name) === look(nameNow.value);
+export const isInProgress = (name: string): boolean =>
+  normalizeName(name) === normalizeName(currentName.value);
 
 export const lacksList = computed(() => {
-  const edits = edited.value[classKey(nameNow.value)]?.edits.length ?? 0;
-  return !!look(nameNow.value) && lesson.value.names._listed?.edits !== edits;
+  const edits = classEdits.value[hashClassName(currentName.value)]?.edits.length ?? 0;
+  return !!normalizeName(currentName.value) && lesson.value.names._listed?.edits !== edits;
 });
 
-const dateOf = ({ id, date }: Run): number => date ?? (id === state.peek().run.id ? Infinity : 0);
+const getSortDate = ({ id, date }: Run): number =>
+  date ?? (id === state.peek().run.id ? Infinity : 0);
 
 /** A class without a name has only the run in progress. */
 export async function loadClass(
   name: string,
   onProgress?: (done: number, all: number) => void,
-): Promise<Class> {
-  const wanted = earlier.peek().filter((run) => look(name) && look(run.name) === look(name));
+): Promise<LoadedClass> {
+  const wanted = pastRuns
+    .peek()
+    .filter((run) => normalizeName(name) && normalizeName(run.name) === normalizeName(name));
   const runs: ArchivedRun[] = [];
   const problems: string[] = [];
   for (const [done, listed] of wanted.entries()) {
     onProgress?.(done, wanted.length);
     try {
-      runs.unshift(await load(listed.id));
+      runs.unshift(await loadRun(listed.id));
     } catch (error) {
       if (!connection.status().bridges.length) throw error;
-      problems.push(`${caption(listed)}: ${explain(error)}`);
+      problems.push(`${describeRun(listed)}: ${explain(error)}`);
     }
   }
-  const edits: Edit[] = [];
-  for (const sealed of edited.peek()[classKey(name)]?.edits ?? []) edits.push(await unseal(sealed));
-  if (isInProgress(name)) runs.push(await load(state.peek().run.id));
-  runs.sort((a, b) => dateOf(a) - dateOf(b));
-  return { name, list: listOf(runs, edits), runs, edits: edits.length, problems };
+  const edits: ListEdit[] = [];
+  for (const sealed of classEdits.peek()[hashClassName(name)]?.edits ?? [])
+    edits.push(await unsealChange(sealed));
+  if (isInProgress(name)) runs.push(await loadRun(state.peek().run.id));
+  runs.sort((a, b) => getSortDate(a) - getSortDate(b));
+  return { name, list: buildList(runs, edits), runs, edits: edits.length, problems };
 }
 
-function inParts(edit: Edit): Edit[] {
+function splitEdit(edit: ListEdit): ListEdit[] {
   const all = Object.entries(edit);
-  return Array.from({ length: Math.ceil(all.length / PART) }, (_, at) =>
-    Object.fromEntries(all.slice(at * PART, (at + 1) * PART)),
+  return Array.from({ length: Math.ceil(all.length / STUDENTS_PER_MESSAGE) }, (_, at) =>
+    Object.fromEntries(all.slice(at * STUDENTS_PER_MESSAGE, (at + 1) * STUDENTS_PER_MESSAGE)),
   );
 }
 
 /** Gives the run in progress its class's list. The phones of other classes must be gone by then. */
 export async function sendList(): Promise<void> {
   const { id: run, _name: name } = state.peek().run;
-  if (!look(name)) return;
+  if (!normalizeName(name)) return;
   const { list, edits } = await loadClass(name);
   if (!isInProgress(name)) return;
-  for (const changes of inParts(lacking(list, lesson.peek().names)))
+  for (const changes of splitEdit(findListChanges(list, lesson.peek().names)))
     await send("put_students", { run, changes });
   await send("put_students", { run, changes: {}, edits });
-  await putEdit(run, name, missingCodes(list));
+  await sendEditToRun(run, name, createMissingCodes(list));
 }
 
 /** An edit that gives everybody a personal code. */
-export function missingCodes(list: List): Edit {
+export function createMissingCodes(list: StudentList): ListEdit {
   const ids = Object.keys(list).filter((id) => !list[id]?.code && !list[id]?.deleted);
   return Object.fromEntries(ids.map((id) => [id, { code: newCode() }]));
 }
 
 /** The names stay sealed, unless the run in progress has this class's list anyway. */
-export async function editClass({ name, list }: Class, edit: Edit): Promise<void> {
+export async function editClass({ name, list }: LoadedClass, edit: ListEdit): Promise<void> {
   const { _listed, _students = {} } = lesson.peek().names;
-  if (isInProgress(name) && (_listed || !look(name))) {
+  if (isInProgress(name) && (_listed || !normalizeName(name))) {
     // Whoever came before the list has no entry in the run yet.
     const ids = Object.entries(edit).flatMap(([id, { into }]) => (into ? [id, into] : id));
     const whole = ids.map(
       (id) => [id, Object.assign({}, _students[id]?.name ? {} : list[id], edit[id])] as const,
     );
-    return putEdit(state.peek().run.id, name, Object.fromEntries(whole));
+    return sendEditToRun(state.peek().run.id, name, Object.fromEntries(whole));
   }
-  if (!look(name)) throw new Error(t("unknown_run"));
-  for (const part of inParts(edit))
+  if (!normalizeName(name)) throw new Error(t("unknown_run"));
+  for (const part of splitEdit(edit))
     await send("edit_class", { name, sealed: await connection.seal(part) });
 }
 
-async function putEdit(run: string, name: string, edit: Edit): Promise<void> {
-  for (const changes of inParts(edit)) {
+async function sendEditToRun(run: string, name: string, edit: ListEdit): Promise<void> {
+  for (const changes of splitEdit(edit)) {
     await send("put_students", {
       run,
       changes,
-      sealed: look(name) ? await connection.seal(changes) : null,
+      sealed: normalizeName(name) ? await connection.seal(changes) : null,
     });
   }
 }

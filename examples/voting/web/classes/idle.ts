@@ -1,7 +1,7 @@
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
 import { connection, lesson, send, state } from "../model/server";
-import { warn } from "../ui/notice";
+import { showNotice } from "../ui/notice";
 import { tick } from "../ui/tick";
 
 /** As in classes.py. */
@@ -19,6 +19,6 @@ export function watchIdle(): void {
     () => isIdle.value && !!lesson.value.names._listed && Object.keys(state.value.polls).length > 0,
   );
   isDue.subscribe((due) => {
-    if (due) send("end_idle_run").catch((error) => warn(explain(error)));
+    if (due) send("end_idle_run").catch((error) => showNotice(explain(error)));
   });
 }

@@ -5,18 +5,18 @@
 // 3. Whoever has a name in any run is added, since a lesson may have been held without the list.
 
 import { same } from "/lib/polls.js";
-import { classKey, finder, idOf } from "../model/names";
-import type { List } from "../model/names";
+import { hashClassName, createIdFinder, hashName } from "../model/names";
+import type { StudentList } from "../model/names";
 
 /** The members that change, by student. */
-export type Edit = Record<string, Partial<Student>>;
+export type ListEdit = Record<string, Partial<Student>>;
 
 /** As in students.py. */
-const DEVICES = 3;
+const MOST_DEVICES = 3;
 
 /** `runs` are the class's, the oldest first. */
-export function listOf(runs: Run[], edits: Edit[]): List {
-  const listed = runs.filter(({ name, names }) => names._listed?.class === classKey(name));
+export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
+  const listed = runs.filter(({ name, names }) => names._listed?.class === hashClassName(name));
   const base = listed.sort((a, b) => (a.names._listed?.at ?? 0) - (b.names._listed?.at ?? 0)).pop();
   const list = { ...base?.names._students };
   const later = edits.slice(base?.names._listed?.edits).flatMap((edit) => Object.entries(edit));
@@ -28,7 +28,7 @@ export function listOf(runs: Run[], edits: Edit[]): List {
   const settled = new Set(Object.keys(list).filter((id) => list[id]?.devices));
 
   for (const { names } of runs) {
-    const find = finder(names, list);
+    const find = createIdFinder(names, list);
     for (const [device, name] of Object.entries(names._of)) {
       const id = find(name);
       if (names._late?.[device] || base?.names._students?.[id]?.name === "") continue;
@@ -37,26 +37,26 @@ export function listOf(runs: Run[], edits: Edit[]): List {
         list[id] = { ...waits, ...names._students?.[id], ...list[id], name };
       }
       if (settled.has(id)) continue;
-      const devices = [...new Set(list[id].devices).add(device)].slice(-DEVICES);
+      const devices = [...new Set(list[id].devices).add(device)].slice(-MOST_DEVICES);
       list[id] = { ...list[id], devices };
       if (!settled.has(owners.get(device) ?? "")) owners.set(device, id);
     }
   }
-  return tidy(list, owners);
+  return repairList(list, owners);
 }
 
 /** Leaves each device one student, and mends what edits from two sides of a split can cause. */
-function tidy(list: List, owners: Map<string, string>): List {
-  const tidied: List = {};
+function repairList(list: StudentList, owners: Map<string, string>): StudentList {
+  const tidied: StudentList = {};
   const taken = new Set<string>();
   for (const [id, given] of Object.entries(list)) {
     if (!given.name && !given.deleted) continue; // its only lesson has been deleted
     const student = (tidied[id] = { ...given });
     if (given.devices) student.devices = given.devices.filter((one) => owners.get(one) === id);
-    for (let number = 2; student.name && taken.has(idOf(student.name)); number++) {
+    for (let number = 2; student.name && taken.has(hashName(student.name)); number++) {
       student.name = `${Array.from(given.name).slice(0, 25).join("").trim()} ${number}`;
     }
-    taken.add(idOf(student.name));
+    taken.add(hashName(student.name));
     let into = student.into;
     while (into && into !== id) into = tidied[into]?.into;
     if (into) student.into = null;
@@ -65,8 +65,8 @@ function tidy(list: List, owners: Map<string, string>): List {
 }
 
 /** What a run lacks of a list. Of a deleted student it gets only that, for their earlier lessons. */
-export function lacking(list: List, { _students: has = {} }: Names): Edit {
-  const changes: Edit = {};
+export function findListChanges(list: StudentList, { _students: has = {} }: Names): ListEdit {
+  const changes: ListEdit = {};
   for (const [id, student] of Object.entries(list)) {
     const wanted = Object.entries(student.deleted ? { deleted: true } : student);
     const changed = wanted.filter(([key, value]) => !same(value, has[id]?.[key as keyof Student]));
@@ -76,8 +76,8 @@ export function lacking(list: List, { _students: has = {} }: Names): Edit {
 }
 
 /** The id for a new student. Somebody who has been renamed or deleted may have had the name. */
-export function freeId(list: List, name: string): string {
-  let id = idOf(name);
+export function findFreeId(list: StudentList, name: string): string {
+  let id = hashName(name);
   while (id in list) id += "x";
   return id;
 }

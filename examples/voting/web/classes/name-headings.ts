@@ -1,9 +1,9 @@
 // The headings that schools give to columns of names, in the pages' five languages.
 
 /** A "name" is the last name beside "Vorname" or "Prénom", and the first beside "Apellidos". */
-export type Role = "first" | "last" | "name" | "full" | "student";
+export type ColumnRole = "first" | "last" | "name" | "full" | "student";
 
-// As `plain` writes them.
+// The patterns match what `normalizeHeading` returns.
 const FIRST =
   "(?:first|given|fore|christian)(?:names?)?|(?:vor|ruf)namen?|prenoms?|nombredepila|primernombre|الاسمال(?:اول|شخصي)";
 const LAST =
@@ -14,26 +14,26 @@ const STUDENT =
 const PART = `(?:${FIRST}|${LAST}|${NAME})`;
 const FULL = `(?:full|display|vollstandiger|voller|vorundnach)name|nomcomplet|nombrecompleto|الاسم(?:ب?الكامل|الثلاثي|الرباعي)|${PART}(?:and|und|et|y|و)?${PART}`;
 
-const ofStudent = (words: string): RegExp =>
+const buildHeadingPattern = (words: string): RegExp =>
   new RegExp(`^(?:${STUDENT}|legal|preferred)?(?:${words})(?:(?:of|de[ls]?)?(?:${STUDENT}))?$`);
 
-const ROLES: [Role, RegExp][] = [
-  ["first", ofStudent(FIRST)],
-  ["last", ofStudent(LAST)],
-  ["name", ofStudent(NAME)],
-  ["full", ofStudent(FULL)],
+const ROLES: [ColumnRole, RegExp][] = [
+  ["first", buildHeadingPattern(FIRST)],
+  ["last", buildHeadingPattern(LAST)],
+  ["name", buildHeadingPattern(NAME)],
+  ["full", buildHeadingPattern(FULL)],
   ["student", new RegExp(`^(?:${STUDENT})$`)],
 ];
 
 /** Without case, accents, spaces, signs, and remarks in brackets. */
-const plain = (heading: string): string =>
+const normalizeHeading = (heading: string): string =>
   heading
     .slice(0, 100)
     .normalize("NFKD")
     .toLowerCase()
     .replace(/[([].*?[)\]]|[^\p{L}\d]|ـ/gu, "");
 
-export function roleOf(heading: string): Role | undefined {
-  const text = plain(heading);
+export function guessColumnRole(heading: string): ColumnRole | undefined {
+  const text = normalizeHeading(heading);
   return ROLES.find(([, pattern]) => pattern.test(text))?.[0];
 }

@@ -6,23 +6,26 @@ const PART_BYTES = 32_000;
 const OPERATION_BYTES = 50;
 
 const encoder = new TextEncoder();
-const bytes = (value: unknown): number => encoder.encode(JSON.stringify(value)).length;
+const countBytes = (value: unknown): number => encoder.encode(JSON.stringify(value)).length;
 
 /**
  * Each part adds members or items at its path. A member that is too large for one part is sent
  * empty, and filled by later parts.
  */
-export function split(whole: object, path: string[] = []): { path: string[]; value: object }[] {
+export function splitIntoParts(
+  whole: object,
+  path: string[] = [],
+): { path: string[]; value: object }[] {
   const list = Array.isArray(whole);
-  const each = OPERATION_BYTES + bytes(path);
+  const each = OPERATION_BYTES + countBytes(path);
   const batches: [string, unknown][][] = [];
   const later = [];
   let room = 0;
   for (const [key, value] of Object.entries(whole as Record<string, unknown>)) {
-    const size = each + bytes(key) + bytes(value);
+    const size = each + countBytes(key) + countBytes(value);
     const large = size > PART_BYTES && !list && typeof value === "object" && value !== null;
-    if (large) later.push(...split(value, [...path, key]));
-    const needed = large ? each + bytes(key) : size;
+    if (large) later.push(...splitIntoParts(value, [...path, key]));
+    const needed = large ? each + countBytes(key) : size;
     if (needed > room) {
       batches.push([]);
       room = PART_BYTES;
@@ -40,7 +43,7 @@ export function split(whole: object, path: string[] = []): { path: string[]; val
 }
 
 /** A run as the server has it. In the state, a page also sees `mine` beside each `_of`. */
-export function withoutMine(run: ArchivedRun): ArchivedRun {
+export function removeMine(run: ArchivedRun): ArchivedRun {
   const text = JSON.stringify(run, function (this: object, key, value: unknown) {
     return key === "mine" && "_of" in this ? undefined : value;
   });

@@ -3,19 +3,19 @@
 import { download } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { corrected, withAnswers } from "../model/corrections";
+import { applyCorrections, addUnrevealedAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
-import { classKey, present } from "../model/names";
+import { hashClassName, attendees } from "../model/names";
 import { connection, send, state } from "../model/server";
-import { split, withoutMine } from "./reopen-parts";
+import { splitIntoParts, removeMine } from "./reopen-parts";
 
 /** A download waits for ever for a file that no bridge has whole. */
 const STALLED_MS = 8000;
 
-export type Listed = ArchiveItem["about"] & { id: string; paused?: true };
+export type RunSummary = ArchiveItem["about"] & { id: string; paused?: true };
 
 /** A lesson's run, if it is in progress or paused. */
-function runOf(now: VotingState, lesson_id: string): ArchivedRun | undefined {
+function findRunInState(now: VotingState, lesson_id: string): ArchivedRun | undefined {
   const lesson = now.lessons[lesson_id];
   if (!lesson) return undefined;
   const { id, _name: name, _date: date } = now.run;
@@ -26,9 +26,17 @@ function runOf(now: VotingState, lesson_id: string): ArchivedRun | undefined {
   return run && { ...run, title: lesson._title, order: lesson._order };
 }
 
-export function about({ id, lesson_id, title, name, date, polls, names }: ArchivedRun): Listed {
+export function summarizeRun({
+  id,
+  lesson_id,
+  title,
+  name,
+  date,
+  polls,
+  names,
+}: ArchivedRun): RunSummary {
   const all = Object.values(polls);
-  const students = Math.max(present(names).length, ...all.map(({ voters }) => voters));
+  const students = Math.max(attendees(names).length, ...all.map(({ voters }) => voters));
   return {
     id,
     lesson_id,
@@ -46,26 +54,26 @@ export const hasBegun = (now: VotingState): boolean =>
   Object.keys(now.lessons[now.lesson]?.names._of ?? {}).length > 0;
 
 /** The runs that are not in progress, the latest first. */
-export function earlierRuns(now: VotingState): Listed[] {
+export function listPastRuns(now: VotingState): RunSummary[] {
   const paused = Object.keys(now._paused)
-    .flatMap((id) => runOf(now, id) ?? [])
-    .map((run) => Object.assign(about(run), { paused: true as const }));
+    .flatMap((id) => findRunInState(now, id) ?? [])
+    .map((run) => Object.assign(summarizeRun(run), { paused: true as const }));
   // A paused run may have a copy in the archive.
   const archived = Object.entries(now._archive).flatMap(([id, item]) =>
     item.about.unused || paused.some((run) => run.id === id)
       ? []
       : Object.assign({ id }, item.about),
   );
-  const all: Listed[] = [...archived, ...paused];
+  const all: RunSummary[] = [...archived, ...paused];
   all.reverse();
   return all.sort((a, b) => (b.date ?? 0) - (a.date ?? 0));
 }
 
 /** The ids of the runs that no bridge has saved yet. */
-export const waitingRuns = (now: VotingState): string[] =>
+export const listUnsavedRuns = (now: VotingState): string[] =>
   Object.keys(now._archive).filter((id) => now._archive[id]?.waiting);
 
-export function inWords(
+export function formatDate(
   date: number | null,
   style: Intl.DateTimeFormatOptions = { dateStyle: "medium", timeStyle: "short" },
 ): string {
@@ -76,42 +84,48 @@ export function inWords(
 }
 
 /** Lesson, class and date. */
-export const caption = ({ title, name, date }: Pick<Listed, "title" | "name" | "date">): string =>
-  [title || t("untitled"), name, inWords(date)]
+export const describeRun = ({
+  title,
+  name,
+  date,
+}: Pick<RunSummary, "title" | "name" | "date">): string =>
+  [title || t("untitled"), name, formatDate(date)]
     .filter(Boolean)
     .map((part) => `\u2068${part}\u2069`)
     .join(" · ");
 
-const loaded = new Map<string, Promise<unknown>>();
+const cache = new Map<string, Promise<unknown>>();
 
 /** Files and sealed values never change, so each is opened once. */
-function once(key: string, work: () => Promise<unknown>): Promise<unknown> {
-  const result = loaded.get(key) ?? work();
-  loaded.set(key, result);
-  result.catch(() => loaded.delete(key));
+function cacheResult(key: string, work: () => Promise<unknown>): Promise<unknown> {
+  const result = cache.get(key) ?? work();
+  cache.set(key, result);
+  result.catch(() => cache.delete(key));
   return result;
 }
 
-const codeOf = (error: unknown): unknown => (error as { code?: string }).code;
+const getErrorCode = (error: unknown): unknown => (error as { code?: string }).code;
 
 /** Resolves to undefined for what is damaged, or was sealed for another presenter's link. */
-const tryOpen = (sealed: string): Promise<unknown> =>
+const tryUnseal = (sealed: string): Promise<unknown> =>
   connection
     .open(sealed)
-    .catch((error: unknown) => (codeOf(error) === "bad_seal" ? undefined : Promise.reject(error)));
+    .catch((error: unknown) =>
+      getErrorCode(error) === "bad_seal" ? undefined : Promise.reject(error),
+    );
 
 /** Opens a correction or an edit. Skipping one would give wrong marks. */
-export async function unseal<Value>(sealed: string): Promise<Value> {
-  const value = await once(sealed, () => tryOpen(sealed));
+export async function unsealChange<Value>(sealed: string): Promise<Value> {
+  const value = await cacheResult(sealed, () => tryUnseal(sealed));
   if (value === undefined) throw new Error(t("runUnreadable"));
   return value as Value;
 }
 
 /** A run with its corrections. */
-export async function load(id: string): Promise<ArchivedRun> {
+export async function loadRun(id: string): Promise<ArchivedRun> {
   const now = state.peek();
   const here = [now.lesson, ...Object.keys(now._paused)]
-    .map((lesson) => runOf(now, lesson))
+    .map((lesson) => findRunInState(now, lesson))
     .find((run) => run?.id === id);
   if (here) return here;
   const item = now._archive[id];
@@ -122,22 +136,23 @@ export async function load(id: string): Promise<ArchivedRun> {
     about: { name, corrections = {} },
   } = item;
   const saved = waiting
-    ? withoutMine(waiting)
-    : file && (await once(JSON.stringify(file), async () => tryOpen(await fetchFile(file))));
+    ? removeMine(waiting)
+    : file &&
+      (await cacheResult(JSON.stringify(file), async () => tryUnseal(await fetchFile(file))));
   const run = { ...(saved as ArchivedRun), name };
   if (run.id !== id || !run.polls || !run.names || !run.order) throw new Error(t("runUnreadable"));
-  if (run.names._listed && run.names._listed.class !== classKey(name))
+  if (run.names._listed && run.names._listed.class !== hashClassName(name))
     run.names = { ...run.names, _students: {} };
   const opened = Object.entries(corrections).map(
-    async ([poll, sealed]): Promise<[string, Correction]> => [poll, await unseal(sealed)],
+    async ([poll, sealed]): Promise<[string, Correction]> => [poll, await unsealChange(sealed)],
   );
-  return corrected(run, await Promise.all(opened));
+  return applyCorrections(run, await Promise.all(opened));
 }
 
 /** With the right answers of all its quiz questions, revealed or not. */
-export const marked = (run: ArchivedRun): Promise<ArchivedRun> =>
-  withAnswers({ ...run, title: run.title || t("untitled") }, (sealed) =>
-    once(sealed, () => tryOpen(sealed)),
+export const addRightAnswers = (run: ArchivedRun): Promise<ArchivedRun> =>
+  addUnrevealedAnswers({ ...run, title: run.title || t("untitled") }, (sealed) =>
+    cacheResult(sealed, () => tryUnseal(sealed)),
   );
 
 async function fetchFile(manifest: Manifest): Promise<string> {
@@ -151,7 +166,7 @@ async function fetchFile(manifest: Manifest): Promise<string> {
   try {
     return await (await task.done).text();
   } catch (error) {
-    if (codeOf(error) !== "closed") throw error;
+    if (getErrorCode(error) !== "closed") throw error;
     throw new Error(connection.status().bridges.length ? t("runMissing") : t("runNeedsLaptop"), {
       cause: error,
     });
@@ -161,12 +176,12 @@ async function fetchFile(manifest: Manifest): Promise<string> {
 }
 
 /** Archives the results so far, and goes on with an archived run. */
-export async function reopen(run: ArchivedRun): Promise<void> {
+export async function reopenRun(run: ArchivedRun): Promise<void> {
   // The server makes a large poll's `counts` again, so they need not take up room twice.
   const polls = Object.entries(run.polls).map(
     ([id, poll]) => [id, poll.digest ? { ...poll, counts: {} } : poll] as const,
   );
-  const parts = split({ ...run, polls: Object.fromEntries(polls) });
+  const parts = splitIntoParts({ ...run, polls: Object.fromEntries(polls) });
   for (const [part, content] of parts.entries()) {
     // oxlint-disable-next-line no-await-in-loop -- each part builds on those before
     await send("reopen_part", { run_id: run.id, part, ...content });

@@ -5,47 +5,47 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
-import { deleteLesson, lessonChoice, UndoDeleting } from "../authoring/deleting";
-import { blank, open, opened, turnTo } from "../authoring/editor";
-import { unsaved } from "../authoring/unsaved-drafts";
-import { lookAt } from "../handover/handover";
-import { Files } from "../import/file-controls";
-import { MOST } from "../model/fields";
-import { opening, titleOf } from "../model/lessons";
-import { chosenLesson, viewedId } from "../model/place";
-import { newTag, send, state } from "../model/server";
+import { deleteLesson, lessonSelect, UndoNote } from "../authoring/deleting";
+import { createBlankDraft, openDraft, openedDraft, switchToLesson } from "../authoring/editor";
+import { unsavedDrafts } from "../authoring/unsaved-drafts";
+import { viewLesson } from "../handover/handover";
+import { FileControls } from "../import/file-controls";
+import { QUESTION_LIMITS } from "../model/fields";
+import { abbreviateQuestion, getLessonTitle } from "../model/lessons";
+import { chosenLesson, viewedLessonId } from "../model/place";
+import { createTag, send, state } from "../model/server";
 import { Button } from "../ui/controls";
-import { warn } from "../ui/notice";
-import { tooLong } from "../ui/text";
+import { showNotice } from "../ui/notice";
+import { describeExcessLength } from "../ui/text";
 import { Material } from "./material";
-import { Questions } from "./question-list";
+import { QuestionList } from "./question-list";
 
 let lastTitles: Record<string, string> = {};
 /** By lesson. It is the same object until a title changes. */
 const titles = computed(() => {
   const lessons = Object.entries(state.value.lessons);
-  const now = Object.fromEntries(lessons.map(([id, one]) => [id, titleOf(one)]));
+  const now = Object.fromEntries(lessons.map(([id, one]) => [id, getLessonTitle(one)]));
   return same(now, lastTitles) ? lastTitles : (lastTitles = now);
 });
 const inProgress = computed(() => state.value.lesson);
-const savedTitle = computed(() => state.value.lessons[viewedId.value]?._title ?? "");
+const savedTitle = computed(() => state.value.lessons[viewedLessonId.value]?._title ?? "");
 
-const complain = (error: unknown): void => warn(explain(error));
+const showError = (error: unknown): void => showNotice(explain(error));
 
 async function createLesson(): Promise<void> {
-  const [tag, before] = [newTag(), viewedId.value];
-  const made = Promise.all([send("create_lesson", { tag }), lookAt(`l${tag}`)]);
-  turnTo(`l${tag}`); // at once, so that what is typed next belongs to that lesson
+  const [tag, before] = [createTag(), viewedLessonId.value];
+  const made = Promise.all([send("create_lesson", { tag }), viewLesson(`l${tag}`)]);
+  switchToLesson(`l${tag}`); // at once, so that what is typed next belongs to that lesson
   await made.catch((error) => {
     chosenLesson.value = before;
-    turnTo(before);
+    switchToLesson(before);
     throw error;
   });
 }
 
-function choose(id: string): void {
-  turnTo(id);
-  lookAt(id).catch(complain);
+function chooseLesson(id: string): void {
+  switchToLesson(id);
+  viewLesson(id).catch(showError);
 }
 
 export const LessonPanel = (): VNode => (
@@ -56,9 +56,9 @@ export const LessonPanel = (): VNode => (
       class="field"
       data-testid="lessons"
       aria-labelledby="lesson-heading"
-      ref={lessonChoice}
-      value={viewedId.value}
-      onChange={(event) => choose(event.currentTarget.value)}
+      ref={lessonSelect}
+      value={viewedLessonId.value}
+      onChange={(event) => chooseLesson(event.currentTarget.value)}
     >
       {Object.entries(titles.value).map(([id, title]) => (
         <option key={id} value={id}>
@@ -66,7 +66,7 @@ export const LessonPanel = (): VNode => (
         </option>
       ))}
     </select>
-    {viewedId.value !== inProgress.value && (
+    {viewedLessonId.value !== inProgress.value && (
       <p id="elsewhere" class="edit-note">
         {t("classIsIn")}{" "}
         <button class="quiet" dir="auto" onClick={() => (chosenLesson.value = undefined)}>
@@ -77,39 +77,44 @@ export const LessonPanel = (): VNode => (
     <details data-testid="manage">
       <summary>{t("manage")}</summary>
       <div class="managing">
-        <Title />
+        <TitleField />
         <div class="row">
           <Button data-testid="new-lesson" onPress={createLesson}>
             {t("newLesson")}
           </Button>
-          <Button id="delete-lesson" onPress={() => deleteLesson(viewedId.value)}>
+          <Button id="delete-lesson" onPress={() => deleteLesson(viewedLessonId.value)}>
             {t("delete")}
           </Button>
         </div>
-        <Files />
+        <FileControls />
       </div>
     </details>
     <Material />
-    <UndoDeleting />
-    <Questions />
-    <Button id="add" data-testid="add-question" onPress={() => open(blank(opened.value.lesson))}>
+    <UndoNote />
+    <QuestionList />
+    <Button
+      id="add"
+      data-testid="add-question"
+      onPress={() => openDraft(createBlankDraft(openedDraft.value.lesson))}
+    >
       {t("addQuestion")}
     </Button>
   </section>
 );
 
-function rename(title: string): void {
-  if (tooLong(title, MOST.title)) warn(tooLong(title, MOST.title));
-  else send("rename_lesson", { lesson_id: viewedId.value, title }).catch(complain);
+function renameLesson(title: string): void {
+  if (describeExcessLength(title, QUESTION_LIMITS.title))
+    showNotice(describeExcessLength(title, QUESTION_LIMITS.title));
+  else send("rename_lesson", { lesson_id: viewedLessonId.value, title }).catch(showError);
 }
 
 /** It follows the server, except while the teacher is in it. */
-function Title(): VNode {
+function TitleField(): VNode {
   const field = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => {
     const input = field.current;
     if (input && input !== document.activeElement) input.value = savedTitle.value;
-  }, [savedTitle.value, viewedId.value]);
+  }, [savedTitle.value, viewedLessonId.value]);
   return (
     <label>
       {t("name")}
@@ -118,28 +123,28 @@ function Title(): VNode {
         data-testid="lesson-title"
         dir="auto"
         ref={field}
-        onChange={(event) => rename(event.currentTarget.value)}
+        onChange={(event) => renameLesson(event.currentTarget.value)}
       />
     </label>
   );
 }
 
 /** It also lists those of a lesson that is gone. */
-export const Drafts = (): VNode => (
+export const DraftsPanel = (): VNode => (
   <section
     id="unsaved"
     class="panel"
     aria-labelledby="drafts-heading"
-    hidden={unsaved.value.length === 0}
+    hidden={unsavedDrafts.value.length === 0}
   >
     <h2 id="drafts-heading">{t("drafts")}</h2>
     <ul id="drafts" class="polls">
-      {unsaved.value.map((one) => (
-        <li key={one.id} data-opened={opened.value.id === one.id || undefined}>
-          <button class="opening" data-testid="draft" dir="auto" onClick={() => open(one)}>
-            {opening(one.draft.question).trim() || t(`${one.draft.kind}Kind`)}
+      {unsavedDrafts.value.map((one) => (
+        <li key={one.id} data-opened={openedDraft.value.id === one.id || undefined}>
+          <button class="opening" data-testid="draft" dir="auto" onClick={() => openDraft(one)}>
+            {abbreviateQuestion(one.draft.question).trim() || t(`${one.draft.kind}Kind`)}
           </button>
-          {one.lesson !== viewedId.value && (
+          {one.lesson !== viewedLessonId.value && (
             <bdi class="soft small">{titles.value[one.lesson]}</bdi>
           )}
         </li>

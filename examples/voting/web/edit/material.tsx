@@ -6,34 +6,40 @@ import { useLayoutEffect } from "preact/hooks";
 import { detailOf, linkOf } from "/lib/handouts.js";
 import { t } from "/lib/words.js";
 import { deleteDeck, deleteHandout } from "../authoring/deleting";
-import { imported, importPdf } from "../import/pdf";
-import { viewedId } from "../model/place";
-import { connection, newTag, send, state } from "../model/server";
+import { lastImportedPdf, importPdf } from "../import/pdf";
+import { viewedLessonId } from "../model/place";
+import { connection, createTag, send, state } from "../model/server";
 import { watchDecks } from "../slides/decks";
 import { watchPhones } from "../slides/phones";
-import { OnPhones } from "../slides/phones-switch";
-import { checkRoom, MOST, take, upload, Uploading } from "../slides/uploading";
+import { SlidesOnPhonesSwitch } from "../slides/phones-switch";
+import {
+  checkFileLimits,
+  UPLOAD_LIMITS,
+  enqueueFile,
+  uploadFile,
+  UploadProgress,
+} from "../slides/uploading";
 import { Button } from "../ui/controls";
-import { dialog } from "../ui/dialog";
+import { showDialog } from "../ui/dialog";
 
-const decks = computed(() => state.value.lessons[viewedId.value]?._decks);
-const handouts = computed(() => state.value.lessons[viewedId.value]?._handouts);
+const decks = computed(() => state.value.lessons[viewedLessonId.value]?._decks);
+const handouts = computed(() => state.value.lessons[viewedLessonId.value]?._handouts);
 
-function checkCount(lesson: string): void {
+function checkHandoutCount(lesson: string): void {
   const count = state.value.lessons[lesson]?._handouts?.length ?? 0;
-  if (count >= MOST.handouts) throw new Error(t("handoutsMany", MOST.handouts));
+  if (count >= UPLOAD_LIMITS.handouts) throw new Error(t("handoutsMany", UPLOAD_LIMITS.handouts));
 }
 
-const handOut = (file: File, lesson_id: string): Promise<boolean> =>
-  take(file, async () => {
-    checkCount(lesson_id);
-    checkRoom(file);
-    const manifest = await upload(file);
-    await send("add_handout", { lesson_id, tag: newTag(), name: manifest.name, manifest });
+const handOutFile = (file: File, lesson_id: string): Promise<boolean> =>
+  enqueueFile(file, async () => {
+    checkHandoutCount(lesson_id);
+    checkFileLimits(file);
+    const manifest = await uploadFile(file);
+    await send("add_handout", { lesson_id, tag: createTag(), name: manifest.name, manifest });
   });
 
 /** People leave out `https://`. The server refuses whatever is no web address. */
-function addressOf(typed: string): string {
+function parseLink(typed: string): string {
   try {
     return new URL(/^[^\s/:@]+\.[^\s/:@]+(:\d+)?(\/|$)/.test(typed) ? `https://${typed}` : typed)
       .href;
@@ -43,7 +49,7 @@ function addressOf(typed: string): string {
 }
 
 async function askForLink(lesson_id: string): Promise<void> {
-  checkCount(lesson_id);
+  checkHandoutCount(lesson_id);
   const fields = (
     <>
       <label>
@@ -56,10 +62,10 @@ async function askForLink(lesson_id: string): Promise<void> {
       </label>
     </>
   );
-  await dialog(fields, t("handOutLink"), (form) => {
-    const url = addressOf((form.get("url") as string).trim());
-    const name = (form.get("name") as string).trim() || url.slice(0, MOST.name);
-    return send("add_handout", { lesson_id, tag: newTag(), name, url });
+  await showDialog(fields, t("handOutLink"), (form) => {
+    const url = parseLink((form.get("url") as string).trim());
+    const name = (form.get("name") as string).trim() || url.slice(0, UPLOAD_LIMITS.name);
+    return send("add_handout", { lesson_id, tag: createTag(), name, url });
   });
 }
 
@@ -69,9 +75,9 @@ interface ChooserProps {
   onFile: (file: File, lesson: string) => unknown;
 }
 
-function Chooser({ label, handle, onFile }: ChooserProps): VNode {
+function FileChooser({ label, handle, onFile }: ChooserProps): VNode {
   function add(files: FileList | null | undefined): void {
-    for (const file of files ?? []) onFile(file, viewedId.value);
+    for (const file of files ?? []) onFile(file, viewedLessonId.value);
   }
   function choose({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
     add(input.files);
@@ -85,7 +91,7 @@ function Chooser({ label, handle, onFile }: ChooserProps): VNode {
   );
 }
 
-const removal = (name: string) => ({
+const makeRemoveProps = (name: string) => ({
   class: "tool",
   title: t("delete"),
   "aria-label": `${t("delete")}: ${name}`,
@@ -95,10 +101,10 @@ const removal = (name: string) => ({
 export function Material(): VNode {
   useLayoutEffect(watchDecks, []);
   useLayoutEffect(watchPhones, []);
-  const [lesson, last] = [viewedId.value, imported.value];
+  const [lesson, last] = [viewedLessonId.value, lastImportedPdf.value];
   return (
     <>
-      <Uploading />
+      <UploadProgress />
       <p class="edit-note" role="status">
         {last && decks.value?.[last.deck] && (
           <span data-testid="slides-ready">{t("slidesReady", last.pages)}</span>
@@ -107,21 +113,21 @@ export function Material(): VNode {
       <details id="material" data-testid="material">
         <summary>{t("material")}</summary>
         <div class="managing">
-          <Chooser label={t("addSlides")} handle="add-slides" onFile={importPdf} />
+          <FileChooser label={t("addSlides")} handle="add-slides" onFile={importPdf} />
           <ul class="polls">
             {Object.entries(decks.value ?? {}).map(([tag, { name }]) => (
               <li key={tag}>
                 <bdi>{name}</bdi>
                 <Button
-                  {...removal(name)}
+                  {...makeRemoveProps(name)}
                   data-testid="remove-slides"
                   onPress={() => deleteDeck(tag, name, lesson)}
                 />
               </li>
             ))}
           </ul>
-          <OnPhones lesson={lesson} />
-          <Chooser label={t("handOutFiles")} handle="add-handout" onFile={handOut} />
+          <SlidesOnPhonesSwitch lesson={lesson} />
+          <FileChooser label={t("handOutFiles")} handle="add-handout" onFile={handOutFile} />
           <Button data-testid="add-link" onPress={() => askForLink(lesson)}>
             {t("handOutLink")}
           </Button>
@@ -135,14 +141,21 @@ export function Material(): VNode {
                   <bdi class="soft">{detailOf(one)}</bdi>
                 </span>
                 <Button
-                  {...removal(one.name)}
+                  {...makeRemoveProps(one.name)}
                   data-testid="remove-handout"
                   onPress={() => deleteHandout(one, lesson)}
                 />
               </li>
             ))}
           </ul>
-          <p class="soft">{t("materialLimits", MOST.slides, MOST.handouts, MOST.megabytes)}</p>
+          <p class="soft">
+            {t(
+              "materialLimits",
+              UPLOAD_LIMITS.slides,
+              UPLOAD_LIMITS.handouts,
+              UPLOAD_LIMITS.megabytes,
+            )}
+          </p>
         </div>
       </details>
     </>

@@ -2,10 +2,10 @@ import type { VNode } from "preact";
 import { useEffect, useId } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { classNames, loadClass } from "../classes/class-store";
-import { classKey } from "../model/names";
+import { hashClassName } from "../model/names";
 
 /** So many classes have a button. The field suggests all. */
-const RECENT = 6;
+const RECENT_CLASSES = 6;
 
 interface Props {
   label: string;
@@ -17,7 +17,7 @@ interface Props {
 /** The field `name` of a form: a known class, or a new one. */
 export function ClassField({ label, handle, name, onName }: Props): VNode {
   const list = useId();
-  const known = classNames.value.find((one) => classKey(one) === classKey(name));
+  const known = classNames.value.find((one) => hashClassName(one) === hashClassName(name));
   useEffect(() => {
     // Only to have it ready. Whoever needs the list reports a failure.
     if (known) loadClass(known).catch(() => undefined);
@@ -44,7 +44,7 @@ export function ClassField({ label, handle, name, onName }: Props): VNode {
         ))}
       </datalist>
       <div class="row" role="group" aria-label={t("startRecent")}>
-        {classNames.value.slice(0, RECENT).map((one) => (
+        {classNames.value.slice(0, RECENT_CLASSES).map((one) => (
           <button
             key={one}
             type="button"

@@ -3,28 +3,28 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { earlierRuns, hasBegun } from "../classes/runs";
-import { classKey } from "../model/names";
-import { lesson, online, state } from "../model/server";
-import { admittedName, isAdmitted } from "./pending";
+import { listPastRuns, hasBegun } from "../classes/runs";
+import { hashClassName } from "../model/names";
+import { lesson, onlineCount, state } from "../model/server";
+import { getAdmittedName, isAdmitted } from "./pending";
 import type { CodeChoice } from "./pending";
 
 /** False for a class that was only renamed, which has shut nobody out. */
-export const isVouchedFor = (): boolean => isAdmitted() || "_listed" in lesson.value.names;
+export const isAccessDecided = (): boolean => isAdmitted() || "_listed" in lesson.value.names;
 
 /** The classes whose phones may be inside. One without a name could be any. */
-function classesInside(): (string | undefined)[] {
-  const [{ run }, earlier] = [state.value, earlierRuns(state.value)];
+function listClassesInside(): (string | undefined)[] {
+  const [{ run }, earlier] = [state.value, listPastRuns(state.value)];
   const lastNamed = earlier.find(({ name }) => name)?.name;
   if (!run._name) return [hasBegun(state.value) ? "" : earlier[0]?.name, lastNamed];
-  return isVouchedFor() ? [run._name] : [run._name, admittedName() ?? lastNamed];
+  return isAccessDecided() ? [run._name] : [run._name, getAdmittedName() ?? lastNamed];
 }
 
 /** Without a name it is a plain restart, after which scripts and links go on working. */
 export function suggestCode(name: string, forSameClass: CodeChoice): CodeChoice {
   if (!name) return "same";
-  const another = classesInside().some(
-    (one) => one !== undefined && classKey(one) !== classKey(name),
+  const another = listClassesInside().some(
+    (one) => one !== undefined && hashClassName(one) !== hashClassName(name),
   );
   return another ? "shut" : forSameClass;
 }
@@ -34,7 +34,7 @@ export function CodeField({ suggested }: { suggested: CodeChoice }): VNode {
   const [chosen, choose] = useState<string | undefined>(undefined);
   const texts = {
     shut: [t("codeShut"), t("codeShutWhy")],
-    keep: [t("codeKeep"), t("codeKeepWhy", online.value)],
+    keep: [t("codeKeep"), t("codeKeepWhy", onlineCount.value)],
     same: [t("codeSame"), t("codeSameWhy")],
   };
   return (

@@ -1,7 +1,7 @@
 // What the start place reads of the class in progress. Votes change none of it.
 
 import { computed, signal } from "@preact/signals";
-import { earlier } from "../classes/class-store";
+import { pastRuns } from "../classes/class-store";
 import { isIdle } from "../classes/idle";
 import { hasBegun } from "../classes/runs";
 import { state } from "../model/server";
@@ -12,30 +12,30 @@ export const runId = computed(() => state.value.run.id);
 export const runName = computed(() => state.value.run._name);
 export const runDate = computed(() => state.value.run._date);
 export const runLesson = computed(() => state.value.lesson);
-export const begun = computed(() => hasBegun(state.value));
+export const runHasBegun = computed(() => hasBegun(state.value));
 
 /** Whether the class has finished or left, though nobody has ended it. */
-export const over = computed(() => {
+export const runIsOver = computed(() => {
   const { finale, _date } = state.value.run;
-  return begun.value && (finale ?? (_date === null || isIdle.value));
+  return runHasBegun.value && (finale ?? (_date === null || isIdle.value));
 });
 
 /** The class that was here last. It keeps its name for a second lesson. */
-export const lastName = computed(
-  () => runName.value || (begun.value ? "" : (earlier.value[0]?.name ?? "")),
+export const lastClassName = computed(
+  () => runName.value || (runHasBegun.value ? "" : (pastRuns.value[0]?.name ?? "")),
 );
 
 /**
  * The class that the teacher has typed or picked, but not started yet. It is not tied to a run,
  * since choosing a lesson and ending a class both replace the run with an empty one.
  */
-export const typedName = signal<string | undefined>(undefined);
+export const typedClassName = signal<string | undefined>(undefined);
 
 /** The lesson that she chose under Start before she ended a class, whose results she now sees. */
 export const plannedLesson = signal<string | undefined>(undefined);
 
 /** Resolves once another run is in progress. The state may lag behind a reply. */
-export async function runAfter(id: string): Promise<void> {
+export async function waitForNextRun(id: string): Promise<void> {
   let stop: (() => void) | undefined;
   await new Promise<void>((resolve) => (stop = runId.subscribe((now) => now !== id && resolve())));
   stop?.();

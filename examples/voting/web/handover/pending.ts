@@ -9,16 +9,16 @@ import type { Signal } from "@preact/signals";
 import { newCode } from "/ftweb/door.js";
 import { explain } from "/lib/words.js";
 import { sendList } from "../classes/class-store";
-import { hasBegun, waitingRuns } from "../classes/runs";
+import { hasBegun, listUnsavedRuns } from "../classes/runs";
 import { connection, state, status } from "../model/server";
-import { warn } from "../ui/notice";
+import { showNotice } from "../ui/notice";
 
 /** How long the teacher waits for the new code before the class goes on without it. */
-const PATIENCE_MS = 20_000;
+const CODE_WAIT_MS = 20_000;
 
 export type CodeChoice = "shut" | "keep" | "same";
 
-interface OwedCode {
+interface PendingCode {
   keep: boolean;
   /** The run that has to go first. */
   after: string;
@@ -28,7 +28,7 @@ interface OwedCode {
 }
 
 /** A signal that outlasts a reload. */
-function stored<Value>(key: string): Signal<Value | null> {
+function createSessionSignal<Value>(key: string): Signal<Value | null> {
   const kept = signal<Value | null>(null);
   try {
     kept.value = JSON.parse(sessionStorage.getItem(key) ?? "null") as Value | null;
@@ -39,39 +39,41 @@ function stored<Value>(key: string): Signal<Value | null> {
   return kept;
 }
 
-export const owedCode = stored<OwedCode>("voting.code");
+export const pendingCode = createSessionSignal<PendingCode>("voting.code");
 
 /** The class for which the teacher last chose a join code, and whether its list is still to be tried. */
-const admitted = stored<{ run: string; name: string; due: boolean }>("voting.list");
+const admittedClass = createSessionSignal<{ run: string; name: string; due: boolean }>(
+  "voting.list",
+);
 
 let [changing, listing] = [false, false];
 
-export const isShuttingOut = (): boolean => owedCode.value?.keep === false;
+export const isShuttingOut = (): boolean => pendingCode.value?.keep === false;
 
 /** The name under which this page started the run in progress. */
-export const admittedName = (): string | undefined =>
-  admitted.value?.run === state.value.run.id ? admitted.value.name : undefined;
+export const getAdmittedName = (): string | undefined =>
+  admittedClass.value?.run === state.value.run.id ? admittedClass.value.name : undefined;
 
 /** Whether the teacher has decided which phones may stay for the class in progress. */
-export const isAdmitted = (): boolean => admittedName() === state.value.run._name;
+export const isAdmitted = (): boolean => getAdmittedName() === state.value.run._name;
 
-export const isListDue = (): boolean => isAdmitted() && admitted.value?.due === true;
+export const isListPending = (): boolean => isAdmitted() && admittedClass.value?.due === true;
 
-export function oweList(run: string, name: string): void {
-  admitted.value = { run, name, due: name !== "" };
-  settle();
+export function scheduleList(run: string, name: string): void {
+  admittedClass.value = { run, name, due: name !== "" };
+  advanceHandover();
 }
 
 /** Resolves once the new code is there, or cannot be expected soon. */
-export async function oweCode(choice: CodeChoice, after = ""): Promise<void> {
+export async function scheduleCodeChange(choice: CodeChoice, after = ""): Promise<void> {
   if (choice === "same") return;
   // A class that is still to be shut out stays so.
-  owedCode.value = { keep: choice === "keep" && !isShuttingOut(), after, since: Date.now() };
+  pendingCode.value = { keep: choice === "keep" && !isShuttingOut(), after, since: Date.now() };
   const before = connection.joinCode;
-  settle();
+  advanceHandover();
   let stop: (() => void) | undefined;
   await new Promise<void>((resolve) => {
-    setTimeout(resolve, PATIENCE_MS);
+    setTimeout(resolve, CODE_WAIT_MS);
     stop = connection.onStatus(({ bridges }) => {
       if (connection.joinCode !== before || bridges.length === 0) resolve();
     });
@@ -79,57 +81,58 @@ export async function oweCode(choice: CodeChoice, after = ""): Promise<void> {
   stop?.();
 }
 
-export function forgetCode(): void {
-  if (isShuttingOut()) admitted.value = null; // the earlier class stays in, so it must not get the list
-  owedCode.value = null;
+export function cancelCodeChange(): void {
+  if (isShuttingOut()) admittedClass.value = null; // the earlier class stays in, so it must not get the list
+  pendingCode.value = null;
 }
 
 /** Changes the join code that is owed, whatever is still in the state. */
-export async function payCode(): Promise<void> {
-  if (!owedCode.value || changing) return;
-  owedCode.value = { ...owedCode.value, replaces: connection.joinCode };
+export async function changeCodeNow(): Promise<void> {
+  if (!pendingCode.value || changing) return;
+  pendingCode.value = { ...pendingCode.value, replaces: connection.joinCode };
   changing = true;
   try {
-    await newCode(connection, { keep: owedCode.value.keep });
+    await newCode(connection, { keep: pendingCode.value.keep });
   } catch (error) {
-    forgetCode();
+    cancelCodeChange();
     throw error;
   } finally {
     changing = false;
   }
-  settle();
+  advanceHandover();
 }
 
-function isCodeDue({ keep, after, since }: OwedCode): boolean {
+function canChangeCode({ keep, after, since }: PendingCode): boolean {
   const now = state.value;
   // By now the next class may be inside, on the old code. Only the teacher knows.
-  const late = !keep && Date.now() - since > PATIENCE_MS && hasBegun(now);
+  const late = !keep && Date.now() - since > CODE_WAIT_MS && hasBegun(now);
   return (
     !late &&
     now.run.id !== after &&
-    waitingRuns(now).length === 0 &&
+    listUnsavedRuns(now).length === 0 &&
     status.value.bridges.length > 0
   );
 }
 
-async function payList(): Promise<void> {
-  const owed = admitted.value;
+async function sendPendingList(): Promise<void> {
+  const owed = admittedClass.value;
   listing = true;
   await sendList().catch(() => undefined); // the start place then offers to try again
   listing = false;
-  if (owed && owed === admitted.value) admitted.value = { ...owed, due: false };
-  settle();
+  if (owed && owed === admittedClass.value) admittedClass.value = { ...owed, due: false };
+  advanceHandover();
 }
 
-function settle(): void {
-  const code = owedCode.value;
+function advanceHandover(): void {
+  const code = pendingCode.value;
   if (code?.replaces && connection.joinCode && code.replaces !== connection.joinCode)
-    owedCode.value = null;
-  else if (code && isCodeDue(code)) payCode().catch((error) => warn(explain(error)));
-  if (isListDue() && !isShuttingOut() && !listing) void payList();
+    pendingCode.value = null;
+  else if (code && canChangeCode(code))
+    changeCodeNow().catch((error) => showNotice(explain(error)));
+  if (isListPending() && !isShuttingOut() && !listing) void sendPendingList();
 }
 
-export function watchOwed(): void {
-  connection.onState(settle);
-  connection.onStatus(settle);
+export function watchHandover(): void {
+  connection.onState(advanceHandover);
+  connection.onStatus(advanceHandover);
 }

@@ -6,14 +6,14 @@ import { signal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
 import type { Note, Report } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
-import { seal } from "../model/drafts";
-import { MOST } from "../model/fields";
+import { sealDraft } from "../model/drafts";
+import { QUESTION_LIMITS } from "../model/fields";
 import { sealFlag } from "../model/flags";
-import { questionsOf } from "../model/lessons";
-import { newTag, send, state } from "../model/server";
-import { pace, sendPaced } from "../model/throttle";
-import { blocksOf } from "./blocks";
-import type { Block, Codes } from "./blocks";
+import { listQuestions } from "../model/lessons";
+import { createTag, send, state } from "../model/server";
+import { waitForTurn, sendThrottled } from "../model/throttle";
+import { groupIntoBlocks } from "./blocks";
+import type { Block, NoteCodes } from "./blocks";
 import { LESSON_QUESTIONS } from "./pairing";
 
 /** This leaves room for the number of a part. */
@@ -24,7 +24,7 @@ const LAG_MS = 10_000;
 /** The server's reasons for which no further question would be taken either. */
 const FULL = new Set(["no_room", "state_too_large", "unknown_lesson"]);
 
-export interface Outcome {
+export interface ImportOutcome {
   report: Report;
   lessons: string[];
   blocks: Signal<Block[]>;
@@ -34,13 +34,13 @@ export interface Outcome {
   replaced?: true;
 }
 
-export const reason = ({ code, values }: Note): string => t(`read_${code}`, ...values);
+export const describeNote = ({ code, values }: Note): string => t(`read_${code}`, ...values);
 
-export const roomIn = (lesson: string): number =>
-  LESSON_QUESTIONS - questionsOf(state.value, lesson).filter(([, { page }]) => !page).length;
+export const countFreePlaces = (lesson: string): number =>
+  LESSON_QUESTIONS - listQuestions(state.value, lesson).filter(([, { page }]) => !page).length;
 
 /** Waits for the state, which lags behind replies. It may never pass, if another page interferes. */
-export async function seen(test: (now: VotingState) => unknown): Promise<void> {
+export async function waitForState(test: (now: VotingState) => unknown): Promise<void> {
   let stop: (() => void) | undefined;
   await new Promise<void>((resolve) => {
     setTimeout(resolve, LAG_MS);
@@ -50,47 +50,47 @@ export async function seen(test: (now: VotingState) => unknown): Promise<void> {
 }
 
 async function createLesson(title: string): Promise<string> {
-  const tag = newTag();
-  await sendPaced("create_lesson", { tag, title });
+  const tag = createTag();
+  await sendThrottled("create_lesson", { tag, title });
   return `l${tag}`;
 }
 
-export const stemOf = (file: string): string => file.replace(/^.*\/|\.\w+$/g, "");
+export const getFileStem = (file: string): string => file.replace(/^.*\/|\.\w+$/g, "");
 
 /** `part` counts from 0. */
-function partTitle(title: string, part: number, parts: number): string {
+function buildPartTitle(title: string, part: number, parts: number): string {
   const name = Array.from(title);
-  if (parts === 1 && name.length <= MOST.title) return title;
+  if (parts === 1 && name.length <= QUESTION_LIMITS.title) return title;
   const short = name.slice(0, TITLE_CHARS).join("") + (name.length > TITLE_CHARS ? "…" : "");
   return parts > 1 ? `${short} ${part + 1}/${parts}` : short;
 }
 
-interface Prepared {
+interface SealedBlock {
   block: Block;
   members: { tag: string; flag: string | null };
 }
 
 /** A picture that cannot be used does not cost its question. */
-export async function prepare(block: Block): Promise<Prepared> {
+export async function sealBlock(block: Block): Promise<SealedBlock> {
   const draft = block.draft as Draft;
-  const { members } = await seal(draft).catch((error) => {
+  const { members } = await sealDraft(draft).catch((error) => {
     block.why = `${block.why} ${explain(error)}`.trim();
-    return seal({ ...draft, picture: undefined });
+    return sealDraft({ ...draft, picture: undefined });
   });
-  return { block, members: { ...members, tag: newTag(), flag: await sealFlag(block.why) } };
+  return { block, members: { ...members, tag: createTag(), flag: await sealFlag(block.why) } };
 }
 
 /** Halves a batch that is too large, or that has a question which the server refuses. */
-async function addBatch(lesson_id: string, batch: Prepared[]): Promise<void> {
+async function addBatch(lesson_id: string, batch: SealedBlock[]): Promise<void> {
   const questions = batch.map(({ members }) => members);
   const only = batch.length === 1 ? batch[0] : undefined;
   if (only || new TextEncoder().encode(JSON.stringify(questions)).length <= BATCH_BYTES) {
     try {
-      await sendPaced("add_polls", { lesson_id, questions });
+      await sendThrottled("add_polls", { lesson_id, questions });
       return batch.forEach(({ block, members }) => (block.id = `p${members.tag}`));
     } catch (error) {
       if (FULL.has((error as { code: string }).code)) throw error;
-      if (only) return skip(only.block, explain(error));
+      if (only) return skipBlock(only.block, explain(error));
     }
   }
   const half = Math.ceil(batch.length / 2);
@@ -98,7 +98,7 @@ async function addBatch(lesson_id: string, batch: Prepared[]): Promise<void> {
   await addBatch(lesson_id, batch.slice(half));
 }
 
-export function skip(block: Block, why: string): void {
+export function skipBlock(block: Block, why: string): void {
   block.fate = "skipped";
   block.why = why;
 }
@@ -106,19 +106,22 @@ export function skip(block: Block, why: string): void {
 /** `advance` is called for each question, and returns false to stop. */
 export async function addLessons(
   report: Report,
-  codes: Codes,
+  codes: NoteCodes,
   advance: () => boolean,
-): Promise<Outcome> {
-  const blocks = blocksOf(report, codes, reason);
-  const outcome: Outcome = { report, lessons: [], blocks: signal(blocks) };
+): Promise<ImportOutcome> {
+  const blocks = groupIntoBlocks(report, codes, describeNote);
+  const outcome: ImportOutcome = { report, lessons: [], blocks: signal(blocks) };
   const questions = blocks.filter(({ draft }) => draft);
   const parts = Math.ceil(questions.length / LESSON_QUESTIONS);
   const stop = (error: unknown): void => void (outcome.stopped ??= explain(error));
 
-  async function addLesson(part: number, batch: Prepared[]): Promise<void> {
-    const [tag, title] = [newTag(), partTitle(report.title || stemOf(report.file), part, parts)];
+  async function addLesson(part: number, batch: SealedBlock[]): Promise<void> {
+    const [tag, title] = [
+      createTag(),
+      buildPartTitle(report.title || getFileStem(report.file), part, parts),
+    ];
     const lesson_id = `l${tag}`;
-    await pace();
+    await waitForTurn();
     // Requests keep their order, so the questions need not wait for the lesson's reply.
     const created = send("create_lesson", { tag, title }).catch(stop);
     await Promise.all([created, addBatch(lesson_id, batch).catch(stop)]);
@@ -129,11 +132,11 @@ export async function addLessons(
   // The next lesson is sealed while the server takes this one.
   let sent = Promise.resolve();
   for (let part = 0; part < parts; part++) {
-    const sealing: Promise<Prepared | void>[] = [];
+    const sealing: Promise<SealedBlock | void>[] = [];
     for (const block of questions.slice(part * LESSON_QUESTIONS, (part + 1) * LESSON_QUESTIONS)) {
       if (!advance()) outcome.stopped ??= "";
       if (outcome.stopped !== undefined) break;
-      sealing.push(prepare(block).catch(stop));
+      sealing.push(sealBlock(block).catch(stop));
       if (block.draft?.picture) await sealing.at(-1); // each takes much memory
     }
     const batch = (await Promise.all(sealing)).flatMap((one) => one ?? []);
@@ -143,19 +146,20 @@ export async function addLessons(
   }
   await sent;
   for (const block of questions) {
-    if (!block.id && block.fate === "question") skip(block, t("readNotImported"));
+    if (!block.id && block.fate === "question") skipBlock(block, t("readNotImported"));
   }
   return outcome;
 }
 
 /** Adds further parts to the lessons of a file, and numbers them all anew. */
-export async function grow(lessons: string[], name: string, parts: number): Promise<string[]> {
+export async function addParts(lessons: string[], name: string, parts: number): Promise<string[]> {
   const all = [...lessons];
   if (parts <= all.length) return all;
-  while (all.length < parts) all.push(await createLesson(partTitle(name, all.length, parts)));
+  while (all.length < parts) all.push(await createLesson(buildPartTitle(name, all.length, parts)));
   for (const [at, lesson_id] of lessons.entries()) {
-    if (state.value.lessons[lesson_id]?._title !== partTitle(name, at, lessons.length)) continue;
-    await sendPaced("rename_lesson", { lesson_id, title: partTitle(name, at, parts) });
+    if (state.value.lessons[lesson_id]?._title !== buildPartTitle(name, at, lessons.length))
+      continue;
+    await sendThrottled("rename_lesson", { lesson_id, title: buildPartTitle(name, at, parts) });
   }
   return all;
 }

@@ -4,70 +4,86 @@
 
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
-import { opened, openQuestion, turnTo } from "../authoring/editor";
-import { correct, corrected } from "../authoring/saving";
-import { unsavedOf } from "../authoring/unsaved-drafts";
-import { seal, toDraft } from "../model/drafts";
-import { canBeQuiz, isQuiz, MOST } from "../model/fields";
-import type { Edited } from "../model/fields";
+import { openedDraft, openQuestion, switchToLesson } from "../authoring/editor";
+import { updateQuestion, correctedIds } from "../authoring/saving";
+import { findUnsavedDraft } from "../authoring/unsaved-drafts";
+import { sealDraft, toDraft } from "../model/drafts";
+import { canBeQuiz, isQuiz, QUESTION_LIMITS } from "../model/fields";
+import type { EditedDraft } from "../model/fields";
 import { clearFlags, sealFlag } from "../model/flags";
 import { loadReader } from "../model/question-reader";
 import { state } from "../model/server";
-import { sendPaced } from "../model/throttle";
-import { tooLong } from "../ui/text";
-import { grow, prepare, reason, roomIn, seen, skip, stemOf } from "./add-lessons";
-import type { Outcome } from "./add-lessons";
-import { blocksOf, ownLines } from "./blocks";
+import { sendThrottled } from "../model/throttle";
+import { describeExcessLength } from "../ui/text";
+import {
+  addParts,
+  sealBlock,
+  describeNote,
+  countFreePlaces,
+  waitForState,
+  skipBlock,
+  getFileStem,
+} from "./add-lessons";
+import type { ImportOutcome } from "./add-lessons";
+import { groupIntoBlocks, listOwnLines } from "./blocks";
 import type { Block } from "./blocks";
 
-export const lessonOf = (id = ""): string =>
+export const findLessonId = (id = ""): string =>
   Object.entries(state.value.lessons).find(([, { _order }]) => _order.includes(id))?.[0] ?? "";
 
-export const storedOf = ({ id = "" }: { id?: string }): Question | undefined =>
+export const getStoredQuestion = ({ id = "" }: { id?: string }): Question | undefined =>
   state.value._questions[id];
 
 /** Options that were mixed once stay so, since votes go by their places. */
-function mixedAs(stored: Question, draft: Edited): Edited {
+function keepShuffledOrder(stored: Question, draft: EditedDraft): EditedDraft {
   const kept = stored.options.map((text) => draft.options.find((one) => one.text === text));
   const others = draft.options.filter((one) => !kept.includes(one));
   return { ...draft, options: [...kept.flatMap((one) => one ?? others.shift() ?? []), ...others] };
 }
 
 /** Resolves to the id that the question has now, or to "" if the teacher keeps it for its votes. */
-export async function rewrite(id: string, draft: Edited, flag: string | null): Promise<string> {
-  const [stored, lesson] = [storedOf({ id }), lessonOf(id)];
-  const sealed = await seal(
-    draft.shuffled && stored?.shuffled ? mixedAs(stored, draft) : draft,
+export async function rewriteQuestion(
+  id: string,
+  draft: EditedDraft,
+  flag: string | null,
+): Promise<string> {
+  const [stored, lesson] = [getStoredQuestion({ id }), findLessonId(id)];
+  const sealed = await sealDraft(
+    draft.shuffled && stored?.shuffled ? keepShuffledOrder(stored, draft) : draft,
     stored,
   );
-  const now = await correct(id, lesson, { ...sealed, members: { ...sealed.members, flag } });
+  const now = await updateQuestion(id, lesson, { ...sealed, members: { ...sealed.members, flag } });
   // Saving the form would bring the old question back.
-  if (now && opened.value.id === id && !unsavedOf(id)) turnTo(lesson);
+  if (now && openedDraft.value.id === id && !findUnsavedDraft(id)) switchToLesson(lesson);
   return now;
 }
 
 let changing: Promise<unknown> = Promise.resolve();
 
 /** Each change builds on the one before. The flag stays, since another tick may follow. */
-export function change(block: Block, changed: (draft: Edited) => Edited): Promise<void> {
+export function changeBlock(
+  block: Block,
+  changed: (draft: EditedDraft) => EditedDraft,
+): Promise<void> {
   async function work(): Promise<void> {
-    const [{ id = "" }, stored] = [block, storedOf(block)];
+    const [{ id = "" }, stored] = [block, getStoredQuestion(block)];
     if (!stored) return;
     const draft = await toDraft(stored);
     const now =
-      !same(draft, changed(draft)) && (await rewrite(id, changed(draft), stored._flag ?? null));
+      !same(draft, changed(draft)) &&
+      (await rewriteQuestion(id, changed(draft), stored._flag ?? null));
     if (!now) return;
     block.id = now;
-    await seen(({ _questions }) => _questions[id] !== stored);
+    await waitForState(({ _questions }) => _questions[id] !== stored);
   }
   return (changing = changing.then(work, work));
 }
 
 /** A tick that is still on its way would bring the flag back. */
-export const confirm = (ids: string[]): Promise<void> =>
+export const confirmFlags = (ids: string[]): Promise<void> =>
   Promise.allSettled([changing]).then(() => clearFlags(ids));
 
-export function ticked(draft: Edited, text: string, right: boolean): Edited {
+export function setOptionRight(draft: EditedDraft, text: string, right: boolean): EditedDraft {
   const options = draft.options.map((one) => ({
     ...one,
     right: one.text === text ? right : one.right && draft.kind === "multiple",
@@ -76,41 +92,49 @@ export function ticked(draft: Edited, text: string, right: boolean): Edited {
 }
 
 /** Behind the question before it. If that lesson is full, in the file's next one that has room. */
-async function insert(outcome: Outcome, block: Block, earlier: Block[]): Promise<void> {
-  const { members } = await prepare(block);
+async function insertQuestion(
+  outcome: ImportOutcome,
+  block: Block,
+  earlier: Block[],
+): Promise<void> {
+  const { members } = await sealBlock(block);
   const { report, lessons } = outcome;
-  const after = earlier.reduce((last, { id = "" }) => (storedOf({ id }) ? id : last), "");
+  const after = earlier.reduce((last, { id = "" }) => (getStoredQuestion({ id }) ? id : last), "");
   let lesson_id = lessons
-    .slice(Math.max(0, lessons.indexOf(lessonOf(after))))
-    .find((id) => id in state.value.lessons && roomIn(id) > 0);
+    .slice(Math.max(0, lessons.indexOf(findLessonId(after))))
+    .find((id) => id in state.value.lessons && countFreePlaces(id) > 0);
   if (!lesson_id) {
-    outcome.lessons = await grow(lessons, report.title || stemOf(report.file), lessons.length + 1);
+    outcome.lessons = await addParts(
+      lessons,
+      report.title || getFileStem(report.file),
+      lessons.length + 1,
+    );
     lesson_id = outcome.lessons.at(-1) ?? "";
   }
   const at = (state.value.lessons[lesson_id]?._order.indexOf(after) ?? -1) + 1;
-  await sendPaced("add_polls", { lesson_id, questions: [members], at });
-  corrected.add((block.id = `p${members.tag}`));
-  await seen(() => storedOf(block));
+  await sendThrottled("add_polls", { lesson_id, questions: [members], at });
+  correctedIds.add((block.id = `p${members.tag}`));
+  await waitForState(() => getStoredQuestion(block));
 }
 
 /** Puts `made` in the place of `block`. Their first question takes that of the block's. */
-async function exchange(outcome: Outcome, block: Block, made: Block[]): Promise<void> {
+async function replaceBlock(outcome: ImportOutcome, block: Block, made: Block[]): Promise<void> {
   const earlier = outcome.blocks.value.slice(0, outcome.blocks.value.indexOf(block));
   const [first, ...further] = made.filter(({ draft }) => draft);
   if (!first?.draft) return;
-  if (!block.id || !storedOf(block)) await insert(outcome, first, earlier);
-  else first.id = await rewrite(block.id, first.draft, await sealFlag(first.why));
+  if (!block.id || !getStoredQuestion(block)) await insertQuestion(outcome, first, earlier);
+  else first.id = await rewriteQuestion(block.id, first.draft, await sealFlag(first.why));
   if (!first.id) return;
-  await seen(() => storedOf(first));
+  await waitForState(() => getStoredQuestion(first));
   for (const one of further) {
-    await insert(outcome, one, made).catch((error) => skip(one, explain(error)));
+    await insertQuestion(outcome, one, made).catch((error) => skipBlock(one, explain(error)));
   }
-  for (const one of made) one.mended = block.mended ?? block;
+  for (const one of made) one.original = block.original ?? block;
   outcome.blocks.value = outcome.blocks.value.flatMap((one) => (one === block ? made : [one]));
 }
 
 /** The lines may not show a picture, a key elsewhere in the file, or what was set in the form. */
-function completed(draft: Draft, old: Edited): Edited {
+function fillFromOld(draft: Draft, old: EditedDraft): EditedDraft {
   const { picture, shared, seconds, explanation, weight, shuffled } = old;
   const given = Object.entries(draft).filter(([, value]) => value !== undefined);
   const kept = { seconds, explanation, ...(!draft.picture && { picture, shared }) };
@@ -124,19 +148,23 @@ function completed(draft: Draft, old: Edited): Edited {
   return { ...whole, kind: old.kind, partial: old.partial, options };
 }
 
-export async function readAgain(outcome: Outcome, block: Block, text: string): Promise<void> {
+export async function rereadBlock(
+  outcome: ImportOutcome,
+  block: Block,
+  text: string,
+): Promise<void> {
   const reader = await loadReader();
   const [report] = await reader.readQuestions([new File([text], outcome.report.file)]);
-  const [first, stored] = [report?.questions[0], storedOf(block)];
+  const [first, stored] = [report?.questions[0], getStoredQuestion(block)];
   if (!report || !first) {
     const notes = report?.notes.filter(({ code }) => code !== "ignored") ?? [];
-    throw new Error(notes.map(reason).join(" "));
+    throw new Error(notes.map(describeNote).join(" "));
   }
   first.notes = first.notes.filter(({ code }) => code !== "gap"); // a block begins at any number
-  const made = blocksOf(report, reader, reason);
+  const made = groupIntoBlocks(report, reader, describeNote);
   const own = made.find(({ draft }) => draft) as Block;
   if (stored) {
-    own.draft = completed(first.draft, await toDraft(stored));
+    own.draft = fillFromOld(first.draft, await toDraft(stored));
     // The old key may not fit the new words, and one that is gone must not go unseen.
     if (stored.commitment && !isQuiz(first.draft)) {
       own.why = isQuiz(own.draft) ? t("reviewKeyKept") : own.why || t("read_noAnswer");
@@ -144,18 +172,18 @@ export async function readAgain(outcome: Outcome, block: Block, text: string): P
   }
   for (const one of made.flatMap((part) => [part, ...part.lines])) one.line += block.line - 1;
   for (const one of made) one.doubted = undefined;
-  const edited = new Set(ownLines(block));
+  const edited = new Set(listOwnLines(block));
   own.lines.push(...block.lines.filter((one) => !edited.has(one)));
-  await exchange(outcome, block, made);
+  await replaceBlock(outcome, block, made);
 }
 
 /** The lines may hold the answer, so the question is flagged until it is saved in the form. */
 export async function makeQuestion(
-  outcome: Outcome,
+  outcome: ImportOutcome,
   block: Block,
   question: string,
 ): Promise<void> {
-  const problem = tooLong(question, MOST.question);
+  const problem = describeExcessLength(question, QUESTION_LIMITS.question);
   if (problem) throw new Error(problem);
   const draft: Draft = { kind: "text", question, options: [] };
   const made: Block = {
@@ -165,6 +193,6 @@ export async function makeQuestion(
     why: t("read_noOptions"),
     draft,
   };
-  await exchange(outcome, block, [made]);
-  if (made.id) await openQuestion(made.id, lessonOf(made.id));
+  await replaceBlock(outcome, block, [made]);
+  if (made.id) await openQuestion(made.id, findLessonId(made.id));
 }

@@ -8,44 +8,44 @@ import { deleteQuestion } from "../authoring/deleting";
 import { openQuestion } from "../authoring/editor";
 import { toDraft } from "../model/drafts";
 import { canBeQuiz } from "../model/fields";
-import { flagOf } from "../model/flags";
-import { titleOf } from "../model/lessons";
+import { getFlag } from "../model/flags";
+import { getLessonTitle } from "../model/lessons";
 import { state } from "../model/server";
 import { Button, Problems, Switch } from "../ui/controls";
-import { Rich } from "../ui/text";
-import type { Outcome } from "./add-lessons";
+import { RichText } from "../ui/text";
+import type { ImportOutcome } from "./add-lessons";
 import {
-  change,
-  confirm,
-  lessonOf,
+  changeBlock,
+  confirmFlags,
+  findLessonId,
   makeQuestion,
-  readAgain,
-  storedOf,
-  ticked,
+  rereadBlock,
+  getStoredQuestion,
+  setOptionRight,
 } from "./block-edits";
-import { textOf } from "./blocks";
+import { getBlockText } from "./blocks";
 import type { Block } from "./blocks";
-import { placed } from "./report";
+import { addLineNumbers } from "./report";
 
 /** A line may hold a whole picture, and a damaged file may be one block. */
 const SHOWN = { chars: 2000, lines: 200 };
 
 /** Without an outcome, as after a reload, there is only the question. */
-export interface Row {
+export interface ReviewRow {
   block: Block;
-  outcome?: Outcome;
+  outcome?: ImportOutcome;
 }
 
-export function BlockRow({ block, outcome, named }: Row & { named: boolean }): VNode {
+export function BlockRow({ block, outcome, named }: ReviewRow & { named: boolean }): VNode {
   const [element, editing] = [useRef<HTMLLIElement>(null), useSignal(block.typed !== undefined)];
   const id = useSignal(block.id ?? "");
-  const stored = useComputed(() => storedOf({ id: id.value })).value;
-  const flag = useComputed(() => flagOf(id.value)).value;
-  const lesson = useComputed(() => titleOf(state.value.lessons[lessonOf(id.value)]));
+  const stored = useComputed(() => getStoredQuestion({ id: id.value })).value;
+  const flag = useComputed(() => getFlag(id.value)).value;
+  const lesson = useComputed(() => getLessonTitle(state.value.lessons[findLessonId(id.value)]));
   const { format = "", file, table } = outcome?.report ?? {};
   const standing = stored ? t(`${stored.kind}Kind`) : t("reviewDeleted");
   const why = block.id ? flag || standing : block.why || t(`fate_${block.fate}`);
-  const text = () => (table ? textOf(block).replace(/ \| /g, "\n") : textOf(block));
+  const text = () => (table ? getBlockText(block).replace(/ \| /g, "\n") : getBlockText(block));
   const edit = (typed?: string) => {
     block.typed = typed;
     editing.value = typed !== undefined;
@@ -55,10 +55,10 @@ export function BlockRow({ block, outcome, named }: Row & { named: boolean }): V
     element.current?.focus({ preventScroll: true });
     return work();
   };
-  const save = (changed: Parameters<typeof change>[1]) =>
-    change(block, changed).then(() => (id.value = block.id ?? ""));
+  const save = (changed: Parameters<typeof changeBlock>[1]) =>
+    changeBlock(block, changed).then(() => (id.value = block.id ?? ""));
   const hasLines = outcome && block.lines.length > 0;
-  const isText = !(table || /XML|QTI/.test(format)) || block.mended;
+  const isText = !(table || /XML|QTI/.test(format)) || block.original;
 
   return (
     <li
@@ -72,7 +72,7 @@ export function BlockRow({ block, outcome, named }: Row & { named: boolean }): V
         <p class="block-why">
           {named && <bdi>{file}: </bdi>}
           {block.lines[0]?.file && <bdi>{block.lines[0].file}: </bdi>}
-          {block.lines[0]?.file ? why : placed(format, block.doubted ?? block.line, why)}
+          {block.lines[0]?.file ? why : addLineNumbers(format, block.doubted ?? block.line, why)}
           {stored && outcome?.lessons[1] && (
             <>
               {" "}
@@ -81,14 +81,18 @@ export function BlockRow({ block, outcome, named }: Row & { named: boolean }): V
           )}
         </p>
         <div class="block-sides">
-          {editing.value ? <Typing block={block} /> : hasLines && <Lines block={block} />}
-          {stored && <Result stored={stored} save={save} />}
+          {editing.value ? (
+            <SourceEditor block={block} />
+          ) : (
+            hasLines && <SourceLines block={block} />
+          )}
+          {stored && <StoredQuestion stored={stored} save={save} />}
         </div>
         {outcome && editing.value ? (
           <div class="row" key="editing">
             <Button
               data-testid="read-again"
-              onPress={() => readAgain(outcome, block, block.typed ?? "")}
+              onPress={() => rereadBlock(outcome, block, block.typed ?? "")}
             >
               {t("reviewRead")}
             </Button>
@@ -99,7 +103,7 @@ export function BlockRow({ block, outcome, named }: Row & { named: boolean }): V
         ) : (
           <div class="row" key="looking">
             {flag && (
-              <Button data-testid="confirm-flag" onPress={leaving(() => confirm([id.value]))}>
+              <Button data-testid="confirm-flag" onPress={leaving(() => confirmFlags([id.value]))}>
                 {t("reviewConfirm")}
               </Button>
             )}
@@ -122,7 +126,7 @@ export function BlockRow({ block, outcome, named }: Row & { named: boolean }): V
                 <Button
                   class="quiet"
                   data-testid={block.why ? "mend" : "open-block"}
-                  onPress={() => openQuestion(id.value, lessonOf(id.value))}
+                  onPress={() => openQuestion(id.value, findLessonId(id.value))}
                 >
                   {t("reviewOpen")}
                   {/* Scripts find this button by its question. */}
@@ -132,7 +136,7 @@ export function BlockRow({ block, outcome, named }: Row & { named: boolean }): V
                   class="quiet"
                   data-testid="delete-block"
                   onPress={() =>
-                    deleteQuestion(id.value, lessonOf(id.value)).then(() =>
+                    deleteQuestion(id.value, findLessonId(id.value)).then(() =>
                       element.current?.focus(),
                     )
                   }
@@ -148,7 +152,7 @@ export function BlockRow({ block, outcome, named }: Row & { named: boolean }): V
   );
 }
 
-const Lines = ({ block: { lines } }: { block: Block }): VNode => (
+const SourceLines = ({ block: { lines } }: { block: Block }): VNode => (
   <div class="block-lines" data-testid="source" dir="auto">
     {lines.slice(0, SHOWN.lines).map(({ line, text }) => (
       <p data-line={line}>
@@ -159,7 +163,7 @@ const Lines = ({ block: { lines } }: { block: Block }): VNode => (
   </div>
 );
 
-function Typing({ block }: { block: Block }): VNode {
+function SourceEditor({ block }: { block: Block }): VNode {
   const field = useRef<HTMLTextAreaElement>(null);
   useLayoutEffect(() => field.current?.focus({ preventScroll: true }), []);
   return (
@@ -184,7 +188,7 @@ interface ResultProps {
 }
 
 /** The question as the server has it, whoever has changed it. */
-function Result({ stored, save }: ResultProps): VNode {
+function StoredQuestion({ stored, save }: ResultProps): VNode {
   const { picture, ...rest } = stored;
   const [opened, setOpened] = useState<Draft | string>("");
   useLayoutEffect(() => {
@@ -213,24 +217,24 @@ function Result({ stored, save }: ResultProps): VNode {
   return (
     <div class="block-result" data-testid="result">
       <b>
-        <Rich text={question} />
+        <RichText text={question} />
       </b>
       {options.map(({ text, right, match }, at) =>
         canBeQuiz(kind) ? (
           <Switch
             on={right}
             data-testid="tick-right"
-            onSwitch={(on) => save((draft) => ticked(draft, text, on))}
+            onSwitch={(on) => save((draft) => setOptionRight(draft, text, on))}
           >
-            <Rich text={text} />
+            <RichText text={text} />
           </Switch>
         ) : (
           <p>
-            {at + 1}. <Rich text={text} />
+            {at + 1}. <RichText text={text} />
             {match && (
               <>
                 {" "}
-                ↔ <Rich text={match} />
+                ↔ <RichText text={match} />
               </>
             )}
           </p>
@@ -241,7 +245,7 @@ function Result({ stored, save }: ResultProps): VNode {
         ([name, text]) =>
           text && (
             <p class="small">
-              <span class="soft">{name}:</span> <Rich text={text} />
+              <span class="soft">{name}:</span> <RichText text={text} />
             </p>
           ),
       )}

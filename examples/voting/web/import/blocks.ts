@@ -17,18 +17,22 @@ export interface Block {
   draft?: Draft;
   id?: string;
   /** The block of the file that the teacher made it from. */
-  mended?: Block;
+  original?: Block;
   /** What the teacher has made of its lines, until they are read again. */
   typed?: string | undefined;
 }
 
-export interface Codes {
+export interface NoteCodes {
   FLAGS: readonly string[];
   SKIPS: readonly string[];
 }
 
 /** Each line, question and skip of the report is in one block. They are in the file's order. */
-export function blocksOf(report: Report, codes: Codes, say: (note: Note) => string): Block[] {
+export function groupIntoBlocks(
+  report: Report,
+  codes: NoteCodes,
+  say: (note: Note) => string,
+): Block[] {
   const blocks = report.questions.map(({ line, draft, notes }): Block => {
     const doubts = notes.filter(({ code }) => codes.FLAGS.includes(code));
     return {
@@ -69,7 +73,7 @@ export function blocksOf(report: Report, codes: Codes, say: (note: Note) => stri
 }
 
 /** A block's lines without those in a key elsewhere, which may be that of many questions. */
-export function ownLines({ lines }: Block): Accounted[] {
+export function listOwnLines({ lines }: Block): Accounted[] {
   const far = lines.findIndex(
     ({ fate, line }, at) => fate === "key" && line > (lines[at - 1]?.line ?? line) + 2,
   );
@@ -77,15 +81,15 @@ export function ownLines({ lines }: Block): Accounted[] {
 }
 
 /** With the blank lines, which the source does not list. */
-export function textOf(block: Block): string {
-  const own = ownLines(block);
+export function getBlockText(block: Block): string {
+  const own = listOwnLines(block);
   return own
     .map(({ line, text }, at) => (line > (own[at - 1]?.line ?? line) + 1 ? `\n${text}` : text))
     .join("\n");
 }
 
 /** 0 for a flagged block, 1 if skipped, 2 if unused, else -1. Mending does not move it in a list. */
-export function doubtOf(block: Block): number {
-  const { fate, why } = block.mended && doubtOf(block.mended) >= 0 ? block.mended : block;
+export function rankDoubt(block: Block): number {
+  const { fate, why } = block.original && rankDoubt(block.original) >= 0 ? block.original : block;
   return [why && "question", "skipped", "unused"].indexOf(fate);
 }

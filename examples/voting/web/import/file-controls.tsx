@@ -6,15 +6,15 @@ import { useLayoutEffect } from "preact/hooks";
 import { save } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { toDraft } from "../model/drafts";
-import { flagOf } from "../model/flags";
-import { questionsOf, titleOf } from "../model/lessons";
-import { viewedId } from "../model/place";
+import { getFlag } from "../model/flags";
+import { listQuestions, getLessonTitle } from "../model/lessons";
+import { viewedLessonId } from "../model/place";
 import { loadReader } from "../model/question-reader";
 import { state } from "../model/server";
 import { Button, useAttempt } from "../ui/controls";
-import { warn } from "../ui/notice";
+import { showNotice } from "../ui/notice";
 import { importFiles } from "./import-files";
-import { gathered } from "./report";
+import { groupNotes } from "./report";
 
 const EXPORTS = [
   { format: "md", name: "Markdown", handle: "export-lesson", type: "text/markdown" },
@@ -23,20 +23,23 @@ const EXPORTS = [
 ] as const;
 
 async function exportLesson({ format, type }: (typeof EXPORTS)[number]): Promise<void> {
-  const title = titleOf(state.value.lessons[viewedId.value]);
-  const all = questionsOf(state.value, viewedId.value);
+  const title = getLessonTitle(state.value.lessons[viewedLessonId.value]);
+  const all = listQuestions(state.value, viewedLessonId.value);
   const questions = all.filter(([, { page }]) => !page);
   const drafts = await Promise.all(questions.map(([, question]) => toDraft(question)));
   const { exportNotes, writeQuestions } = await loadReader();
   save(new Blob([await writeQuestions(format, title, drafts)], { type }), `${title}.${format}`);
-  const [pages, flagged] = [all.length - questions.length, all.filter(([id]) => flagOf(id)).length];
+  const [pages, flagged] = [
+    all.length - questions.length,
+    all.filter(([id]) => getFlag(id)).length,
+  ];
   const remarks = [
     pages > 0 && t("exportNoPages", pages),
     flagged > 0 && t("exportFlagged", flagged),
-    ...gathered(exportNotes(format, drafts)).map(([places, text]) => t("readItem", places, text)),
+    ...groupNotes(exportNotes(format, drafts)).map(([places, text]) => t("readItem", places, text)),
   ].filter(Boolean);
   if (remarks.length > 0)
-    warn(
+    showNotice(
       <div class="report">
         {remarks.map((one) => (
           <p>{one}</p>
@@ -52,7 +55,7 @@ function allowDrop(event: DragEvent): void {
 const isPicture = ({ type, name }: File) => type.startsWith("image/") || /\.hei[cf]$/i.test(name);
 
 /** Files may be dropped anywhere. But the editor takes a picture, and a dialog or the handouts any file. */
-function drop(event: DragEvent): void {
+function importDroppedFiles(event: DragEvent): void {
   const files = [...(event.dataTransfer?.files ?? [])];
   if (files.length === 0) return;
   event.preventDefault();
@@ -60,31 +63,31 @@ function drop(event: DragEvent): void {
   if (event.target instanceof Element && event.target.closest(takers)) return;
   event.stopPropagation();
   const items = [...(event.dataTransfer?.items ?? [])];
-  if (items.some((item) => item.webkitGetAsEntry()?.isDirectory)) warn(t("importFolder"));
+  if (items.some((item) => item.webkitGetAsEntry()?.isDirectory)) showNotice(t("importFolder"));
   else void importFiles(files);
 }
 
-function choose({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
+function importChosenFiles({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
   if (input.files?.length) void importFiles([...input.files]);
   input.value = "";
 }
 
-export function Files(): VNode {
+export function FileControls(): VNode {
   useLayoutEffect(() => {
     document.addEventListener("dragover", allowDrop);
-    document.addEventListener("drop", drop, true);
+    document.addEventListener("drop", importDroppedFiles, true);
     return () => {
       document.removeEventListener("dragover", allowDrop);
-      document.removeEventListener("drop", drop, true);
+      document.removeEventListener("drop", importDroppedFiles, true);
     };
   }, []);
   return (
     <>
       <label class="file-chooser">
         {t("importFiles")}
-        <input data-testid="import" type="file" multiple onChange={choose} />
+        <input data-testid="import" type="file" multiple onChange={importChosenFiles} />
       </label>
-      <Pasting />
+      <PasteBox />
       <fieldset class="row">
         <legend>{t("exportAs")}</legend>
         {EXPORTS.map((one) => (
@@ -98,18 +101,18 @@ export function Files(): VNode {
 }
 
 /** What is pasted into the empty box is imported at once. */
-function Pasting(): VNode {
+function PasteBox(): VNode {
   const text = useSignal("");
   const { busy, attempt } = useAttempt();
 
-  async function bring(): Promise<void> {
+  async function importText(): Promise<void> {
     if (await importFiles([new File([text.value], t("pastedText"))])) text.value = "";
   }
 
-  function type(event: InputEvent): void {
+  function handleInput(event: InputEvent): void {
     const wasEmpty = !text.value.trim();
     text.value = (event.target as HTMLTextAreaElement).value;
-    if (wasEmpty && event.inputType === "insertFromPaste") attempt(bring);
+    if (wasEmpty && event.inputType === "insertFromPaste") attempt(importText);
   }
 
   return (
@@ -122,10 +125,15 @@ function Pasting(): VNode {
           rows={3}
           dir="auto"
           value={text.value}
-          onInput={type}
+          onInput={handleInput}
         />
       </label>
-      <button class="plain" data-testid="import-pasted" {...busy} onClick={() => attempt(bring)}>
+      <button
+        class="plain"
+        data-testid="import-pasted"
+        {...busy}
+        onClick={() => attempt(importText)}
+      >
         {t("importPasted")}
       </button>
     </>

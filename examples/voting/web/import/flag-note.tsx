@@ -5,20 +5,20 @@ import { t } from "/lib/words.js";
 import { flags } from "../model/flags";
 import { goTo } from "../model/place";
 import { Button, Problems } from "../ui/controls";
-import { warn } from "../ui/notice";
-import { useSteady } from "../ui/stable-value";
-import type { Row } from "./block-row";
-import { isOfLatest, showLatest } from "./import-files";
+import { showNotice } from "../ui/notice";
+import { useStableDuringPress } from "../ui/stable-value";
+import type { ReviewRow } from "./block-row";
+import { isFromLatestImport, showLatestImport } from "./import-files";
 import { Review } from "./review";
 
 /** The source is there only until a reload or the next import. */
-function review(): void {
+function reviewFlags(): void {
   goTo("edit");
-  if (Object.keys(flags.value).every(isOfLatest)) return showLatest();
-  const rows = Object.entries(flags.value).map(([id, why]): Row => ({
+  if (Object.keys(flags.value).every(isFromLatestImport)) return showLatestImport();
+  const rows = Object.entries(flags.value).map(([id, why]): ReviewRow => ({
     block: { id, why, line: 0, lines: [], fate: "question" },
   }));
-  warn(
+  showNotice(
     <div class="report">
       <Problems>
         <Review rows={rows} />
@@ -28,12 +28,12 @@ function review(): void {
 }
 
 export function FlagNote({ handle = "today-flags" }: { handle?: string }): VNode | null {
-  const length = useSteady(Object.keys(flags.value).length);
+  const length = useStableDuringPress(Object.keys(flags.value).length);
   if (length === 0) return null;
   return (
     <p class="edit-note">
       {t("flagCount", length)}{" "}
-      <Button class="quiet" data-testid={handle} onPress={review}>
+      <Button class="quiet" data-testid={handle} onPress={reviewFlags}>
         {t("flagReview")}
       </Button>
     </p>

@@ -6,30 +6,30 @@ import { signal, untracked } from "@preact/signals";
 import type { VNode } from "preact";
 import type { Columns, Report } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
-import { corrected } from "../authoring/saving";
-import { lookAt } from "../handover/handover";
-import { votesIn } from "../model/lessons";
-import { chosenLesson, goTo, stageOnly, viewedId } from "../model/place";
+import { correctedIds } from "../authoring/saving";
+import { viewLesson } from "../handover/handover";
+import { countVotes } from "../model/lessons";
+import { chosenLesson, goTo, stageOnly, viewedLessonId } from "../model/place";
 import { loadReader } from "../model/question-reader";
 import type { Reader } from "../model/question-reader";
 import { send, state } from "../model/server";
-import { sendPaced } from "../model/throttle";
+import { sendThrottled } from "../model/throttle";
 import { Button, Problems } from "../ui/controls";
-import { dialog } from "../ui/dialog";
-import { notice, warn } from "../ui/notice";
-import { addLessons, seen } from "./add-lessons";
-import type { Outcome } from "./add-lessons";
-import type { Row } from "./block-row";
+import { showDialog } from "../ui/dialog";
+import { notice, showNotice } from "../ui/notice";
+import { addLessons, waitForState } from "./add-lessons";
+import type { ImportOutcome } from "./add-lessons";
+import type { ReviewRow } from "./block-row";
 import { ColumnPicker } from "./column-picker";
 import { importPdf, isPdf } from "./pdf";
-import { candidates, nameOf, replace } from "./replace-lessons";
+import { findReplaceableLessons, getCommonTitle, replaceLessons } from "./replace-lessons";
 import { FileReport } from "./report";
 import { Review } from "./review";
 
 interface Import {
   files: File[];
   reader: Reader;
-  outcomes: Outcome[];
+  outcomes: ImportOutcome[];
   /** What was wrong with PDFs among the files. */
   complaints: string[];
   /** The lessons that there were before, the one that the class was in, and the viewed one. */
@@ -40,51 +40,53 @@ interface Import {
 const PROGRESS_MS = 150;
 const progress = signal({ done: 0, total: 0 });
 /** Another notice may take the place of its report, and the teacher can come back to it. */
-const latest = signal<Import | undefined>(undefined);
+const latestImport = signal<Import | undefined>(undefined);
 let stopped = false;
 let queue: Promise<unknown> = Promise.resolve();
 
 /** One import waits for the other, so that none is lost. */
-function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+function enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
   return (queue = queue.then(work, work));
 }
 
-function complain(error: unknown): false {
-  warn(explain(error));
+function showError(error: unknown): false {
+  showNotice(explain(error));
   return false;
 }
 
 /** Reports what happened, and resolves to whether any question was imported. */
 export function importFiles(files: File[]): Promise<boolean> {
   if (!stageOnly.value) goTo("edit");
-  return inTurn(() => run(files)).catch(complain);
+  return enqueue(() => runImport(files)).catch(showError);
 }
 
-async function run(given: File[]): Promise<boolean> {
+async function runImport(given: File[]): Promise<boolean> {
   const files: File[] = [];
   const complaints: string[] = [];
   for (const file of given) {
     if (await isPdf(file)) {
-      warn("");
+      showNotice("");
       await importPdf(file);
       if (typeof notice.value === "string" && notice.value) complaints.push(notice.value);
     } else files.push(file);
   }
   if (files.length === 0) {
-    warn(complaints.join(" "));
+    showNotice(complaints.join(" "));
     return false;
   }
   const { lessons, lesson } = state.value;
-  const before = { lessons: Object.keys(lessons), lesson, viewed: viewedId.value };
-  const outcomes = await add((reader) => reader.readQuestions(files));
-  await show({ files, reader: await loadReader(), outcomes, complaints, before }, outcomes);
+  const before = { lessons: Object.keys(lessons), lesson, viewed: viewedLessonId.value };
+  const outcomes = await readAndAddLessons((reader) => reader.readQuestions(files));
+  await showImport({ files, reader: await loadReader(), outcomes, complaints, before }, outcomes);
   return outcomes.some((one) => one.lessons.length > 0);
 }
 
-async function add(read: (reader: Reader) => Promise<Report[]>): Promise<Outcome[]> {
+async function readAndAddLessons(
+  read: (reader: Reader) => Promise<Report[]>,
+): Promise<ImportOutcome[]> {
   progress.value = { done: 0, total: 0 };
   stopped = false;
-  warn(<Progress />);
+  showNotice(<Progress />);
   const reader = await loadReader();
   const reports = await read(reader);
   const total = reports.reduce((sum, { questions }) => sum + questions.length, 0);
@@ -95,33 +97,34 @@ async function add(read: (reader: Reader) => Promise<Report[]>): Promise<Outcome
       [progress.value, drawn] = [{ done, total }, performance.now()];
     return !stopped;
   }
-  const outcomes: Outcome[] = [];
+  const outcomes: ImportOutcome[] = [];
   for (const report of reports) outcomes.push(await addLessons(report, reader, advance));
   return outcomes;
 }
 
 /** Turns to the first lesson of the `news`. */
-async function show(made: Import, news: Outcome[]): Promise<void> {
+async function showImport(made: Import, news: ImportOutcome[]): Promise<void> {
   const [first] = news.flatMap(({ lessons }) => lessons);
   const last = news.flatMap(({ blocks }) => blocks.value.flatMap(({ id }) => id ?? [])).pop();
-  latest.value = made;
-  if (first) await lookAt(first);
-  if (last && !news[0]?.replaced) await seen((now) => last in now._questions);
-  showLatest();
+  latestImport.value = made;
+  if (first) await viewLesson(first);
+  if (last && !news[0]?.replaced) await waitForState((now) => last in now._questions);
+  showLatestImport();
 }
 
-export const showLatest = (): void =>
-  latest.value && warn(<Imported key={latest.value} made={latest.value} />);
+export const showLatestImport = (): void =>
+  latestImport.value &&
+  showNotice(<ImportReport key={latestImport.value} made={latestImport.value} />);
 
-const showInstead = (made: Import, old: Outcome, now: Outcome): Promise<void> =>
-  show({ ...made, outcomes: made.outcomes.map((one) => (one === old ? now : one)) }, [now]);
+const replaceOutcome = (made: Import, old: ImportOutcome, now: ImportOutcome): Promise<void> =>
+  showImport({ ...made, outcomes: made.outcomes.map((one) => (one === old ? now : one)) }, [now]);
 
-async function remove({ before }: Import, lessons: string[]): Promise<void> {
+async function deleteLessons({ before }: Import, lessons: string[]): Promise<void> {
   if (lessons.includes(state.value.lesson) && before.lesson in state.value.lessons) {
     await send("select_lesson", { lesson_id: before.lesson });
   }
   for (const lesson_id of lessons) {
-    if (lesson_id in state.value.lessons) await sendPaced("delete_lesson", { lesson_id });
+    if (lesson_id in state.value.lessons) await sendThrottled("delete_lesson", { lesson_id });
   }
 }
 
@@ -133,47 +136,51 @@ function isUsed(lesson: string): boolean {
 }
 
 /** It asks if a lesson has been used or changed since the import. */
-async function mayRemove(outcomes: Outcome[]): Promise<boolean> {
+async function confirmRemoval(outcomes: ImportOutcome[]): Promise<boolean> {
   const [now, lessons] = [state.value, outcomes.flatMap((one) => one.lessons)];
   const ids = new Set(outcomes.flatMap(({ blocks }) => blocks.value).map(({ id }) => id));
-  const touched = (id: string) => !ids.has(id) || corrected.has(id);
+  const touched = (id: string) => !ids.has(id) || correctedIds.has(id);
   if (!lessons.some((id) => isUsed(id) || now.lessons[id]?._order.some(touched))) return true;
-  const votes = lessons.reduce((sum, id) => sum + votesIn(now, id), 0);
-  return dialog(`${t("undoUsed")} ${votes > 0 ? t("deletesVotes", votes) : ""}`, t("delete"));
+  const votes = lessons.reduce((sum, id) => sum + countVotes(now, id), 0);
+  return showDialog(`${t("undoUsed")} ${votes > 0 ? t("deletesVotes", votes) : ""}`, t("delete"));
 }
 
-const undoable = ({ outcomes }: Import): Outcome[] =>
+const listUndoable = ({ outcomes }: Import): ImportOutcome[] =>
   outcomes.filter(({ lessons, replaced }) => lessons.length > 0 && !replaced);
 
-async function undo(made: Import): Promise<void> {
-  if (!(await mayRemove(undoable(made)))) return;
-  await remove(
+async function undoImport(made: Import): Promise<void> {
+  if (!(await confirmRemoval(listUndoable(made)))) return;
+  await deleteLessons(
     made,
-    undoable(made).flatMap(({ lessons }) => lessons),
+    listUndoable(made).flatMap(({ lessons }) => lessons),
   );
-  chosenLesson.value = latest.value = undefined;
-  warn(<p class="report">{t("undone")}</p>);
+  chosenLesson.value = latestImport.value = undefined;
+  showNotice(<p class="report">{t("undone")}</p>);
 }
 
-async function readColumns(made: Import, old: Outcome, columns: Columns): Promise<void> {
+async function importWithColumns(
+  made: Import,
+  old: ImportOutcome,
+  columns: Columns,
+): Promise<void> {
   const [{ file }, sheet] = [old.report, old.report.table?.sheet ?? ""];
   const reports = await made.reader.readQuestions(made.files, [{ ...columns, file, sheet }]);
   const report = reports.find((one) => one.file === file && one.table?.sheet === sheet);
   if (!report?.questions.length) throw new Error(t("columnsNone"));
-  if (!(await mayRemove([old]))) return;
-  await remove(made, old.lessons);
-  const [now = old] = await add(() => Promise.resolve([report]));
-  await showInstead(made, old, now).catch(complain);
+  if (!(await confirmRemoval([old]))) return;
+  await deleteLessons(made, old.lessons);
+  const [now = old] = await readAndAddLessons(() => Promise.resolve([report]));
+  await replaceOutcome(made, old, now).catch(showError);
 }
 
-async function replaceBy(made: Import, copy: Outcome, family: string[]): Promise<void> {
-  const now = await replace(copy, family);
+async function replaceWithCopy(made: Import, copy: ImportOutcome, family: string[]): Promise<void> {
+  const now = await replaceLessons(copy, family);
   if (!now) return;
-  await remove(
+  await deleteLessons(
     made,
     copy.lessons.filter((id) => !isUsed(id)),
   );
-  await showInstead(made, copy, now);
+  await replaceOutcome(made, copy, now);
 }
 
 function Progress(): VNode {
@@ -190,22 +197,22 @@ function Progress(): VNode {
   );
 }
 
-const rowsOf = ({ outcomes }: Import): Row[] =>
+const listReviewRows = ({ outcomes }: Import): ReviewRow[] =>
   outcomes
     .filter(({ report }) => report.table?.sure !== false)
     .flatMap((outcome) => outcome.blocks.value.map((block) => ({ block, outcome })));
 
-export const isOfLatest = (id: string): boolean =>
-  !!latest.value?.outcomes.some(({ blocks }) =>
+export const isFromLatestImport = (id: string): boolean =>
+  !!latestImport.value?.outcomes.some(({ blocks }) =>
     blocks.value.some((one) => one.id === id && one.why),
   );
 
-function Imported({ made }: { made: Import }): VNode {
-  const rows = rowsOf(made);
+function ImportReport({ made }: { made: Import }): VNode {
+  const rows = listReviewRows(made);
   return (
     <div class="report">
-      {undoable(made).length > 0 && (
-        <Button data-testid="undo-import" onPress={() => inTurn(() => undo(made))}>
+      {listUndoable(made).length > 0 && (
+        <Button data-testid="undo-import" onPress={() => enqueue(() => undoImport(made))}>
           {t("undoImport")}
         </Button>
       )}
@@ -215,7 +222,7 @@ function Imported({ made }: { made: Import }): VNode {
       {made.outcomes.map((outcome) => (
         <Problems>
           <FileReport outcome={outcome} codes={made.reader} />
-          <Offers made={made} outcome={outcome} />
+          <ImportOffers made={made} outcome={outcome} />
         </Problems>
       ))}
       {rows.length > 0 && <Review rows={rows} />}
@@ -224,17 +231,17 @@ function Imported({ made }: { made: Import }): VNode {
 }
 
 /** It does not follow the state: the search for lessons would run at every vote. */
-function Offers({ made, outcome }: { made: Import; outcome: Outcome }): VNode {
+function ImportOffers({ made, outcome }: { made: Import; outcome: ImportOutcome }): VNode {
   const [{ table }, { lessons, viewed }] = [outcome.report, made.before];
-  if (outcome.replaced) return <p>{t("replaceDone", nameOf(outcome.lessons))}</p>;
+  if (outcome.replaced) return <p>{t("replaceDone", getCommonTitle(outcome.lessons))}</p>;
   const buttons = untracked(() =>
-    candidates(outcome, lessons, viewed).map((family) => (
+    findReplaceableLessons(outcome, lessons, viewed).map((family) => (
       <Button
         class="quiet"
         data-testid="replace-lesson"
-        onPress={() => inTurn(() => replaceBy(made, outcome, family))}
+        onPress={() => enqueue(() => replaceWithCopy(made, outcome, family))}
       >
-        {t("replaceLesson", nameOf(family))}
+        {t("replaceLesson", getCommonTitle(family))}
       </Button>
     )),
   );
@@ -249,7 +256,7 @@ function Offers({ made, outcome }: { made: Import; outcome: Outcome }): VNode {
           <ColumnPicker
             table={table}
             known={made.reader.ROLES}
-            onPick={(columns) => inTurn(() => readColumns(made, outcome, columns))}
+            onPick={(columns) => enqueue(() => importWithColumns(made, outcome, columns))}
           />
         </details>
       )}
@@ -257,8 +264,13 @@ function Offers({ made, outcome }: { made: Import; outcome: Outcome }): VNode {
   );
 }
 
-export const LatestImport = (): VNode => (
-  <Button class="quiet" data-testid="last-import" hidden={!latest.value} onPress={showLatest}>
+export const LatestImportButton = (): VNode => (
+  <Button
+    class="quiet"
+    data-testid="last-import"
+    hidden={!latestImport.value}
+    onPress={showLatestImport}
+  >
     {t("reviewLatest")}
   </Button>
 );

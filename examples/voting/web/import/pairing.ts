@@ -2,21 +2,21 @@
 
 /** As in lessons.py. */
 export const LESSON_QUESTIONS = 50;
-const LESSONS = 200;
+const MOST_LESSONS = 200;
 
-export interface Entry {
+export interface QuestionEntry {
   id: string;
   lesson: string;
   /** Its picture has the file's id as its source. */
   draft: Draft;
 }
 
-const sorted = (items: unknown[]): string[] => items.map((one) => JSON.stringify(one)).sort();
+const toSortedJson = (items: unknown[]): string[] => items.map((one) => JSON.stringify(one)).sort();
 
 /** The same for two imports of one question, however each was mixed. */
-export function print(draft: Draft): string {
-  const options = draft.shuffled ? sorted(draft.options) : draft.options;
-  return JSON.stringify({ ...draft, options, distractors: sorted(draft.distractors ?? []) });
+export function fingerprintDraft(draft: Draft): string {
+  const options = draft.shuffled ? toSortedJson(draft.options) : draft.options;
+  return JSON.stringify({ ...draft, options, distractors: toSortedJson(draft.distractors ?? []) });
 }
 
 function sharesOptions({ options }: Draft, other: Draft): boolean {
@@ -24,8 +24,11 @@ function sharesOptions({ options }: Draft, other: Draft): boolean {
   return 2 * shared.length >= options.length;
 }
 
-function grouped(entries: Entry[], keyOf: (draft: Draft) => string): Map<string, Entry[]> {
-  const groups = new Map<string, Entry[]>();
+function groupEntries(
+  entries: QuestionEntry[],
+  keyOf: (draft: Draft) => string,
+): Map<string, QuestionEntry[]> {
+  const groups = new Map<string, QuestionEntry[]>();
   for (const entry of entries) {
     const key = keyOf(entry.draft);
     if (!groups.get(key)?.push(entry)) groups.set(key, [entry]);
@@ -44,16 +47,22 @@ function isRespelled(a: string, b: string): boolean {
 }
 
 const RULES: [key: (draft: Draft) => string, fits: (old: Draft, fresh: Draft) => boolean][] = [
-  [print, () => true],
+  [fingerprintDraft, () => true],
   [({ question }) => question, sharesOptions],
-  [(draft) => print({ ...draft, question: "" }), (a, b) => isRespelled(a.question, b.question)],
+  [
+    (draft) => fingerprintDraft({ ...draft, question: "" }),
+    (a, b) => isRespelled(a.question, b.question),
+  ],
 ];
 
 /** For a question of the file, the one that it corrects. In doubt none: it would get its votes. */
-export function pair(old: Entry[], fresh: Entry[]): Map<Entry, Entry> {
-  const [pairs, free] = [new Map<Entry, Entry>(), new Set(old)];
+export function pairQuestions(
+  old: QuestionEntry[],
+  fresh: QuestionEntry[],
+): Map<QuestionEntry, QuestionEntry> {
+  const [pairs, free] = [new Map<QuestionEntry, QuestionEntry>(), new Set(old)];
   for (const [keyOf, fits] of RULES) {
-    const groups = grouped([...free], keyOf);
+    const groups = groupEntries([...free], keyOf);
     for (const entry of fresh.filter((one) => !pairs.has(one))) {
       const found = groups
         .get(keyOf(entry.draft))
@@ -68,13 +77,13 @@ export function pair(old: Entry[], fresh: Entry[]): Map<Entry, Entry> {
  * The file's questions by lesson. An old one stays where its votes are. A new one follows the one
  * before it, or goes to the next lesson that has `room`, which may be a further one.
  */
-export function spread(
-  fresh: Entry[],
-  pairs: Map<Entry, Entry>,
+export function distributeQuestions(
+  fresh: QuestionEntry[],
+  pairs: Map<QuestionEntry, QuestionEntry>,
   lessons: string[],
   room: number[],
-): Entry[][] {
-  const [parts, left] = [lessons.map((): Entry[] => []), [...room]];
+): QuestionEntry[][] {
+  const [parts, left] = [lessons.map((): QuestionEntry[] => []), [...room]];
   let at = 0;
   for (const entry of fresh) {
     const old = pairs.get(entry);
@@ -89,22 +98,22 @@ export function spread(
 }
 
 /** The `wanted` ids change places among themselves, so that slides keep theirs. */
-export function reordered(order: string[], wanted: string[]): string[] {
+export function reorderIds(order: string[], wanted: string[]): string[] {
   const next = wanted.filter((id) => order.includes(id));
   return order.map((id) => (wanted.includes(id) ? (next.shift() ?? id) : id));
 }
 
-export const PART = / (\d+)\/(\d+)$/;
+export const PART_SUFFIX = / (\d+)\/(\d+)$/;
 
 /** The ids of lessons, with those together that one file became: "Sums 1/2" and "Sums 2/2". */
-export function families(titles: [id: string, title: string][]): string[][] {
+export function groupLessonParts(titles: [id: string, title: string][]): string[][] {
   const [found, seen] = [new Map<string, string[]>(), new Map<string, number>()];
   for (const [id, title] of titles) {
     seen.set(title, (seen.get(title) ?? 0) + 1);
-    const [part = 0, parts = 0] = PART.exec(title)?.slice(1).map(Number) ?? [];
+    const [part = 0, parts = 0] = PART_SUFFIX.exec(title)?.slice(1).map(Number) ?? [];
     // "Maths 2025/26" is no part.
-    const isPart = part > 0 && part <= parts && parts <= LESSONS;
-    const key = isPart ? `${title.replace(PART, "")} ${parts} ${seen.get(title)}` : id;
+    const isPart = part > 0 && part <= parts && parts <= MOST_LESSONS;
+    const key = isPart ? `${title.replace(PART_SUFFIX, "")} ${parts} ${seen.get(title)}` : id;
     found.set(key, Object.assign(found.get(key) ?? [], { [isPart ? part : 0]: id }));
   }
   return [...found.values()].map((ids) => ids.filter(Boolean));

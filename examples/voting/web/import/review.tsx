@@ -3,36 +3,38 @@
 import type { VNode } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { flagOf } from "../model/flags";
+import { getFlag } from "../model/flags";
 import { Button } from "../ui/controls";
 import { scrollUpTo } from "../ui/notice";
-import { change, confirm, storedOf } from "./block-edits";
+import { changeBlock, confirmFlags, getStoredQuestion } from "./block-edits";
 import { BlockRow } from "./block-row";
-import type { Row } from "./block-row";
-import { doubtOf } from "./blocks";
+import type { ReviewRow } from "./block-row";
+import { rankDoubt } from "./blocks";
 
 const PAGE = 20;
 
-const flagged = (some: Row[]) => some.map(({ block }) => block.id ?? "").filter(flagOf);
-const shuffle = ({ block }: Row) => change(block, (draft) => ({ ...draft, shuffled: true }));
+const listFlaggedIds = (some: ReviewRow[]) =>
+  some.map(({ block }) => block.id ?? "").filter(getFlag);
+const shuffleOptions = ({ block }: ReviewRow) =>
+  changeBlock(block, (draft) => ({ ...draft, shuffled: true }));
 
-export function Review({ rows }: { rows: Row[] }): VNode {
+export function Review({ rows }: { rows: ReviewRow[] }): VNode {
   const [{ all, page }, setView] = useState({ all: false, page: 0 });
   const element = useRef<HTMLDivElement>(null);
   const doubts = rows
-    .filter(({ block }) => doubtOf(block) >= 0)
-    .sort((a, b) => doubtOf(a.block) - doubtOf(b.block));
+    .filter(({ block }) => rankDoubt(block) >= 0)
+    .sort((a, b) => rankDoubt(a.block) - rankDoubt(b.block));
   const listed = all ? rows : doubts;
   const pages = Math.ceil(listed.length / PAGE);
   const at = Math.max(0, Math.min(page, pages - 1));
   const drawn = listed.slice(at * PAGE, (at + 1) * PAGE);
   const unmixed = drawn.filter(
     ({ block }) =>
-      flagOf(block.id ?? "").includes(t("read_samePlace")) && !storedOf(block)?.shuffled,
+      getFlag(block.id ?? "").includes(t("read_samePlace")) && !getStoredQuestion(block)?.shuffled,
   );
   const fated = (fate: string) => doubts.filter(({ block }) => block.fate === fate);
   const counts = Object.entries({
-    readFlagged: flagged(doubts).length,
+    readFlagged: listFlaggedIds(doubts).length,
     readSkipped: fated("skipped").length,
     readUnused: fated("unused").reduce((sum, { block }) => sum + block.lines.length, 0),
   }).flatMap(([key, count]) => (count > 0 ? t(key, count) : []));
@@ -65,13 +67,16 @@ export function Review({ rows }: { rows: Row[] }): VNode {
         ))}
       </ul>
       <div class="row">
-        {flagged(drawn).length > 1 && (
-          <Button data-testid="confirm-drawn" onPress={() => confirm(flagged(drawn))}>
-            {t("reviewConfirmAll", flagged(drawn).length)}
+        {listFlaggedIds(drawn).length > 1 && (
+          <Button data-testid="confirm-drawn" onPress={() => confirmFlags(listFlaggedIds(drawn))}>
+            {t("reviewConfirmAll", listFlaggedIds(drawn).length)}
           </Button>
         )}
         {unmixed.length > 0 && (
-          <Button data-testid="shuffle-drawn" onPress={() => Promise.all(unmixed.map(shuffle))}>
+          <Button
+            data-testid="shuffle-drawn"
+            onPress={() => Promise.all(unmixed.map(shuffleOptions))}
+          >
             {t("reviewShuffle")}
           </Button>
         )}

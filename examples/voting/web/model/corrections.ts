@@ -1,6 +1,6 @@
 // What is laid over a run's polls before they are marked. Its ballots never change.
 
-import { roundsOf } from "./rounds";
+import { listRounds } from "./rounds";
 
 /** It is kept sealed beside an archived run, by the id of the question's first round. */
 export type Correction = Pick<
@@ -8,10 +8,13 @@ export type Correction = Pick<
   "question" | "options" | "weight" | "partial" | "commitment" | "_sealed" | "right"
 >;
 
-export function corrected(run: ArchivedRun, corrections: [id: string, Correction][]): ArchivedRun {
+export function applyCorrections(
+  run: ArchivedRun,
+  corrections: [id: string, Correction][],
+): ArchivedRun {
   const polls = { ...run.polls };
   for (const [first, { right, question, options, ...marking }] of corrections) {
-    for (const id of roundsOf(polls, first)) {
+    for (const id of listRounds(polls, first)) {
       const poll = polls[id];
       if (!poll) continue;
       // An unrevealed answer stays sealed, since the class may be reopened.
@@ -28,7 +31,7 @@ export function corrected(run: ArchivedRun, corrections: [id: string, Correction
 }
 
 /** What a key lists, or else the options that it marks. */
-export function rightIn(key: string): string[] {
+export function parseRightAnswers(key: string): string[] {
   if (key.startsWith("[")) return JSON.parse(key.slice(0, key.lastIndexOf(":"))) as string[];
   return Array.from(key.split(":")[0] ?? "").flatMap((sign, at) =>
     sign === "1" ? String(at) : [],
@@ -36,7 +39,7 @@ export function rightIn(key: string): string[] {
 }
 
 /** Adds the right answers that were never revealed. A key that `open` cannot give leaves its question unmarked. */
-export async function withAnswers(
+export async function addUnrevealedAnswers(
   run: ArchivedRun,
   open: (sealed: string) => Promise<unknown>,
 ): Promise<ArchivedRun> {
@@ -44,7 +47,9 @@ export async function withAnswers(
     const key = !poll.right && poll._sealed && (await open(poll._sealed));
     return [
       id,
-      key && typeof key === "string" ? { ...poll, right: rightIn(key), unrevealed: true } : poll,
+      key && typeof key === "string"
+        ? { ...poll, right: parseRightAnswers(key), unrevealed: true }
+        : poll,
     ];
   });
   return { ...run, polls: Object.fromEntries(await Promise.all(polls)) };

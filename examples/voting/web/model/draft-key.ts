@@ -4,58 +4,64 @@ import { isTyped } from "/lib/marks.js";
 import { mixed, same } from "/lib/polls.js";
 
 type Answers = Pick<Draft, "options" | "accepted" | "distractors">;
-type Parted = Pick<Question, "options" | "targets"> & { right: boolean[] | string[] };
+type SplitDraft = Pick<Question, "options" | "targets"> & { right: boolean[] | string[] };
 
-const textsOf = ({ options }: Answers): string[] => options.map(({ text }) => text);
+const listOptionTexts = ({ options }: Answers): string[] => options.map(({ text }) => text);
 
-export const targetsOf = ({ options, distractors = [] }: Answers): string[] => [
+export const listTargets = ({ options, distractors = [] }: Answers): string[] => [
   ...new Set([...options.map(({ match = "" }) => match), ...distractors]),
 ];
 
 /** Doing nothing must not solve it. Of two, though, the wrong order would tell the right one. */
-function unsolved(texts: string[]): string[] {
+function shuffleOutOfOrder(texts: string[]): string[] {
   const order = mixed(texts);
-  return new Set(texts).size > 2 && same(order, texts) ? unsolved(texts) : order;
+  return new Set(texts).size > 2 && same(order, texts) ? shuffleOutOfOrder(texts) : order;
 }
 
 /** A correction leaves each text where it was `shown`, so that the ballots still fit. */
-function arrange(texts: string[], earlier: string[] = [], shown: string[] = []): string[] {
+function arrangeAsShown(texts: string[], earlier: string[] = [], shown: string[] = []): string[] {
   const gone = earlier.filter((text) => !texts.includes(text));
   const fresh = texts.filter((text) => !earlier.includes(text));
-  if (texts.length !== shown.length || gone.length !== fresh.length) return unsolved(texts);
+  if (texts.length !== shown.length || gone.length !== fresh.length)
+    return shuffleOutOfOrder(texts);
   return shown.map((text) => fresh[gone.indexOf(text)] ?? text);
 }
 
 /** As the server stores a written answer. */
-export const oneLine = (text: string): string => text.normalize().replace(/\s+/g, " ").trim();
+export const toOneLine = (text: string): string => text.normalize().replace(/\s+/g, " ").trim();
 
 /** `stored` is the question that the draft corrects, and `right` what its key says. */
-export function hideKey(
+export function splitOffKey(
   draft: Draft,
   stored?: Question,
   right: string[] = [],
   voted = false,
-): Parted {
-  const earlier = stored?.kind === draft.kind ? withKey(stored, right) : undefined;
-  const texts = textsOf(draft);
-  if (isTyped(draft)) return { options: [], right: (draft.accepted ?? []).map(oneLine) };
+): SplitDraft {
+  const earlier = stored?.kind === draft.kind ? mergeKey(stored, right) : undefined;
+  const texts = listOptionTexts(draft);
+  if (isTyped(draft)) return { options: [], right: (draft.accepted ?? []).map(toOneLine) };
   if (draft.kind === "ordering") {
-    const kept = arrange(texts, earlier && textsOf(earlier), stored?.options);
+    const kept = arrangeAsShown(texts, earlier && listOptionTexts(earlier), stored?.options);
     // A corrected key may be the very order that is shown.
-    const options = !voted && texts.length > 2 && same(kept, texts) ? unsolved(texts) : kept;
+    const options =
+      !voted && texts.length > 2 && same(kept, texts) ? shuffleOutOfOrder(texts) : kept;
     return { options, right: texts.map((text) => String(options.indexOf(text))) };
   }
   if (draft.kind === "matching") {
-    const targets = arrange(targetsOf(draft), earlier && targetsOf(earlier), stored?.targets);
+    const targets = arrangeAsShown(
+      listTargets(draft),
+      earlier && listTargets(earlier),
+      stored?.targets,
+    );
     const matched = draft.options.map(({ match = "" }) => String(targets.indexOf(match)));
     return { options: texts, targets, right: matched };
   }
   // The projector has the stored order, in which the right answer may always come first.
   const options = draft.shuffled && !stored?.shuffled ? mixed(draft.options) : draft.options;
-  return { options: textsOf({ options }), right: options.map((one) => one.right) };
+  return { options: listOptionTexts({ options }), right: options.map((one) => one.right) };
 }
 
-export function withKey({ kind, options, targets }: Question, right: string[]): Answers {
+export function mergeKey({ kind, options, targets }: Question, right: string[]): Answers {
   if (isTyped({ kind })) return { options: [], accepted: right };
   if (kind === "ordering") {
     return { options: right.map((id) => ({ text: options[Number(id)] ?? "", right: false })) };

@@ -2,31 +2,39 @@
 
 import { download } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { rightIn } from "./corrections";
-import { hideKey, withKey } from "./draft-key";
-import type { Edited } from "./fields";
-import { keyText, makeKey, opening } from "./keys";
+import { parseRightAnswers } from "./corrections";
+import { splitOffKey, mergeKey } from "./draft-key";
+import type { EditedDraft } from "./fields";
+import { formatKey, makeKey, openSolution } from "./keys";
 import type { Key } from "./keys";
-import { dataUrl, sharePicture } from "./pictures";
+import { readAsDataUrl, sharePicture } from "./pictures";
 import { connection, state } from "./server";
 
-export interface Sealed {
+export interface SealedDraft {
   members: object;
   /** The key in plain text. */
   opened: string | undefined;
 }
 
 /** A key, explanation or picture that is still that of `stored` is used again. */
-export async function seal(draft: Edited, stored?: Question): Promise<Sealed> {
-  const before = stored && { stored, ...(await opening(stored)) };
-  const { right, ...shown } = hideKey(draft, stored, rightIn(before?.key ?? ""), hasVotes(stored));
+export async function sealDraft(draft: EditedDraft, stored?: Question): Promise<SealedDraft> {
+  const before = stored && { stored, ...(await openSolution(stored)) };
+  const { right, ...shown } = splitOffKey(
+    draft,
+    stored,
+    parseRightAnswers(before?.key ?? ""),
+    hasVotes(stored),
+  );
   const { key, opened } =
-    (before && keptKey(before, keyText(right))) ?? (await makeKey(right)) ?? {};
+    (before && findReusableKey(before, formatKey(right))) ?? (await makeKey(right)) ?? {};
   const text = draft.explanation || undefined;
   const explanation =
     text && (text === before?.explanation ? stored?._explanation : await connection.seal(text));
-  const picture = await pictureOf(draft, stored);
-  return { members: given({ ...common(draft), ...shown, key, explanation, picture }), opened };
+  const picture = await preparePicture(draft, stored);
+  return {
+    members: dropUndefined({ ...pickCommonMembers(draft), ...shown, key, explanation, picture }),
+    opened,
+  };
 }
 
 function hasVotes(stored: Question | undefined): boolean {
@@ -37,23 +45,26 @@ function hasVotes(stored: Question | undefined): boolean {
 }
 
 /** What a draft, a message and a stored question have alike. */
-function common(one: Draft | Question): Omit<Draft, "options"> {
+function pickCommonMembers(one: Draft | Question): Omit<Draft, "options"> {
   const { kind, question, seconds, weight, partial, unit, strict, shuffled } = one;
   return { kind, question, seconds, weight, partial, unit, strict, shuffled };
 }
 
-const given = (members: object): object =>
+const dropUndefined = (members: object): object =>
   Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined));
 
-const keyOf = ({ commitment, _sealed = "" }: Question): Key["key"] | undefined =>
+const getStoredKey = ({ commitment, _sealed = "" }: Question): Key["key"] | undefined =>
   commitment ? { commitment, sealed: _sealed } : undefined;
 
-function keptKey(before: { stored: Question; key: string }, text: string): Key | undefined {
-  const key = keyOf(before.stored);
+function findReusableKey(before: { stored: Question; key: string }, text: string): Key | undefined {
+  const key = getStoredKey(before.stored);
   return key && before.key.startsWith(`${text}:`) ? { opened: before.key, key } : undefined;
 }
 
-async function pictureOf({ picture, shared }: Edited, stored?: Question): Promise<object | null> {
+async function preparePicture(
+  { picture, shared }: EditedDraft,
+  stored?: Question,
+): Promise<object | null> {
   if (!picture) return null;
   const kept = stored?.picture?.id === shared ? stored?.picture?._manifest : undefined;
   return {
@@ -63,22 +74,31 @@ async function pictureOf({ picture, shared }: Edited, stored?: Question): Promis
 }
 
 /** The members that make a stored question again. */
-export function membersOf(stored: Question): object {
+export function toMessageMembers(stored: Question): object {
   const { options, targets, page, _explanation: explanation, _flag: flag } = stored;
   const picture = stored.picture && { alt: stored.picture.alt, manifest: stored.picture._manifest };
-  const key = keyOf(stored);
-  return given({ ...common(stored), options, targets, page, explanation, flag, key, picture });
+  const key = getStoredKey(stored);
+  return dropUndefined({
+    ...pickCommonMembers(stored),
+    options,
+    targets,
+    page,
+    explanation,
+    flag,
+    key,
+    picture,
+  });
 }
 
-export async function toDraft(stored: Question): Promise<Edited> {
-  const [{ picture }, { key, explanation }] = [stored, await opening(stored)];
+export async function toDraft(stored: Question): Promise<EditedDraft> {
+  const [{ picture }, { key, explanation }] = [stored, await openSolution(stored)];
   const draft = {
-    ...common(stored),
-    ...withKey(stored, rightIn(key)),
+    ...pickCommonMembers(stored),
+    ...mergeKey(stored, parseRightAnswers(key)),
     explanation: explanation || undefined,
   };
   if (!picture) return draft;
   const { id, alt, _manifest } = picture;
-  const source = await dataUrl(await download(_manifest).done, _manifest.media_type);
+  const source = await readAsDataUrl(await download(_manifest).done, _manifest.media_type);
   return { ...draft, picture: { alt, source }, shared: id };
 }

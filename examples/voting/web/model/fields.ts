@@ -6,7 +6,7 @@ import { showNumber } from "/lib/numbers.js";
 import { readRange } from "./ranges";
 
 /** As in questions.py. */
-export const MOST = {
+export const QUESTION_LIMITS = {
   options: 20,
   question: 2000,
   option: 300,
@@ -20,9 +20,9 @@ export const MOST = {
 export type Option = Draft["options"][number];
 
 /** `shared` is the id of the picture's file, if the picture is still that of the saved question. */
-export type Edited = Draft & { shared?: string | undefined };
+export type EditedDraft = Draft & { shared?: string | undefined };
 
-export interface Fields extends Omit<Edited, "seconds" | "weight"> {
+export interface Fields extends Omit<EditedDraft, "seconds" | "weight"> {
   low: string;
   /** A file can label the three middle steps of a rating. The form keeps them. */
   middle: Option[];
@@ -40,22 +40,23 @@ export const hasChoices = (kind: Kind): boolean => canShuffle(kind) || isArrange
 export const hasParts = (kind: Kind): boolean => kind === "multiple" || isArranged({ kind });
 export const isQuiz = (draft: Draft): boolean =>
   isArranged(draft) || !!draft.accepted?.length || draft.options.some(({ right }) => right);
-export const unticked = (text: string): Option => ({ text, right: false });
+export const makeOption = (text: string): Option => ({ text, right: false });
 
 /** There is always an empty option to type into. */
-export function withSpare(options: Option[]): Option[] {
-  const full = options.length < 2 || (options.length < MOST.options && options.at(-1)?.text);
-  return full ? withSpare([...options, unticked("")]) : options;
+export function addSpareOption(options: Option[]): Option[] {
+  const full =
+    options.length < 2 || (options.length < QUESTION_LIMITS.options && options.at(-1)?.text);
+  return full ? addSpareOption([...options, makeOption("")]) : options;
 }
 
-export function fieldsOf(draft: Edited): Fields {
+export function draftToFields(draft: EditedDraft): Fields {
   const steps = draft.kind === "rating" ? draft.options : [];
   const numbers = draft.kind === "number" ? (draft.accepted ?? []) : [];
   return {
     ...draft,
     accepted: draft.kind === "short" ? draft.accepted : [],
     ranges: numbers.map((range) => range.split("±").map(showNumber)),
-    options: withSpare(draft.kind === "rating" ? [] : draft.options),
+    options: addSpareOption(draft.kind === "rating" ? [] : draft.options),
     low: steps[0]?.text ?? "",
     middle: steps.slice(1, -1),
     high: steps.at(-1)?.text ?? "",
@@ -65,41 +66,44 @@ export function fieldsOf(draft: Edited): Fields {
   };
 }
 
-export function draftOf(fields: Fields): Edited {
+export function fieldsToDraft(fields: Fields): EditedDraft {
   const { kind, question, picture, shared } = fields;
   const seconds = (kind !== "slide" && Number(fields.seconds)) || undefined;
   const draft = {
     kind,
     question,
-    options: optionsOf(fields),
+    options: readOptions(fields),
     seconds,
     picture,
     shared,
-    ...extrasOf(fields),
+    ...readExtraFields(fields),
   };
   if (!isQuiz(draft)) return draft;
   const weight = fields.leftOut ? 0 : Number(fields.weight || 1);
   return { ...draft, weight, partial: hasParts(kind) && !!fields.partial };
 }
 
-const filled = (texts: string[] = []): string[] => texts.map((one) => one.trim()).filter(Boolean);
+const dropBlankTexts = (texts: string[] = []): string[] =>
+  texts.map((one) => one.trim()).filter(Boolean);
 
-function extrasOf(fields: Fields): Partial<Draft> {
+function readExtraFields(fields: Fields): Partial<Draft> {
   const { kind, strict, unit = "" } = fields;
   // What is no number yet stays in the draft as typed. The form does not save it.
-  const numbers = fields.ranges.map((one) => readRange(one, unit).range || filled(one).join("±"));
+  const numbers = fields.ranges.map(
+    (one) => readRange(one, unit).range || dropBlankTexts(one).join("±"),
+  );
   return {
-    ...(kind === "short" && { accepted: filled(fields.accepted), strict }),
-    ...(kind === "number" && { accepted: filled(numbers), unit: unit.trim() }),
-    ...(kind === "matching" && { distractors: filled(fields.distractors) }),
+    ...(kind === "short" && { accepted: dropBlankTexts(fields.accepted), strict }),
+    ...(kind === "number" && { accepted: dropBlankTexts(numbers), unit: unit.trim() }),
+    ...(kind === "matching" && { distractors: dropBlankTexts(fields.distractors) }),
     shuffled: (canShuffle(kind) && fields.shuffled) || undefined,
     explanation: (kind !== "slide" && fields.explanation?.trim()) || undefined,
   };
 }
 
-function optionsOf({ kind, options, low, middle, high }: Fields): Option[] {
+function readOptions({ kind, options, low, middle, high }: Fields): Option[] {
   if (kind === "rating" && (low + high).trim()) {
-    return [unticked(low.trim() || "1"), ...middle, unticked(high.trim() || "5")];
+    return [makeOption(low.trim() || "1"), ...middle, makeOption(high.trim() || "5")];
   }
   return (hasChoices(kind) ? options : [])
     .map(({ text, right, match = "" }) => ({

@@ -2,15 +2,15 @@
 
 import { computed, effect, signal } from "@preact/signals";
 import { t } from "/lib/words.js";
-import { viewedId } from "./place";
+import { viewedLessonId } from "./place";
 import { connection, send, state } from "./server";
 
 const KEY = "voting-flags";
 
 /** ftweb 1.1 kept flags in the browser. */
-const local = signal<Record<string, string>>({});
+const localFlags = signal<Record<string, string>>({});
 try {
-  local.value = { ...(JSON.parse(localStorage.getItem(KEY) ?? "{}") as object) };
+  localFlags.value = { ...(JSON.parse(localStorage.getItem(KEY) ?? "{}") as object) };
 } catch {
   // Without storage there are none.
 }
@@ -21,21 +21,21 @@ const [reasons, learned] = [new Map<string, string>(), signal(0)];
 const seals = new Map<string, string>();
 const questions = computed(() => state.value._questions);
 
-export function flagOf(id: string): string {
+export function getFlag(id: string): string {
   void learned.value;
   const question = questions.value[id];
   if (question?._flag) return reasons.get(question._flag) || t("flagUnknown");
-  return (question && local.value[id]) ?? "";
+  return (question && localFlags.value[id]) ?? "";
 }
 
-const order = computed(() => state.value.lessons[viewedId.value]?._order);
+const order = computed(() => state.value.lessons[viewedLessonId.value]?._order);
 
 /** By question of the lesson that the teacher looks at, why it is flagged. */
 export const flags = computed<Record<string, string>>(() =>
-  Object.fromEntries((order.value ?? []).filter(flagOf).map((id) => [id, flagOf(id)])),
+  Object.fromEntries((order.value ?? []).filter(getFlag).map((id) => [id, getFlag(id)])),
 );
 
-async function learn(sealed: string | undefined): Promise<void> {
+async function openFlag(sealed: string | undefined): Promise<void> {
   if (!sealed || reasons.has(sealed)) return;
   reasons.set(sealed, "");
   const why = await connection.open(sealed).catch(() => "");
@@ -45,7 +45,7 @@ async function learn(sealed: string | undefined): Promise<void> {
 
 /** Opens the reasons of each lesson that the teacher looks at. */
 export function watchFlags(): void {
-  effect(() => order.value?.forEach((id) => void learn(questions.value[id]?._flag)));
+  effect(() => order.value?.forEach((id) => void openFlag(questions.value[id]?._flag)));
 }
 
 export async function sealFlag(why: string): Promise<string | null> {
@@ -57,11 +57,11 @@ export async function sealFlag(why: string): Promise<string | null> {
 }
 
 /** Changes the flags in the browser. An empty reason ends one. */
-export function setFlags(changed: [id: string, why: string][]): void {
-  const all = new Map([...Object.entries(local.value), ...changed]);
-  local.value = Object.fromEntries([...all].filter(([, why]) => why));
+export function setLocalFlags(changed: [id: string, why: string][]): void {
+  const all = new Map([...Object.entries(localFlags.value), ...changed]);
+  localFlags.value = Object.fromEntries([...all].filter(([, why]) => why));
   try {
-    localStorage.setItem(KEY, JSON.stringify(local.value));
+    localStorage.setItem(KEY, JSON.stringify(localFlags.value));
   } catch {
     // as above
   }
@@ -69,5 +69,5 @@ export function setFlags(changed: [id: string, why: string][]): void {
 
 export async function clearFlags(poll_ids: string[]): Promise<void> {
   await send("clear_flags", { poll_ids });
-  setFlags(poll_ids.map((id) => [id, ""]));
+  setLocalFlags(poll_ids.map((id) => [id, ""]));
 }

@@ -13,13 +13,13 @@ export interface Key {
 const PADDED_BYTES = 120;
 
 /** What stands before the salt: a tick for each option, or a list. Empty without a right answer. */
-export function keyText(right: boolean[] | string[]): string {
+export function formatKey(right: boolean[] | string[]): string {
   if (!right.some(Boolean)) return "";
   return typeof right[0] === "string" ? JSON.stringify(right) : right.map(Number).join("");
 }
 
 export async function makeKey(right: boolean[] | string[]): Promise<Key | undefined> {
-  const text = keyText(right);
+  const text = formatKey(right);
   if (!text) return undefined;
   const bytes = crypto.getRandomValues(new Uint8Array(16));
   let opened = `${text}:${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
@@ -38,6 +38,8 @@ const openText = async (sealed: string | undefined): Promise<string> =>
 export const openKey = ({ _sealed }: Question): Promise<string> => openText(_sealed);
 
 /** What a reveal tells the class. */
-export async function opening(question: Question): Promise<{ key: string; explanation: string }> {
+export async function openSolution(
+  question: Question,
+): Promise<{ key: string; explanation: string }> {
   return { key: await openKey(question), explanation: await openText(question._explanation) };
 }

@@ -2,16 +2,17 @@
 
 import { t } from "/lib/words.js";
 
-export const titleOf = (lesson: Lesson | undefined): string => lesson?._title || t("untitled");
+export const getLessonTitle = (lesson: Lesson | undefined): string =>
+  lesson?._title || t("untitled");
 
 /** Enough of a question to tell it from the others. */
-export function opening(text: string): string {
+export function abbreviateQuestion(text: string): string {
   const line = text.split("\n").find((one) => !/^\s*(```|\$\$\s*$|$)/.test(one)) ?? "";
   return line.trim() === text.trim() ? line : `${line} …`;
 }
 
 /** A lesson's questions with their ids, without further rounds. */
-export function questionsOf(state: VotingState, lessonId: string): [string, Question][] {
+export function listQuestions(state: VotingState, lessonId: string): [string, Question][] {
   return (state.lessons[lessonId]?._order ?? []).flatMap((id) => {
     const question = state._questions[id];
     return question && !question.first ? [[id, question]] : [];
@@ -23,7 +24,7 @@ export const isLive = ({ current, run, polls }: VotingState, id: string): boolea
   [current, run.kept_open, polls[current ?? ""]?.first].includes(id);
 
 /** The ballots of a lesson, or of all rounds of one question, that are not in the archive yet. */
-export function votesIn(state: VotingState, lessonId: string, id?: string): number {
+export function countVotes(state: VotingState, lessonId: string, id?: string): number {
   const polls = lessonId === state.lesson ? state.polls : state._paused[lessonId]?.polls;
   if (!polls || (id && !polls[id])) return 0;
   return Object.entries(polls)

@@ -1,11 +1,11 @@
 // Names and ids of students, as students.py has them.
 
-export type List = Record<string, Student>;
+export type StudentList = Record<string, Student>;
 
 export const NAME_CHARS = 30;
 
 /** Names differ by more than case, width, apostrophes and invisible characters. */
-export function look(name: string): string {
+export function normalizeName(name: string): string {
   // Python's casefold, which keeps the Turkish dotless i.
   const folded = name
     .normalize("NFKC")
@@ -19,23 +19,23 @@ export function look(name: string): string {
 const encoder = new TextEncoder();
 
 /** The FNV-1a hash of a name. */
-export function idOf(name: string): string {
+export function hashName(name: string): string {
   let number = 0xcbf29ce484222325n;
-  for (const byte of encoder.encode(look(name))) {
+  for (const byte of encoder.encode(normalizeName(name))) {
     number = BigInt.asUintN(64, (number ^ BigInt(byte)) * 0x100000001b3n);
   }
   return `s${number.toString(16)}`;
 }
 
 /** Runs belong to one class if their names have the same key. */
-export const classKey = idOf;
+export const hashClassName = hashName;
 
-export const byName = new Intl.Collator(undefined, { numeric: true }).compare;
+export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
 
 /** Follows a student's merges to the one who was kept. */
-export function kept(list: List, id: string): string {
+export function resolveMergedId(list: StudentList, id: string): string {
   const into = list[id]?.into;
-  return into && into in list ? kept(list, into) : id;
+  return into && into in list ? resolveMergedId(list, into) : id;
 }
 
 export interface Attendee {
@@ -47,25 +47,27 @@ export interface Attendee {
 }
 
 /** Returns a function that gives the id that a name of a run has in a list. */
-export function finder(names: Names, list: List): (name: string) => string {
+export function createIdFinder(names: Names, list: StudentList): (name: string) => string {
   const own = new Map(Object.entries(names._students ?? {}).map(([id, { name }]) => [name, id]));
   let today: Map<string, string> | undefined;
   return (name) => {
-    const id = own.get(name) ?? idOf(name);
+    const id = own.get(name) ?? hashName(name);
     if (id in list) return id;
-    today ??= new Map(Object.entries(list).map(([key, student]) => [look(student.name), key]));
-    return today.get(look(name)) ?? id;
+    today ??= new Map(
+      Object.entries(list).map(([key, student]) => [normalizeName(student.name), key]),
+    );
+    return today.get(normalizeName(name)) ?? id;
   };
 }
 
 /** Who took part in a run, in the order of arrival. `list` may be newer than the run's own. */
-export function present(names: Names, list = names._students ?? {}): Attendee[] {
-  const find = finder(names, list);
+export function attendees(names: Names, list = names._students ?? {}): Attendee[] {
+  const find = createIdFinder(names, list);
   const found = new Map<string, Attendee>();
   const ranks = new Map<string, string>();
   for (const [device, given] of Object.entries(names._of)) {
     const own = find(given);
-    const id = kept(list, own);
+    const id = resolveMergedId(list, own);
     const { name = given, deleted } = list[id] ?? {};
     if (deleted || names._late?.[device]) continue;
     ranks.set(device, own === id ? "" : own);

@@ -19,7 +19,7 @@ const MOVING = {
 };
 const HEIC = /^.{4}ftyp(hei|hev|m[is]f1)/s;
 
-export function dataUrl(blob: Blob, type = blob.type): Promise<string> {
+export function readAsDataUrl(blob: Blob, type = blob.type): Promise<string> {
   return new Promise((resolve, reject) => {
     const reader = new FileReader();
     reader.onload = () => resolve(reader.result as string);
@@ -29,7 +29,7 @@ export function dataUrl(blob: Blob, type = blob.type): Promise<string> {
 }
 
 /** One character for each byte; none if the address is damaged. */
-function bytesOf(source: string): string {
+function decodeDataUrl(source: string): string {
   try {
     return atob(source.split(";base64,")[1] ?? "");
   } catch {
@@ -37,24 +37,24 @@ function bytesOf(source: string): string {
   }
 }
 
-export function blobOf(source: string): Blob {
-  const bytes = Uint8Array.from(bytesOf(source), (byte) => byte.charCodeAt(0));
+export function dataUrlToBlob(source: string): Blob {
+  const bytes = Uint8Array.from(decodeDataUrl(source), (byte) => byte.charCodeAt(0));
   return new Blob([bytes], { type: source.slice(5, source.indexOf(";")) });
 }
 
 /** Resolves to the picture's address, or says why it cannot be used. */
 export async function readPicture(file: File): Promise<string> {
   if (file.size > PICTURE_MB * 1e6) throw new Error(t("hugePicture", PICTURE_MB));
-  const source = await dataUrl(file);
-  await load(source);
+  const source = await readAsDataUrl(file);
+  await loadImage(source);
   return source;
 }
 
-async function load(
+async function loadImage(
   source: string,
 ): Promise<{ image: HTMLImageElement; moving: string | undefined }> {
   const image = Object.assign(new Image(), { src: source });
-  const head = bytesOf(source).slice(0, 16_384);
+  const head = decodeDataUrl(source).slice(0, 16_384);
   await image.decode().catch(() => {
     throw new Error(t(HEIC.test(head) ? "heicPicture" : "badPicture"));
   });
@@ -64,8 +64,8 @@ async function load(
 }
 
 export async function sharePicture(source: string): Promise<Manifest> {
-  const { image, moving } = await load(source);
-  const content = moving ? blobOf(source) : await redraw(image);
+  const { image, moving } = await loadImage(source);
+  const content = moving ? dataUrlToBlob(source) : await shrinkToJpeg(image);
   const type = `image/${moving ?? "jpeg"}`;
   const sharing = share(new File([content], `picture.${moving ?? "jpg"}`, { type }));
   await sharing.done;
@@ -73,7 +73,7 @@ export async function sharePicture(source: string): Promise<Manifest> {
 }
 
 /** Redrawing also strips the camera's metadata, such as the location. */
-async function redraw(image: HTMLImageElement): Promise<Blob> {
+async function shrinkToJpeg(image: HTMLImageElement): Promise<Blob> {
   const fitting = PICTURE_PIXELS / Math.max(image.width, image.height);
   const scale = image.src.startsWith("data:image/svg") ? fitting : Math.min(1, fitting);
   const canvas = document.createElement("canvas");

@@ -6,17 +6,17 @@ import { state } from "./server";
 export const PLACES = ["start", "edit", "present", "results"] as const;
 export type Place = (typeof PLACES)[number];
 
-function addressed(): Place {
+function readPlaceFromUrl(): Place {
   const named = new URLSearchParams(location.search).get("place");
   return PLACES.find((one) => one === named) ?? "start";
 }
 
-export const place = signal(addressed());
+export const place = signal(readPlaceFromUrl());
 history.scrollRestoration = "manual"; // the address alone says which place is in view
-addEventListener("popstate", () => (place.value = addressed()));
+addEventListener("popstate", () => (place.value = readPlaceFromUrl()));
 
 /** The fragment has the tokens, so the place is in the query. */
-export function addressOf(wanted: Place, page = location.href): string {
+export function buildPlaceUrl(wanted: Place, page = location.href): string {
   const url = new URL(page);
   url.searchParams.set("place", wanted);
   return url.href;
@@ -24,7 +24,7 @@ export function addressOf(wanted: Place, page = location.href): string {
 
 export function goTo(wanted: Place): void {
   if (place.peek() === wanted) return;
-  history.pushState(null, "", addressOf(wanted));
+  history.pushState(null, "", buildPlaceUrl(wanted));
   place.value = wanted;
 }
 
@@ -34,7 +34,7 @@ export const stageOnly = signal(false);
 /** The lesson that the teacher looks at, if not the one in progress. */
 export const chosenLesson = signal<string | undefined>(undefined);
 
-export const viewedId = computed(() => {
+export const viewedLessonId = computed(() => {
   const chosen = chosenLesson.value;
   return chosen !== undefined && chosen in state.value.lessons ? chosen : state.value.lesson;
 });

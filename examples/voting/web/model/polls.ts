@@ -2,13 +2,13 @@
 
 import { fold, listOf } from "/lib/polls.js";
 
-export interface Asked {
+export interface PollWithId {
   id: string;
   poll: Poll;
 }
 
 /** A question as a poll that nobody has voted in. */
-export const unasked = (question: Question): Poll => ({
+export const toEmptyPoll = (question: Question): Poll => ({
   ...question,
   status: "ready",
   shown: false,
@@ -23,23 +23,23 @@ export const unasked = (question: Question): Poll => ({
 export const startsCovered = ({ kind, status, commitment, shown }: Poll): boolean =>
   (status !== "closed" || !!commitment) && !shown && kind !== "cloud" && kind !== "questions";
 
-export interface Written {
+export interface WrittenAnswer {
   /** What its spellings share. */
   folded: string;
   answer: string;
   standing: "shown" | "waiting" | "hidden";
 }
 
-const known = new WeakMap<Poll, Written[]>();
+const known = new WeakMap<Poll, WrittenAnswer[]>();
 
 /** Every written answer, also those that the class does not see, in the order in which they came. */
-export function writtenIn(poll: Poll): Written[] {
+export function listWrittenAnswers(poll: Poll): WrittenAnswer[] {
   const all = known.get(poll) ?? readBallots(poll);
   known.set(poll, all);
   return all;
 }
 
-function readBallots(poll: Poll): Written[] {
+function readBallots(poll: Poll): WrittenAnswer[] {
   const { _of = {}, _hidden, counts, _all = counts, _counts = _all } = poll;
   const texts = new Map(
     Object.values(_of)

@@ -1,16 +1,16 @@
 // A question that is asked again. Each round is a poll of its own (lessons.py).
 
-type ById = Record<string, Question>;
+type QuestionsById = Record<string, Question>;
 
 /** The ids of all rounds of a question, given any of them. */
-export function roundsOf(polls: ById, id: string): string[] {
+export function listRounds(polls: QuestionsById, id: string): string[] {
   const first = polls[id]?.first ?? id;
   const further = Object.keys(polls).filter((other) => polls[other]?.first === first);
   return [first, ...further.sort((a, b) => (polls[a]?.round ?? 0) - (polls[b]?.round ?? 0))];
 }
 
 /** Each question's number, which its rounds share. A page of a PDF has none. */
-export function numbered(order: string[], questions: ById): Record<string, number> {
+export function numberQuestions(order: string[], questions: QuestionsById): Record<string, number> {
   const counted = order.filter((id) => !questions[id]?.page);
   const firsts = counted.filter((id) => !questions[id]?.first);
   return Object.fromEntries(
@@ -19,13 +19,13 @@ export function numbered(order: string[], questions: ById): Record<string, numbe
 }
 
 /** The round that is marked: the last one with votes. */
-export function markedRound(polls: Record<string, Poll>, id: string): string {
-  return roundsOf(polls, id).reduce((last, one) => (polls[one]?.voters ? one : last));
+export function findMarkedRound(polls: Record<string, Poll>, id: string): string {
+  return listRounds(polls, id).reduce((last, one) => (polls[one]?.voters ? one : last));
 }
 
 /** Whether a class in the state has seen a question's right answer. */
 export function isRevealed(state: VotingState, id: string): boolean {
   return [state, ...Object.values(state._paused)].some(({ polls }) =>
-    roundsOf(polls, id).some((one) => polls[one]?.right),
+    listRounds(polls, id).some((one) => polls[one]?.right),
   );
 }

@@ -8,7 +8,7 @@ export let state: Signal<VotingState>;
 export let status: Signal<ReturnType<VotingConnection["status"]>>;
 
 /** Resolves once the first state has come. */
-export function follow(joined: VotingConnection): Promise<void> {
+export function attachConnection(joined: VotingConnection): Promise<void> {
   connection = joined;
   status = signal(joined.status());
   joined.onStatus((now) => (status.value = now));
@@ -24,7 +24,7 @@ export function follow(joined: VotingConnection): Promise<void> {
 export const lesson = computed(() => state.value.lessons[state.value.lesson] as Lesson);
 
 /** How many devices are online, without the teacher's. */
-export const online = computed(() =>
+export const onlineCount = computed(() =>
   Math.max(0, status.value.participants - status.value.presenters),
 );
 
@@ -33,5 +33,5 @@ export async function send<Reply = unknown>(type: string, members: object = {}):
 }
 
 /** Eight random letters for the id of a new poll, lesson or run. */
-export const newTag = (): string =>
+export const createTag = (): string =>
   String.fromCharCode(...crypto.getRandomValues(new Uint8Array(8)).map((byte) => 97 + (byte % 26)));

@@ -1,7 +1,7 @@
 // What the presenter's buttons do. Next alone steps through a lesson: ask, reveal, ask, reveal,
 // finale. The rounds of a question are one step, which shows the latest.
 
-import { roundsOf } from "./rounds";
+import { listRounds } from "./rounds";
 
 /** Its sender adds what is sealed to a reveal, `keys` to the finale, and `tag` to a new round. */
 export interface Message {
@@ -21,7 +21,7 @@ const MOST_ROUNDS = 5;
 /** Phones never get the class's answers to these. */
 const OFF_PHONES = new Set<Kind>(["short", "number", "matching", "ordering"]);
 
-const act = (label: string, poll_id: string | null, ...types: string[]): Action => ({
+const makeAction = (label: string, poll_id: string | null, ...types: string[]): Action => ({
   label,
   messages: types.map((type) => ({ type, poll_id })),
 });
@@ -36,65 +36,68 @@ export const isPage = (state: VotingState, id?: string | null): boolean =>
   !!state._questions[id ?? ""]?.page;
 
 /** The polls whose keys the finale needs. */
-export const unmarked = ({ polls }: VotingState): string[] =>
+export const listUnmarkedPolls = ({ polls }: VotingState): string[] =>
   Object.entries(polls).flatMap(([id, poll]) => (lacksKey(poll) && poll.voters ? [id] : []));
 
-export function actionsFor(state: VotingState, lesson: Lesson): Actions {
+export function planActions(state: VotingState, lesson: Lesson): Actions {
   // A clicker must not take the lesson away from students who are working on it.
   if (state.run.paced) return {};
   const isFlagged = (id?: string | null): boolean => !!state._questions[id ?? ""]?._flag;
-  const actions = actionsIn(state, lesson._order);
+  const actions = planActionsForOrder(state, lesson._order);
   if (!isFlagged(actions.next?.messages[0]?.poll_id)) return actions;
-  const { next } = actionsIn(
+  const { next } = planActionsForOrder(
     state,
     lesson._order.filter((id) => !isFlagged(id)),
   );
   return { ...actions, skip: next && { ...next, label: "skipFlagged" } };
 }
 
-function actionsIn(state: VotingState, all: string[]): Actions {
+function planActionsForOrder(state: VotingState, all: string[]): Actions {
   const { current, polls, run } = state;
-  const latest = (id: string): string => roundsOf(polls, id).pop() ?? id;
+  const latest = (id: string): string => listRounds(polls, id).pop() ?? id;
   const order = all.filter((id) => isPage(state, id) || latest(id) === id);
   const at = current === null ? order.length : order.indexOf(latest(current));
   const [before, after] = [order.slice(0, at), order.slice(at + 1)];
   before.reverse(); // the nearest first
   // Going back never gives away a question that has not been asked.
   const asked = before.find((id) => polls[id] ?? (current !== null && isPage(state, id))) ?? null;
-  const previous = back(state, asked, after);
+  const previous = planBack(state, asked, after);
   const poll = polls[current ?? ""];
 
   if (current !== null && poll) {
     const next =
-      finish(state, poll) ?? resume(state) ?? enter(state, "next", following(state, before, after));
-    return { previous, next, ...switches(state, current, poll) };
+      planFinish(state, poll) ??
+      planResume(state) ??
+      planGoTo(state, "next", findNextQuestion(state, before, after));
+    return { previous, next, ...planToggles(state, current, poll) };
   }
   if (isPage(state, current))
-    return { previous, next: enter(state, "next", following(state, before, after)) };
+    return { previous, next: planGoTo(state, "next", findNextQuestion(state, before, after)) };
   // One press too many must not end the finale. A question that was added since can still be asked.
-  if (run.finale) return { previous, next: start(state, order[order.indexOf(asked ?? "") + 1]) };
+  if (run.finale)
+    return { previous, next: planStart(state, order[order.indexOf(asked ?? "") + 1]) };
   const due = order.find((id) => (id === asked ? isUnfinished(polls[id]) : !polls[id]));
-  return { previous, next: resume(state) ?? start(state, current ?? due ?? order[0]) };
+  return { previous, next: planResume(state) ?? planStart(state, current ?? due ?? order[0]) };
 }
 
 /** Goes to a question, and opens it if it is new or was interrupted. After the last is the finale. */
-function enter({ polls }: VotingState, label: string, id: string | undefined): Action {
+function planGoTo({ polls }: VotingState, label: string, id: string | undefined): Action {
   if (id === undefined) return { label, messages: [{ type: "show_finale" }] };
-  return act(label, id, awaitsVotes(polls[id]) ? "open_poll" : "select_poll");
+  return makeAction(label, id, awaitsVotes(polls[id]) ? "open_poll" : "select_poll");
 }
 
-function start(state: VotingState, id: string | undefined): Action | undefined {
+function planStart(state: VotingState, id: string | undefined): Action | undefined {
   if (id === undefined) return undefined;
   const label = state._questions[id]?.kind === "slide" ? "showSlide" : "start";
-  return enter(state, state.polls[id] ? "next" : label, id);
+  return planGoTo(state, state.polls[id] ? "next" : label, id);
 }
 
 /** What is left to do with the poll on the screen. */
-function finish({ current, run }: VotingState, poll: Poll): Action | undefined {
+function planFinish({ current, run }: VotingState, poll: Poll): Action | undefined {
   if (poll.kind === "slide" || current === run.kept_open) return undefined;
-  if (awaitsVotes(poll) && !poll.voters) return act("start", current, "open_poll");
+  if (awaitsVotes(poll) && !poll.voters) return makeAction("start", current, "open_poll");
   const done = poll.status === "closed" && !isUnrevealed(poll) && (poll.right ?? poll.shown);
-  return done ? undefined : act("reveal", current, "reveal");
+  return done ? undefined : makeAction("reveal", current, "reveal");
 }
 
 /** A quick poll is a detour: it leads back to the question that it cut short, and is not repeated. */
@@ -104,7 +107,7 @@ function isDetour({ polls, _questions: questions }: VotingState, id = ""): boole
 }
 
 /** Leads back to a self-paced lesson that was interrupted, unless the teacher has gone on with it. */
-function resume(state: VotingState): Action | undefined {
+function planResume(state: VotingState): Action | undefined {
   if (state.current !== null && !isDetour(state, state.current)) return undefined;
   const left = Object.values(state.polls).filter((poll) => poll._paced);
   const waits =
@@ -112,7 +115,11 @@ function resume(state: VotingState): Action | undefined {
   return waits ? { label: "pacedResume", messages: [{ type: "start_paced" }] } : undefined;
 }
 
-function following(state: VotingState, before: string[], after: string[]): string | undefined {
+function findNextQuestion(
+  state: VotingState,
+  before: string[],
+  after: string[],
+): string | undefined {
   const { current, polls } = state;
   if (isDetour(state, current ?? "")) {
     const left = before.find((id) => !isDetour(state, id));
@@ -124,9 +131,9 @@ function following(state: VotingState, before: string[], after: string[]): strin
 }
 
 /** A step that nobody has voted in is taken back, as if it had not been made. */
-function back(state: VotingState, asked: string | null, after: string[]): Action | undefined {
+function planBack(state: VotingState, asked: string | null, after: string[]): Action | undefined {
   const { current, polls, run } = state;
-  const plain = act(
+  const plain = makeAction(
     "previous",
     asked,
     asked === null || polls[asked] ? "select_poll" : "open_poll",
@@ -135,32 +142,32 @@ function back(state: VotingState, asked: string | null, after: string[]): Action
   const poll = polls[current];
   if (!poll || poll.voters > 0 || current === run.kept_open) return plain;
 
-  const rounds = roundsOf(polls, current);
+  const rounds = listRounds(polls, current);
   if (rounds[rounds.length - 1] !== current) return plain;
   const round = rounds[rounds.length - 2];
   const isFurthest = after.every((id) => !polls[id] || id === run.kept_open);
   if (round === undefined && poll.status !== "open" && !isFurthest) return plain;
   const to = round ?? asked;
-  const { label, messages } = to === null ? plain : enter(state, "previous", to);
+  const { label, messages } = to === null ? plain : planGoTo(state, "previous", to);
   return { label, messages: [...messages, { type: "take_back", poll_id: current }] };
 }
 
-function switches({ polls }: VotingState, id: string, poll: Poll): Actions {
+function planToggles({ polls }: VotingState, id: string, poll: Poll): Actions {
   if (poll.kind === "slide") return {};
   const open = poll.status === "open";
-  const reopen = poll.right ? undefined : act("reopen", id, "reopen_poll");
-  const close = open ? act("closeVoting", id, "close_poll") : reopen;
+  const reopen = poll.right ? undefined : makeAction("reopen", id, "reopen_poll");
+  const close = open ? makeAction("closeVoting", id, "close_poll") : reopen;
   if (poll.kind === "questions") return { close };
   // A right answer cannot be unseen, so a revealed quiz question can only be asked again.
   const canUndo = !open && poll.shown && !poll.commitment;
-  const canRepeat = (poll.voters > 0 || !!poll.right) && roundsOf(polls, id).length < MOST_ROUNDS;
+  const canRepeat = (poll.voters > 0 || !!poll.right) && listRounds(polls, id).length < MOST_ROUNDS;
   const show = poll.shown
-    ? act("hidePhones", id, "hide_results")
-    : act("showPhones", id, "show_results");
+    ? makeAction("hidePhones", id, "hide_results")
+    : makeAction("showPhones", id, "show_results");
   return {
     close,
     show: OFF_PHONES.has(poll.kind) ? undefined : show,
-    again: canRepeat ? act("askAgain", id, "ask_again") : undefined,
-    undo: canUndo ? act("undoReveal", id, "hide_results", "reopen_poll") : undefined,
+    again: canRepeat ? makeAction("askAgain", id, "ask_again") : undefined,
+    undo: canUndo ? makeAction("undoReveal", id, "hide_results", "reopen_poll") : undefined,
   };
 }

@@ -8,12 +8,12 @@ const PER_SECOND = 80;
 let due = 0;
 
 /** Resolves when the next request may be sent. */
-export async function pace(): Promise<void> {
+export async function waitForTurn(): Promise<void> {
   const now = performance.now();
   // A hidden tab's timers fire once a second, so it may catch up on a second's worth.
   due = Math.max(due + 1000 / PER_SECOND, now - 1000);
   if (due > now) await new Promise((resolve) => setTimeout(resolve, due - now));
 }
 
-export const sendPaced = (type: string, members: object): Promise<unknown> =>
-  pace().then(() => send(type, members));
+export const sendThrottled = (type: string, members: object): Promise<unknown> =>
+  waitForTurn().then(() => send(type, members));

@@ -3,7 +3,7 @@ import { t } from "/lib/words.js";
 import { paced, progress } from "./state";
 
 /** How far the class has got, without names. */
-export function Overall(): VNode {
+export function OverallProgress(): VNode {
   const { share, finished, students } = progress.value;
   return (
     <>

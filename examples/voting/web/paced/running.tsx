@@ -2,20 +2,21 @@
 
 import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
-import { perform } from "../model/actions";
-import { opening } from "../model/keys";
+import { sendStepMessage } from "../model/actions";
+import { openSolution } from "../model/keys";
 import { send, state } from "../model/server";
 import { isUnrevealed } from "../model/steps";
 import { Button } from "../ui/controls";
-import { dialog } from "../ui/dialog";
-import { warn } from "../ui/notice";
+import { showDialog } from "../ui/dialog";
+import { showNotice } from "../ui/notice";
 import { paced, progress } from "./state";
 
 /** Call it before putting anything on the screen. Resolves to false if the students are to go on. */
 export async function leavePaced(): Promise<boolean> {
   const run = state.value.run.id;
   return (
-    !paced.value || dialog(t("pacedStopSure"), t("pacedStop"), () => send("stop_paced", { run }))
+    !paced.value ||
+    showDialog(t("pacedStopSure"), t("pacedStop"), () => send("stop_paced", { run }))
   );
 }
 
@@ -26,37 +27,37 @@ const EndFields = (): VNode => (
   </>
 );
 
-async function end(): Promise<void> {
+async function endPaced(): Promise<void> {
   const run = state.value.run.id;
-  if (!paced.value?.ended && !(await dialog(<EndFields />, t("pacedEnd")))) return;
+  if (!paced.value?.ended && !(await showDialog(<EndFields />, t("pacedEnd")))) return;
   await send("end_paced", { run });
   for (const id of paced.value?.order ?? []) {
     // oxlint-disable-next-line no-await-in-loop -- each may fill a state change
-    if (isEnding(run)) await reveal(id);
+    if (isEnding(run)) await revealPoll(id);
   }
-  if (isEnding(run)) await perform({ type: "show_finale" });
+  if (isEnding(run)) await sendStepMessage({ type: "show_finale" });
 }
 
 /** Another presenter's page may have gone on meanwhile. */
 const isEnding = (run: string): boolean => state.value.run.id === run && !!paced.value;
 
-async function reveal(poll_id: string): Promise<void> {
+async function revealPoll(poll_id: string): Promise<void> {
   const poll = state.value.polls[poll_id];
   if (!poll || !isUnrevealed(poll)) return;
   // A key that was sealed for somebody else must not keep the others from being marked.
-  const opened = await opening(poll).catch((error) => warn(explain(error)));
+  const opened = await openSolution(poll).catch((error) => showNotice(explain(error)));
   if (opened) await send("reveal", { poll_id, ...opened });
 }
 
 /** In place of Back and Next, which a clicker would press. */
-export function PacedSteps(): VNode {
+export function PacedButtons(): VNode {
   const ended = paced.value?.ended;
   return (
     <>
       <Button data-testid="stop-paced" hidden={ended} onPress={leavePaced}>
         {t("pacedStop")}
       </Button>
-      <Button class="primary" data-testid="end-paced" onPress={end}>
+      <Button class="primary" data-testid="end-paced" onPress={endPaced}>
         {t(ended ? "pacedFinish" : "pacedEnd")}
       </Button>
     </>

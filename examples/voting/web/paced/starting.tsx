@@ -4,14 +4,14 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { chosenLesson, goTo } from "../model/place";
 import { lesson, send, state } from "../model/server";
-import { OnPhones } from "../slides/phones-switch";
+import { SlidesOnPhonesSwitch } from "../slides/phones-switch";
 import { Switch } from "../ui/controls";
-import { dialog } from "../ui/dialog";
-import { flagged, numbers, steps } from "./state";
+import { showDialog } from "../ui/dialog";
+import { flaggedIds, questionNumbers, steps } from "./state";
 import { wantsAnswer } from "./steps";
 
-export const flaggedNote = (): string =>
-  t("pacedFlagged", flagged.value.map((id) => numbers.value[id]).join(", "));
+export const describeFlagged = (): string =>
+  t("pacedFlagged", flaggedIds.value.map((id) => questionNumbers.value[id]).join(", "));
 
 function StartFields(): VNode {
   const { _questions: questions, polls, settings } = state.value;
@@ -33,7 +33,7 @@ function StartFields(): VNode {
           {t("pacedNames")}
         </Switch>
       )}
-      <OnPhones lesson={state.value.lesson} />
+      <SlidesOnPhonesSwitch lesson={state.value.lesson} />
       {!_on_phones && _order.some((id) => questions[id]?.page) && <p>{t("pacedNoPages")}</p>}
     </>
   );
@@ -41,11 +41,13 @@ function StartFields(): VNode {
 
 export async function startPaced(): Promise<void> {
   const run = state.value.run.id;
-  if (flagged.value.length > 0) {
-    if (!(await dialog(flaggedNote(), t("pacedToEdit")))) return;
+  if (flaggedIds.value.length > 0) {
+    if (!(await showDialog(describeFlagged(), t("pacedToEdit")))) return;
     chosenLesson.value = undefined;
     goTo("edit");
-  } else if (await dialog(<StartFields />, t("pacedStart"), () => send("start_paced", { run }))) {
+  } else if (
+    await showDialog(<StartFields />, t("pacedStart"), () => send("start_paced", { run }))
+  ) {
     goTo("present");
   }
 }

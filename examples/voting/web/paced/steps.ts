@@ -1,7 +1,7 @@
 // What a self-paced lesson consists of, and how far the students have got.
 
 /** What students should have, as in paced.py. */
-export function stepsOf({ _questions: questions }: VotingState, lesson: Lesson): string[] {
+export function listPacedSteps({ _questions: questions }: VotingState, lesson: Lesson): string[] {
   const latest = new Map<string, string>();
   for (const id of lesson._order) {
     const first = questions[id]?.first ?? id;

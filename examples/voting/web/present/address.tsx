@@ -11,7 +11,7 @@ export const canJoin = computed(
   () => !["no-bridge", "offline"].includes(status.value.state) && connection.joinUrl !== "",
 );
 
-export function Address(): VNode {
+export function JoinAddress(): VNode {
   const [picture, drawn] = [useRef<HTMLSpanElement>(null), useRef("")];
   const { joinUrl, joinCode } = connection;
   useLayoutEffect(() => {
@@ -34,10 +34,10 @@ export function Address(): VNode {
   );
 }
 
-export const LargeAddress = (): VNode =>
+export const LargeJoinAddress = (): VNode =>
   canJoin.value ? (
     <p class="poster" dir="ltr">
-      <Address />
+      <JoinAddress />
     </p>
   ) : (
     <p class="held">{t("lobbyClosed")}</p>

@@ -6,37 +6,37 @@ import { isAnswered } from "/lib/lists.js";
 import { credit } from "/lib/marks.js";
 import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { writtenIn } from "../model/polls";
-import type { Asked } from "../model/polls";
+import { listWrittenAnswers } from "../model/polls";
+import type { PollWithId } from "../model/polls";
 import { send } from "../model/server";
-import { Accept } from "../results/accept-answer";
+import { AcceptButton } from "../results/accept-answer";
 import { Button, Switch } from "../ui/controls";
-import { byId, useCloud } from "./cloud";
-import type { Variables } from "./cloud";
+import { compareIds, useCloud } from "./cloud";
+import type { CssVariables } from "./cloud";
 import { useHandle } from "./handles";
 import { usePages } from "./pager";
 
 /** How many answers and characters can be read from the back row. */
 const PAGE = { text: [24, 900], short: [12, 500], cloud: [60, 900], questions: [8, 700] } as const;
 
-interface Source extends Asked {
+interface AnswerSource extends PollWithId {
   /** The teacher can hide answers here, and mark them as answered. */
   editable: boolean;
 }
 
 /** `columns` is the number of rounds that share the screen. */
-export function Answers({
+export function WrittenAnswers({
   id,
   editable,
   poll,
   covered,
   columns,
-}: Source & { covered: boolean; columns: number }): VNode {
+}: AnswerSource & { covered: boolean; columns: number }): VNode {
   const [most, chars] = PAGE[poll.kind as keyof typeof PAGE];
   const done = (row: Row): number => Number(isAnswered(poll, row.label));
   const all = rows(poll).sort((a, b) => done(a) - done(b));
   const [page, pager] = usePages(all, most / columns, chars / columns);
-  const waiting = writtenIn(poll).filter(({ standing }) => standing === "waiting").length;
+  const waiting = listWrittenAnswers(poll).filter(({ standing }) => standing === "waiting").length;
   const List = poll.kind === "cloud" ? Cloud : Cards;
   return (
     <div class="written" data-covered={covered || undefined}>
@@ -49,7 +49,7 @@ export function Answers({
   );
 }
 
-function Cards({ page, ...asked }: Source & { page: Row[] }): VNode {
+function Cards({ page, ...asked }: AnswerSource & { page: Row[] }): VNode {
   const list = useRef<HTMLOListElement>(null);
   // A card loses the focus when votes move it.
   const focused = list.current?.querySelector<HTMLElement>(":focus");
@@ -63,10 +63,10 @@ function Cards({ page, ...asked }: Source & { page: Row[] }): VNode {
   );
 }
 
-function Cloud({ page, ...asked }: Source & { page: Row[] }): VNode {
+function Cloud({ page, ...asked }: AnswerSource & { page: Row[] }): VNode {
   const { whole, spots } = useCloud(page);
   // An element that changes its place in the document would jump instead of gliding.
-  const steady = [...page].sort(byId);
+  const steady = [...page].sort(compareIds);
   return (
     <div class="sky">
       <ol class="cloud" style={whole}>
@@ -78,7 +78,7 @@ function Cloud({ page, ...asked }: Source & { page: Row[] }): VNode {
   );
 }
 
-const toneOf = (text: string): number =>
+const pickTone = (text: string): number =>
   Array.from(text).reduce((sum, one) => sum + (one.codePointAt(0) ?? 0), 0) % 5;
 
 /** A click takes it off all screens. */
@@ -88,7 +88,7 @@ function Answer({
   poll,
   row,
   spot,
-}: Source & { row: Row; spot?: Variables | undefined }): VNode {
+}: AnswerSource & { row: Row; spot?: CssVariables | undefined }): VNode {
   const handle = useHandle();
   const about = { poll_id: id, answer: row.id };
   const answered = isAnswered(poll, row.label);
@@ -100,7 +100,7 @@ function Answer({
       data-votes={row.votes}
       data-answered={answered ? "" : undefined}
       data-marked={poll.right && (credit(poll, row.id) ? "✓" : "✗")}
-      data-tone={spot && toneOf(row.label)}
+      data-tone={spot && pickTone(row.label)}
     >
       {editable ? (
         <Button
@@ -117,7 +117,7 @@ function Answer({
       <b class="votes">
         {["text", "short"].includes(poll.kind) ? t("votes", row.votes) : row.votes}
       </b>
-      {editable && <Accept id={id} poll={poll} answer={row.id} handle={handle("accept")} />}
+      {editable && <AcceptButton id={id} poll={poll} answer={row.id} handle={handle("accept")} />}
       {editable && poll.kind === "questions" && (
         <Switch
           data-testid="mark-answered"

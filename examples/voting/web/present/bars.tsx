@@ -3,9 +3,9 @@
 import type { VNode } from "preact";
 import { byVotes, rows, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { Rich } from "../ui/text";
+import { RichText } from "../ui/text";
 import { useHandle } from "./handles";
-import { useDress } from "./option-style";
+import { useOptionStyle } from "./option-style";
 
 interface Props {
   poll: Poll;
@@ -34,7 +34,7 @@ function Bar({
   row,
   place,
 }: Omit<Props, "covered"> & { row: Row; place: number }): VNode {
-  const [handle, dress] = [useHandle(), useDress(Number(row.id))];
+  const [handle, dress] = [useHandle(), useOptionStyle(Number(row.id))];
   const right = poll.right?.includes(row.id);
   const ranked = poll.kind === "ranking";
   return (
@@ -47,7 +47,7 @@ function Bar({
       data-wrong={right === false ? "" : undefined}
     >
       <span class="mark shape">{row.mark}</span>
-      <Rich text={row.label} />
+      <RichText text={row.label} />
       {place > 0 && (
         <b class="mark place" data-place={place}>
           {place}
@@ -63,7 +63,7 @@ function Bar({
         <>
           <Track poll={poll} row={row} />
           {!ranked && <b class="votes">{row.votes}</b>}
-          <span class="percent">{ranked && !place ? "" : figure(poll, row)}</span>
+          <span class="percent">{ranked && !place ? "" : formatResult(poll, row)}</span>
         </>
       )}
     </li>
@@ -76,7 +76,7 @@ function Round({ poll, option }: { poll: Poll; option: Row }): VNode {
     <span>
       <small>{t("roundNumber", poll.round ?? 1)}</small>
       <Track poll={poll} row={row} />
-      <b>{figure(poll, row)}</b>
+      <b>{formatResult(poll, row)}</b>
     </span>
   );
 }
@@ -85,7 +85,7 @@ const Track = ({ poll, row }: { poll: Poll; row: Row }): VNode => (
   <span class="track" style={{ "--share": share(poll, row) }} />
 );
 
-function figure(poll: Poll, row: Row): string {
+function formatResult(poll: Poll, row: Row): string {
   if (poll.kind !== "ranking") return `${Math.round(100 * share(poll, row))}%`;
   // The first place has as many points as there are options, and the last has one.
   const average = poll.options.length + 1 - row.votes / poll.voters;

@@ -1,16 +1,16 @@
 // Gives the words of a cloud their size and spot, in a unit that the style sheet scales.
 
 import { useMemo } from "preact/hooks";
-import { scatter } from "./layout";
+import { placeOnSpiral } from "./layout";
 
-export type Variables = Record<`--${string}`, number>;
+export type CssVariables = Record<`--${string}`, number>;
 
 interface Cloud {
-  whole: Variables;
-  spots: Map<string, Variables>;
+  whole: CssVariables;
+  spots: Map<string, CssVariables>;
 }
 
-export const byId = (a: { id: string }, b: { id: string }): number => (a.id < b.id ? -1 : 1);
+export const compareIds = (a: { id: string }, b: { id: string }): number => (a.id < b.id ? -1 : 1);
 
 /** The word with the most votes must come first. */
 export function useCloud(page: Row[]): Cloud {
@@ -20,14 +20,14 @@ export function useCloud(page: Row[]): Cloud {
     id,
     size: 1 + Math.round(8 * Math.sqrt((votes - least) / Math.max(3, most - least))) * 0.3,
   }));
-  words.sort((a, b) => b.size - a.size || byId(a, b));
-  return useMemo(() => arrange(words), [JSON.stringify(words)]);
+  words.sort((a, b) => b.size - a.size || compareIds(a, b));
+  return useMemo(() => layOutWords(words), [JSON.stringify(words)]);
 }
 
-function arrange(words: { id: string; size: number }[]): Cloud {
+function layOutWords(words: { id: string; size: number }[]): Cloud {
   const ruler = document.createElement("canvas").getContext("2d");
   if (ruler) ruler.font = `700 100px ${getComputedStyle(document.documentElement).fontFamily}`;
-  const { width, height, centres } = scatter(
+  const { width, height, centres } = placeOnSpiral(
     words.map(({ id, size }) => ({
       width: (size * (ruler?.measureText(id).width ?? 0)) / 100 + 0.6,
       height: size * 1.2,

@@ -3,13 +3,13 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { actions, busy, take } from "../model/actions";
+import { actions, busySteps, takeStep } from "../model/actions";
 import { showResults } from "../model/results-tab";
 import { covered, inFinale, shownPoll, toggleCover } from "../model/scene";
 import { state } from "../model/server";
 import { isPage } from "../model/steps";
 import type { Step } from "../model/steps";
-import { PacedSteps } from "../paced/running";
+import { PacedButtons } from "../paced/running";
 import { paced } from "../paced/state";
 import { focusStage, setPresenting } from "./full-screen";
 import { useHandle } from "./handles";
@@ -29,7 +29,7 @@ export function StepButton({ step, look = "plain" }: { step: Step; look?: string
   const [button, handle] = [useRef<HTMLButtonElement>(null), useHandle()];
   const action = actions.value[step];
   const label = action?.label ?? step;
-  const working = busy.value.includes(step) || undefined;
+  const working = busySteps.value.includes(step) || undefined;
   // Next stays in the finale, or Back would move under the pointer.
   const stays = step === "next" && inFinale.value;
   const losesFocus = !action && document.activeElement === button.current;
@@ -47,7 +47,7 @@ export function StepButton({ step, look = "plain" }: { step: Step; look?: string
       disabled={!action}
       aria-busy={working}
       aria-disabled={working}
-      onClick={({ detail }) => void take(step, detail === 0)}
+      onClick={({ detail }) => void takeStep(step, detail === 0)}
     >
       {t(label)}
     </button>
@@ -97,7 +97,7 @@ export const Controls = (): VNode => (
     <div class="steps">
       <StepButton step="previous" />
       <StepButton step="next" look="primary" />
-      {paced.value && <PacedSteps />}
+      {paced.value && <PacedButtons />}
     </div>
   </>
 );

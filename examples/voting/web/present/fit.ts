@@ -10,11 +10,11 @@ const SMALLEST = 1 / 110;
 /** Sets `--fit` on the box that gets this ref. `ems` is its width in its largest type. */
 export function useFit(ems: number): RefObject<HTMLDivElement | null> {
   const box = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => (box.current ? watch(box.current, ems) : undefined), [ems]);
+  useLayoutEffect(() => (box.current ? watchBox(box.current, ems) : undefined), [ems]);
   return box;
 }
 
-function search(box: HTMLElement, ems: number): void {
+function fitFontSize(box: HTMLElement, ems: number): void {
   function fits(size: number): boolean {
     box.style.setProperty("--fit", `${size}px`);
     return box.scrollHeight <= box.clientHeight && box.scrollWidth <= box.clientWidth;
@@ -34,14 +34,14 @@ function search(box: HTMLElement, ems: number): void {
 }
 
 /** A window that is covered draws no frames, so the box's own window must do the watching. */
-function watch(box: HTMLElement, ems: number): () => void {
+function watchBox(box: HTMLElement, ems: number): () => void {
   const page = box.ownerDocument;
   const view = page.defaultView ?? window;
   let frame = 0;
   function fit(): void {
     frame ||= view.requestAnimationFrame(() => {
       frame = 0;
-      search(box, ems);
+      fitFontSize(box, ems);
     });
   }
   const [sizes, content] = [new view.ResizeObserver(fit), new MutationObserver(fit)];

@@ -3,24 +3,24 @@
 
 import { effect } from "@preact/signals";
 import { goTo, stageOnly } from "../model/place";
-import { stepOf } from "./clicker";
+import { keyToStep } from "./clicker";
 
 const IDLE_MS = 3000;
 /** Remembered for this tab, so that a reload does not put the right answers on the projector. */
-const STORED = "voting-presenting";
+const STORAGE_KEY = "voting-presenting";
 
-let resting = 0;
+let idleTimer = 0;
 
-function wake(): void {
+function showControls(): void {
   document.body.toggleAttribute("data-awake", true);
-  clearTimeout(resting);
-  resting = setTimeout(() => document.body.removeAttribute("data-awake"), IDLE_MS);
+  clearTimeout(idleTimer);
+  idleTimer = setTimeout(() => document.body.removeAttribute("data-awake"), IDLE_MS);
 }
 
 export const focusStage = (): void =>
   document.getElementById("stage")?.focus({ preventScroll: true });
 
-function show(on: boolean): void {
+function setStageOnly(on: boolean): void {
   if (on === stageOnly.value) return;
   stageOnly.value = on;
   goTo("present");
@@ -28,17 +28,17 @@ function show(on: boolean): void {
 }
 
 export function setPresenting(on: boolean): void {
-  show(on);
+  setStageOnly(on);
   // Without full screen, as on an iPhone, the stage fills the window.
   (on ? document.documentElement.requestFullscreen?.() : document.exitFullscreen?.())?.catch(
     () => undefined,
   );
 }
 
-function press({ key, target }: KeyboardEvent): void {
+function handleKey({ key, target }: KeyboardEvent): void {
   if (key === "Escape" && !document.fullscreenElement && !document.querySelector("dialog[open]"))
-    show(false);
-  else if (!stepOf(key)) wake();
+    setStageOnly(false);
+  else if (!keyToStep(key)) showControls();
   // A clicker needs no buttons, and whatever has the focus would be marked on the projector.
   else if (stageOnly.value && target instanceof HTMLElement && target.closest("#present"))
     target.blur();
@@ -46,18 +46,20 @@ function press({ key, target }: KeyboardEvent): void {
 
 /** It lasts as long as the page. */
 export function watchPresenting(): void {
-  document.addEventListener("fullscreenchange", () => show(document.fullscreenElement !== null));
+  document.addEventListener("fullscreenchange", () =>
+    setStageOnly(document.fullscreenElement !== null),
+  );
   // Browsers also report a move when the page changes under a resting pointer.
   document.addEventListener(
     "pointermove",
-    (event) => (event.movementX || event.movementY) && wake(),
+    (event) => (event.movementX || event.movementY) && showControls(),
   );
-  document.addEventListener("pointerdown", wake);
-  document.addEventListener("keydown", press);
+  document.addEventListener("pointerdown", showControls);
+  document.addEventListener("keydown", handleKey);
   effect(() => void document.body.toggleAttribute("data-stage-only", stageOnly.value));
   try {
-    show(!!sessionStorage.getItem(STORED));
-    effect(() => sessionStorage.setItem(STORED, stageOnly.value ? "yes" : ""));
+    setStageOnly(!!sessionStorage.getItem(STORAGE_KEY));
+    effect(() => sessionStorage.setItem(STORAGE_KEY, stageOnly.value ? "yes" : ""));
   } catch {
     // Storage is blocked, so a reload forgets the view.
   }

@@ -5,18 +5,18 @@ import { credit } from "/lib/marks.js";
 import { rangeOf, showNumber } from "/lib/numbers.js";
 import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { Rich } from "../ui/text";
-import { binsOf } from "./bins";
+import { RichText } from "../ui/text";
+import { chooseBins } from "./bins";
 import type { Bin } from "./bins";
 import { useHandle } from "./handles";
 
-const numbersIn = (poll: Poll): number[] =>
+const listNumbers = (poll: Poll): number[] =>
   rows(poll).flatMap(({ id, votes }) => Array<number>(votes).fill(Number(id)));
 
-const within = (values: number[], { from, to }: Bin): number[] =>
+const filterByBin = (values: number[], { from, to }: Bin): number[] =>
   values.filter((one) => one >= from && one < to);
 
-function labelOf({ from, to }: Bin, whole: boolean): string {
+function formatBin({ from, to }: Bin, whole: boolean): string {
   if (from === -Infinity) return `< ${showNumber(to)}`;
   if (to === Infinity) return `≥ ${showNumber(from)}`;
   if (whole && to - from === 1) return showNumber(from);
@@ -27,13 +27,13 @@ function labelOf({ from, to }: Bin, whole: boolean): string {
 export function Histogram({ poll, rounds }: { poll: Poll; rounds: Poll[] }): VNode {
   const [handle, all, own] = [
     useHandle(),
-    rounds.flatMap(numbersIn),
-    numbersIn(poll).sort((a, b) => a - b),
+    rounds.flatMap(listNumbers),
+    listNumbers(poll).sort((a, b) => a - b),
   ];
   const key = (rounds.at(-1)?.right ?? []).slice(0, 1).map((one) => rangeOf(one)[0]);
-  const columns = binsOf(all, key)
-    .filter((bin) => Number.isFinite(bin.to - bin.from) || within(all, bin).length > 0)
-    .map((bin) => ({ bin, values: within(own, bin) }));
+  const columns = chooseBins(all, key)
+    .filter((bin) => Number.isFinite(bin.to - bin.from) || filterByBin(all, bin).length > 0)
+    .map((bin) => ({ bin, values: filterByBin(own, bin) }));
   const tallest = Math.max(1, ...columns.map(({ values }) => values.length));
   const whole = [...all, ...key].every(Number.isSafeInteger);
   const median = (own[(own.length - 1) >> 1] ?? 0) / 2 + (own[own.length >> 1] ?? 0) / 2;
@@ -47,7 +47,7 @@ export function Histogram({ poll, rounds }: { poll: Poll; rounds: Poll[] }): VNo
               data-votes={values.length}
               style={{ "--all": values.length / tallest, "--right": right / (values.length || 1) }}
             >
-              <small>{labelOf(bin, whole)}</small>
+              <small>{formatBin(bin, whole)}</small>
               <span />
               <b>
                 {values.length || ""}
@@ -60,7 +60,9 @@ export function Histogram({ poll, rounds }: { poll: Poll; rounds: Poll[] }): VNo
       {own.length > 0 && (
         <p class="held">
           {t("median")}:{" "}
-          <Rich text={`\u200E${showNumber(Number(median.toPrecision(12)))} ${poll.unit ?? ""}`} />
+          <RichText
+            text={`\u200E${showNumber(Number(median.toPrecision(12)))} ${poll.unit ?? ""}`}
+          />
         </p>
       )}
     </>

@@ -6,17 +6,17 @@ import { createJoin } from "/ftweb/kit.js";
 import { t, words } from "/lib/words.js";
 import { connection } from "../model/server";
 
-let made: ReturnType<typeof createJoin> | undefined;
+let panel: ReturnType<typeof createJoin> | undefined;
 
-function join(): NonNullable<typeof made> {
-  if (made) return made;
-  made = createJoin(t("codeTitle"), words);
-  connection.onStatus(() => made?.update(connection));
-  return made;
+function getPanel(): NonNullable<typeof panel> {
+  if (panel) return panel;
+  panel = createJoin(t("codeTitle"), words);
+  connection.onStatus(() => panel?.update(connection));
+  return panel;
 }
 
-const adopt = (parent: HTMLElement | null): void => parent?.append(join().element);
+const attachPanel = (parent: HTMLElement | null): void => parent?.append(getPanel().element);
 
-export const JoinPanel = (): VNode => <div ref={adopt} />;
+export const JoinPanel = (): VNode => <div ref={attachPanel} />;
 
-export const enlargeJoin = (): void => join().enlarge();
+export const enlargeJoin = (): void => getPanel().enlarge();

@@ -1,6 +1,6 @@
 // Where things go on the projector: pages of a list, places with ties, and the words of a cloud.
 
-import { byName, present } from "../model/names";
+import { compareNames, attendees } from "../model/names";
 
 /** Cuts a list into pages of at most so many items and characters. */
 export function paginate<Item extends { label: string }>(
@@ -31,14 +31,14 @@ export interface Tie {
 /** The students who have points, by place. Names that await approval are left out. */
 export function standings({ scores, names }: Lesson): Tie[] {
   const ties = new Map<number, Tie>();
-  for (const { name, devices, approved } of present(names)) {
+  for (const { name, devices, approved } of attendees(names)) {
     const { place, points } = devices.map((device) => scores._of?.[device]).find(Boolean) ?? {};
     if (!place || !points || !approved) continue;
     const tie = ties.get(place) ?? { place, points, names: [] };
     tie.names.push(name);
     ties.set(place, tie);
   }
-  for (const tie of ties.values()) tie.names.sort(byName);
+  for (const tie of ties.values()) tie.names.sort(compareNames);
   return [...ties.values()].sort((a, b) => a.place - b.place);
 }
 
@@ -59,7 +59,7 @@ const ASPECT = 2.2;
  * Puts each box on the first free spot of a spiral, so the first ones are in the middle. Returns
  * their centres, measured from the centre of the whole, and its size.
  */
-export function scatter(sizes: Size[]): Size & { centres: Point[] } {
+export function placeOnSpiral(sizes: Size[]): Size & { centres: Point[] } {
   const boxes: (Size & Point)[] = [];
   for (const [index, { width, height }] of sizes.entries()) {
     for (let turn = 0; ; turn += 0.15) {

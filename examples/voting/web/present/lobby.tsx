@@ -6,12 +6,12 @@ import { stageOnly } from "../model/place";
 import { students } from "../model/scene";
 import { send } from "../model/server";
 import { Button } from "../ui/controls";
-import { dialog } from "../ui/dialog";
-import { LargeAddress } from "./address";
+import { showDialog } from "../ui/dialog";
+import { LargeJoinAddress } from "./address";
 import { useFit } from "./fit";
 import { IsStage } from "./handles";
 import { JoinPanel } from "./join-panel";
-import { useDress } from "./option-style";
+import { useOptionStyle } from "./option-style";
 import { usePages } from "./pager";
 import { ties } from "./podium";
 
@@ -20,7 +20,7 @@ export const Lobby = ({ hidden }: { hidden: boolean }): VNode => (
   <div class="lobby" hidden={hidden}>
     <div class="invitation">
       <h1>{t("codeTitle")}</h1>
-      {stageOnly.value ? <JoinPanel /> : <LargeAddress />}
+      {stageOnly.value ? <JoinPanel /> : <LargeJoinAddress />}
     </div>
     {!hidden && ties.value.length === 0 && (
       <IsStage.Provider value={false}>
@@ -65,11 +65,11 @@ function Arrival({
   number: number;
 }): VNode {
   async function remove(): Promise<void> {
-    if (!(await dialog(t("takeNameSure", label), t("takeName")))) return;
+    if (!(await showDialog(t("takeNameSure", label), t("takeName")))) return;
     await Promise.all(devices.map((device_id) => send("remove_name", { device_id })));
   }
   return (
-    <li ref={useDress(number)}>
+    <li ref={useOptionStyle(number)}>
       <Button class="" dir="auto" title={t("takeName")} onPress={remove}>
         {label}
       </Button>

@@ -6,15 +6,15 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { writtenIn } from "../model/polls";
-import type { Written } from "../model/polls";
-import { currentId, inbox, keptId } from "../model/scene";
+import { listWrittenAnswers } from "../model/polls";
+import type { WrittenAnswer } from "../model/polls";
+import { currentId, inbox, keptOpenId } from "../model/scene";
 import { send, state } from "../model/server";
 import { pacedInboxes } from "../paced/state";
 import { Button } from "../ui/controls";
-import { GLANCE, useSearch } from "../ui/search";
+import { SHORT_LIST, useSearch } from "../ui/search";
 
-type Entry = Written & { id: string };
+type Entry = WrittenAnswer & { id: string };
 
 const FILTERS = {
   all: "filterAll",
@@ -30,18 +30,20 @@ const onScreen = computed(() => {
 
 const groups = computed(() => [
   ...(onScreen.value ? [{ id: currentId.value ?? "", poll: onScreen.value }] : []),
-  ...(inbox.value ? [{ id: keptId.value ?? "", poll: inbox.value }] : []),
+  ...(inbox.value ? [{ id: keptOpenId.value ?? "", poll: inbox.value }] : []),
   ...pacedInboxes.value,
 ]);
 
 const entries = computed(() =>
-  groups.value.flatMap(({ id, poll }) => Array.from(writtenIn(poll), (one) => ({ ...one, id }))),
+  groups.value.flatMap(({ id, poll }) =>
+    Array.from(listWrittenAnswers(poll), (one) => ({ ...one, id })),
+  ),
 );
 
-const moderate = (id: string, answer: string, show: boolean): Promise<unknown> =>
+const moderateAnswer = (id: string, answer: string, show: boolean): Promise<unknown> =>
   send("moderate", { poll_id: id, answer, show });
 
-export function Review(): VNode {
+export function Moderation(): VNode {
   const [open, setOpen] = useState(false);
   const first = groups.value[0]?.id;
   const shown = entries.value.filter(({ standing }) => standing === "shown");
@@ -54,12 +56,12 @@ export function Review(): VNode {
     >
       <summary>{t("review", shown.length, entries.value.length)}</summary>
       {/* The key drops a filter that would hide the next question's answers. */}
-      {open && <Lists key={first} />}
+      {open && <AnswerLists key={first} />}
     </details>
   );
 }
 
-function Lists(): VNode {
+function AnswerLists(): VNode {
   const [search, found] = useSearch(t("findAnswer"), entries.value, ({ answer }) => answer);
   const [filter, setFilter] = useState("all");
   // New answers go to the end, so that no button moves under the pointer.
@@ -71,11 +73,11 @@ function Lists(): VNode {
     .filter(({ standing }) => filter === "all" || filter === standing)
     .sort((a, b) => placeOf(a) - placeOf(b));
   const waiting = listed.filter(({ standing }) => standing === "waiting");
-  const few = entries.value.length <= GLANCE && filter === "all";
+  const few = entries.value.length <= SHORT_LIST && filter === "all";
 
   async function approveAll(): Promise<void> {
     // oxlint-disable-next-line no-await-in-loop -- hundreds at once would hold up the votes
-    for (const { id, answer } of waiting) await moderate(id, answer, true);
+    for (const { id, answer } of waiting) await moderateAnswer(id, answer, true);
   }
 
   return (
@@ -103,7 +105,7 @@ function Lists(): VNode {
             {listed
               .filter((entry) => entry.id === id)
               .map((entry) => (
-                <Line key={entry.folded} {...entry} kind={poll.kind} />
+                <AnswerLine key={entry.folded} {...entry} kind={poll.kind} />
               ))}
           </ul>
         </div>
@@ -112,7 +114,7 @@ function Lists(): VNode {
   );
 }
 
-function Line({ id, folded, answer, standing, kind }: Entry & { kind: Kind }): VNode {
+function AnswerLine({ id, folded, answer, standing, kind }: Entry & { kind: Kind }): VNode {
   const answered = useComputed(() => !!state.value.polls[id]?.answered?.includes(folded)).value;
   const label = t(standing === "shown" ? "hide" : "show");
   return (
@@ -133,14 +135,14 @@ function Line({ id, folded, answer, standing, kind }: Entry & { kind: Kind }): V
         <Button
           class="quiet small"
           aria-label={`${t("hide")}: ${answer}`}
-          onPress={() => moderate(id, answer, false)}
+          onPress={() => moderateAnswer(id, answer, false)}
         >
           {t("hide")}
         </Button>
       )}
       <Button
         aria-label={`${label}: ${answer}`}
-        onPress={() => moderate(id, answer, standing !== "shown")}
+        onPress={() => moderateAnswer(id, answer, standing !== "shown")}
       >
         {label}
       </Button>

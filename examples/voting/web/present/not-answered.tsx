@@ -2,7 +2,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { listOf } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { byName } from "../model/names";
+import { compareNames } from "../model/names";
 import { shownPoll, students } from "../model/scene";
 
 /** Who has not answered. In an anonymous poll that would tell who has cast the latest vote. */
@@ -25,7 +25,7 @@ export function NotAnswered(): VNode | null {
       <summary>{t("yetToAnswer", missing.length)}</summary>
       {open && missing.length > 0 && (
         <ul tabIndex={0}>
-          {names.sort(byName).map((name) => (
+          {names.sort(compareNames).map((name) => (
             <li key={name} dir="auto">
               {name}
             </li>

@@ -2,5 +2,5 @@ import { useCallback } from "preact/hooks";
 import { dress } from "/lib/inputs.js";
 
 /** A ref that gives an element the colour and shape that this option has on phones. */
-export const useDress = (index: number): ((element: HTMLElement | null) => void) =>
+export const useOptionStyle = (index: number): ((element: HTMLElement | null) => void) =>
   useCallback((element) => void (element && dress(element, index)), [index]);

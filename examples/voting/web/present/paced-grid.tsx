@@ -4,14 +4,14 @@ import type { VNode } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { mark } from "/lib/marks.js";
 import { t } from "/lib/words.js";
-import { rightIn } from "../model/corrections";
+import { parseRightAnswers } from "../model/corrections";
 import { openKey } from "../model/keys";
-import { byName } from "../model/names";
-import type { Asked } from "../model/polls";
+import { compareNames } from "../model/names";
+import type { PollWithId } from "../model/polls";
 import { students } from "../model/scene";
 import { send } from "../model/server";
-import { flaggedNote } from "../paced/starting";
-import { flagged, lag, questions } from "../paced/state";
+import { describeFlagged } from "../paced/starting";
+import { flaggedIds, unsentSteps, pacedQuestions } from "../paced/state";
 import { hasAnswered } from "../paced/steps";
 import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
@@ -30,7 +30,7 @@ const WORDS = {
 };
 type Standing = keyof typeof WORDS;
 
-function standing(poll: Poll, devices: string[], marked: boolean): Standing {
+function getStanding(poll: Poll, devices: string[], marked: boolean): Standing {
   if (!poll.named) return "anonymous";
   if (!hasAnswered(poll, devices)) return "none";
   const credit = marked ? mark(poll, devices).credit : undefined;
@@ -39,7 +39,7 @@ function standing(poll: Poll, devices: string[], marked: boolean): Standing {
 }
 
 /** Adds the right answers, if they are wanted. They stay in this page. */
-function useKeys(asked: Asked[], wanted: boolean): Asked[] {
+function useKeys(asked: PollWithId[], wanted: boolean): PollWithId[] {
   const [keys, setKeys] = useState(new Map<string | undefined, string>());
   const due = wanted ? asked.map(({ poll }) => poll) : [];
   useEffect(() => {
@@ -50,19 +50,19 @@ function useKeys(asked: Asked[], wanted: boolean): Asked[] {
   }, [due.map((poll) => poll.commitment).join()]);
   return asked.map(({ id, poll }) => {
     const key = keys.get(poll.commitment);
-    return { id, poll: key ? { ...poll, right: rightIn(key) } : poll };
+    return { id, poll: key ? { ...poll, right: parseRightAnswers(key) } : poll };
   });
 }
 
-export function Grid(): VNode {
+export function PacedGrid(): VNode {
   const [marked, setMarked] = useState(false);
-  const asked = useKeys(questions.value, marked);
+  const asked = useKeys(pacedQuestions.value, marked);
   const all = students.value;
   const sorted = useMemo(
     () =>
       all
         .map(({ id, name, devices, approved }) => ({ id, devices, label: approved ? name : "…" }))
-        .sort((a, b) => byName(a.label, b.label)),
+        .sort((a, b) => compareNames(a.label, b.label)),
     [all],
   );
   const [search, found] = useSearch(t("findName"), sorted, ({ label }) => label);
@@ -87,10 +87,10 @@ export function Grid(): VNode {
           <Head />
           <tbody>
             {page.map(({ id, label, devices }) => (
-              <Line
+              <StudentRow
                 key={id}
                 name={label}
-                cells={asked.map(({ poll }) => standing(poll, devices, marked))}
+                cells={asked.map(({ poll }) => getStanding(poll, devices, marked))}
               />
             ))}
           </tbody>
@@ -103,15 +103,15 @@ export function Grid(): VNode {
 
 const Notes = (): VNode => (
   <>
-    {flagged.value.length > 0 && <p class="problem">{flaggedNote()}</p>}
-    {lag.value && (
+    {flaggedIds.value.length > 0 && <p class="problem">{describeFlagged()}</p>}
+    {unsentSteps.value && (
       <Button class="quiet" onPress={() => send("fill_paced")}>
         {t("pacedFill")}
       </Button>
     )}
     <p class="soft small">
       {t(students.value.length > 0 ? "gridPrivate" : "gridEmpty")}{" "}
-      {questions.value.some(({ poll }) => !poll.named) && t("anonymousLeftOut")}
+      {pacedQuestions.value.some(({ poll }) => !poll.named) && t("anonymousLeftOut")}
     </p>
   </>
 );
@@ -120,7 +120,7 @@ const Head = (): VNode => (
   <thead>
     <tr>
       <th scope="col">{t("students")}</th>
-      {questions.value.map(({ id, poll, number }) => (
+      {pacedQuestions.value.map(({ id, poll, number }) => (
         <th key={id} scope="col" title={poll.question}>
           {number}
         </th>
@@ -128,7 +128,7 @@ const Head = (): VNode => (
     </tr>
     <tr class="soft">
       <th scope="row">{t("answered")}</th>
-      {questions.value.map(({ id, poll }) => (
+      {pacedQuestions.value.map(({ id, poll }) => (
         <td key={id}>{poll.voters}</td>
       ))}
     </tr>
@@ -136,7 +136,7 @@ const Head = (): VNode => (
 );
 
 /** A vote redraws only its own line. */
-function Line({ name, cells }: { name: string; cells: Standing[] }): VNode {
+function StudentRow({ name, cells }: { name: string; cells: Standing[] }): VNode {
   return useMemo(() => {
     const named = cells.filter((cell) => cell !== "anonymous");
     const done = named.filter((cell) => cell !== "none");

@@ -19,7 +19,7 @@ export const ties = computed(() => standings(lesson.value));
 type Line = Omit<Tie, "names"> & { label: string };
 
 /** `room` is how many names fit. */
-const linesOf = (tie: Tie, room = Infinity): Line[] =>
+const listTieLines = (tie: Tie, room = Infinity): Line[] =>
   (tie.names.length > room ? [t("tied", tie.names.length)] : tie.names).map((label) => ({
     place: tie.place,
     points: tie.points,
@@ -47,10 +47,10 @@ function Scores({ title, lines, pager }: { title: string; lines: Line[]; pager?:
   );
 }
 
-export function Board(): VNode | null {
+export function Leaderboard(): VNode | null {
   const lines = ties.value
     .filter(({ place }) => place <= BOARD_PLACES)
-    .flatMap((tie) => linesOf(tie, BOARD_LINES + 1 - tie.place));
+    .flatMap((tie) => listTieLines(tie, BOARD_LINES + 1 - tie.place));
   return lines.length > 0 ? <Scores title={t("board")} lines={lines} /> : null;
 }
 
@@ -58,7 +58,7 @@ export function Board(): VNode | null {
 export function Finale(): VNode {
   const handle = useHandle();
   const [lines, pager] = usePages(
-    ties.value.flatMap((tie) => linesOf(tie)),
+    ties.value.flatMap((tie) => listTieLines(tie)),
     10,
   );
   const scored = lines.length > 0;
@@ -81,7 +81,7 @@ function Podium(): VNode {
       {winners.map((tie) => (
         <li key={tie.place} data-place={tie.place}>
           <p class="winners">
-            {linesOf(tie, NAMES_ON_A_STEP).map(({ label }) => (
+            {listTieLines(tie, NAMES_ON_A_STEP).map(({ label }) => (
               <b dir="auto">{label}</b>
             ))}
           </p>

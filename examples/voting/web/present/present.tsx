@@ -8,8 +8,8 @@ import { watchClicker } from "./clicker";
 import { Controls } from "./controls";
 import { watchPresenting } from "./full-screen";
 import { IsStage } from "./handles";
-import { Aloud } from "./progress";
-import { Stage, Top } from "./stage";
+import { ScreenReaderStatus } from "./progress";
+import { Stage, StageHeader } from "./stage";
 import { Tools } from "./tools";
 
 export function Present(): VNode {
@@ -20,12 +20,12 @@ export function Present(): VNode {
   return (
     <IsStage.Provider value>
       <div class="live">
-        <Top />
+        <StageHeader />
         <Stage />
         <Controls />
         <Tools />
       </div>
-      <Aloud />
+      <ScreenReaderStatus />
     </IsStage.Provider>
   );
 }

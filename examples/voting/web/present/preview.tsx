@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { unasked } from "../model/polls";
+import { toEmptyPoll } from "../model/polls";
 import { Projection, Slide } from "./slide";
 
 interface Props {
@@ -11,6 +11,6 @@ interface Props {
 /** A question as the projector will show it. It fills its parent, which needs a size. */
 export const Preview = ({ question, source }: Props): VNode => (
   <Projection class="projection filling">
-    <Slide poll={unasked(question)} covered source={source} />
+    <Slide poll={toEmptyPoll(question)} covered source={source} />
   </Projection>
 );

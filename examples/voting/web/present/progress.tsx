@@ -5,8 +5,8 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { isWritten, rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { covered, inFinale, inRoom, shownPoll } from "../model/scene";
-import { connection, online, state } from "../model/server";
-import { Overall } from "../paced/overall";
+import { connection, onlineCount, state } from "../model/server";
+import { OverallProgress } from "../paced/overall";
 import { paced } from "../paced/state";
 import { useHandle } from "./handles";
 
@@ -16,13 +16,13 @@ export function Turnout(): VNode {
   const handle = useHandle();
   return (
     <p class="turnout" data-testid={handle("turnout")}>
-      {paced.value ? <Overall /> : turnout(shownPoll.value)}
+      {paced.value ? <OverallProgress /> : describeTurnout(shownPoll.value)}
     </p>
   );
 }
 
-function turnout(poll: Poll | undefined): string {
-  if (!poll) return inFinale.value ? "" : t("present", online.value);
+function describeTurnout(poll: Poll | undefined): string {
+  if (!poll) return inFinale.value ? "" : t("present", onlineCount.value);
   const { kind, status, voters } = poll;
   if (kind === "slide") return "";
   const text =
@@ -54,13 +54,13 @@ export function Timer(): VNode {
   );
 }
 
-export const Aloud = (): VNode => (
+export const ScreenReaderStatus = (): VNode => (
   <p id="aloud" class="unseen" role="status">
-    {aloud(shownPoll.value)}
+    {describeForScreenReader(shownPoll.value)}
   </p>
 );
 
-function aloud(poll: Poll | undefined): string {
+function describeForScreenReader(poll: Poll | undefined): string {
   if (!poll) return inFinale.value ? t("theEnd") : "";
   if (poll.status !== "closed" || poll.kind === "slide") return poll.question;
   const results = covered.value || isWritten(poll) || poll.kind === "ranking" ? [] : rows(poll);

@@ -3,14 +3,14 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { goTo } from "../model/place";
-import { newTag, send } from "../model/server";
+import { createTag, send } from "../model/server";
 import { leavePaced } from "../paced/running";
 import { Button } from "../ui/controls";
 
-async function ask(poll: object): Promise<void> {
+async function startQuickPoll(poll: object): Promise<void> {
   if (!(await leavePaced())) return;
   goTo("present");
-  await send("quick_poll", { tag: newTag(), question: t("quick"), ...poll });
+  await send("quick_poll", { tag: createTag(), question: t("quick"), ...poll });
 }
 
 /** Two places have these buttons, and one at a time has the `handles`. */
@@ -23,7 +23,7 @@ export function QuickPolls({ handles }: { handles: boolean }): VNode {
   return (
     <div class="row quick" role="group" aria-label={t("quick")}>
       {polls.map(({ name, ...poll }) => (
-        <Button data-testid={handles ? "quick" : undefined} onPress={() => ask(poll)}>
+        <Button data-testid={handles ? "quick" : undefined} onPress={() => startQuickPoll(poll)}>
           {name}
         </Button>
       ))}

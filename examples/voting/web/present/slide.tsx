@@ -5,13 +5,13 @@ import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { download } from "/ftweb/files.js";
 import { heading } from "/lib/ballot.js";
 import { isWritten } from "/lib/polls.js";
-import type { Asked } from "../model/polls";
-import { Sheet } from "../slides/pdf-page";
-import { Answers } from "./answers";
+import type { PollWithId } from "../model/polls";
+import { PdfPage } from "../slides/pdf-page";
+import { WrittenAnswers } from "./answers";
 import { Bars } from "./bars";
 import { useFit } from "./fit";
 import { IsStage, useHandle } from "./handles";
-import { Explanation, hasOwnView, Solved } from "./solutions";
+import { Explanation, hasOwnView, SolutionView } from "./solutions";
 
 /** A box whose content is as large as fits. Give it a height. */
 export function Projection({
@@ -29,7 +29,7 @@ interface Props {
   id?: string;
   poll: Poll;
   /** The rounds before this one. */
-  earlier?: Asked[];
+  earlier?: PollWithId[];
   /** Hides the results. */
   covered: boolean;
   /** The address of a picture that has not been shared yet. */
@@ -49,7 +49,7 @@ export function Slide({ id = "", poll, earlier = [], covered, source }: Props): 
         <h1 class="unseen" data-testid={handle("poll-question")}>
           {poll.question}
         </h1>
-        <Sheet page={poll.page} look="stage" handle={handle("slide-page")} />
+        <PdfPage page={poll.page} look="stage" handle={handle("slide-page")} />
       </article>
     );
   }
@@ -59,15 +59,15 @@ export function Slide({ id = "", poll, earlier = [], covered, source }: Props): 
       <div class="result" hidden={poll.kind === "slide" && !pictured}>
         {pictured && <Picture key={poll.picture?.id} poll={poll} source={source} />}
         {hasOwnView(poll) ? (
-          <Solved id={id} poll={poll} earlier={compared} covered={covered} />
+          <SolutionView id={id} poll={poll} earlier={compared} covered={covered} />
         ) : isWritten(poll) ? (
           <>
             <IsStage.Provider value={false}>
               {compared.map((round) => (
-                <Answers {...written} {...round} />
+                <WrittenAnswers {...written} {...round} />
               ))}
             </IsStage.Provider>
-            <Answers {...written} id={id} poll={poll} />
+            <WrittenAnswers {...written} id={id} poll={poll} />
           </>
         ) : (
           poll.kind !== "slide" && (

@@ -5,42 +5,42 @@ import { render } from "preact";
 import type { VNode } from "preact";
 import { guardClicks } from "/ftweb/kit.js";
 import { t } from "/lib/words.js";
-import { refusal } from "../model/actions";
+import { stepError } from "../model/actions";
 import { inFinale, shownPoll } from "../model/scene";
 import { status } from "../model/server";
-import { Address, canJoin, LargeAddress } from "./address";
+import { JoinAddress, canJoin, LargeJoinAddress } from "./address";
 import { watchClicker } from "./clicker";
 import { CoverButton, StepButton } from "./controls";
 import { Timer, Turnout } from "./progress";
 import { Projection } from "./slide";
-import { Showing } from "./stage";
+import { StageContent } from "./stage";
 
 const SIZE = { width: 480, height: 440 };
 
-interface Floats {
+interface PictureInPictureWindow {
   documentPictureInPicture?: { requestWindow(size: typeof SIZE): Promise<Window> };
 }
 
-let small: Window | null = null;
+let smallWindow: Window | null = null;
 
 export async function openSmallWindow(): Promise<void> {
-  if (small && !small.closed) return small.focus();
-  const onTop = await (window as Floats).documentPictureInPicture
+  if (smallWindow && !smallWindow.closed) return smallWindow.focus();
+  const onTop = await (window as PictureInPictureWindow).documentPictureInPicture
     ?.requestWindow(SIZE)
     .catch(() => undefined);
-  small = onTop ?? open("", "", `popup,width=${SIZE.width},height=${SIZE.height}`);
-  if (!small) throw new Error(t("popupBlocked"));
-  furnish(small);
+  smallWindow = onTop ?? open("", "", `popup,width=${SIZE.width},height=${SIZE.height}`);
+  if (!smallWindow) throw new Error(t("popupBlocked"));
+  setUpWindow(smallWindow);
 }
 
-function furnish(view: Window): void {
+function setUpWindow(view: Window): void {
   const page = view.document;
   Object.assign(page.documentElement, { lang: document.documentElement.lang, dir: document.dir });
   page.title = document.title;
   shareStyles(view);
   guardClicks(page);
   watchClicker(page);
-  render(<Floating />, page.body);
+  render(<SmallWindow />, page.body);
   view.addEventListener("pagehide", () => render(null, page.body));
   addEventListener("pagehide", () => view.close());
 }
@@ -61,7 +61,7 @@ function shareStyles(view: Window): void {
   share();
 }
 
-function Floating(): VNode {
+function SmallWindow(): VNode {
   const begun = !!shownPoll.value || inFinale.value;
   const fine = ["connected", "provisional"].includes(status.value.state);
   return (
@@ -70,11 +70,11 @@ function Floating(): VNode {
         <div class="top">
           <Timer />
           <p class="corner" dir="ltr" hidden={!canJoin.value}>
-            <Address />
+            <JoinAddress />
           </p>
         </div>
       )}
-      <Projection>{begun ? <Showing /> : <LargeAddress />}</Projection>
+      <Projection>{begun ? <StageContent /> : <LargeJoinAddress />}</Projection>
       <div class="row">
         <CoverButton />
         <StepButton step="skip" look="quiet" />
@@ -82,7 +82,7 @@ function Floating(): VNode {
       </div>
       {/* The kit has put the status into words there. */}
       <p class="problem" role="status">
-        {fine ? refusal.value : document.getElementById("status")?.textContent}
+        {fine ? stepError.value : document.getElementById("status")?.textContent}
       </p>
       <div class="row">
         <Turnout />

@@ -5,15 +5,15 @@ import { useContext } from "preact/hooks";
 import { credit, isArranged, isTyped, rightAnswer } from "/lib/marks.js";
 import { share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import type { Asked } from "../model/polls";
-import { parts } from "../results/marks";
-import { Rich } from "../ui/text";
-import { Answers } from "./answers";
+import type { PollWithId } from "../model/polls";
+import { tallyParts } from "../results/marks";
+import { RichText } from "../ui/text";
+import { WrittenAnswers } from "./answers";
 import { Bars } from "./bars";
 import { IsStage, useHandle } from "./handles";
 import { Histogram } from "./histogram";
 
-type Props = Asked & { earlier: Asked[]; covered: boolean };
+type Props = PollWithId & { earlier: PollWithId[]; covered: boolean };
 
 export const hasOwnView = (poll: Poll): boolean => isTyped(poll) || isArranged(poll);
 
@@ -22,12 +22,12 @@ export function Explanation({ poll }: { poll: Poll }): VNode | null {
   if (!poll.explanation) return null;
   return (
     <p class="explanation" data-testid={handle("explanation")}>
-      <Rich text={poll.explanation} />
+      <RichText text={poll.explanation} />
     </p>
   );
 }
 
-export function Solved({ id, poll, earlier, covered }: Props): VNode {
+export function SolutionView({ id, poll, earlier, covered }: Props): VNode {
   const [handle, isStage, { right }] = [useHandle(), useContext(IsStage), poll];
   if (isArranged(poll) && (!right || covered)) return <Task poll={poll} />;
   const compared = covered ? [] : earlier;
@@ -41,7 +41,7 @@ export function Solved({ id, poll, earlier, covered }: Props): VNode {
           {poll.kind === "short" ? (
             <bdi>{rightAnswer(poll)}</bdi>
           ) : (
-            <Rich text={rightAnswer(poll)} />
+            <RichText text={rightAnswer(poll)} />
           )}
         </p>
       )}
@@ -56,7 +56,12 @@ export function Solved({ id, poll, earlier, covered }: Props): VNode {
   );
 }
 
-function Round({ id, poll, rounds, covered }: Asked & { rounds: Poll[]; covered: boolean }): VNode {
+function Round({
+  id,
+  poll,
+  rounds,
+  covered,
+}: PollWithId & { rounds: Poll[]; covered: boolean }): VNode {
   const editable = useContext(IsStage);
   const solved = Object.values(poll._of ?? {}).filter((one) => credit(poll, one) === 1).length;
   const asCards = poll.kind === "short" || covered;
@@ -64,7 +69,7 @@ function Round({ id, poll, rounds, covered }: Asked & { rounds: Poll[]; covered:
     <div class="written">
       {rounds.length > 1 && !asCards && <h2>{t("roundNumber", poll.round ?? 1)}</h2>}
       {asCards && (
-        <Answers
+        <WrittenAnswers
           id={id}
           poll={{ ...poll, kind: "short" }}
           editable={editable}
@@ -73,7 +78,11 @@ function Round({ id, poll, rounds, covered }: Asked & { rounds: Poll[]; covered:
         />
       )}
       {!asCards &&
-        (isArranged(poll) ? <Parts poll={poll} /> : <Histogram poll={poll} rounds={rounds} />)}
+        (isArranged(poll) ? (
+          <SolutionParts poll={poll} />
+        ) : (
+          <Histogram poll={poll} rounds={rounds} />
+        ))}
       {poll.right && !covered && <p class="held">{t("solvedBy", solved, poll.voters)}</p>}
     </div>
   );
@@ -89,7 +98,7 @@ function Task({ poll }: { poll: Poll }): VNode {
         <ul>
           {texts.map((text) => (
             <li>
-              <Rich text={text} />
+              <RichText text={text} />
             </li>
           ))}
         </ul>
@@ -99,14 +108,14 @@ function Task({ poll }: { poll: Poll }): VNode {
 }
 
 /** The solution, and how many have each part of it. */
-function Parts({ poll }: { poll: Poll }): VNode {
+function SolutionParts({ poll }: { poll: Poll }): VNode {
   const handle = useHandle();
   return (
     <ol class="bars" data-many={poll.options.length > 8 || undefined}>
-      {parts(poll).map((row) => (
+      {tallyParts(poll).map((row) => (
         <li data-testid={handle("tally")} data-option-id={row.id} data-votes={row.votes}>
           <span class="mark shape">{row.mark}</span>
-          <Rich text={row.label} />
+          <RichText text={row.label} />
           <span class="track" style={{ "--share": share(poll, row) }} />
           <b class="votes">{row.votes}</b>
           <span class="percent">{Math.round(100 * share(poll, row))}%</span>

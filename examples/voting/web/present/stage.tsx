@@ -6,23 +6,23 @@ import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { stageOnly } from "../model/place";
 import {
-  aside,
+  showsInbox,
   covered,
   earlierRounds,
   inbox,
   inFinale,
-  keptId,
+  keptOpenId,
   shownId,
   shownPoll,
 } from "../model/scene";
 import { send } from "../model/server";
-import { numbers, paced } from "../paced/state";
+import { questionNumbers, paced } from "../paced/state";
 import { Switch } from "../ui/controls";
-import { Address, canJoin } from "./address";
+import { JoinAddress, canJoin } from "./address";
 import { enlargeJoin } from "./join-panel";
 import { Lobby } from "./lobby";
-import { Grid } from "./paced-grid";
-import { Board, Finale } from "./podium";
+import { PacedGrid } from "./paced-grid";
+import { Leaderboard, Finale } from "./podium";
 import { Timer } from "./progress";
 import { Projection, Slide } from "./slide";
 
@@ -39,16 +39,16 @@ export function Stage(): VNode {
         tabIndex={0}
         aria-label={t("onProjector")}
       >
-        <Showing />
+        <StageContent />
         <Lobby hidden={!!poll || inFinale.value || showsGrid()} />
-        {(poll ? poll.right : !inFinale.value && !paced.value) && <Board />}
+        {(poll ? poll.right : !inFinale.value && !paced.value) && <Leaderboard />}
       </Projection>
-      {showsGrid() && <Grid />}
+      {showsGrid() && <PacedGrid />}
     </>
   );
 }
 
-export function Showing(): VNode | null {
+export function StageContent(): VNode | null {
   const [id, poll] = [shownId.value, shownPoll.value];
   if (!poll) return inFinale.value ? <Finale /> : null;
   return (
@@ -57,21 +57,21 @@ export function Showing(): VNode | null {
 }
 
 /** The line above the stage. */
-export function Top(): VNode {
+export function StageHeader(): VNode {
   const [id, poll] = [shownId.value, shownPoll.value];
   return (
     <div id="top" class="top" hidden={!poll && !inbox.value && !paced.value}>
       {(poll ?? paced.value) && (
         <p id="kicker" class="soft">
-          {poll ? kicker(id, poll) : t("pacedNow")}
+          {poll ? describePosition(id, poll) : t("pacedNow")}
         </p>
       )}
       <Timer />
-      <Inbox />
+      <InboxButton />
       {poll?.kind === "questions" && (
         <Switch
           data-testid="keep-open"
-          on={keptId.value === id}
+          on={keptOpenId.value === id}
           onSwitch={(on) => send("keep_open", { poll_id: on ? id : null })}
         >
           {t("keepAsking")}
@@ -84,21 +84,23 @@ export function Top(): VNode {
         hidden={(!poll && !showsGrid()) || !canJoin.value}
         onClick={enlargeJoin}
       >
-        <Address />
+        <JoinAddress />
       </button>
     </div>
   );
 }
 
-function kicker(id: string, { kind, status, round, page, question }: Poll): string {
+function describePosition(id: string, { kind, status, round, page, question }: Poll): string {
   if (page) return question;
-  const parts = [`${numbers.value[id]}/${Math.max(...Object.values(numbers.value))}`];
+  const parts = [
+    `${questionNumbers.value[id]}/${Math.max(...Object.values(questionNumbers.value))}`,
+  ];
   if (round) parts.push(t("roundNumber", round));
   if (kind !== "slide") parts.push(t({ open: kind, closed: "ended", ready: "ready" }[status]));
   return parts.join(" · ");
 }
 
-function Inbox(): VNode | null {
+function InboxButton(): VNode | null {
   const poll = inbox.value;
   if (!poll) return null;
   const open = rows(poll).filter((row) => !isAnswered(poll, row.label));
@@ -106,9 +108,9 @@ function Inbox(): VNode | null {
     <button
       class="plain"
       data-testid="class-questions"
-      onClick={() => (aside.value = !aside.value)}
+      onClick={() => (showsInbox.value = !showsInbox.value)}
     >
-      {aside.value ? t("backToLesson") : t("openQuestions", open.length)}
+      {showsInbox.value ? t("backToLesson") : t("openQuestions", open.length)}
     </button>
   );
 }

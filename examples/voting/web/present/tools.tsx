@@ -4,14 +4,14 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { stageOnly } from "../model/place";
-import { keptId } from "../model/scene";
-import { lesson, newTag, send, state } from "../model/server";
+import { keptOpenId } from "../model/scene";
+import { lesson, createTag, send, state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
 import { Button, Switch } from "../ui/controls";
 import { CoverButton, StepButton } from "./controls";
 import { setPresenting } from "./full-screen";
-import { Review } from "./moderation";
+import { Moderation } from "./moderation";
 import { NotAnswered } from "./not-answered";
 import { QuickPolls } from "./quick-polls";
 import { openSmallWindow } from "./small-window";
@@ -50,7 +50,7 @@ export function Tools(): VNode {
         {t("pacedStart")}
       </Button>
       <div hidden={only}>
-        <Switch data-testid="take-questions" on={!!keptId.value} onSwitch={takeQuestions}>
+        <Switch data-testid="take-questions" on={!!keptOpenId.value} onSwitch={takeQuestions}>
           {t("keepOpen")}
         </Switch>
       </div>
@@ -61,23 +61,23 @@ export function Tools(): VNode {
       </div>
       {/* The key folds it when the stage goes on the projector. */}
       <NotAnswered key={only} />
-      {!only && <Review />}
+      {!only && <Moderation />}
     </div>
   );
 }
 
 async function takeQuestions(on: boolean): Promise<void> {
-  await send("keep_open", { poll_id: on ? await questionsPoll() : null });
+  await send("keep_open", { poll_id: on ? await findOrCreateQuestionsPoll() : null });
 }
 
 /** The lesson's Q&A. A lesson without one gets one. */
-async function questionsPoll(): Promise<string> {
+async function findOrCreateQuestionsPoll(): Promise<string> {
   const { current, lesson: lesson_id, _questions: questions } = state.value;
   const found = [current ?? "", ...lesson.value._order].find(
     (id) => questions[id]?.kind === "questions",
   );
   const made = {
-    tag: newTag(),
+    tag: createTag(),
     kind: "questions",
     question: t("anyQuestions"),
     open: false,

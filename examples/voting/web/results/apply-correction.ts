@@ -1,16 +1,16 @@
 // Sends a correction: beside an archived run, or to the lesson and its class in progress.
 
 import { t } from "/lib/words.js";
-import { rightIn } from "../model/corrections";
+import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
-import { membersOf } from "../model/drafts";
-import { MOST } from "../model/fields";
+import { toMessageMembers } from "../model/drafts";
+import { QUESTION_LIMITS } from "../model/fields";
 import { makeKey } from "../model/keys";
 import { isRevealed } from "../model/rounds";
 import { connection, send, state } from "../model/server";
 
 /** Without `run`, it is in the class in progress. */
-export interface Target {
+export interface CorrectionTarget {
   run?: Run | undefined;
   id: string;
   poll: Poll;
@@ -22,18 +22,19 @@ export function isArchived({ id, lesson_id }: Run): boolean {
 }
 
 /** Resolves to the new key's commitment. */
-export async function applyCorrection(
-  { run, id, poll }: Target,
+export async function sendCorrection(
+  { run, id, poll }: CorrectionTarget,
   typed: Correction,
   right: boolean[] | string[],
   alsoLesson: boolean,
 ): Promise<string | undefined> {
-  if (right.length > MOST.accepted) throw new Error(t("manyAccepted", MOST.accepted));
+  if (right.length > QUESTION_LIMITS.accepted)
+    throw new Error(t("manyAccepted", QUESTION_LIMITS.accepted));
   const [poll_id, made] = [poll.first ?? id, await makeKey(right)];
   const key = made && { commitment: made.key.commitment, _sealed: made.key.sealed };
   const archived = run && isArchived(run);
   if (archived) {
-    const correction = { ...typed, ...key, ...(made && { right: rightIn(made.opened) }) };
+    const correction = { ...typed, ...key, ...(made && { right: parseRightAnswers(made.opened) }) };
     await send("correct_run", {
       run_id: run.id,
       poll_id,
@@ -43,7 +44,12 @@ export async function applyCorrection(
   if (!archived || alsoLesson) {
     const stored = state.peek()._questions[poll_id] ?? poll;
     await send("edit_poll", {
-      ...membersOf({ ...stored, ...typed, ...key, ...(poll.targets && { targets: poll.targets }) }),
+      ...toMessageMembers({
+        ...stored,
+        ...typed,
+        ...key,
+        ...(poll.targets && { targets: poll.targets }),
+      }),
       poll_id,
       opened: made && isRevealed(state.peek(), poll_id) ? made.opened : null,
     });

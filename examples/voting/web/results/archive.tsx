@@ -2,45 +2,45 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { classNames, earlier } from "../classes/class-store";
-import { caption, inWords } from "../classes/runs";
-import type { Listed } from "../classes/runs";
+import { classNames, pastRuns } from "../classes/class-store";
+import { describeRun, formatDate } from "../classes/runs";
+import type { RunSummary } from "../classes/runs";
 import { reopenClass } from "../handover/handover";
 import { send } from "../model/server";
 import { Button } from "../ui/controls";
-import { dialog } from "../ui/dialog";
+import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
-import { tooLong } from "../ui/text";
+import { describeExcessLength } from "../ui/text";
 import { SaveButtons } from "./export";
 import { showRun } from "./run-results";
 
 export function Archive(): VNode {
-  const [search, runs] = useSearch(t("findRun"), earlier.value, caption);
+  const [search, runs] = useSearch(t("findRun"), pastRuns.value, describeRun);
   return (
     <>
       <div class="row">
         <h2>{t("archive")}</h2>
         {search}
       </div>
-      {earlier.value.length === 0 && <p class="soft">{t("archiveEmpty")}</p>}
+      {pastRuns.value.length === 0 && <p class="soft">{t("archiveEmpty")}</p>}
       <ol class="records">
         {runs.map((run) => (
-          <Row key={run.id} run={run} />
+          <RunRow key={run.id} run={run} />
         ))}
       </ol>
     </>
   );
 }
 
-function Row({ run }: { run: Listed }): VNode {
+function RunRow({ run }: { run: RunSummary }): VNode {
   const facts = [
-    inWords(run.date),
+    formatDate(run.date),
     t("runStudents", run.students),
     t("runQuestions", run.questions),
     run.paused && t("runPaused"),
   ];
   const remove = (): Promise<boolean> =>
-    dialog(t("deleteRunSure", caption(run)), t("delete"), () =>
+    showDialog(t("deleteRunSure", describeRun(run)), t("delete"), () =>
       send("delete_run", { run_id: run.id }),
     );
   const move = (): Promise<boolean> =>
@@ -55,7 +55,7 @@ function Row({ run }: { run: Listed }): VNode {
         </h3>
         <p class="soft small">{facts.filter(Boolean).join(" · ")}</p>
       </div>
-      <div class="row small" role="group" aria-label={caption(run)}>
+      <div class="row small" role="group" aria-label={describeRun(run)}>
         <Button class="quiet" data-testid="archive-view" onPress={() => showRun(run)}>
           {t("viewResults")}
         </Button>
@@ -94,9 +94,9 @@ export function askClassName(now: string, use: (name: string) => unknown): Promi
       </datalist>
     </label>
   );
-  return dialog(field, t("save"), (form) => {
+  return showDialog(field, t("save"), (form) => {
     const name = (form.get("name") as string).trim();
-    if (tooLong(name, 80)) throw new Error(tooLong(name, 80));
+    if (describeExcessLength(name, 80)) throw new Error(describeExcessLength(name, 80));
     return use(name);
   });
 }

@@ -9,8 +9,8 @@ export async function saveBackup(): Promise<void> {
   const token = new URLSearchParams(new URL(connection.presenterUrl).hash.slice(1)).get(
     "presenter",
   );
-  const { nonce } = (await (await ask("GET", {})).json()) as { nonce: string };
-  const answer = await ask("POST", {
+  const { nonce } = (await (await requestBackup("GET", {})).json()) as { nonce: string };
+  const answer = await requestBackup("POST", {
     nonce,
     proof: await sha256(`ftweb backup ${nonce} ${token}`),
   });
@@ -22,7 +22,7 @@ export async function saveBackup(): Promise<void> {
   if (missing) throw new Error(t("backupLacks", decodeURIComponent(missing)));
 }
 
-async function ask(method: string, query: Record<string, string>): Promise<Response> {
+async function requestBackup(method: string, query: Record<string, string>): Promise<Response> {
   const answer = await fetch(`/ftweb/backup?${new URLSearchParams(query)}`, { method }).catch(
     () => undefined,
   );

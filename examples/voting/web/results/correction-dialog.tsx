@@ -6,13 +6,13 @@ import { showRange } from "/lib/numbers.js";
 import { letter, same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import type { Correction } from "../model/corrections";
-import { oneLine } from "../model/draft-key";
-import { canBeQuiz, hasParts, MOST } from "../model/fields";
+import { toOneLine } from "../model/draft-key";
+import { canBeQuiz, hasParts, QUESTION_LIMITS } from "../model/fields";
 import { readRange } from "../model/ranges";
 import { state } from "../model/server";
-import { dialog } from "../ui/dialog";
-import { tooLong } from "../ui/text";
-import { applyCorrection, isArchived } from "./apply-correction";
+import { showDialog } from "../ui/dialog";
+import { describeExcessLength } from "../ui/text";
+import { sendCorrection, isArchived } from "./apply-correction";
 
 export function askCorrection(run: ArchivedRun, id: string, poll: Poll): Promise<boolean> {
   const stored = state.peek()._questions[id];
@@ -20,21 +20,21 @@ export function askCorrection(run: ArchivedRun, id: string, poll: Poll): Promise
   const isAlike = (["kind", "question", "options", "targets"] as const).every((member) =>
     same(stored?.[member], poll[member]),
   );
-  const fields = <Fields poll={poll} offerLesson={isAlike && isArchived(run)} />;
-  return dialog(fields, t("save"), (form) => saveCorrection(run, id, poll, form));
+  const fields = <CorrectionFields poll={poll} offerLesson={isAlike && isArchived(run)} />;
+  return showDialog(fields, t("save"), (form) => saveCorrection(run, id, poll, form));
 }
 
 const canBeMarked = ({ named, kind, right }: Poll): boolean =>
   !!named && (canBeQuiz(kind) || !!right);
 
-const Tick = ({ name, on, label }: { name: string; on: boolean; label: string }): VNode => (
+const Checkbox = ({ name, on, label }: { name: string; on: boolean; label: string }): VNode => (
   <label class="switch">
     <input type="checkbox" name={name} defaultChecked={on} />
     {label}
   </label>
 );
 
-const Text = ({ name, label, text }: { name: string; label: string; text: string }): VNode => (
+const TextArea = ({ name, label, text }: { name: string; label: string; text: string }): VNode => (
   <textarea
     class="field"
     name={name}
@@ -47,7 +47,7 @@ const Text = ({ name, label, text }: { name: string; label: string; text: string
 );
 
 /** An option's right match, or its right place. */
-function Partner({
+function PartnerSelect({
   poll: { options, targets, right = [] },
   at,
 }: {
@@ -66,28 +66,28 @@ function Partner({
   );
 }
 
-function Accepted({ poll: { kind, right = [] } }: { poll: Poll }): VNode {
+function AcceptedAnswers({ poll: { kind, right = [] } }: { poll: Poll }): VNode {
   const lines = kind === "number" ? right.map(showRange) : right;
   return (
     <label>
       {t("correctAccepted")}
-      <Text name="accepted" label={t("correctAccepted")} text={`${lines.join("\n")}\n`} />
+      <TextArea name="accepted" label={t("correctAccepted")} text={`${lines.join("\n")}\n`} />
     </label>
   );
 }
 
-function Fields({ poll, offerLesson }: { poll: Poll; offerLesson: boolean }): VNode {
+function CorrectionFields({ poll, offerLesson }: { poll: Poll; offerLesson: boolean }): VNode {
   const marks = canBeMarked(poll);
   return (
     <div class="correction">
       <h2>{t("correctTitle")}</h2>
       <p class="soft small">{t("correctWhy")}</p>
-      <Text name="question" label={t("correctTitle")} text={poll.question} />
+      <TextArea name="question" label={t("correctTitle")} text={poll.question} />
       {poll.options.map((option, at) => (
         <div class="line">
           <b>{letter(at)}</b>
-          <Text name="option" label={letter(at)} text={option} />
-          {marks && isArranged(poll) && <Partner poll={poll} at={at} />}
+          <TextArea name="option" label={letter(at)} text={option} />
+          {marks && isArranged(poll) && <PartnerSelect poll={poll} at={at} />}
           {marks && canBeQuiz(poll.kind) && (
             <input
               type="checkbox"
@@ -99,7 +99,7 @@ function Fields({ poll, offerLesson }: { poll: Poll; offerLesson: boolean }): VN
           )}
         </div>
       ))}
-      {marks && isTyped(poll) && <Accepted poll={poll} />}
+      {marks && isTyped(poll) && <AcceptedAnswers poll={poll} />}
       {marks && (
         <>
           <label class="line">
@@ -115,24 +115,25 @@ function Fields({ poll, offerLesson }: { poll: Poll; offerLesson: boolean }): VN
               required
             />
           </label>
-          <Tick name="out" on={poll.weight === 0} label={t("remarkLeftOut")} />
+          <Checkbox name="out" on={poll.weight === 0} label={t("remarkLeftOut")} />
           {hasParts(poll.kind) && (
-            <Tick name="partial" on={!!poll.partial} label={t("remarkPartial")} />
+            <Checkbox name="partial" on={!!poll.partial} label={t("remarkPartial")} />
           )}
         </>
       )}
-      {offerLesson && <Tick name="lesson" on label={t("correctLesson")} />}
+      {offerLesson && <Checkbox name="lesson" on label={t("correctLesson")} />}
     </div>
   );
 }
 
-function read(form: FormData, poll: Poll): Correction {
+function readCorrection(form: FormData, poll: Poll): Correction {
   const texts = (name: string): string[] =>
     (form.getAll(name) as string[]).map((text) => text.replaceAll("\r\n", "\n").trimEnd());
   const [[question = ""], options] = [texts("question"), texts("option")];
-  const long = [tooLong(question, 2000), ...options.map((text) => tooLong(text, 300))].find(
-    Boolean,
-  );
+  const long = [
+    describeExcessLength(question, 2000),
+    ...options.map((text) => describeExcessLength(text, 300)),
+  ].find(Boolean);
   if (long) throw new Error(long);
   const isMoved = poll.options.some((text, at) =>
     options.some((other, to) => other === text && to !== at),
@@ -160,12 +161,12 @@ function readKey(form: FormData, poll: Poll): boolean[] | string[] {
     return partners.map((_, place) => String(partners.indexOf(String(place))));
   }
   if (!isTyped(poll)) return poll.options.map((_, at) => form.has(`right${at}`));
-  const lines = ((form.get("accepted") ?? "") as string).split("\n").map(oneLine).filter(Boolean);
+  const lines = ((form.get("accepted") ?? "") as string).split("\n").map(toOneLine).filter(Boolean);
   return lines.map((line) => {
     const { range, problem } =
       poll.kind === "number"
         ? readRange(line.split(/±|\+\/?-/), poll.unit)
-        : { range: line, problem: tooLong(line, MOST.answer) };
+        : { range: line, problem: describeExcessLength(line, QUESTION_LIMITS.answer) };
     if (problem) throw new Error(problem);
     return range;
   });
@@ -177,7 +178,7 @@ export async function saveCorrection(
   poll: Poll,
   form: FormData,
 ): Promise<void> {
-  const [typed, right] = [read(form, poll), readKey(form, poll)];
+  const [typed, right] = [readCorrection(form, poll), readKey(form, poll)];
   if (poll.right && !right.some(Boolean)) throw new Error(t("correctNeedsKey"));
-  await applyCorrection({ run, id, poll }, typed, right, form.has("lesson"));
+  await sendCorrection({ run, id, poll }, typed, right, form.has("lesson"));
 }

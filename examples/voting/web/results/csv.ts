@@ -10,7 +10,7 @@ const NUMBER_WORDS =
   /^([etr]|[ap]m?|de|kr|chf|(jan|jän|ene|f[eé][bv]|m[aä]r|a[pbv]r|ma[iy]|ju[inl]|a[ugo]|sep|o[ck]t|nov|d[eéi][cz])\p{L}*)$/iu;
 
 export const toCsv = (table: Table): string =>
-  `\uFEFF${table.map((line) => `${line.map(cell).join(",")}\r\n`).join("")}`;
+  `\uFEFF${table.map((line) => `${line.map(formatCell).join(",")}\r\n`).join("")}`;
 
 /**
  * CSV cannot say that a cell is text, so two kinds of text are marked. What begins like a formula
@@ -18,7 +18,7 @@ export const toCsv = (table: Table): string =>
  * What would be read as a date or as another number, like 1/2 and 007, gets a tab behind it, which
  * does not show.
  */
-function cell(value: string | number): string {
+function formatCell(value: string | number): string {
   if (typeof value === "number" || WHOLE_NUMBER.test(value)) return String(value);
   const numeric =
     /\p{Nd}/u.test(value) &&

@@ -7,14 +7,14 @@ import type { Sheet } from "/ftweb/xlsx.js";
 import { t, words } from "/lib/words.js";
 import { Button } from "../ui/controls";
 import { toCsv } from "./csv";
-import { fileName } from "./file-names";
+import { buildFileName } from "./file-names";
 import { HEADINGS } from "./headings";
 import type { Headings } from "./headings";
-import { loadMarked } from "./loading";
-import type { Marked } from "./marks";
-import { byQuestion, byStudent } from "./tables";
+import { loadMarkedRun } from "./loading";
+import type { MarkedRun } from "./marks";
+import { tabulateByQuestion, tabulateByStudent } from "./tables";
 
-export const headings = (): Headings => ({ ...HEADINGS, ...words });
+export const translateHeadings = (): Headings => ({ ...HEADINGS, ...words });
 
 export function saveCsv(table: Table, name: string): void {
   save(new Blob([toCsv(table)], { type: "text/csv" }), `${name}.csv`);
@@ -27,9 +27,9 @@ export async function saveXlsx(sheets: Sheet[], name: string): Promise<void> {
   save(toXlsx(sheets, { rtl: document.dir === "rtl" }), `${name}.xlsx`);
 }
 
-const sheetsOf = (run: Marked): Sheet[] => [
-  { name: t("perQuestion"), rows: byQuestion(run, headings()) },
-  { name: t("perStudent"), rows: byStudent(run, headings()) },
+const buildSheets = (run: MarkedRun): Sheet[] => [
+  { name: t("perQuestion"), rows: tabulateByQuestion(run, translateHeadings()) },
+  { name: t("perStudent"), rows: tabulateByStudent(run, translateHeadings()) },
 ];
 
 /** `handles` is how their test ids begin. */
@@ -42,27 +42,29 @@ export function SaveButtons({
   handles: string;
   main?: boolean;
 }): VNode {
-  const using = (use: (run: Marked) => unknown) => async () => use(await loadMarked(id));
+  const using = (use: (run: MarkedRun) => unknown) => async () => use(await loadMarkedRun(id));
   return (
     <>
       <Button
         class={main ? "primary" : "quiet"}
         data-testid={`${handles}-xlsx`}
-        onPress={using((run) => saveXlsx(sheetsOf(run), fileName(run)))}
+        onPress={using((run) => saveXlsx(buildSheets(run), buildFileName(run)))}
       >
         {t("saveXlsx")}
       </Button>
       <Button
         class="quiet"
         data-testid={`${handles}-csv`}
-        onPress={using((run) => saveCsv(byQuestion(run), fileName(run)))}
+        onPress={using((run) => saveCsv(tabulateByQuestion(run), buildFileName(run)))}
       >
         {t("csvQuestions")}
       </Button>
       <Button
         class="quiet"
         data-testid={`${handles}-students`}
-        onPress={using((run) => saveCsv(byStudent(run), `${fileName(run)}, ${t("students")}`))}
+        onPress={using((run) =>
+          saveCsv(tabulateByStudent(run), `${buildFileName(run)}, ${t("students")}`),
+        )}
       >
         {t("csvStudents")}
       </Button>

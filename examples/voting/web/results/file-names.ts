@@ -1,17 +1,17 @@
 /**
  * A name for a run's files that every system takes. The time of day tells two runs of a day apart.
  */
-export function fileName({
+export function buildFileName({
   id,
   title,
   name,
   date,
 }: Pick<ArchivedRun, "id" | "title" | "name" | "date">): string {
   const when = date === null ? id : new Date(date * 1000).toLocaleString("sv").replaceAll(":", ".");
-  return [tame(title), tame(name), when].filter(Boolean).join(", ");
+  return [sanitizeFileName(title), sanitizeFileName(name), when].filter(Boolean).join(", ");
 }
 
-export function tame(text: string): string {
+export function sanitizeFileName(text: string): string {
   const plain = text
     .replace(/[<>:"/\\|?*\p{Cc}\p{Cs}\p{Bidi_Control}]/gu, " ")
     .replace(/\s+/g, " ")

@@ -4,35 +4,35 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
 import { lacksList, loadClass } from "../classes/class-store";
-import { load, marked } from "../classes/runs";
-import { look } from "../model/names";
+import { loadRun, addRightAnswers } from "../classes/runs";
+import { normalizeName } from "../model/names";
 import { connection, state } from "../model/server";
-import { warn } from "../ui/notice";
-import type { Marked } from "./marks";
+import { showNotice } from "../ui/notice";
+import type { MarkedRun } from "./marks";
 
 /** The page rests this long between two loads, since every vote is a change. */
-const REST_MS = 300;
+const RELOAD_PAUSE_MS = 300;
 
 /** A run with its right answers, and its students as they are called today. */
-export async function loadMarked(id: string): Promise<Marked> {
-  const run = await marked(await load(id));
+export async function loadMarkedRun(id: string): Promise<MarkedRun> {
+  const run = await addRightAnswers(await loadRun(id));
   const { run: now, _archive } = state.peek();
   const isStranded = !connection.status().bridges.length && !_archive[id]?.file;
-  if (!look(run.name) || isStranded || (id === now.id && !lacksList.peek())) return run;
+  if (!normalizeName(run.name) || isStranded || (id === now.id && !lacksList.peek())) return run;
   const { list, problems } = await loadClass(run.name);
-  if (problems.length) warn(problems.join(" "));
+  if (problems.length) showNotice(problems.join(" "));
   return { ...run, list };
 }
 
-export type Progress = (done: number, all: number) => void;
+export type ProgressCallback = (done: number, all: number) => void;
 
 interface Props<Value> {
   /** For another job, give the component another key. */
-  job: (onProgress: Progress) => Promise<Value>;
+  job: (onProgress: ProgressCallback) => Promise<Value>;
   children: (value: Value) => ComponentChildren;
 }
 
-export function Loaded<Value>({ job, children }: Props<Value>): VNode {
+export function Loader<Value>({ job, children }: Props<Value>): VNode {
   const [result, setResult] = useState<{ value?: Value; problem?: string }>({});
   const [share, setShare] = useState(0);
   const again = useRef(() => {});
@@ -50,7 +50,7 @@ export function Loaded<Value>({ job, children }: Props<Value>): VNode {
         ),
       );
       first = false;
-      await new Promise((resolve) => setTimeout(resolve, REST_MS));
+      await new Promise((resolve) => setTimeout(resolve, RELOAD_PAUSE_MS));
       working = false;
       if (due) again.current();
     }

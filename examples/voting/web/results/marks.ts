@@ -2,15 +2,15 @@
 
 import { credit as creditOf, isArranged, isTyped, mark } from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
-import { byName, present } from "../model/names";
-import type { List } from "../model/names";
-import { markedRound, numbered, roundsOf } from "../model/rounds";
+import { compareNames, attendees } from "../model/names";
+import type { StudentList } from "../model/names";
+import { findMarkedRound, numberQuestions, listRounds } from "../model/rounds";
 import type { Headings } from "./headings";
 
 /** A run, and its class's list if that is newer than its own. */
-export type Marked = ArchivedRun & { list?: List };
+export type MarkedRun = ArchivedRun & { list?: StudentList };
 
-export interface Asked {
+export interface AskedQuestion {
   id: string;
   poll: Poll;
   /** The question's place in the lesson. */
@@ -21,25 +21,29 @@ export interface Asked {
   counts: boolean;
 }
 
-export function asked({ order, polls, numbers = numbered(order, polls) }: ArchivedRun): Asked[] {
+export function listAskedQuestions({
+  order,
+  polls,
+  numbers = numberQuestions(order, polls),
+}: ArchivedRun): AskedQuestion[] {
   return order.flatMap((id) => {
     const poll = polls[id];
     if (!poll || poll.kind === "slide") return [];
-    const round = roundsOf(polls, id).length > 1 ? (poll.round ?? 1) : 0;
-    const counts = !!poll.right && poll.weight !== 0 && markedRound(polls, id) === id;
+    const round = listRounds(polls, id).length > 1 ? (poll.round ?? 1) : 0;
+    const counts = !!poll.right && poll.weight !== 0 && findMarkedRound(polls, id) === id;
     return { id, poll, number: numbers[poll.first ?? id] ?? 0, round, counts };
   });
 }
 
-export type Result = Row & { right?: boolean; hidden?: boolean; place?: number };
+export type ResultRow = Row & { right?: boolean; hidden?: boolean; place?: number };
 
 /**
  * A poll's options, or its written answers with those that the class did not see at the end. In a
  * ranking `votes` are points, and equal points share a place.
  */
-export function results(poll: Poll): Result[] {
-  if (isArranged(poll)) return parts(poll);
-  const all: Result[] = rows(poll);
+export function tallyResults(poll: Poll): ResultRow[] {
+  if (isArranged(poll)) return tallyParts(poll);
+  const all: ResultRow[] = rows(poll);
   if (!isWritten(poll)) {
     const ranked = poll.kind === "ranking" && poll.voters ? [...all].sort(byVotes) : undefined;
     for (const row of all) {
@@ -67,7 +71,7 @@ export function results(poll: Poll): Result[] {
 }
 
 /** Each right pair or place, with the number of students who have it. */
-export function parts({ options, targets, right = [], _of = {} }: Poll): Result[] {
+export function tallyParts({ options, targets, right = [], _of = {} }: Poll): ResultRow[] {
   const ballots = Object.values(_of);
   return right.map((id, at) => ({
     id: String(at),
@@ -85,7 +89,7 @@ export interface Person {
 }
 
 /** The devices that answered by name, but have none. */
-export function nameless({ polls, names }: Run): string[] {
+export function listNamelessDevices({ polls, names }: Run): string[] {
   const voters = Object.values(polls).flatMap((poll) =>
     poll.named ? Object.keys(poll._of ?? {}) : [],
   );
@@ -93,14 +97,14 @@ export function nameless({ polls, names }: Run): string[] {
 }
 
 /** Everybody who has or had a name, then those without one. An anonymous poll adds nobody. */
-export function people(run: Marked, w: Headings): Person[] {
+export function listPeople(run: MarkedRun, w: Headings): Person[] {
   const { _of, _former = {} } = run.names;
   const removed = Object.entries(_former).flatMap(([device, name]): Person[] =>
     device in _of ? [] : [{ name, devices: [device], removed: true }],
   );
-  const others = nameless(run).filter((device) => !(device in _former));
+  const others = listNamelessDevices(run).filter((device) => !(device in _former));
   return [
-    ...[...present(run.names, run.list), ...removed].sort((a, b) => byName(a.name, b.name)),
+    ...[...attendees(run.names, run.list), ...removed].sort((a, b) => compareNames(a.name, b.name)),
     ...others.map((device, at) => ({ name: `(${w.cellNoName} ${at + 1})`, devices: [device] })),
   ];
 }
@@ -111,7 +115,7 @@ export interface Total {
   marks: number;
 }
 
-export function total(questions: Asked[], devices: string[]): Total {
+export function sumMarks(questions: AskedQuestion[], devices: string[]): Total {
   const sum = { points: 0, marks: 0 };
   for (const { poll, counts } of questions) {
     if (!counts) continue;
@@ -123,21 +127,21 @@ export function total(questions: Asked[], devices: string[]): Total {
 }
 
 /** A question that nobody answered was skipped, and is held against nobody. */
-export const possible = (questions: Asked[]): number =>
+export const sumPossibleMarks = (questions: AskedQuestion[]): number =>
   questions.reduce(
     (sum, { poll, counts }) => sum + (counts && poll.voters ? (poll.weight ?? 1) : 0),
     0,
   );
 
-export const rounded = (value: number): number => Math.round(100 * value) / 100;
+export const roundToHundredths = (value: number): number => Math.round(100 * value) / 100;
 
-export function verdict(credit: number | undefined, w: Headings): string {
+export function describeCredit(credit: number | undefined, w: Headings): string {
   if (credit === undefined) return "";
   return credit === 1 ? w.cellRight : credit ? w.cellPartly : w.cellWrong;
 }
 
 /** A student's ballot in words. */
-export function answer(poll: Poll, devices: string[], w: Headings): string {
+export function describeAnswer(poll: Poll, devices: string[], w: Headings): string {
   const { device } = mark(poll, devices);
   const upvoted = poll._upvoted?.[device];
   return describe(

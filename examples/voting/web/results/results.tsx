@@ -3,15 +3,15 @@
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { classNames, earlier } from "../classes/class-store";
-import { caption, hasBegun } from "../classes/runs";
-import { look } from "../model/names";
-import { place, viewedId } from "../model/place";
+import { classNames, pastRuns } from "../classes/class-store";
+import { describeRun, hasBegun } from "../classes/runs";
+import { normalizeName } from "../model/names";
+import { place, viewedLessonId } from "../model/place";
 import { chosenClass, tab } from "../model/results-tab";
 import type { Tab } from "../model/results-tab";
 import { lesson, state } from "../model/server";
 import { Button } from "../ui/controls";
-import { useSteady } from "../ui/stable-value";
+import { useStableDuringPress } from "../ui/stable-value";
 import { Archive, askClassName } from "./archive";
 import { saveBackup } from "./backup";
 import { SaveButtons } from "./export";
@@ -22,15 +22,15 @@ import { TermView } from "./term-view";
 const begun = computed(() => hasBegun(state.value));
 const run = computed(() => state.value.run);
 const title = computed(() => lesson.value._title);
-const isViewed = computed(() => viewedId.value === state.value.lesson);
+const isViewed = computed(() => viewedLessonId.value === state.value.lesson);
 
 /** The latest results of the lesson that the teacher looks at, or else of any. */
-const latest = computed(() => {
+const latestRun = computed(() => {
   const { id, _name: name, _date: date } = run.value;
   const now = { id, name, date, title: title.value };
   if (begun.value && isViewed.value) return now;
-  const own = earlier.value.find(({ lesson_id }) => lesson_id === viewedId.value);
-  return own ?? (begun.value ? now : (earlier.value[0] ?? now));
+  const own = pastRuns.value.find(({ lesson_id }) => lesson_id === viewedLessonId.value);
+  return own ?? (begun.value ? now : (pastRuns.value[0] ?? now));
 });
 
 const TabButton = ({
@@ -53,9 +53,9 @@ const TabButton = ({
 );
 
 export function Results(): VNode {
-  const { id } = latest.value;
+  const { id } = latestRun.value;
   // Tables cost time at every vote, and have names and right answers.
-  const shown = useSteady(place.value === "results" && tab.value);
+  const shown = useStableDuringPress(place.value === "results" && tab.value);
   return (
     <div class="results-place">
       <div class="results-tabs">
@@ -65,13 +65,13 @@ export function Results(): VNode {
         <TabButton
           name="archive"
           handle="archive"
-          label={`${t("archive")} (${earlier.value.length})`}
+          label={`${t("archive")} (${pastRuns.value.length})`}
         />
       </div>
       <div class="marking">
         {shown === "lesson" && (
           <>
-            <h2>{caption(latest.value)}</h2>
+            <h2>{describeRun(latestRun.value)}</h2>
             <RunResults id={id} />
           </>
         )}
@@ -80,7 +80,7 @@ export function Results(): VNode {
       </div>
       <div class="results-files">
         <h2>{t("saveLatest")}</h2>
-        <p class="soft small">{caption(latest.value)}</p>
+        <p class="soft small">{describeRun(latestRun.value)}</p>
         <SaveButtons id={id} handles="export" main={tab.value === "lesson"} />
         <hr />
         <Button
@@ -99,14 +99,15 @@ export function Results(): VNode {
   );
 }
 
-const create = (): Promise<boolean> => askClassName("", (made) => (chosenClass.value = made));
+const createClass = (): Promise<boolean> => askClassName("", (made) => (chosenClass.value = made));
 
 function ClassPane(): VNode {
-  const isUnnamed = (begun.value && !look(run.value._name)) || classNames.value.length === 0;
+  const isUnnamed =
+    (begun.value && !normalizeName(run.value._name)) || classNames.value.length === 0;
   const known = isUnnamed ? ["", ...classNames.value] : classNames.value;
   const chosen = chosenClass.value;
   const name =
-    known.find((one) => chosen !== undefined && look(one) === look(chosen)) ??
+    known.find((one) => chosen !== undefined && normalizeName(one) === normalizeName(chosen)) ??
     (chosen || known[0] || "");
   return (
     <>
@@ -124,7 +125,7 @@ function ClassPane(): VNode {
           ))}
         </select>
         {tab.value === "students" && (
-          <Button data-testid="new-class" onPress={create}>
+          <Button data-testid="new-class" onPress={createClass}>
             {t("createClass")}
           </Button>
         )}

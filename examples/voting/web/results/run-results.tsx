@@ -5,22 +5,30 @@ import { useState } from "preact/hooks";
 import { isTyped, mark, rightAnswer } from "/lib/marks.js";
 import { byVotes, isWritten, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { caption } from "../classes/runs";
+import { describeRun } from "../classes/runs";
 import { Button } from "../ui/controls";
-import { dialog } from "../ui/dialog";
-import { Rich } from "../ui/text";
-import { Accept } from "./accept-answer";
+import { showDialog } from "../ui/dialog";
+import { RichText } from "../ui/text";
+import { AcceptButton } from "./accept-answer";
 import { askCorrection } from "./correction-dialog";
-import { headings } from "./export";
-import { Loaded, loadMarked } from "./loading";
-import { answer, asked, people, possible, results, total, verdict } from "./marks";
-import type { Asked, Marked } from "./marks";
-import { figure, Head, outOf } from "./table-parts";
+import { translateHeadings } from "./export";
+import { Loader, loadMarkedRun } from "./loading";
+import {
+  describeAnswer,
+  listAskedQuestions,
+  listPeople,
+  sumPossibleMarks,
+  tallyResults,
+  sumMarks,
+  describeCredit,
+} from "./marks";
+import type { AskedQuestion, MarkedRun } from "./marks";
+import { formatNumber, TableHead, formatFraction } from "./table-parts";
 
 export function showRun(run: Pick<ArchivedRun, "id" | "title" | "name" | "date">): void {
-  void dialog(
+  void showDialog(
     <div class="marking sheet">
-      <h2>{caption(run)}</h2>
+      <h2>{describeRun(run)}</h2>
       <RunResults id={run.id} />
     </div>,
   );
@@ -42,7 +50,7 @@ export function RunResults({ id }: { id: string }): VNode {
           </button>
         ))}
       </div>
-      <Loaded key={id} job={() => loadMarked(id)}>
+      <Loader key={id} job={() => loadMarkedRun(id)}>
         {(run) => (
           <div
             key={view}
@@ -52,16 +60,20 @@ export function RunResults({ id }: { id: string }): VNode {
             aria-label={t(view)}
             data-testid="results"
           >
-            {view === "perQuestion" ? <ByQuestion run={run} /> : <ByStudent run={run} />}
+            {view === "perQuestion" ? (
+              <ResultsByQuestion run={run} />
+            ) : (
+              <ResultsByStudent run={run} />
+            )}
           </div>
         )}
-      </Loaded>
+      </Loader>
     </>
   );
 }
 
-function ByQuestion({ run }: { run: Marked }): VNode {
-  const all = asked(run);
+function ResultsByQuestion({ run }: { run: MarkedRun }): VNode {
+  const all = listAskedQuestions(run);
   if (all.length === 0) return <p class="soft">{t("nothingAsked")}</p>;
   return (
     <>
@@ -71,9 +83,9 @@ function ByQuestion({ run }: { run: Marked }): VNode {
           <article key={id} class="asked">
             <div class="row">
               <h3>
-                {figure(number)}. <Rich text={poll.question} />
+                {formatNumber(number)}. <RichText text={poll.question} />
               </h3>
-              {remarks(poll).map((remark) => (
+              {listRemarks(poll).map((remark) => (
                 <span class="remark">{remark}</span>
               ))}
               <Button
@@ -89,7 +101,7 @@ function ByQuestion({ run }: { run: Marked }): VNode {
               {all
                 .filter((one) => (one.poll.first ?? one.id) === id)
                 .map((one) => (
-                  <Answers key={one.id} run={run} {...one} />
+                  <AnswerTable key={one.id} run={run} {...one} />
                 ))}
             </div>
           </article>
@@ -98,17 +110,17 @@ function ByQuestion({ run }: { run: Marked }): VNode {
   );
 }
 
-function remarks({ right, weight = 1, partial }: Poll): string[] {
+function listRemarks({ right, weight = 1, partial }: Poll): string[] {
   if (!right) return [];
   if (weight === 0) return [t("remarkLeftOut")];
   return [weight === 1 ? [] : t("remarkWeight", weight), partial ? t("remarkPartial") : []].flat();
 }
 
-function Answers({ run, id, poll, round, counts }: Asked & { run: Marked }): VNode {
-  const w = headings();
+function AnswerTable({ run, id, poll, round, counts }: AskedQuestion & { run: MarkedRun }): VNode {
+  const w = translateHeadings();
   const ranking = poll.kind === "ranking";
   const facts = [
-    round && `${w.colRound} ${figure(round)}`,
+    round && `${w.colRound} ${formatNumber(round)}`,
     t("votes", poll.voters),
     isTyped(poll) && poll.right && `${t("rightAnswer")}: ${rightAnswer(poll)}`,
     round && counts && t("remarkMarked"),
@@ -116,24 +128,24 @@ function Answers({ run, id, poll, round, counts }: Asked & { run: Marked }): VNo
   ];
   return (
     <table class="by-question">
-      <Head
+      <TableHead
         cells={[
           facts.filter(Boolean).join(" · "),
           ...(ranking ? [w.colPlace, w.colRankPoints] : [w.colVotes, w.colPercent]),
         ]}
       />
       <tbody>
-        {(ranking ? results(poll).sort(byVotes) : results(poll)).map((row) => (
+        {(ranking ? tallyResults(poll).sort(byVotes) : tallyResults(poll)).map((row) => (
           <tr data-right={row.right || undefined} style={{ "--share": share(poll, row) }}>
             <th scope="row">
               {row.mark ? (
-                <Rich text={[row.mark, row.label].filter(Boolean).join(" · ")} />
+                <RichText text={[row.mark, row.label].filter(Boolean).join(" · ")} />
               ) : (
                 <bdi>{row.label}</bdi>
               )}
               {row.right && <b> ✓ {w.cellRight}</b>}
               {row.hidden && <span class="soft"> ({w.colHidden})</span>}
-              <Accept run={run} id={id} poll={poll} answer={row.id} handle="accept-result" />
+              <AcceptButton run={run} id={id} poll={poll} answer={row.id} handle="accept-result" />
             </th>
             <td>{ranking ? row.place : row.votes}</td>
             <td>{ranking ? row.votes : `${Math.round(100 * share(poll, row))}%`}</td>
@@ -144,14 +156,14 @@ function Answers({ run, id, poll, round, counts }: Asked & { run: Marked }): VNo
   );
 }
 
-function ByStudent({ run }: { run: Marked }): VNode {
-  const [w, all] = [headings(), asked(run)];
-  const [named, everybody] = [all.filter(({ poll }) => poll.named), people(run, w)];
-  const most = possible(named);
+function ResultsByStudent({ run }: { run: MarkedRun }): VNode {
+  const [w, all] = [translateHeadings(), listAskedQuestions(run)];
+  const [named, everybody] = [all.filter(({ poll }) => poll.named), listPeople(run, w)];
+  const most = sumPossibleMarks(named);
   const titles = named.map(({ number, poll, round }) => (
     <span class="clamped">
-      {figure(number)}. {round > 0 && `(${w.colRound} ${figure(round)}) `}
-      <Rich text={poll.question} />
+      {formatNumber(number)}. {round > 0 && `(${w.colRound} ${formatNumber(round)}) `}
+      <RichText text={poll.question} />
     </span>
   ));
   return (
@@ -163,20 +175,23 @@ function ByStudent({ run }: { run: Marked }): VNode {
         <p class="soft">{t("unrevealedCount")}</p>
       )}
       <table class="by-student" hidden={!everybody.length}>
-        <Head cells={[w.colName, ...(most ? [w.colPoints, w.colMarks] : []), ...titles]} />
+        <TableHead cells={[w.colName, ...(most ? [w.colPoints, w.colMarks] : []), ...titles]} />
         <tbody>
           {everybody.map(({ name, devices, removed }) => {
-            const { points, marks } = total(named, devices);
+            const { points, marks } = sumMarks(named, devices);
             return (
               <tr key={devices[0]}>
                 <th scope="row">
                   <bdi>{name}</bdi>
                   {removed && ` (${w.cellRemoved})`}
                 </th>
-                {most > 0 && [figure(points), outOf(marks, most)].map((cell) => <td>{cell}</td>)}
+                {most > 0 &&
+                  [formatNumber(points), formatFraction(marks, most)].map((cell) => (
+                    <td>{cell}</td>
+                  ))}
                 {named.map(({ poll }) => {
                   const { credit } = mark(poll, devices);
-                  const text = answer(poll, devices, w) || "–";
+                  const text = describeAnswer(poll, devices, w) || "–";
                   return (
                     <td
                       class="given"
@@ -184,11 +199,11 @@ function ByStudent({ run }: { run: Marked }): VNode {
                       data-wrong={credit === 0 || undefined}
                     >
                       {credit !== undefined && (
-                        <b role="img" aria-label={verdict(credit, w)}>
+                        <b role="img" aria-label={describeCredit(credit, w)}>
                           {credit === 1 ? "✓ " : credit ? "◐ " : "✗ "}
                         </b>
                       )}
-                      {isWritten(poll) ? <bdi>{text}</bdi> : <Rich text={text} />}
+                      {isWritten(poll) ? <bdi>{text}</bdi> : <RichText text={text} />}
                     </td>
                   );
                 })}

@@ -4,49 +4,49 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { askForNames } from "../classes/add-students";
-import { editClass, isInProgress, loadClass, missingCodes } from "../classes/class-store";
-import type { Class } from "../classes/class-store";
+import { editClass, isInProgress, loadClass, createMissingCodes } from "../classes/class-store";
+import type { LoadedClass } from "../classes/class-store";
 import * as edits from "../classes/list-edits";
-import { byName, kept, look, NAME_CHARS } from "../model/names";
-import type { List } from "../model/names";
+import { compareNames, resolveMergedId, normalizeName, NAME_CHARS } from "../model/names";
+import type { StudentList } from "../model/names";
 import { chosenClass } from "../model/results-tab";
 import { send } from "../model/server";
 import { Button, Switch } from "../ui/controls";
-import { dialog } from "../ui/dialog";
+import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
-import { tooLong } from "../ui/text";
-import { headings, saveXlsx } from "./export";
-import { tame } from "./file-names";
-import { Loaded } from "./loading";
-import { useFirst } from "./table-parts";
+import { describeExcessLength } from "../ui/text";
+import { translateHeadings, saveXlsx } from "./export";
+import { sanitizeFileName } from "./file-names";
+import { Loader } from "./loading";
+import { useShowMore } from "./table-parts";
 
 /** As in students.py. */
-const MOST = 1000;
+const MOST_STUDENTS = 1000;
 
-type Entry = Student & { id: string };
+type StudentWithId = Student & { id: string };
 
 /** Deleted students come last, for as long as they can be brought back. */
-const entries = (list: List): Entry[] =>
+const listStudents = (list: StudentList): StudentWithId[] =>
   Object.entries(list)
     .flatMap(([id, student]) =>
-      student.name && kept(list, id) === id ? Object.assign({ id }, student) : [],
+      student.name && resolveMergedId(list, id) === id ? Object.assign({ id }, student) : [],
     )
-    .sort((a, b) => Number(!!a.deleted) - Number(!!b.deleted) || byName(a.name, b.name));
+    .sort((a, b) => Number(!!a.deleted) - Number(!!b.deleted) || compareNames(a.name, b.name));
 
 export const Students = ({ name }: { name: string }): VNode => (
-  <Loaded key={name} job={(onProgress) => loadClass(name, onProgress)}>
+  <Loader key={name} job={(onProgress) => loadClass(name, onProgress)}>
     {(group) => <Roster group={group} />}
-  </Loaded>
+  </Loader>
 );
 
-function Roster({ group }: { group: Class }): VNode {
-  const all = entries(group.list);
+function Roster({ group }: { group: LoadedClass }): VNode {
+  const all = listStudents(group.list);
   const [search, found] = useSearch(t("findName"), all, ({ name }) => name);
-  const [shown, more] = useFirst(found);
+  const [shown, more] = useShowMore(found);
   // The projector may be on.
   const [codes, setCodes] = useState(false);
   const showCodes = (on: boolean): Promise<void> =>
-    editClass(group, missingCodes(group.list)).then(() => setCodes(on));
+    editClass(group, createMissingCodes(group.list)).then(() => setCodes(on));
   return (
     <>
       {group.problems.map((problem) => (
@@ -73,7 +73,7 @@ function Roster({ group }: { group: Class }): VNode {
       <p class="soft small">{t(group.name ? "listWhy" : "listNeedsName")}</p>
       <ul class="records">
         {shown.map((student) => (
-          <Row key={student.id} group={group} student={student} codes={codes} />
+          <StudentRow key={student.id} group={group} student={student} codes={codes} />
         ))}
       </ul>
       <div class="row">
@@ -88,7 +88,15 @@ function Roster({ group }: { group: Class }): VNode {
   );
 }
 
-function Row({ group, student, codes }: { group: Class; student: Entry; codes: boolean }): VNode {
+function StudentRow({
+  group,
+  student,
+  codes,
+}: {
+  group: LoadedClass;
+  student: StudentWithId;
+  codes: boolean;
+}): VNode {
   const [{ list }, { id, name, deleted }] = [group, student];
   const action = (label: string, handle: string, work: () => unknown): VNode => (
     <Button
@@ -102,10 +110,10 @@ function Row({ group, student, codes }: { group: Class; student: Entry; codes: b
     </Button>
   );
   const renew = (): Promise<boolean> =>
-    dialog(t("renewCodeSure", name), t("renewCode"), () =>
+    showDialog(t("renewCodeSure", name), t("renewCode"), () =>
       editClass(group, edits.renewCode(list, id)),
     );
-  const merged = edits.members(list, id).filter((one) => one !== id);
+  const merged = edits.listMergedIds(list, id).filter((one) => one !== id);
   return (
     <li data-testid="student">
       <div>
@@ -138,7 +146,7 @@ function Row({ group, student, codes }: { group: Class; student: Entry; codes: b
                   key={one}
                   class="quiet"
                   data-testid="undo-merge"
-                  onPress={() => editClass(group, edits.merge(one, null))}
+                  onPress={() => editClass(group, edits.mergeStudent(one, null))}
                 >
                   {t("undoMerge", `\u2068${list[one]?.name}\u2069`)}
                 </Button>
@@ -156,59 +164,59 @@ function Row({ group, student, codes }: { group: Class; student: Entry; codes: b
 }
 
 /** Cleans new names, or says what is wrong with one. */
-function checked(list: List, typed: string[], own = ""): string[] {
+function validateNames(list: StudentList, typed: string[], own = ""): string[] {
   const taken = new Set(
-    Object.entries(list).flatMap(([id, { name }]) => (id === own ? [] : look(name))),
+    Object.entries(list).flatMap(([id, { name }]) => (id === own ? [] : normalizeName(name))),
   );
   return typed.map(edits.cleanName).map((name) => {
     const problem = !name
       ? t("nameMissing")
-      : taken.has(look(name))
+      : taken.has(normalizeName(name))
         ? t("nameOnList", name)
-        : tooLong(name, NAME_CHARS);
+        : describeExcessLength(name, NAME_CHARS);
     if (problem) throw new Error(problem);
-    taken.add(look(name));
+    taken.add(normalizeName(name));
     return name;
   });
 }
 
-const knownIn = (list: List): Set<string> =>
-  new Set(Object.values(list).map(({ name }) => look(name)));
+const collectKnownNames = (list: StudentList): Set<string> =>
+  new Set(Object.values(list).map(({ name }) => normalizeName(name)));
 
-function askToAdd(group: Class): Promise<boolean> {
-  const before = knownIn(group.list);
+function askToAdd(group: LoadedClass): Promise<boolean> {
+  const before = collectKnownNames(group.list);
   return askForNames(
-    (name) => before.has(look(name)),
+    (name) => before.has(normalizeName(name)),
     async (names) => {
       // Students may have joined while the dialog was open.
       const now = await loadClass(group.name);
-      const known = knownIn(now.list);
-      const added = checked(
+      const known = collectKnownNames(now.list);
+      const added = validateNames(
         now.list,
-        names.filter((name) => !known.has(look(name))),
+        names.filter((name) => !known.has(normalizeName(name))),
       );
       const count = Object.values(now.list).filter(({ deleted }) => !deleted).length;
-      if (count + added.length > MOST) throw new Error(t("listFull", MOST));
-      await editClass(now, edits.add(now.list, added));
+      if (count + added.length > MOST_STUDENTS) throw new Error(t("listFull", MOST_STUDENTS));
+      await editClass(now, edits.addStudents(now.list, added));
     },
   );
 }
 
-function askToRename(group: Class, { id, name }: Entry): Promise<boolean> {
+function askToRename(group: LoadedClass, { id, name }: StudentWithId): Promise<boolean> {
   const field = (
     <label class="correction">
-      {headings().colName}
+      {translateHeadings().colName}
       <input class="field" name="name" data-testid="student-name" dir="auto" defaultValue={name} />
     </label>
   );
-  return dialog(field, t("renameStudent"), (form) => {
-    const [wanted = ""] = checked(group.list, [form.get("name") as string], id);
-    return editClass(group, edits.rename(id, wanted));
+  return showDialog(field, t("renameStudent"), (form) => {
+    const [wanted = ""] = validateNames(group.list, [form.get("name") as string], id);
+    return editClass(group, edits.renameStudent(id, wanted));
   });
 }
 
-function askToMerge(group: Class, { id, name }: Entry): Promise<boolean> {
-  const others = entries(group.list).filter((other) => other.id !== id && !other.deleted);
+function askToMerge(group: LoadedClass, { id, name }: StudentWithId): Promise<boolean> {
+  const others = listStudents(group.list).filter((other) => other.id !== id && !other.deleted);
   const fields = (
     <label class="correction">
       <b>{t("mergeWho", `\u2068${name}\u2069`)}</b>
@@ -221,25 +229,25 @@ function askToMerge(group: Class, { id, name }: Entry): Promise<boolean> {
       <span class="soft small">{t("mergeWhy")}</span>
     </label>
   );
-  return dialog(fields, t("mergeStudent"), (form) =>
-    editClass(group, edits.merge(id, form.get("into") as string)),
+  return showDialog(fields, t("mergeStudent"), (form) =>
+    editClass(group, edits.mergeStudent(id, form.get("into") as string)),
   );
 }
 
-async function askToDelete({ name, runs, problems }: Class): Promise<void> {
+async function askToDelete({ name, runs, problems }: LoadedClass): Promise<void> {
   const sure = t("deleteClassSure", name, runs.length + problems.length);
-  if (await dialog(sure, t("delete"), () => send("delete_class", { name })))
+  if (await showDialog(sure, t("delete"), () => send("delete_class", { name })))
     chosenClass.value = undefined;
 }
 
-async function saveCodes(group: Class): Promise<void> {
-  const [w, added] = [headings(), missingCodes(group.list)];
+async function saveCodes(group: LoadedClass): Promise<void> {
+  const [w, added] = [translateHeadings(), createMissingCodes(group.list)];
   await editClass(group, added);
-  const lines = entries(group.list)
+  const lines = listStudents(group.list)
     .filter(({ deleted }) => !deleted)
     .map(({ id, name, code }) => [name, code ?? added[id]?.code ?? ""]);
   await saveXlsx(
     [{ name: t("students"), rows: [[w.colName, w.colCode], ...lines] }],
-    `${tame(group.name)}, ${t("students")}`,
+    `${sanitizeFileName(group.name)}, ${t("students")}`,
   );
 }

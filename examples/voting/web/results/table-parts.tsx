@@ -5,15 +5,18 @@ import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 
 /** Drawing all rows of a lecture's term at once would stall the page. */
-const ROWS = 50;
+const ROWS_AT_ONCE = 50;
 
-const format = new Intl.NumberFormat(document.documentElement.lang, { maximumFractionDigits: 2 });
+const numberFormat = new Intl.NumberFormat(document.documentElement.lang, {
+  maximumFractionDigits: 2,
+});
 
-export const figure = (value: number): string => format.format(value);
+export const formatNumber = (value: number): string => numberFormat.format(value);
 
-export const outOf = (part: number, whole: number): string => `${figure(part)}/${figure(whole)}`;
+export const formatFraction = (part: number, whole: number): string =>
+  `${formatNumber(part)}/${formatNumber(whole)}`;
 
-export const Head = ({ cells }: { cells: ComponentChild[] }): VNode => (
+export const TableHead = ({ cells }: { cells: ComponentChild[] }): VNode => (
   <thead>
     <tr>
       {cells.map((cell) => (
@@ -24,10 +27,10 @@ export const Head = ({ cells }: { cells: ComponentChild[] }): VNode => (
 );
 
 /** Returns the first rows, and a button for more. */
-export function useFirst<Item>(items: Item[]): [Item[], ComponentChild] {
-  const [count, setCount] = useState(ROWS);
+export function useShowMore<Item>(items: Item[]): [Item[], ComponentChild] {
+  const [count, setCount] = useState(ROWS_AT_ONCE);
   const more = items.length > count && (
-    <button type="button" class="quiet" data-repeat onClick={() => setCount(count + ROWS)}>
+    <button type="button" class="quiet" data-repeat onClick={() => setCount(count + ROWS_AT_ONCE)}>
       {t("showMore", count, items.length)}
     </button>
   );

@@ -3,15 +3,24 @@
 import { mark } from "/lib/marks.js";
 import { share } from "/lib/polls.js";
 import { HEADINGS } from "./headings";
-import { answer, asked, people, possible, results, rounded, total, verdict } from "./marks";
-import type { Asked, Marked } from "./marks";
+import {
+  describeAnswer,
+  listAskedQuestions,
+  listPeople,
+  sumPossibleMarks,
+  tallyResults,
+  roundToHundredths,
+  sumMarks,
+  describeCredit,
+} from "./marks";
+import type { AskedQuestion, MarkedRun } from "./marks";
 
-const isPlain = ({ poll, round }: Asked): boolean =>
+const hasDefaultMarking = ({ poll, round }: AskedQuestion): boolean =>
   !round && !poll.partial && (poll.weight ?? 1) === 1;
 
 /** A row for each option or written answer. */
-export function byQuestion(run: ArchivedRun, w = HEADINGS): Table {
-  const questions = asked(run);
+export function tabulateByQuestion(run: ArchivedRun, w = HEADINGS): Table {
+  const questions = listAskedQuestions(run);
   const header = [w.colPoll, w.colQuestion, w.colKind, w.colStatus, w.colOption, w.colAnswer];
   header.push(
     w.colVotes,
@@ -22,9 +31,9 @@ export function byQuestion(run: ArchivedRun, w = HEADINGS): Table {
     w.colRankPoints,
     w.colHidden,
   );
-  if (!questions.every(isPlain)) header.push(w.colRound, w.colWeight);
+  if (!questions.every(hasDefaultMarking)) header.push(w.colRound, w.colWeight);
   const lines = questions.flatMap(({ number, poll, counts }) => {
-    const all = results(poll);
+    const all = tallyResults(poll);
     if (all.length === 0) all.push({ id: "", mark: "", label: "", votes: 0 });
     return all.map((row) => [
       [number, poll.question, poll.kind, poll.status, row.mark, row.label],
@@ -37,10 +46,10 @@ export function byQuestion(run: ArchivedRun, w = HEADINGS): Table {
 }
 
 /** A row for each student: the answers, the totals, then each quiz question's mark. */
-export function byStudent(run: Marked, w = HEADINGS): Table {
-  const named = asked(run).filter(({ poll }) => poll.named);
+export function tabulateByStudent(run: MarkedRun, w = HEADINGS): Table {
+  const named = listAskedQuestions(run).filter(({ poll }) => poll.named);
   const quiz = named.filter(({ poll }) => poll.right);
-  const round = (one: Asked): string => (one.round ? ` (${w.colRound} ${one.round})` : "");
+  const round = (one: AskedQuestion): string => (one.round ? ` (${w.colRound} ${one.round})` : "");
   const header = [w.colName, w.colPoints, ...named.map((one) => one.poll.question + round(one))];
   header.push(w.colRight, w.colWrong, w.colMissing);
   for (const one of quiz) {
@@ -48,25 +57,25 @@ export function byStudent(run: Marked, w = HEADINGS): Table {
     header.push(`${w.colResult} ${number}: ${one.poll.question}`, `${w.colPoints} ${number}`);
   }
   header.push(w.colNote);
-  if (!quiz.every(isPlain)) header.push(w.colPartly, w.colMarks, w.colPossible);
-  const lines = people(run, w).map(({ name, devices, removed }) => {
-    const sum = total(quiz, devices);
+  if (!quiz.every(hasDefaultMarking)) header.push(w.colPartly, w.colMarks, w.colPossible);
+  const lines = listPeople(run, w).map(({ name, devices, removed }) => {
+    const sum = sumMarks(quiz, devices);
     const marks = quiz.map(({ poll, counts }) => {
       const { credit, points } = mark(poll, devices);
-      return { word: verdict(credit, w), points, counts };
+      return { word: describeCredit(credit, w), points, counts };
     });
     const count = (wanted: string): number =>
       marks.filter(({ word, counts }) => counts && word === wanted).length;
     return [
       [name, sum.points],
-      named.map(({ poll }) => answer(poll, devices, w)),
+      named.map(({ poll }) => describeAnswer(poll, devices, w)),
       [w.cellRight, w.cellWrong, ""].map(count),
       marks.flatMap(({ word, points, counts }) => [word, counts ? points : ""]),
       [
         removed ? w.cellRemoved : "",
         count(w.cellPartly),
-        rounded(sum.marks),
-        rounded(possible(quiz)),
+        roundToHundredths(sum.marks),
+        roundToHundredths(sumPossibleMarks(quiz)),
       ],
     ];
   });

@@ -3,17 +3,24 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { loadClass } from "../classes/class-store";
-import { inWords, marked } from "../classes/runs";
+import { formatDate, addRightAnswers } from "../classes/runs";
 import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
-import { Rich } from "../ui/text";
-import { headings, saveCsv, saveXlsx } from "./export";
-import { tame } from "./file-names";
-import { Loaded } from "./loading";
-import type { Progress } from "./loading";
+import { RichText } from "../ui/text";
+import { translateHeadings, saveCsv, saveXlsx } from "./export";
+import { sanitizeFileName } from "./file-names";
+import { Loader } from "./loading";
+import type { ProgressCallback } from "./loading";
 import { showRun } from "./run-results";
-import { figure, Head, outOf, useFirst } from "./table-parts";
-import { columnOf, hardest, percent, questionTable, termOf, termTable } from "./term";
+import { formatNumber, TableHead, formatFraction, useShowMore } from "./table-parts";
+import {
+  buildColumn,
+  rankByDifficulty,
+  toPercent,
+  tabulateHardest,
+  buildTerm,
+  tabulateTerm,
+} from "./term";
 import type { Term } from "./term";
 
 const PLOTTED = 5;
@@ -21,21 +28,24 @@ const DAY = { day: "numeric", month: "short" } as const;
 
 export async function loadTerm(
   name: string,
-  onProgress: Progress,
+  onProgress: ProgressCallback,
 ): Promise<{ term: Term; problems: string[] }> {
   const { runs, list, problems } = await loadClass(name, onProgress);
   const columns = [];
   for (const run of runs) {
     // oxlint-disable-next-line no-await-in-loop -- the page reacts between two lessons
-    const [ready] = await Promise.all([marked(run), new Promise((resolve) => setTimeout(resolve))]);
-    columns.push(columnOf(ready, list));
+    const [ready] = await Promise.all([
+      addRightAnswers(run),
+      new Promise((resolve) => setTimeout(resolve)),
+    ]);
+    columns.push(buildColumn(ready, list));
   }
-  return { term: termOf(columns, list), problems };
+  return { term: buildTerm(columns, list), problems };
 }
 
 export function TermView({ name }: { name: string }): VNode {
   return (
-    <Loaded key={name} job={(onProgress) => loadTerm(name, onProgress)}>
+    <Loader key={name} job={(onProgress) => loadTerm(name, onProgress)}>
       {({ term, problems }) => (
         <>
           {problems.map((problem) => (
@@ -43,23 +53,23 @@ export function TermView({ name }: { name: string }): VNode {
           ))}
           {term.nameless > 0 && <p class="soft small">{t("termNameless", term.nameless)}</p>}
           {term.columns.length ? (
-            <Table term={term} name={name} whole={!problems.length} />
+            <TermTable term={term} name={name} whole={!problems.length} />
           ) : (
             <p class="soft">{t("termEmpty")}</p>
           )}
-          <Hardest term={term} />
+          <HardestQuestions term={term} />
         </>
       )}
-    </Loaded>
+    </Loader>
   );
 }
 
-function Table({ term, name, whole }: { term: Term; name: string; whole: boolean }): VNode {
-  const w = headings();
+function TermTable({ term, name, whole }: { term: Term; name: string; whole: boolean }): VNode {
+  const w = translateHeadings();
   const [search, found] = useSearch(t("findName"), term.lines, (line) => line.name);
-  const [lines, more] = useFirst(found);
+  const [lines, more] = useShowMore(found);
   const file = [
-    tame(name),
+    sanitizeFileName(name),
     t("term"),
     new Date().toLocaleDateString("sv"),
     !whole && t("termIncomplete"),
@@ -69,14 +79,14 @@ function Table({ term, name, whole }: { term: Term; name: string; whole: boolean
   const toExcel = (): Promise<void> =>
     saveXlsx(
       [
-        { name: t("term"), rows: termTable(term, w) },
-        { name: t("hardest"), rows: questionTable(term, w) },
+        { name: t("term"), rows: tabulateTerm(term, w) },
+        { name: t("hardest"), rows: tabulateHardest(term, w) },
       ],
       file,
     );
   const lessons = term.columns.map(({ run }) => (
     <button type="button" class="quiet" onClick={() => showRun(run)}>
-      {inWords(run.date, DAY)} <bdi class="clamped">{run.title}</bdi>
+      {formatDate(run.date, DAY)} <bdi class="clamped">{run.title}</bdi>
     </button>
   ));
   return (
@@ -85,14 +95,18 @@ function Table({ term, name, whole }: { term: Term; name: string; whole: boolean
         <Button class="primary" data-testid="term-xlsx" onPress={toExcel}>
           {t("saveXlsx")}
         </Button>
-        <Button class="quiet" data-testid="term-csv" onPress={() => saveCsv(termTable(term), file)}>
+        <Button
+          class="quiet"
+          data-testid="term-csv"
+          onPress={() => saveCsv(tabulateTerm(term), file)}
+        >
           CSV
         </Button>
         {search}
       </div>
       <div class="tables" tabIndex={0} role="region" aria-label={t("term")}>
         <table class="by-student term" data-testid="term-table">
-          <Head
+          <TableHead
             cells={[
               w.colName,
               w.colAttended,
@@ -108,19 +122,19 @@ function Table({ term, name, whole }: { term: Term; name: string; whole: boolean
                 <th scope="row">
                   <bdi>{line.name}</bdi>
                 </th>
-                <td>{outOf(line.attended, term.columns.length)}</td>
-                <td>{outOf(line.marks, term.possible)}</td>
+                <td>{formatFraction(line.attended, term.columns.length)}</td>
+                <td>{formatFraction(line.marks, term.possible)}</td>
                 <td>
-                  <b>{line.possible ? `${percent(line.marks, line.possible)}%` : "–"}</b>
+                  <b>{line.possible ? `${toPercent(line.marks, line.possible)}%` : "–"}</b>
                 </td>
-                <td>{figure(line.points)}</td>
+                <td>{formatNumber(line.points)}</td>
                 {term.columns.map(({ possible }, at) => {
                   const cell = line.cells[at];
                   if (!cell || !possible)
                     return <td class="soft small">{cell ? w.cellPresent : w.cellAbsent}</td>;
                   return (
                     <td class="heat" style={{ "--share": cell.marks / possible }}>
-                      {outOf(cell.marks, possible)}
+                      {formatFraction(cell.marks, possible)}
                     </td>
                   );
                 })}
@@ -134,8 +148,8 @@ function Table({ term, name, whole }: { term: Term; name: string; whole: boolean
   );
 }
 
-function Hardest({ term }: { term: Term }): VNode {
-  const questions = hardest(term).slice(0, PLOTTED);
+function HardestQuestions({ term }: { term: Term }): VNode {
+  const questions = rankByDifficulty(term).slice(0, PLOTTED);
   return (
     <div class="hardest" data-testid="hardest" hidden={!questions.length}>
       <h3>{t("hardest")}</h3>
@@ -143,7 +157,7 @@ function Hardest({ term }: { term: Term }): VNode {
         {questions.map(({ run, text, share }) => (
           <li>
             <span class="clamped">
-              <Rich text={text} /> <span class="soft small">{inWords(run.date, DAY)}</span>
+              <RichText text={text} /> <span class="soft small">{formatDate(run.date, DAY)}</span>
             </span>
             <span class="gauge" style={{ "--share": share }} />
             <span>{t("percentRight", Math.round(100 * share))}</span>

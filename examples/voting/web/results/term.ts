@@ -1,13 +1,19 @@
 // A class's term: students by lessons.
 
 import { mark } from "/lib/marks.js";
-import { byName, kept, present } from "../model/names";
-import type { List } from "../model/names";
+import { compareNames, resolveMergedId, attendees } from "../model/names";
+import type { StudentList } from "../model/names";
 import { HEADINGS } from "./headings";
-import { asked, nameless, possible, rounded, total } from "./marks";
+import {
+  listAskedQuestions,
+  listNamelessDevices,
+  sumPossibleMarks,
+  roundToHundredths,
+  sumMarks,
+} from "./marks";
 import type { Total } from "./marks";
 
-export interface Column {
+export interface LessonColumn {
   run: ArchivedRun;
   possible: number;
   /** By student. Whoever is missing was absent. */
@@ -17,7 +23,7 @@ export interface Column {
   nameless: number;
 }
 
-export interface Line extends Total {
+export interface StudentLine extends Total {
   id: string;
   name: string;
   cells: (Total | undefined)[];
@@ -27,14 +33,14 @@ export interface Line extends Total {
 }
 
 export interface Term {
-  columns: Column[];
-  lines: Line[];
+  columns: LessonColumn[];
+  lines: StudentLine[];
   possible: number;
   nameless: number;
 }
 
-export function columnOf(run: ArchivedRun, list: List): Column {
-  const [all, came] = [asked(run), present(run.names, list)];
+export function buildColumn(run: ArchivedRun, list: StudentList): LessonColumn {
+  const [all, came] = [listAskedQuestions(run), attendees(run.names, list)];
   const questions = all.flatMap(({ poll, number, counts }) => {
     const credits = counts ? came.flatMap(({ devices }) => mark(poll, devices).credit ?? []) : [];
     const answers = credits.length;
@@ -42,17 +48,23 @@ export function columnOf(run: ArchivedRun, list: List): Column {
       ? { run, number, text: poll.question, share: sum(credits) / answers, answers }
       : [];
   });
-  const totals = new Map(came.map(({ id, devices }) => [id, total(all, devices)]));
-  return { run, possible: possible(all), totals, questions, nameless: nameless(run).length };
+  const totals = new Map(came.map(({ id, devices }) => [id, sumMarks(all, devices)]));
+  return {
+    run,
+    possible: sumPossibleMarks(all),
+    totals,
+    questions,
+    nameless: listNamelessDevices(run).length,
+  };
 }
 
 const sum = (values: number[]): number => values.reduce((all, value) => all + value, 0);
 
 /** Nobody has missed a lesson in which nothing was shown, or which had no names. */
-export function termOf(all: Column[], list: List): Term {
+export function buildTerm(all: LessonColumn[], list: StudentList): Term {
   const columns = all.filter(({ run, totals }) => totals.size && Object.keys(run.polls).length);
   const lines = Object.entries(list).flatMap(([id, { name, deleted }]) => {
-    if (deleted || kept(list, id) !== id) return [];
+    if (deleted || resolveMergedId(list, id) !== id) return [];
     const cells = columns.map(({ totals }) => totals.get(id));
     return {
       id,
@@ -66,46 +78,54 @@ export function termOf(all: Column[], list: List): Term {
   });
   return {
     columns,
-    lines: lines.sort((a, b) => byName(a.name, b.name)),
+    lines: lines.sort((a, b) => compareNames(a.name, b.name)),
     possible: sum(columns.map((column) => column.possible)),
     nameless: sum(all.map((column) => column.nameless)),
   };
 }
 
-export const percent = (part: number, whole: number): number | "" =>
+export const toPercent = (part: number, whole: number): number | "" =>
   whole ? Math.round((100 * part) / whole) : "";
 
-export const hardest = ({ columns }: Term): Column["questions"] =>
+export const rankByDifficulty = ({ columns }: Term): LessonColumn["questions"] =>
   columns.flatMap(({ questions }) => questions).sort((a, b) => a.share - b.share);
 
-const label = ({ title, date }: ArchivedRun): string =>
+const formatLessonLabel = ({ title, date }: ArchivedRun): string =>
   date === null ? title : `${new Date(date * 1000).toLocaleString("sv").slice(0, 16)} ${title}`;
 
 /** A lesson's cell has the marks, and its heading those that were possible. */
-export function termTable(term: Term, w = HEADINGS): Table {
+export function tabulateTerm(term: Term, w = HEADINGS): Table {
   const { columns, lines } = term;
   const header = [
     [w.colName, w.colAttended, w.colLessons, w.colMarks, w.colPossible],
     [w.colPercent, w.colPercentPresent, w.colPoints],
-    columns.map((column) => `${label(column.run)} (${rounded(column.possible)})`),
+    columns.map(
+      (column) => `${formatLessonLabel(column.run)} (${roundToHundredths(column.possible)})`,
+    ),
   ];
   const rows = lines.map((line) => [
-    [line.name, line.attended, columns.length, rounded(line.marks), rounded(term.possible)],
-    [percent(line.marks, term.possible), percent(line.marks, line.possible), line.points],
+    [
+      line.name,
+      line.attended,
+      columns.length,
+      roundToHundredths(line.marks),
+      roundToHundredths(term.possible),
+    ],
+    [toPercent(line.marks, term.possible), toPercent(line.marks, line.possible), line.points],
     line.cells.map((cell, at) =>
-      !cell ? w.cellAbsent : columns[at]?.possible ? rounded(cell.marks) : w.cellPresent,
+      !cell ? w.cellAbsent : columns[at]?.possible ? roundToHundredths(cell.marks) : w.cellPresent,
     ),
   ]);
   return [header, ...rows].map((row) => row.flat());
 }
 
-export const questionTable = (term: Term, w = HEADINGS): Table => [
+export const tabulateHardest = (term: Term, w = HEADINGS): Table => [
   [w.colLesson, w.colPoll, w.colQuestion, w.colPercent, w.colVoters],
-  ...hardest(term).map((one) => [
-    label(one.run),
+  ...rankByDifficulty(term).map((one) => [
+    formatLessonLabel(one.run),
     one.number,
     one.text,
-    percent(one.share, 1),
+    toPercent(one.share, 1),
     one.answers,
   ]),
 ];

@@ -4,16 +4,16 @@ import { computed, effect } from "@preact/signals";
 import { loadModule } from "/ftweb/client.js";
 import { download, link } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { viewedId } from "../model/place";
+import { viewedLessonId } from "../model/place";
 import { connection, state } from "../model/server";
 import type * as Engine from "./engine";
 
 export type Page = NonNullable<Question["page"]>;
 
-const opened = new Map<string, Promise<Engine.Pdf>>();
+const openDecks = new Map<string, Promise<Engine.Pdf>>();
 
 /** The PDF that is being imported. The import closes it. */
-export const arriving = new Map<string, Engine.Pdf>();
+export const importingDecks = new Map<string, Engine.Pdf>();
 
 export const loadEngine = (): Promise<typeof Engine> =>
   loadModule<typeof Engine>("/built/pdf.js").catch(() => {
@@ -35,31 +35,37 @@ async function fetchDeck(tag: string): Promise<Engine.Pdf> {
 
 /** After a failure, the next call tries again. */
 function openDeck(tag: string): Promise<Engine.Pdf> {
-  const pdf = opened.get(tag) ?? fetchDeck(tag);
-  opened.set(tag, pdf);
-  pdf.catch(() => opened.delete(tag));
+  const pdf = openDecks.get(tag) ?? fetchDeck(tag);
+  openDecks.set(tag, pdf);
+  pdf.catch(() => openDecks.delete(tag));
   return pdf;
 }
 
-export async function draw(
+export async function drawPage(
   page: Page,
   size: Engine.Size,
   signal?: AbortSignal,
-): Promise<Engine.Drawn> {
-  return (arriving.get(page.deck) ?? (await openDeck(page.deck))).draw(page.number, size, signal);
+): Promise<Engine.DrawnPage> {
+  return (importingDecks.get(page.deck) ?? (await openDeck(page.deck))).draw(
+    page.number,
+    size,
+    signal,
+  );
 }
 
-const tagsOf = (id: string): string[] => Object.keys(state.value.lessons[id]?._decks ?? {});
+const listDeckTags = (id: string): string[] => Object.keys(state.value.lessons[id]?._decks ?? {});
 
 /** Opens them before they are shown, while the laptop is there. Returns a function that stops this. */
 export function watchDecks(): () => void {
-  const needed = computed(() => [state.value.lesson, viewedId.value].flatMap(tagsOf).join());
+  const needed = computed(() =>
+    [state.value.lesson, viewedLessonId.value].flatMap(listDeckTags).join(),
+  );
   return effect(() => {
     const tags = needed.value.split(",").filter(Boolean);
     for (const tag of tags) void openDeck(tag);
-    for (const [tag, pdf] of opened) {
+    for (const [tag, pdf] of openDecks) {
       if (tags.includes(tag)) continue;
-      opened.delete(tag);
+      openDecks.delete(tag);
       pdf.then((one) => one.close()).catch(() => undefined);
     }
   });

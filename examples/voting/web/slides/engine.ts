@@ -32,7 +32,7 @@ export const cipher = (key: number[]): ReturnType<typeof chacha20poly1305> =>
 
 export type Size = readonly [width: number, height: number];
 
-export interface Drawn {
+export interface DrawnPage {
   canvas: HTMLCanvasElement;
   text: string;
   /** A part of the page is missing. */
@@ -43,7 +43,7 @@ export interface Drawn {
 export interface Pdf {
   pages: number;
   /** Draws a page as large as fits. It rejects if `signal` is aborted before its turn. */
-  draw(number: number, size: Size, signal?: AbortSignal): Promise<Drawn>;
+  draw(number: number, size: Size, signal?: AbortSignal): Promise<DrawnPage>;
   close(): void;
 }
 
@@ -66,14 +66,14 @@ export async function openPdf(data: Uint8Array): Promise<Pdf> {
     if (LEFT_OUT.test(event.data.warning ?? "")) flawed.add(drawing);
   });
 
-  async function drawNow(number: number, size: Size, signal?: AbortSignal): Promise<Drawn> {
+  async function drawNow(number: number, size: Size, signal?: AbortSignal): Promise<DrawnPage> {
     signal?.throwIfAborted();
     drawing = number;
     const canvas = document.createElement("canvas");
     try {
       const page = await file.getPage(number);
-      await paint(page, canvas, size);
-      const text = await textOf(page).catch(() => "");
+      await renderPage(page, canvas, size);
+      const text = await extractText(page).catch(() => "");
       page.cleanup();
       const blank = isBlank(canvas);
       return { canvas, text, blank, flawed: flawed.has(number) || (blank && text !== "") };
@@ -93,7 +93,7 @@ export async function openPdf(data: Uint8Array): Promise<Pdf> {
   };
 }
 
-function paint(
+function renderPage(
   page: PDFPageProxy,
   canvas: HTMLCanvasElement,
   [width, height]: Size,
@@ -115,7 +115,7 @@ function isBlank(canvas: HTMLCanvasElement): boolean {
   return !picture || new Uint32Array(picture.data.buffer).every((one, _, all) => one === all[0]);
 }
 
-async function textOf(page: PDFPageProxy): Promise<string> {
+async function extractText(page: PDFPageProxy): Promise<string> {
   const { items } = await page.getTextContent();
   return items
     .map((one) => ("str" in one ? one.str + (one.hasEOL ? "\n" : "") : ""))

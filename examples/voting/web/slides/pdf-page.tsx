@@ -5,28 +5,28 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import { lesson, state } from "../model/server";
-import { draw } from "./decks";
+import { drawPage } from "./decks";
 import type { Page } from "./decks";
-import type { Drawn, Size } from "./engine";
+import type { DrawnPage, Size } from "./engine";
 
 const RETRY_MS = 5000;
 /** Safari draws no canvas beyond its square. */
 const MOST_PIXELS = 4096;
 /** The last, this and the next slide, for the stage and the small window. */
-const KEPT = 6;
+const CACHED_PAGES = 6;
 
-const recent = new Map<string, Drawn>();
+const recent = new Map<string, DrawnPage>();
 
-async function drawAndKeep(page: Page, size: Size, signal: AbortSignal): Promise<Drawn> {
+async function drawCached(page: Page, size: Size, signal: AbortSignal): Promise<DrawnPage> {
   const key = [page.deck, page.number, ...size].join();
-  const drawn = recent.get(key) ?? (await draw(page, size, signal));
+  const drawn = recent.get(key) ?? (await drawPage(page, size, signal));
   recent.delete(key);
   recent.set(key, drawn);
-  for (const old of [...recent.keys()].slice(0, -KEPT)) recent.delete(old);
+  for (const old of [...recent.keys()].slice(0, -CACHED_PAGES)) recent.delete(old);
   return drawn;
 }
 
-function following(page: Page): Page | undefined {
+function findNextPage(page: Page): Page | undefined {
   const pages = lesson.peek()._order.flatMap((id) => state.peek()._questions[id]?.page ?? []);
   return pages[pages.findIndex((one) => same(one, page)) + 1];
 }
@@ -59,22 +59,22 @@ interface Props {
   handle?: string | undefined;
 }
 
-export function Sheet({ page, look, handle }: Props): VNode {
+export function PdfPage({ page, look, handle }: Props): VNode {
   const canvas = useRef<HTMLCanvasElement>(null);
   const size = useSize(canvas, look !== "thumbnail");
   const [{ text, problem }, setShown] = useState<{ text?: string; problem?: string }>({});
 
   async function show(fitting: Size, signal: AbortSignal): Promise<void> {
     try {
-      const drawn = await (look === "stage" ? drawAndKeep : draw)(page, fitting, signal);
+      const drawn = await (look === "stage" ? drawCached : drawPage)(page, fitting, signal);
       if (signal.aborted || !canvas.current) return;
       const { width, height } = drawn.canvas;
       Object.assign(canvas.current, { width, height })
         .getContext("2d")
         ?.drawImage(drawn.canvas, 0, 0);
       setShown({ text: drawn.text, problem: drawn.flawed ? t("slideFlawed") : "" });
-      const next = look === "stage" && following(page);
-      if (next) drawAndKeep(next, fitting, signal).catch(() => undefined);
+      const next = look === "stage" && findNextPage(page);
+      if (next) drawCached(next, fitting, signal).catch(() => undefined);
     } catch (error) {
       if (signal.aborted) return;
       setShown({ problem: explain(error) });

@@ -5,7 +5,7 @@ import { t } from "/lib/words.js";
 import { send, state } from "../model/server";
 import { Switch } from "../ui/controls";
 
-export function OnPhones({ lesson }: { lesson: string }): VNode | null {
+export function SlidesOnPhonesSwitch({ lesson }: { lesson: string }): VNode | null {
   const { _decks = {}, _on_phones = false } = state.value.lessons[lesson] ?? {};
   if (Object.keys(_decks).length === 0) return null;
   return (

@@ -5,10 +5,10 @@
 import { computed } from "@preact/signals";
 import { share } from "/ftweb/files.js";
 import { explain, t } from "/lib/words.js";
-import { blobOf } from "../model/pictures";
+import { dataUrlToBlob } from "../model/pictures";
 import { lesson, send, state, status } from "../model/server";
-import { warn } from "../ui/notice";
-import { draw } from "./decks";
+import { showNotice } from "../ui/notice";
+import { drawPage } from "./decks";
 import type { Page } from "./decks";
 
 /** Small print can be read when zoomed, and a hall can load it at once. */
@@ -19,11 +19,11 @@ const PER_FILE = 10;
 const REMOTE_WAITS_MS = 2000;
 const RETRY_MS = 30_000;
 
-type Missing = [id: string, page: Page][];
+type MissingPages = [id: string, page: Page][];
 
 const sleep = (milliseconds: number) => new Promise((done) => setTimeout(done, milliseconds));
 
-const missing = computed((): Missing => {
+const missingPages = computed((): MissingPages => {
   const { run, polls, current } = state.value;
   const { _on_phones, _order, _decks } = lesson.value;
   if (!_on_phones || !status.value.bridge) return [];
@@ -33,13 +33,13 @@ const missing = computed((): Missing => {
   });
 });
 
-async function supply(pages: Missing): Promise<void> {
+async function sharePages(pages: MissingPages): Promise<void> {
   let content = new Blob();
   const parts: Record<string, number[]> = {};
   for (const [id, page] of pages) {
-    const { canvas, text } = await draw(page, SIZE);
+    const { canvas, text } = await drawPage(page, SIZE);
     // `toBlob` waits until the page is idle, which can take seconds.
-    const [start, picture] = [content.size, blobOf(canvas.toDataURL("image/jpeg", 0.8))];
+    const [start, picture] = [content.size, dataUrlToBlob(canvas.toDataURL("image/jpeg", 0.8))];
     content = new Blob([content, picture, text]);
     parts[id] = [start, start + picture.size, content.size];
   }
@@ -50,12 +50,12 @@ async function supply(pages: Missing): Promise<void> {
 
 let working = false;
 
-async function work(): Promise<void> {
+async function shareMissingPages(): Promise<void> {
   working = true;
   if (matchMedia("(pointer: coarse)").matches) await sleep(REMOTE_WAITS_MS);
-  while (missing.peek().length > 0) {
-    await supply(missing.peek().slice(0, PER_FILE)).catch((error) => {
-      warn(t("slidesNotShared", explain(error)));
+  while (missingPages.peek().length > 0) {
+    await sharePages(missingPages.peek().slice(0, PER_FILE)).catch((error) => {
+      showNotice(t("slidesNotShared", explain(error)));
       return sleep(RETRY_MS);
     });
   }
@@ -64,4 +64,4 @@ async function work(): Promise<void> {
 
 /** Returns a function that stops this. */
 export const watchPhones = (): (() => void) =>
-  missing.subscribe(({ length }) => void (length > 0 && !working && work()));
+  missingPages.subscribe(({ length }) => void (length > 0 && !working && shareMissingPages()));

@@ -7,12 +7,12 @@ import type { Manifest } from "/ftweb/files.js";
 import { explain, t } from "/lib/words.js";
 import { state } from "../model/server";
 import { Button } from "../ui/controls";
-import { warn } from "../ui/notice";
+import { showNotice } from "../ui/notice";
 import type { Page } from "./decks";
-import { Sheet } from "./pdf-page";
+import { PdfPage } from "./pdf-page";
 
 /** The server's limits, so that nothing is uploaded in vain. */
-export const MOST = { megabytes: 100, files: 300, slides: 500, handouts: 20, name: 200 };
+export const UPLOAD_LIMITS = { megabytes: 100, files: 300, slides: 500, handouts: 20, name: 200 };
 
 interface Job {
   name: string;
@@ -27,27 +27,27 @@ const job = signal<Job | undefined>(undefined);
 let queue = Promise.resolve(true);
 let waiting = 0;
 /** Those of files that were chosen together are shown together. */
-let complaints: string[] = [];
+let fileProblems: string[] = [];
 
-export function report(news: Partial<Job>): void {
+export function reportProgress(news: Partial<Job>): void {
   job.value &&= { ...job.value, ...news };
 }
 
-export function complain({ name }: File, why: string): void {
-  complaints.push(`\u2068${name}\u2069: ${why}`);
-  warn(complaints.join(" "));
+export function reportFileProblem({ name }: File, why: string): void {
+  fileProblems.push(`\u2068${name}\u2069: ${why}`);
+  showNotice(fileProblems.join(" "));
 }
 
 /** Resolves to whether it worked. */
-export function take(file: File, work: () => Promise<void>): Promise<boolean> {
-  if (waiting++ === 0) complaints = [];
+export function enqueueFile(file: File, work: () => Promise<void>): Promise<boolean> {
+  if (waiting++ === 0) fileProblems = [];
   queue = queue.then(async () => {
     job.value = { name: file.name, step: t("fileReading") };
     try {
       await work();
       return true;
     } catch (error) {
-      if ((error as { code?: string }).code !== "closed") complain(file, explain(error));
+      if ((error as { code?: string }).code !== "closed") reportFileProblem(file, explain(error));
       return false;
     } finally {
       job.value = undefined;
@@ -57,24 +57,25 @@ export function take(file: File, work: () => Promise<void>): Promise<boolean> {
   return queue;
 }
 
-export function checkRoom({ size }: File): void {
+export function checkFileLimits({ size }: File): void {
   const files = Object.values(state.value.lessons).flatMap((one) => Object.keys(one._files ?? {}));
   const megabytes = Math.ceil(size / 1e6);
   if (size === 0) throw new Error(t("fileEmpty"));
-  if (megabytes > MOST.megabytes) throw new Error(t("fileHuge", megabytes, MOST.megabytes));
-  if (files.length >= MOST.files) throw new Error(t("filesMany", MOST.files));
+  if (megabytes > UPLOAD_LIMITS.megabytes)
+    throw new Error(t("fileHuge", megabytes, UPLOAD_LIMITS.megabytes));
+  if (files.length >= UPLOAD_LIMITS.files) throw new Error(t("filesMany", UPLOAD_LIMITS.files));
 }
 
-export async function upload(file: File): Promise<Manifest> {
+export async function uploadFile(file: File): Promise<Manifest> {
   const sharing = share(file, {
     onProgress({ phase, bytes, size }) {
       const step = t(phase === "waiting" ? "fileWaiting" : "fileSaving");
-      report({ step, done: phase === "hashing" ? 0 : bytes / size });
+      reportProgress({ step, done: phase === "hashing" ? 0 : bytes / size });
     },
   });
-  report({ cancel: () => sharing.cancel() });
+  reportProgress({ cancel: () => sharing.cancel() });
   await sharing.done;
-  report({ cancel: undefined });
+  reportProgress({ cancel: undefined });
   return (await sharing.described).manifest;
 }
 
@@ -84,13 +85,13 @@ function bringIntoView(element: HTMLElement | null): void {
   if (element && list) list.scrollTop = element.offsetTop - list.clientHeight / 3;
 }
 
-export function Uploading(): VNode | null {
+export function UploadProgress(): VNode | null {
   if (!job.value) return null;
   const { name, step, done, first, cancel } = job.value;
   return (
     <div class="edit-note uploading" data-testid="slides-progress" ref={bringIntoView}>
       <bdi>{name}</bdi>
-      {first && <Sheet key={first.deck} page={first} look="large" />}
+      {first && <PdfPage key={first.deck} page={first} look="large" />}
       <span role="status">{step}</span>
       <progress aria-label={step} {...(done !== undefined && { value: done })} />
       {cancel && (

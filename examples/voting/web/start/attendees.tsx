@@ -4,36 +4,36 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { remove } from "/ftweb/door.js";
 import { t } from "/lib/words.js";
-import { byName, present } from "../model/names";
+import { compareNames, attendees } from "../model/names";
 import type { Attendee } from "../model/names";
 import { connection, lesson, send } from "../model/server";
 import { Button } from "../ui/controls";
-import { dialog } from "../ui/dialog";
+import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 
 const names = computed(() => lesson.value.names);
 /** Those who came after the lesson get no marks, but their names may need removing too. */
-const arrived = computed(() => present({ ...names.value, _late: {} }));
+const arrived = computed(() => attendees({ ...names.value, _late: {} }));
 
-async function sendEach(type: string, devices: string[]): Promise<void> {
+async function sendForEachDevice(type: string, devices: string[]): Promise<void> {
   // oxlint-disable-next-line no-await-in-loop -- a page may have only so many requests pending
   for (const device_id of devices) await send(type, { device_id });
 }
 
-async function shutOut({ name, devices }: Attendee): Promise<void> {
-  if (!(await dialog(t("removePhoneSure", name), t("removePhone")))) return;
+async function removeStudent({ name, devices }: Attendee): Promise<void> {
+  if (!(await showDialog(t("removePhoneSure", name), t("removePhone")))) return;
   await Promise.all(devices.map((device) => remove(connection, device)));
-  await sendEach("remove_name", devices);
+  await sendForEachDevice("remove_name", devices);
 }
 
-export function NameList(): VNode {
+export function AttendeeList(): VNode {
   const waiting = arrived.value.filter((one) => !one.approved);
   const approved = arrived.value
     .filter((one) => one.approved)
-    .sort((a, b) => byName(a.name, b.name));
+    .sort((a, b) => compareNames(a.name, b.name));
   const [search, found] = useSearch(t("findName"), approved, ({ name }) => name);
   const approveAll = (): Promise<void> =>
-    sendEach(
+    sendForEachDevice(
       "approve_name",
       waiting.flatMap(({ devices }) => devices),
     );
@@ -42,7 +42,7 @@ export function NameList(): VNode {
       {waiting.length > 0 && (
         <details class="fold" data-testid="unapproved">
           <summary>{t("namesToApprove", waiting.length)}</summary>
-          <ul class="entries scroller">{waiting.map(entry)}</ul>
+          <ul class="entries scroller">{waiting.map(renderAttendee)}</ul>
           <Button class="quiet small" data-testid="approve-names" onPress={approveAll}>
             {t("approveAll", waiting.length)}
           </Button>
@@ -51,13 +51,13 @@ export function NameList(): VNode {
       {approved.length > 0 && <h3>{t("nameCount", approved.length)}</h3>}
       {search}
       <ul id="names" class="entries scroller">
-        {found.map(entry)}
+        {found.map(renderAttendee)}
       </ul>
     </>
   );
 }
 
-function entry(student: Attendee): VNode {
+function renderAttendee(student: Attendee): VNode {
   const { name, devices, approved } = student;
   return (
     <li key={`${devices[0]} ${name}`}>
@@ -69,7 +69,7 @@ function entry(student: Attendee): VNode {
           class="quiet small"
           data-testid="approve-name"
           aria-label={`${t("approveName")}: ${name}`}
-          onPress={() => sendEach("approve_name", devices)}
+          onPress={() => sendForEachDevice("approve_name", devices)}
         >
           {t("approveName")}
         </Button>
@@ -78,7 +78,7 @@ function entry(student: Attendee): VNode {
         class="quiet small"
         data-testid="remove-student"
         aria-label={`${t("removePhone")}: ${name}`}
-        onPress={() => shutOut(student)}
+        onPress={() => removeStudent(student)}
       >
         {t("removePhone")}
       </Button>
@@ -87,7 +87,7 @@ function entry(student: Attendee): VNode {
         data-testid="remove-name"
         aria-label={`${t("delete")}: ${name}`}
         title={t("removeName")}
-        onPress={() => sendEach("remove_name", devices)}
+        onPress={() => sendForEachDevice("remove_name", devices)}
       >
         ×
       </Button>

@@ -5,51 +5,59 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { lacksList } from "../classes/class-store";
-import { inWords } from "../classes/runs";
-import { begun, NAME_LENGTH, over, runDate, runId, runName } from "../handover/current-run";
-import { endClass, giveList } from "../handover/handover";
-import { isListDue, isShuttingOut } from "../handover/pending";
+import { formatDate } from "../classes/runs";
+import {
+  runHasBegun,
+  NAME_LENGTH,
+  runIsOver,
+  runDate,
+  runId,
+  runName,
+} from "../handover/current-run";
+import { endClass, offerList } from "../handover/handover";
+import { isListPending, isShuttingOut } from "../handover/pending";
 import { showResults } from "../model/results-tab";
-import { lesson, online, send } from "../model/server";
+import { lesson, onlineCount, send } from "../model/server";
 import { Button, useAttempt } from "../ui/controls";
-import { tooLong } from "../ui/text";
-import { NameList } from "./attendees";
+import { describeExcessLength } from "../ui/text";
+import { AttendeeList } from "./attendees";
 
 const title = computed(() => lesson.value._title || t("untitled"));
-const listDue = computed(isListDue);
+const listPending = computed(isListPending);
 
-export const Current = (): VNode => (
+export const CurrentClass = (): VNode => (
   <section id="runs" class="panel current" aria-labelledby="class-heading">
-    <h2 id="class-heading">{t(over.value ? "startLast" : "classNow")}</h2>
+    <h2 id="class-heading">{t(runIsOver.value ? "startLast" : "classNow")}</h2>
     <p class="soft small" data-testid="run-date">
-      <bdi>{title}</bdi> · {begun.value ? inWords(runDate.value) : t("notBegun")}
+      <bdi>{title}</bdi> · {runHasBegun.value ? formatDate(runDate.value) : t("notBegun")}
     </p>
-    <Rename key={runId.value} />
-    <LackingList />
+    <ClassNameField key={runId.value} />
+    <MissingListNote />
     <p class="attendance">
       {t("startOnline")}{" "}
       <b id="participants" data-testid="participants">
-        {online}
+        {onlineCount}
       </b>
     </p>
-    <NameList />
+    <AttendeeList />
     <div class="row">
       <Button class="quiet" data-testid="to-students" onPress={() => showResults("students")}>
         {t("startStudents")}
       </Button>
-      <Button data-testid="end-class" hidden={!begun.value} onPress={endClass}>
+      <Button data-testid="end-class" hidden={!runHasBegun.value} onPress={endClass}>
         {t("endClass")}
       </Button>
     </div>
   </section>
 );
 
-function Rename(): VNode {
+function ClassNameField(): VNode {
   const [typed, setTyped] = useState<string | undefined>(undefined);
   const { busy, attempt } = useAttempt();
 
   async function rename(name: string): Promise<void> {
-    if (tooLong(name, NAME_LENGTH)) throw new Error(tooLong(name, NAME_LENGTH));
+    if (describeExcessLength(name, NAME_LENGTH))
+      throw new Error(describeExcessLength(name, NAME_LENGTH));
     await send("rename_run", { name: name.trim() });
     setTyped((now) => (now === name ? undefined : now));
   }
@@ -72,15 +80,15 @@ function Rename(): VNode {
   );
 }
 
-function LackingList(): VNode | null {
-  if (!lacksList.value || listDue.value || over.value) return null;
+function MissingListNote(): VNode | null {
+  if (!lacksList.value || listPending.value || runIsOver.value) return null;
   return (
     <div class="fold lacking small">
       <p>{t("listLacking", runName.value)}</p>
       {isShuttingOut() ? (
         <p>{t("listAfterCode")}</p>
       ) : (
-        <Button data-testid="use-list" onPress={giveList}>
+        <Button data-testid="use-list" onPress={offerList}>
           {t("listUse")}
         </Button>
       )}

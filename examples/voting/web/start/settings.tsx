@@ -2,10 +2,10 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { qrSvg } from "/ftweb/client.js";
 import { t } from "/lib/words.js";
-import { addressOf } from "../model/place";
+import { buildPlaceUrl } from "../model/place";
 import { connection, send, state } from "../model/server";
 import { Button, Switch } from "../ui/controls";
-import { dialog } from "../ui/dialog";
+import { showDialog } from "../ui/dialog";
 
 /** Scripts may count on the order of the first three. */
 const LABELS = [
@@ -19,10 +19,10 @@ const LABELS = [
 const settings = computed(() => state.value.settings);
 
 async function offerRemote(): Promise<void> {
-  if (!(await dialog(t("remoteWarning"), t("show")))) return;
-  const url = addressOf("present", connection.presenterUrl);
+  if (!(await showDialog(t("remoteWarning"), t("show")))) return;
+  const url = buildPlaceUrl("present", connection.presenterUrl);
   const picture = await qrSvg(url, t("remote"));
-  await dialog(
+  await showDialog(
     <a class="qr" href={url} data-testid="remote-link" ref={(link) => link?.append(picture)} />,
   );
 }

@@ -5,14 +5,14 @@ import { t } from "/lib/words.js";
 import { stageOnly } from "../model/place";
 import { JoinPanel } from "../present/join-panel";
 import { QuickPolls } from "../present/quick-polls";
-import { Current } from "./current-class";
+import { CurrentClass } from "./current-class";
 import { Settings } from "./settings";
-import { Today } from "./today";
+import { TodayForm } from "./today";
 
 export const Start = (): VNode => (
   <div class="start">
     <div class="rail">
-      <Today />
+      <TodayForm />
       <section class="panel">
         <h2>{t("quick")}</h2>
         <p class="soft small">{t("quickHow")}</p>
@@ -21,7 +21,7 @@ export const Start = (): VNode => (
     </div>
     {!stageOnly.value && <JoinPanel />}
     <div class="rail">
-      <Current />
+      <CurrentClass />
       <Settings />
     </div>
   </div>

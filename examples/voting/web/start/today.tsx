@@ -6,34 +6,36 @@ import { useLayoutEffect } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
 import { ClassField } from "../handover/class-field";
 import {
-  begun,
-  lastName,
-  over,
+  runHasBegun,
+  lastClassName,
+  runIsOver,
   plannedLesson,
-  runAfter,
+  waitForNextRun,
   runId,
   runLesson,
   runName,
-  typedName,
+  typedClassName,
 } from "../handover/current-run";
-import { lookAt, startClass } from "../handover/handover";
+import { viewLesson, startClass } from "../handover/handover";
 import { isAdmitted } from "../handover/pending";
 import { FlagNote } from "../import/flag-note";
-import { classKey } from "../model/names";
-import { chosenLesson, goTo, place, viewedId } from "../model/place";
+import { hashClassName } from "../model/names";
+import { chosenLesson, goTo, place, viewedLessonId } from "../model/place";
 import { state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
 import { Button, useAttempt } from "../ui/controls";
-import { warn } from "../ui/notice";
+import { showNotice } from "../ui/notice";
 
 const lessons = computed(() => state.value.lessons);
-const underWay = computed(() => (begun.value ? !over.value : runName.value !== "" || isAdmitted()));
+const underWay = computed(() =>
+  runHasBegun.value ? !runIsOver.value : runName.value !== "" || isAdmitted(),
+);
 
-export function Today(): VNode {
+export function TodayForm(): VNode {
   useLayoutEffect(() => {
     // A class has been started or reopened, perhaps on another page.
-    if (runName.peek() || begun.peek()) typedName.value = undefined;
+    if (runName.peek() || runHasBegun.peek()) typedClassName.value = undefined;
   }, [runId.value]);
   useLayoutEffect(() => {
     if (place.value !== "start" || plannedLesson.value === undefined) return;
@@ -41,24 +43,24 @@ export function Today(): VNode {
     plannedLesson.value = undefined;
   }, [place.value]);
   const { busy, attempt } = useAttempt();
-  const proposed = underWay.value ? runName.value : lastName.value;
-  const name = typedName.value ?? proposed;
+  const proposed = underWay.value ? runName.value : lastClassName.value;
+  const name = typedClassName.value ?? proposed;
   const goesOn =
     underWay.value &&
-    viewedId.value === runLesson.value &&
-    classKey(name) === classKey(runName.value);
+    viewedLessonId.value === runLesson.value &&
+    hashClassName(name) === hashClassName(runName.value);
 
   function submit(event: Event): void {
     event.preventDefault();
-    attempt(() => startClass(viewedId.value, name));
+    attempt(() => startClass(viewedLessonId.value, name));
   }
 
-  async function pace(): Promise<void> {
-    const isFresh = !begun.value && !name && viewedId.value === runLesson.value;
+  async function startSelfPaced(): Promise<void> {
+    const isFresh = !runHasBegun.value && !name && viewedLessonId.value === runLesson.value;
     if (goesOn || isFresh) return startPaced();
     const before = runId.value;
-    if (!(await startClass(viewedId.value, name))) return;
-    await runAfter(before);
+    if (!(await startClass(viewedLessonId.value, name))) return;
+    await waitForNextRun(before);
     await startPaced();
   }
 
@@ -69,7 +71,7 @@ export function Today(): VNode {
         label={t("startWhich")}
         handle="today-class"
         name={name}
-        onName={(now) => (typedName.value = now)}
+        onName={(now) => (typedClassName.value = now)}
       />
       <LessonField />
       <FlagNote />
@@ -81,14 +83,14 @@ export function Today(): VNode {
         )}
         {/* Scripts know this button by both handles. */}
         <button class={goesOn ? "plain" : "primary"} data-testid="start-class" {...busy}>
-          <span data-testid="restart">{t(over.value ? "startNext" : "startClass")}</span>
+          <span data-testid="restart">{t(runIsOver.value ? "startNext" : "startClass")}</span>
         </button>
         <Button
           class="quiet"
           data-testid="today-paced"
           hidden={goesOn && !!paced.value}
-          disabled={!lessons.value[viewedId.value]?._order.length}
-          onPress={pace}
+          disabled={!lessons.value[viewedLessonId.value]?._order.length}
+          onPress={startSelfPaced}
         >
           {t("pacedStart")}
         </Button>
@@ -103,9 +105,9 @@ const LessonField = (): VNode => (
     <select
       class="field"
       data-testid="today-lesson"
-      value={viewedId.value}
+      value={viewedLessonId.value}
       onChange={(event) =>
-        void lookAt(event.currentTarget.value).catch((error) => warn(explain(error)))
+        void viewLesson(event.currentTarget.value).catch((error) => showNotice(explain(error)))
       }
     >
       {Object.entries(lessons.value).map(([id, { _title }]) => (

@@ -6,32 +6,32 @@ import { createContext } from "preact";
 import type { ButtonHTMLAttributes, ComponentChildren, VNode } from "preact";
 import { useContext, useState } from "preact/hooks";
 import { explain } from "/lib/words.js";
-import { warn } from "./notice";
+import { showNotice } from "./notice";
 
 interface Attempt {
   busy: { "aria-busy"?: true; "aria-disabled"?: true };
   attempt: (work: () => unknown) => void;
 }
 
-const Nearby = createContext<((text: string) => void) | undefined>(undefined);
+const NearbyProblem = createContext<((text: string) => void) | undefined>(undefined);
 
 /** Shows the errors of its controls below them. A notice would take the place of a report. */
 export function Problems({ children }: { children: ComponentChildren }): VNode {
   const [problem, setProblem] = useState("");
   return (
-    <Nearby.Provider value={setProblem}>
+    <NearbyProblem.Provider value={setProblem}>
       {children}
       {problem && (
         <p class="problem" role="alert">
           {problem}
         </p>
       )}
-    </Nearby.Provider>
+    </NearbyProblem.Provider>
   );
 }
 
 export function useAttempt(complain?: (text: string) => void): Attempt {
-  const nearby = useContext(Nearby);
+  const nearby = useContext(NearbyProblem);
   const working = useSignal(false);
   async function run(work: () => unknown): Promise<void> {
     if (working.peek()) return;
@@ -40,7 +40,7 @@ export function useAttempt(complain?: (text: string) => void): Attempt {
     try {
       await work();
     } catch (error) {
-      (complain ?? nearby ?? warn)(explain(error));
+      (complain ?? nearby ?? showNotice)(explain(error));
     } finally {
       working.value = false;
     }

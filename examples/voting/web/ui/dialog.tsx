@@ -4,43 +4,45 @@ import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { useAttempt } from "./controls";
 
-interface Asked {
+interface DialogRequest {
   content: ComponentChildren;
   yes: string | undefined;
   work: ((form: FormData) => unknown) | undefined;
   resolve: (agreed: boolean) => void;
 }
 
-const open = signal<Asked[]>([]);
+const openDialogs = signal<DialogRequest[]>([]);
 
 /**
  * Shows a dialog. Resolves to whether the button named `yes` was pressed. If `work` then fails, the
  * dialog stays open with the error, so nothing that was typed is lost.
  */
-export function dialog(
+export function showDialog(
   content: ComponentChildren,
   yes?: string,
-  work?: Asked["work"],
+  work?: DialogRequest["work"],
 ): Promise<boolean> {
-  return new Promise((resolve) => (open.value = [...open.value, { content, yes, work, resolve }]));
+  return new Promise(
+    (resolve) => (openDialogs.value = [...openDialogs.value, { content, yes, work, resolve }]),
+  );
 }
 
 export const Dialogs = (): VNode => (
   <>
-    {open.value.map((asked) => (
+    {openDialogs.value.map((asked) => (
       <Dialog key={asked} asked={asked} />
     ))}
   </>
 );
 
-function Dialog({ asked }: { asked: Asked }): VNode {
+function Dialog({ asked }: { asked: DialogRequest }): VNode {
   const [element, id] = [useRef<HTMLDialogElement>(null), useId()];
   const [problem, setProblem] = useState("");
   const { busy, attempt } = useAttempt(setProblem);
   useLayoutEffect(() => element.current?.showModal(), []);
 
-  function closed(): void {
-    open.value = open.value.filter((other) => other !== asked);
+  function handleClose(): void {
+    openDialogs.value = openDialogs.value.filter((other) => other !== asked);
     asked.resolve(element.current?.returnValue === "yes");
   }
 
@@ -53,7 +55,7 @@ function Dialog({ asked }: { asked: Asked }): VNode {
   }
 
   return (
-    <dialog class="panel" aria-labelledby={id} ref={element} onClose={closed}>
+    <dialog class="panel" aria-labelledby={id} ref={element} onClose={handleClose}>
       <form onSubmit={submit}>
         <div id={id} class="dialog-text">
           {asked.content}

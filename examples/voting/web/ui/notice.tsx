@@ -2,7 +2,7 @@ import { signal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { useSteady } from "./stable-value";
+import { useStableDuringPress } from "./stable-value";
 
 export const notice = signal<string | VNode>("");
 
@@ -10,7 +10,7 @@ export const notice = signal<string | VNode>("");
  * Shows a notice until it is closed; "" closes it. A text is an error, and is shown in the header.
  * A node is a report. That is shown under Edit, off the projector, since it may quote right answers.
  */
-export function warn(what: string | VNode): void {
+export function showNotice(what: string | VNode): void {
   notice.value = what;
 }
 
@@ -25,7 +25,7 @@ export function scrollUpTo(element: Element | null): void {
 
 /** The page has one for errors and one for reports. Only one of them is drawn at a time. */
 export function Notice({ reports = false }: { reports?: boolean }): VNode | null {
-  const [shown, element] = [useSteady(notice.value), useRef<HTMLDivElement>(null)];
+  const [shown, element] = [useStableDuringPress(notice.value), useRef<HTMLDivElement>(null)];
   useLayoutEffect(() => scrollUpTo(reports ? element.current : null), [shown]);
   if (reports === (typeof shown === "string")) return null;
   return (
@@ -38,7 +38,7 @@ export function Notice({ reports = false }: { reports?: boolean }): VNode | null
       hidden={!shown}
       ref={element}
     >
-      <button class="quiet" id="notice-close" onClick={() => warn("")}>
+      <button class="quiet" id="notice-close" onClick={() => showNotice("")}>
         {t("close")}
       </button>
       <div id="notice-text" tabIndex={0}>

@@ -2,10 +2,11 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 
 /** A list of this length can be taken in at a glance. */
-export const GLANCE = 8;
+export const SHORT_LIST = 8;
 
 /** Ignores case and accents. */
-const plain = (text: string): string => text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
+const normalizeForSearch = (text: string): string =>
+  text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
 
 /** Returns a search field, which only a long list shows, and the items that it finds. */
 export function useSearch<Item>(
@@ -15,20 +16,20 @@ export function useSearch<Item>(
 ): [VNode, Item[]] {
   const [typed, setTyped] = useState("");
   if (typed && items.length === 0) setTyped(""); // or it would hide what comes next
-  const wanted = plain(typed).split(/\s+/).filter(Boolean);
+  const wanted = normalizeForSearch(typed).split(/\s+/).filter(Boolean);
   const field = (
     <input
       class="field"
       type="search"
       placeholder={label}
       aria-label={label}
-      hidden={items.length <= GLANCE && !typed}
+      hidden={items.length <= SHORT_LIST && !typed}
       value={typed}
       onInput={(event) => setTyped(event.currentTarget.value)}
     />
   );
   return [
     field,
-    items.filter((item) => wanted.every((word) => plain(textOf(item)).includes(word))),
+    items.filter((item) => wanted.every((word) => normalizeForSearch(textOf(item)).includes(word))),
   ];
 }

@@ -12,7 +12,7 @@ for (const type of ["pointerup", "pointercancel", "change", "keydown"]) {
 }
 
 /** For news that takes up room: during a press, this returns the value from before it. */
-export function useSteady<Value>(value: Value): Value {
+export function useStableDuringPress<Value>(value: Value): Value {
   const held = useRef(value);
   if (held.current !== value && !pressed.value) held.current = value;
   return held.current;

@@ -6,14 +6,14 @@ import { rich } from "/lib/rich.js";
 import { t } from "/lib/words.js";
 
 /** A teacher's text, with its code, emphasis and maths. Students' answers stay plain. */
-export function Rich({ text }: { text: string }): VNode {
+export function RichText({ text }: { text: string }): VNode {
   const element = useRef<HTMLSpanElement>(null);
   useLayoutEffect(() => element.current?.replaceChildren(...rich(text)), [text]);
   return <span dir="auto" ref={element} />;
 }
 
 /** Says so if a text has too many characters. `maxlength` would cut what is pasted. */
-export function tooLong(text: string, most: number): string {
+export function describeExcessLength(text: string, most: number): string {
   const { length } = Array.from(text.trim().normalize());
   return length > most ? t("textTooLong", length, most) : "";
 }
