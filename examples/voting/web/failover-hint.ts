@@ -1,8 +1,11 @@
-// What the class could not do without, as one statement.
+// Chooses the header's hint on whether the class could go on without this tab or this laptop.
 
 type Status = ReturnType<VotingConnection["status"]>;
 
-/** The key of its words. There is none in trouble, when nobody can tell who could take over. */
+/**
+ * Returns the key of the hint's words. There is none in trouble, when nobody can tell who could
+ * take over.
+ */
 export function chooseFailoverHint(status: Status): string | undefined {
   const inTrouble = ["offline", "no-quorum", "no-bridge"].includes(status.state);
   if (inTrouble || status.error?.code === "storage_failed") return undefined;

@@ -1,3 +1,5 @@
+// The page's header: the links to the four places, and the state of the connection.
+
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { chooseFailoverHint } from "./failover-hint";
@@ -5,7 +7,10 @@ import { buildPlaceUrl, goTo, place, PLACES } from "./model/place";
 import type { Place } from "./model/place";
 import { status } from "./model/server";
 
-/** The kit fills `.status` and `.advice`, and puts its help for a lost laptop after the advice. */
+/**
+ * Draws the header. The kit fills `.status` and `.advice`, and puts its help for a lost laptop
+ * after the advice.
+ */
 export const Header = ({ ready }: { ready: boolean }): VNode => (
   <>
     <div id="bar" class="masthead">

@@ -1,4 +1,5 @@
-// The presenter's page. On the teacher's phone it is the remote.
+// Starts the presenter's page: it connects, and draws the header and the places. On the teacher's
+// phone the page is the remote.
 
 // oxlint-disable-next-line import/no-unassigned-import -- first, so that all modules have the words
 import "./words";
@@ -53,7 +54,10 @@ const WaitingScreen = (): VNode => (
   </main>
 );
 
-/** Without the laptop this page must still open and seal right answers, and save results. */
+/**
+ * Loads what this page needs to open and seal right answers, and to save results, once the laptop
+ * is gone.
+ */
 function preloadModules(connection: VotingConnection): void {
   void insist(() => Promise.all([connection.sealingKey(), sha256("")]));
   void load("/ftweb/xlsx.js");

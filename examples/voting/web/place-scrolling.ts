@@ -6,11 +6,16 @@ const listSections = (strip: HTMLElement): HTMLElement[] => [
   ...strip.querySelectorAll<HTMLElement>(":scope > :not([hidden])"),
 ];
 
-/** How far a place is from being in view. Unlike `scrollLeft`, it means the same right to left. */
+/**
+ * Returns how far a place is from being in view. Unlike `scrollLeft`, it means the same right to
+ * left.
+ */
 const measureOffset = (strip: HTMLElement, section: HTMLElement): number =>
   section.getBoundingClientRect().left - strip.getBoundingClientRect().left;
 
-/** Brings the current place into view. The focus must not stay behind, where keys would act unseen. */
+/**
+ * Brings the current place into view. The focus must not stay behind, where keys would act unseen.
+ */
 export function scrollToCurrentPlace(strip: HTMLElement): void {
   const section = listSections(strip).find(({ id }) => id === place.peek());
   if (!section) return;
@@ -51,7 +56,7 @@ export function watchStrip(strip: HTMLElement): void {
   addEventListener("keydown", ({ key }) => key === "Tab" && disableOtherPlaces(strip), true);
 }
 
-/** Tab must not lead into the next place, which may put right answers on the projector. */
+/** Keeps Tab from leading into the next place, which may put right answers on the projector. */
 function disableOtherPlaces(strip: HTMLElement): void {
   const others = listSections(strip).filter(({ id }) => id !== place.peek());
   const release = (): void => others.forEach((one) => (one.inert = false));

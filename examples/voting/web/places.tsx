@@ -1,5 +1,5 @@
-// The four places lie side by side, and one is in view. So a draft or a scroll position is kept,
-// and a script reaches any handle by scrolling to it, whichever place the page is in.
+// Lays the four places side by side in a strip, with one in view. So a draft or a scroll position
+// is kept, and a script reaches any handle by scrolling to it, whichever place the page is in.
 
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";

@@ -1,4 +1,5 @@
-// Safari before 15.4 and Chrome 91 lack `at` on arrays, and the remote may be such a phone.
+// Adds `at` to arrays. Safari before 15.4 and Chrome 91 lack it, and the remote may be such a
+// phone.
 
 if (!Array.prototype.at) {
   // oxlint-disable-next-line no-extend-native

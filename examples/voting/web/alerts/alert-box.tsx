@@ -1,3 +1,5 @@
+// The collapsible box in the header that holds claims or warnings.
+
 import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
@@ -11,7 +13,9 @@ interface Props {
   children: ComponentChildren;
 }
 
-/** What the teacher must hear of in any place. It unfolds for news, unless the class is looking. */
+/**
+ * Shows what the teacher must hear of in any place. It opens for news, unless the class is looking.
+ */
 export function AlertBox(props: Props): VNode {
   const { name, count, children } = useStableDuringPress(props);
   const element = useRef<HTMLDetailsElement>(null);

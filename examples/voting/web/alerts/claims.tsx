@@ -1,4 +1,4 @@
-// Students who want their name back.
+// Lists the students who want their name back, for the teacher to allow or refuse.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";

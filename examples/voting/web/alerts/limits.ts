@@ -1,6 +1,6 @@
 // Finds the server's limits that are near.
 
-/** Each is that of the Python file beside it. */
+/** The server's limits. Each is that of the Python file beside it. */
 export const LIMITS = {
   storage: 3584 * 1024, // runs.py
   archive: 500, // runs.py
@@ -10,7 +10,9 @@ export const LIMITS = {
   answers: 300_000, // ballots.py
 };
 
-/** The share of a limit at which the presenter is warned. A class can fill the last two in a minute. */
+/**
+ * The share of a limit at which the presenter is warned. A class can fill the last two in a minute.
+ */
 const NEAR = { archive: 0.9, names: 0.9, lessons: 0.9, questions: 0.9, storage: 0.8, answers: 0.7 };
 
 interface Usage {
@@ -28,12 +30,15 @@ const makeUsage = (limit: Usage["limit"], used = 0, of = ""): Usage => ({
   most: LIMITS[limit],
 });
 
-/** How many runs are archived, paused, or both. */
+/** Counts the runs that are archived, paused, or both. */
 const countPastRuns = ({ _archive, _paused }: VotingState): number =>
   Object.keys(_archive).length +
   Object.values(_paused).filter(({ id }) => !(id in _archive)).length;
 
-/** `lessonId` is the lesson that is being prepared, and `bytes` the state's size. */
+/**
+ * Returns the limits that are near. `lessonId` is the lesson that is being prepared, and `bytes`
+ * the state's size.
+ */
 export function findNearLimits(state: VotingState, lessonId: string, bytes: number): Usage[] {
   const open = [...new Set([state.current, state.run.kept_open])].flatMap((id) =>
     id && state.polls[id]?.status === "open" ? id : [],

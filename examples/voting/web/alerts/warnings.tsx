@@ -1,4 +1,4 @@
-// Limits that are near, and a change of class that is stuck.
+// Warns of limits that are near, and of a change of class that is stuck.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
@@ -13,7 +13,7 @@ import { tick } from "../ui/tick";
 import { AlertBox } from "./alert-box";
 import { findNearLimits } from "./limits";
 
-/** Archiving takes about a second. After this long something is wrong. */
+/** How long until archiving counts as stuck. It usually takes about a second. */
 const STUCK_MS = 8000;
 
 interface Warning {
@@ -23,7 +23,7 @@ interface Warning {
   dismiss?: () => void;
 }
 
-/** Measuring reads the whole state, so it happens once per tick at most. */
+/** The state, once per tick at most, since measuring reads all of it. */
 const sampledState = computed(() => tick.value && state.peek());
 const bytes = computed(() => new Blob([JSON.stringify(sampledState.value)]).size);
 const hasLaptop = computed(() => status.value.bridges.length > 0);

@@ -19,7 +19,10 @@ async function moveAfter(slide: string, poll_id: string): Promise<void> {
   if (others) await send("move_poll", { poll_id, to: others.indexOf(slide) + 1 });
 }
 
-/** Call it when a draft has become a question. */
+/**
+ * Moves a question after the slide that its draft was to follow. Call it when a draft has become a
+ * question.
+ */
 export async function moveToPlannedPlace(draftId: string, pollId: string): Promise<void> {
   const slide = slideByDraft.value[draftId];
   if (slide) await moveAfter(slide, pollId);

@@ -1,4 +1,5 @@
-// The form. It is made for a teacher who types while the class waits: Enter goes to the next field.
+// The form for one question. It is made for a teacher who types while the class waits: Enter goes
+// to the next field.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
@@ -30,7 +31,10 @@ import { TextField } from "./text-field";
 import { DistractorFields, NumberFields, SpellingFields } from "./typed-answers";
 import { storeDraft, findUnsavedDraft } from "./unsaved-drafts";
 
-/** Safari ends a composition before the key that confirms it, and marks that key only by this. */
+/**
+ * The code of a key that confirms a composition. Safari ends the composition before that key, and
+ * marks it only by this.
+ */
 const IME_KEY = 229;
 const ENTER_STOPS = "textarea:not(#explanation), #scale input, .typed .field, #create, #save";
 

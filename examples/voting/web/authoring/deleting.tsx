@@ -22,7 +22,9 @@ import { showDialog } from "../ui/dialog";
 import { openedDraft, switchToLesson } from "./editor";
 import { findUnsavedDraft } from "./unsaved-drafts";
 
-/** After an hour, the laptop deletes a file that no lesson has. */
+/**
+ * How long a deletion can be undone. After an hour, the laptop deletes a file that no lesson has.
+ */
 const UNDO_MS = 1_800_000;
 const SLIDES_AT_ONCE = 50;
 
@@ -33,12 +35,15 @@ interface Deletion {
   restore: () => Promise<void>;
 }
 
-/** The latest first. */
+/** What can be brought back, the latest first. */
 const deletions = signal<Deletion[]>([]);
-/** It takes the focus from a button that goes. */
+/** The list of lessons. It takes the focus from a button that goes. */
 export const lessonSelect = createRef<HTMLSelectElement>();
 
-/** What comes back gets its old id if it can, since drafts and archived classes know it by that. */
+/**
+ * Returns the tag for something that comes back. It gets its old id if it can, since drafts and
+ * archived classes know it by that.
+ */
 const reuseTag = (id: string): string => (/^.[a-z]{8}$/.test(id) ? id.slice(1) : createTag());
 
 function offerUndo(one: Deletion): void {
@@ -72,7 +77,10 @@ function copyQuestions(
     .map(([id, question]) => ({ tag: reuseTag(id), question, at: order.indexOf(id) }));
 }
 
-/** Slides that follow one another go together. A question may fill a message by itself. */
+/**
+ * Adds deleted questions again. Slides that follow one another go together. A question may fill a
+ * message by itself.
+ */
 async function restoreQuestions(kept: QuestionCopy[], lesson_id: string): Promise<void> {
   const left = kept.filter(({ tag }) => !(`p${tag}` in state.value._questions));
   while (left[0]) {

@@ -1,5 +1,5 @@
-// Which draft is in the form. Every change is kept at once, so the teacher can turn to anything
-// else, and come back.
+// Tracks which draft is in the form. Every change is stored at once, so the teacher can turn to
+// anything else, and come back.
 
 import { computed, signal } from "@preact/signals";
 import { createRef } from "preact";
@@ -31,16 +31,16 @@ export const draft = computed(() => fieldsToDraft(fields.value));
 export const editing = computed(() => openedDraft.value.id in state.value._questions);
 export const problem = signal("");
 export const discarded = signal<UnsavedDraft | undefined>(undefined);
-/** What is typed while a question is being saved would not be part of it. */
+/** Whether a question is being saved. What is typed meanwhile would not be part of it. */
 export const locked = signal(false);
 export const questionField = createRef<HTMLTextAreaElement>();
 
 /** Resolves once a picture that was just chosen is part of the draft. */
 export let pictureTaken = Promise.resolve();
-/** So that a slow picture does not land in another draft. */
+/** The picture that was chosen last, so that a slow one does not land in another draft. */
 let latestPicture: File | undefined;
 
-/** A picture's text is long, so it is not turned into JSON. */
+/** Whether two drafts are equal. A picture's text is long, so it is not turned into JSON. */
 const isSameDraft = (a: EditedDraft, b: EditedDraft): boolean =>
   a.picture?.source === b.picture?.source &&
   same({ ...a, picture: a.picture?.alt }, { ...b, picture: b.picture?.alt });
@@ -81,7 +81,7 @@ export function createBlankDraft(lesson: string): FormContent {
   return { id: createTag(), lesson, draft: { kind: fields.value.kind, question: "", options: [] } };
 }
 
-/** Goes on with a lesson's new question. */
+/** Fills the form with a lesson's new question: the one that was begun, or a blank one. */
 export function switchToLesson(lesson: string): void {
   const isNew = (one: UnsavedDraft) => one.lesson === lesson && !state.value._questions[one.id];
   fillForm(unsavedDrafts.value.find(isNew) ?? createBlankDraft(lesson));

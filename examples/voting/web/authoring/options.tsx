@@ -1,4 +1,4 @@
-// The options of a question. A pasted list becomes options.
+// The form's fields for the options of a question. A pasted list becomes options.
 
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
@@ -23,7 +23,7 @@ function setOption(at: number, changes: Partial<Option>): void {
   setOptions(options);
 }
 
-/** Two columns of a spreadsheet. */
+/** Reads an option and its match from two columns of a spreadsheet. */
 function parsePair(line: string): Option {
   const [text = "", ...rest] = line.split("\t");
   return { ...makeOption(text), match: rest.join(" ") };

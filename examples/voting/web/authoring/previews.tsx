@@ -16,7 +16,7 @@ import { draft } from "./editor";
 /** A picture that has been replaced may still be loading. */
 const REVOKE_MS = 10_000;
 
-/** They repeat the form, so screen readers skip them. */
+/** Both previews. They repeat the form, so screen readers skip them. */
 export function Previews(): VNode {
   const { kind, question: text, options, picture, unit = "", strict = false } = draft.value;
   const source = useBlobUrl(picture?.source);
@@ -50,7 +50,10 @@ export function Previews(): VNode {
   );
 }
 
-/** The previews are made anew with every key, and a `data:` address can have megabytes. */
+/**
+ * Returns a short address for a picture. The previews are made anew with every key, and a `data:`
+ * address can have megabytes.
+ */
 function useBlobUrl(source: string | undefined): string | undefined {
   const address = useMemo(() => source && URL.createObjectURL(dataUrlToBlob(source)), [source]);
   useEffect(
@@ -62,7 +65,7 @@ function useBlobUrl(source: string | undefined): string | undefined {
   return address;
 }
 
-/** Drawn by the phone's own code. */
+/** The ballot, drawn by the phone's own code. */
 function PhonePreview({
   question,
   source,

@@ -16,13 +16,19 @@ import { draft, dropDraft, locked, openedDraft, pictureTaken, questionField } fr
 /** The questions that this page has changed. */
 export const correctedIds = new Set<string>();
 
-/** The stage gets the focus, and not "Next": a second Enter would reveal the answer. */
+/**
+ * Goes to the Present place. The stage gets the focus, and not "Next": a second Enter would reveal
+ * the answer.
+ */
 export function goToStage(): void {
   goTo("present");
   document.getElementById("stage")?.focus({ preventScroll: true });
 }
 
-/** A draft is dropped only once its question exists. With `ask`, a new one is asked at once. */
+/**
+ * Saves the open draft, and drops it only once its question exists. With `ask`, a new one is asked
+ * at once.
+ */
 export async function saveDraft(ask: boolean): Promise<void> {
   locked.value = true;
   try {
@@ -44,7 +50,7 @@ export async function saveDraft(ask: boolean): Promise<void> {
   }
 }
 
-/** Resolves to false if the teacher thinks better of it. */
+/** Creates a question. Resolves to false if the teacher cancels. */
 async function createQuestion(
   lesson_id: string,
   { members }: SealedDraft,
@@ -57,7 +63,9 @@ async function createQuestion(
   return true;
 }
 
-/** Resolves to the id that the question has now, or to "" if the teacher thinks better of it. */
+/**
+ * Changes a question. Resolves to the id that it has afterwards, or to "" if the teacher cancels.
+ */
 export async function updateQuestion(
   poll_id: string,
   lesson: string,

@@ -1,4 +1,5 @@
-// The smaller parts of the form.
+// The smaller parts of the form: the kind of question, a rating's labels, the marking, and further
+// settings.
 
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";

@@ -1,3 +1,5 @@
+// A text field of the form, with a limit on its length.
+
 import type { RefObject, VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { describeExcessLength } from "../ui/text";
@@ -19,7 +21,7 @@ interface Props {
   onPaste?: (event: ClipboardEvent) => void;
 }
 
-/** It takes text of any length. One that is too long keeps the form from being saved. */
+/** The field takes text of any length. One that is too long keeps the form from being saved. */
 export function TextField({
   most,
   onText,

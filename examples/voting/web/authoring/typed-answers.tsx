@@ -25,7 +25,7 @@ const LISTS = {
   },
 };
 
-/** There is always an empty field to type into. */
+/** A list of text fields, which always has an empty one to type into. */
 function TextList({ member }: { member: keyof typeof LISTS }): VNode {
   const [{ handle, label, chars, most }, given = []] = [LISTS[member], fields.value[member]];
   const texts = given.at(-1) === "" || given.length >= most ? given : [...given, ""];

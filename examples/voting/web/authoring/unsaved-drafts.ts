@@ -1,4 +1,4 @@
-// Keeps what the teacher has written and not saved, in this browser. IndexedDB has room for
+// Stores what the teacher has written and not saved, in this browser. IndexedDB has room for
 // pictures, and needs no secure context.
 
 import { signal } from "@preact/signals";
@@ -6,7 +6,7 @@ import { t } from "/lib/words.js";
 import type { EditedDraft } from "../model/fields";
 import { showNotice } from "../ui/notice";
 
-/** Some browsers never answer. The editor does not wait for them. */
+/** How long the editor waits for IndexedDB. Some browsers never answer. */
 const OPEN_MS = 3000;
 /** A picture has a record of its own, so that it is not written again with every key. */
 const STORES = ["drafts", "pictures"];
@@ -20,7 +20,7 @@ export interface UnsavedDraft {
   draft: EditedDraft;
 }
 
-/** The newest first. */
+/** All unsaved drafts, the newest first. */
 export const unsavedDrafts = signal<UnsavedDraft[]>([]);
 export const findUnsavedDraft = (id: string): UnsavedDraft | undefined =>
   unsavedDrafts.value.find((one) => one.id === id);

@@ -1,4 +1,4 @@
-// The dialog that takes students' names, pasted or from a spreadsheet.
+// The dialog that adds students to a class, pasted or from a spreadsheet.
 
 import type { VNode } from "preact";
 import { letter } from "/lib/polls.js";
@@ -9,7 +9,7 @@ import { NameImport } from "./name-import";
 import { hasLastNameFirst, listUsedColumns, shortenName, cleanText } from "./spreadsheet";
 import type { NameEntry, Remark } from "./spreadsheet";
 
-/** A first name and two last names. */
+/** The most columns that make one name: a first name and two last names. */
 const MOST_PARTS = 3;
 const QUOTED_CHARS = 300;
 
@@ -17,7 +17,10 @@ interface Props {
   intake: NameImport;
 }
 
-/** `add` gets names that are new, different and short enough. Resolves to whether it took them. */
+/**
+ * Shows the dialog. `add` gets names that are new, different and short enough. Resolves to whether
+ * it took them.
+ */
 export function askForNames(
   known: (name: string) => boolean,
   add: (names: string[]) => Promise<void>,
@@ -169,7 +172,7 @@ function QuotedTexts({ word, texts }: { word: string; texts: string[] }): VNode 
   );
 }
 
-/** Enter after correcting one name must not add them all. */
+/** Keeps Enter from submitting the form: after correcting one name, it must not add them all. */
 function ignoreEnter(event: KeyboardEvent): void {
   if (event.key === "Enter" && event.target instanceof HTMLInputElement) event.preventDefault();
 }

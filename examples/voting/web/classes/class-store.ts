@@ -1,4 +1,4 @@
-// Loads classes, and saves changes to their lists.
+// Loads a class with its runs and its list of students, and saves changes to that list.
 
 /* oxlint-disable no-await-in-loop -- one file or message at a time keeps the page responsive */
 
@@ -30,12 +30,12 @@ const paused = computed(() => state.value._paused);
 const classEdits = computed(() => state.value._classes ?? {});
 const currentName = computed(() => state.value.run._name);
 
-/** The runs that are not in progress, the latest first. Votes leave it as it is. */
+/** The runs that are not in progress, the latest first. A vote does not change this signal. */
 export const pastRuns = computed(() =>
   listPastRuns({ ...state.peek(), _archive: archive.value, _paused: paused.value }),
 );
 
-/** The latest first. */
+/** The names of all classes, the latest first. */
 export const classNames = computed(() => {
   const all = [{ name: currentName.value }, ...pastRuns.value, ...Object.values(classEdits.value)];
   const spellings = new Map<string, string>();
@@ -56,7 +56,9 @@ export const lacksList = computed(() => {
 const getSortDate = ({ id, date }: Run): number =>
   date ?? (id === state.peek().run.id ? Infinity : 0);
 
-/** A class without a name has only the run in progress. */
+/**
+ * Loads a class's runs and builds its list. A class without a name has only the run in progress.
+ */
 export async function loadClass(
   name: string,
   onProgress?: (done: number, all: number) => void,
@@ -102,13 +104,16 @@ export async function sendList(): Promise<void> {
   await sendEditToRun(run, name, createMissingCodes(list));
 }
 
-/** An edit that gives everybody a personal code. */
+/** Returns an edit that gives a personal code to everybody who has none. */
 export function createMissingCodes(list: StudentList): ListEdit {
   const ids = Object.keys(list).filter((id) => !list[id]?.code && !list[id]?.deleted);
   return Object.fromEntries(ids.map((id) => [id, { code: newCode() }]));
 }
 
-/** The names stay sealed, unless the run in progress has this class's list anyway. */
+/**
+ * Saves an edit to a class's list. The names stay sealed, unless the run in progress has this
+ * class's list anyway.
+ */
 export async function editClass({ name, list }: LoadedClass, edit: ListEdit): Promise<void> {
   const { _listed, _students = {} } = lesson.peek().names;
   if (isInProgress(name) && (_listed || !normalizeName(name))) {

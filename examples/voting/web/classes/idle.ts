@@ -1,10 +1,12 @@
+// Notices a class that was left open after its students have gone, and ends it.
+
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
 import { connection, lesson, send, state } from "../model/server";
 import { showNotice } from "../ui/notice";
 import { tick } from "../ui/tick";
 
-/** As in classes.py. */
+/** How long a class must be quiet to count as gone, as in classes.py. */
 const IDLE_SECONDS = 3 * 3600;
 
 /** Whether nothing has been asked or answered for so long that the students have left. */
@@ -13,7 +15,9 @@ export const isIdle = computed(() => {
   return !!tick.value && _active !== null && connection.time() - _active > IDLE_SECONDS;
 });
 
-/** Ends a class that was left open, or the next one's phones would get its names as they stand by. */
+/**
+ * Ends a class that was left open, or the next one's phones would get its names as they stand by.
+ */
 export function watchIdle(): void {
   const isDue = computed(
     () => isIdle.value && !!lesson.value.names._listed && Object.keys(state.value.polls).length > 0,

@@ -1,4 +1,4 @@
-// What a teacher does to a class's list.
+// Builds the edits that a teacher can make to a class's list of students.
 
 import { newCode } from "/lib/codes.js";
 import { resolveMergedId } from "../model/names";
@@ -6,7 +6,7 @@ import type { StudentList } from "../model/names";
 import { findFreeId } from "./list";
 import type { ListEdit } from "./list";
 
-/** As questions.py cleans a text. A sealed edit gets no check by the server. */
+/** Cleans a name as questions.py cleans a text. The server cannot check a sealed edit. */
 export function cleanName(typed: string): string {
   const name = typed
     .normalize()
@@ -24,16 +24,19 @@ export const renameStudent = (id: string, name: string): ListEdit => ({
   [id]: { name, unapproved: false },
 });
 
-/** `null` undoes it. */
+/** Returns the edit that merges one student into another. `null` undoes a merge. */
 export const mergeStudent = (id: string, into: string | null): ListEdit => ({ [id]: { into } });
 
-/** A student, and those who were merged into them. */
+/** Returns the ids of a student and of those who were merged into them. */
 export const listMergedIds = (list: StudentList, id: string): string[] =>
   Object.keys(list).filter((one) => resolveMergedId(list, one) === id);
 
 export const setDeleted = (list: StudentList, id: string, deleted: boolean): ListEdit =>
   Object.fromEntries(listMergedIds(list, id).map((one) => [one, { deleted }]));
 
-/** Whoever has had the old code, or one of the phones, is not let in again. */
+/**
+ * Returns the edit that gives a student a new code. Whoever has had the old code, or one of the
+ * phones, is not let in again.
+ */
 export const renewCode = (list: StudentList, id: string): ListEdit =>
   Object.fromEntries(listMergedIds(list, id).map((one) => [one, { code: newCode(), devices: [] }]));

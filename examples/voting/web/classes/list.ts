@@ -8,13 +8,13 @@ import { same } from "/lib/polls.js";
 import { hashClassName, createIdFinder, hashName } from "../model/names";
 import type { StudentList } from "../model/names";
 
-/** The members that change, by student. */
+/** A change to a list: by student, the members that change. */
 export type ListEdit = Record<string, Partial<Student>>;
 
-/** As in students.py. */
+/** How many devices a student can have, as in students.py. */
 const MOST_DEVICES = 3;
 
-/** `runs` are the class's, the oldest first. */
+/** Builds a class's list from its edits and its `runs`, the oldest first. */
 export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
   const listed = runs.filter(({ name, names }) => names._listed?.class === hashClassName(name));
   const base = listed.sort((a, b) => (a.names._listed?.at ?? 0) - (b.names._listed?.at ?? 0)).pop();
@@ -45,7 +45,7 @@ export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
   return repairList(list, owners);
 }
 
-/** Leaves each device one student, and mends what edits from two sides of a split can cause. */
+/** Gives each device one student, and repairs what edits from two sides of a split can cause. */
 function repairList(list: StudentList, owners: Map<string, string>): StudentList {
   const tidied: StudentList = {};
   const taken = new Set<string>();
@@ -64,7 +64,10 @@ function repairList(list: StudentList, owners: Map<string, string>): StudentList
   return tidied;
 }
 
-/** What a run lacks of a list. Of a deleted student it gets only that, for their earlier lessons. */
+/**
+ * Returns the edit that brings a run up to a list. Of a deleted student it says only that, for
+ * their earlier lessons.
+ */
 export function findListChanges(list: StudentList, { _students: has = {} }: Names): ListEdit {
   const changes: ListEdit = {};
   for (const [id, student] of Object.entries(list)) {
@@ -75,7 +78,9 @@ export function findListChanges(list: StudentList, { _students: has = {} }: Name
   return changes;
 }
 
-/** The id for a new student. Somebody who has been renamed or deleted may have had the name. */
+/**
+ * Returns the id for a new student. Somebody who has been renamed or deleted may have had the name.
+ */
 export function findFreeId(list: StudentList, name: string): string {
   let id = hashName(name);
   while (id in list) id += "x";

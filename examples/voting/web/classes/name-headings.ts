@@ -1,6 +1,9 @@
-// The headings that schools give to columns of names, in the pages' five languages.
+// Recognises the headings that schools give to columns of names, in the pages' five languages.
 
-/** A "name" is the last name beside "Vorname" or "Prénom", and the first beside "Apellidos". */
+/**
+ * What a column holds. A "name" is the last name beside "Vorname" or "Prénom", and the first beside
+ * "Apellidos".
+ */
 export type ColumnRole = "first" | "last" | "name" | "full" | "student";
 
 // The patterns match what `normalizeHeading` returns.
@@ -25,7 +28,7 @@ const ROLES: [ColumnRole, RegExp][] = [
   ["student", new RegExp(`^(?:${STUDENT})$`)],
 ];
 
-/** Without case, accents, spaces, signs, and remarks in brackets. */
+/** Returns a heading without case, accents, spaces, signs, and remarks in brackets. */
 const normalizeHeading = (heading: string): string =>
   heading
     .slice(0, 100)

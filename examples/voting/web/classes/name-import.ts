@@ -1,4 +1,4 @@
-// What the dialog for adding students holds: a table, how it is read, and the names that result.
+// The state of the dialog that adds students: a table, how it is read, and the names that result.
 
 import { computed, signal } from "@preact/signals";
 import type { Note, Sheet } from "/ftweb/questions.js";
@@ -29,7 +29,10 @@ export class NameImport {
   readonly sheet = signal(0);
   readonly rows = computed(() => this.sheets.value[this.sheet.value]?.rows ?? []);
   readonly layout = signal(guessLayout([]));
-  /** Those that had a remark come first, and stay there while they are corrected. */
+  /**
+   * The rows of the table as names. Those that had a remark come first, and stay there while they
+   * are corrected.
+   */
   readonly entries = signal<NameEntry[]>([]);
   readonly remarks = computed(() => checkNames(this.entries.value, this.known));
   readonly newEntries = computed(() =>
@@ -38,7 +41,7 @@ export class NameImport {
         wanted && normalizeName(cleanText(name)) && this.remarks.value[at] !== "known",
     ),
   );
-  /** So that a slow file does not replace what came after it. */
+  /** The file that was chosen last, so that a slow file does not replace what came after it. */
   private latestFile: File | undefined;
   private reading = Promise.resolve();
 
@@ -99,7 +102,9 @@ export class NameImport {
     this.entries.value = this.entries.value.map((one) => (one.line === entry.line ? changed : one));
   }
 
-  /** The new names in the table's order. It rejects with what must be corrected first. */
+  /**
+   * Resolves to the new names in the table's order. It rejects with what must be corrected first.
+   */
   async collectNames(): Promise<string[]> {
     await this.reading;
     const [entries, remarks, fresh] = [

@@ -1,16 +1,18 @@
 // Splits an archived run into the `reopen_part` messages that bring it back (runs.py).
 
-/** Half of a request's limit, and a quarter of a change's. */
+/** The size of a part: half of a request's limit, and a quarter of a state change's. */
 const PART_BYTES = 32_000;
-/** In the change, each member or item is an operation of its own, with its whole path. */
+/**
+ * What each member or item adds to the state change, where it is an operation with its whole path.
+ */
 const OPERATION_BYTES = 50;
 
 const encoder = new TextEncoder();
 const countBytes = (value: unknown): number => encoder.encode(JSON.stringify(value)).length;
 
 /**
- * Each part adds members or items at its path. A member that is too large for one part is sent
- * empty, and filled by later parts.
+ * Splits a value into parts that each fit a message. Each part adds members or items at its path. A
+ * member that is too large for one part is sent empty, and filled by later parts.
  */
 export function splitIntoParts(
   whole: object,
@@ -42,7 +44,7 @@ export function splitIntoParts(
   ];
 }
 
-/** A run as the server has it. In the state, a page also sees `mine` beside each `_of`. */
+/** Returns a run as the server has it. In the state, a page also sees `mine` beside each `_of`. */
 export function removeMine(run: ArchivedRun): ArchivedRun {
   const text = JSON.stringify(run, function (this: object, key, value: unknown) {
     return key === "mine" && "_of" in this ? undefined : value;

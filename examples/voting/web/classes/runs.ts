@@ -1,4 +1,5 @@
-// Finds runs wherever they are: in progress, paused, on their way to the archive, or in its files.
+// Lists and loads runs, wherever they are: in progress, paused, on their way to the archive, or in
+// its files. A run is one class's pass through a lesson.
 
 import { download } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
@@ -9,12 +10,12 @@ import { hashClassName, attendees } from "../model/names";
 import { connection, send, state } from "../model/server";
 import { splitIntoParts, removeMine } from "./reopen-parts";
 
-/** A download waits for ever for a file that no bridge has whole. */
+/** When a download is given up. It would wait for ever for a file that no bridge has whole. */
 const STALLED_MS = 8000;
 
 export type RunSummary = ArchiveItem["about"] & { id: string; paused?: true };
 
-/** A lesson's run, if it is in progress or paused. */
+/** Returns a lesson's run, if it is in progress or paused. */
 function findRunInState(now: VotingState, lesson_id: string): ArchivedRun | undefined {
   const lesson = now.lessons[lesson_id];
   if (!lesson) return undefined;
@@ -53,7 +54,7 @@ export const hasBegun = (now: VotingState): boolean =>
   Object.keys(now.polls).length > 0 ||
   Object.keys(now.lessons[now.lesson]?.names._of ?? {}).length > 0;
 
-/** The runs that are not in progress, the latest first. */
+/** Returns the runs that are not in progress, the latest first. */
 export function listPastRuns(now: VotingState): RunSummary[] {
   const paused = Object.keys(now._paused)
     .flatMap((id) => findRunInState(now, id) ?? [])
@@ -69,7 +70,7 @@ export function listPastRuns(now: VotingState): RunSummary[] {
   return all.sort((a, b) => (b.date ?? 0) - (a.date ?? 0));
 }
 
-/** The ids of the runs that no bridge has saved yet. */
+/** Returns the ids of the runs that no bridge has saved yet. */
 export const listUnsavedRuns = (now: VotingState): string[] =>
   Object.keys(now._archive).filter((id) => now._archive[id]?.waiting);
 
@@ -83,7 +84,7 @@ export function formatDate(
   return date === null ? t("noDate") : new Date(date * 1000).toLocaleString(locale, style);
 }
 
-/** Lesson, class and date. */
+/** Returns a run's lesson, class and date in one line. */
 export const describeRun = ({
   title,
   name,
@@ -96,7 +97,7 @@ export const describeRun = ({
 
 const cache = new Map<string, Promise<unknown>>();
 
-/** Files and sealed values never change, so each is opened once. */
+/** Does the `work` once for each key, unless it fails. Files and sealed values never change. */
 function cacheResult(key: string, work: () => Promise<unknown>): Promise<unknown> {
   const result = cache.get(key) ?? work();
   cache.set(key, result);
@@ -106,7 +107,10 @@ function cacheResult(key: string, work: () => Promise<unknown>): Promise<unknown
 
 const getErrorCode = (error: unknown): unknown => (error as { code?: string }).code;
 
-/** Resolves to undefined for what is damaged, or was sealed for another presenter's link. */
+/**
+ * Opens a sealed value. Resolves to undefined if it is damaged, or was sealed for another
+ * presenter's link.
+ */
 const tryUnseal = (sealed: string): Promise<unknown> =>
   connection
     .open(sealed)
@@ -114,14 +118,17 @@ const tryUnseal = (sealed: string): Promise<unknown> =>
       getErrorCode(error) === "bad_seal" ? undefined : Promise.reject(error),
     );
 
-/** Opens a correction or an edit. Skipping one would give wrong marks. */
+/**
+ * Opens a correction or an edit. It rejects if it cannot, since skipping one would give wrong
+ * marks.
+ */
 export async function unsealChange<Value>(sealed: string): Promise<Value> {
   const value = await cacheResult(sealed, () => tryUnseal(sealed));
   if (value === undefined) throw new Error(t("runUnreadable"));
   return value as Value;
 }
 
-/** A run with its corrections. */
+/** Loads a run, and applies its corrections. */
 export async function loadRun(id: string): Promise<ArchivedRun> {
   const now = state.peek();
   const here = [now.lesson, ...Object.keys(now._paused)]
@@ -149,7 +156,7 @@ export async function loadRun(id: string): Promise<ArchivedRun> {
   return applyCorrections(run, await Promise.all(opened));
 }
 
-/** With the right answers of all its quiz questions, revealed or not. */
+/** Gives a run the right answers of all its quiz questions, revealed or not. */
 export const addRightAnswers = (run: ArchivedRun): Promise<ArchivedRun> =>
   addUnrevealedAnswers({ ...run, title: run.title || t("untitled") }, (sealed) =>
     cacheResult(sealed, () => tryUnseal(sealed)),

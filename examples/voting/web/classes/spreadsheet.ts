@@ -35,10 +35,16 @@ export interface NameEntry {
   odd: boolean;
 }
 
-/** The first two must be corrected. A known name is not added again. */
+/**
+ * What is special about a name. "repeated" and "long" must be corrected. A known name is not added
+ * again.
+ */
 export type Remark = "repeated" | "long" | "known" | "odd";
 
-/** As `clean` in questions.py, and without what is invisible and joins no letters. */
+/**
+ * Cleans a text as `clean` in questions.py does. It also drops what is invisible and joins no
+ * letters.
+ */
 export const cleanText = (text: string): string =>
   text
     .normalize()
@@ -46,7 +52,10 @@ export const cleanText = (text: string): string =>
     .replace(/\s+/g, " ")
     .trim();
 
-/** Without a list's number or bullet, an address in angle brackets, or a spreadsheet's guard. */
+/**
+ * Returns a cell without a list's number or bullet, an address in angle brackets, or a
+ * spreadsheet's guard.
+ */
 const cleanCell = (cell = ""): string =>
   cleanText(cell)
     .replace(/^="(.*)"$/, "$1")
@@ -65,14 +74,14 @@ const sampleColumn = (rows: Rows, column: number): string[] =>
     .map(({ cells }) => cleanCell(cells[column]))
     .filter(Boolean);
 
-/** The columns that hold anything. */
+/** Returns the columns that hold anything. */
 export function listUsedColumns(rows: Rows): number[] {
   const used = new Set<number>();
   for (const { cells } of rows) cells.forEach((cell, at) => cell.trim() && used.add(at));
   return [...used].sort((a, b) => a - b);
 }
 
-/** Lines, or cells that were copied from a spreadsheet. This needs no laptop. */
+/** Parses lines, or cells that were copied from a spreadsheet. This needs no laptop. */
 export function parsePastedRows(text: string): Rows {
   const lines = text.trim().split(/[\r\n]+/);
   const isList = lines.length === 1 && !text.includes("\t");
@@ -164,11 +173,14 @@ function guessLayoutByContent(top: Rows): Layout {
   };
 }
 
-/** Whether `turn` makes a difference. */
+/** Whether any name is written as "Curie, Marie", so that `turn` makes a difference. */
 export const hasLastNameFirst = (rows: Rows, { columns: [column = 0, other] }: Layout): boolean =>
   other === undefined && rows.some(({ cells }) => LAST_FIRST.test(cleanCell(cells[column])));
 
-/** One entry for each row from the first name on. A row without a name is there too, unwanted. */
+/**
+ * Returns one entry for each row from the first name on. A row without a name is there too,
+ * unwanted.
+ */
 export function extractNames(rows: Rows, { headings, from, columns, turn }: Layout): NameEntry[] {
   const partsOf = (cells: string[]) => columns.map((at) => cleanCell(cells[at])).filter(Boolean);
   const body = rows.filter(({ line }) => line >= from);

@@ -1,4 +1,4 @@
-// The place for preparing: a lesson's questions, the form, and its previews.
+// The Edit place: a lesson's questions, the form, and its previews.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";

@@ -1,4 +1,4 @@
-// The lesson that the teacher looks at, and the drafts of all lessons.
+// The panels for the lesson that the teacher looks at, and for the drafts of all lessons.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
@@ -21,7 +21,7 @@ import { Material } from "./material";
 import { QuestionList } from "./question-list";
 
 let lastTitles: Record<string, string> = {};
-/** By lesson. It is the same object until a title changes. */
+/** The titles, by lesson. It is the same object until a title changes. */
 const titles = computed(() => {
   const lessons = Object.entries(state.value.lessons);
   const now = Object.fromEntries(lessons.map(([id, one]) => [id, getLessonTitle(one)]));
@@ -108,7 +108,7 @@ function renameLesson(title: string): void {
   else send("rename_lesson", { lesson_id: viewedLessonId.value, title }).catch(showError);
 }
 
-/** It follows the server, except while the teacher is in it. */
+/** The field for the title. It follows the server, except while the teacher is in it. */
 function TitleField(): VNode {
   const field = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => {
@@ -129,7 +129,7 @@ function TitleField(): VNode {
   );
 }
 
-/** It also lists those of a lesson that is gone. */
+/** Lists the unsaved drafts, also those of a lesson that is gone. */
 export const DraftsPanel = (): VNode => (
   <section
     id="unsaved"

@@ -38,7 +38,10 @@ const handOutFile = (file: File, lesson_id: string): Promise<boolean> =>
     await send("add_handout", { lesson_id, tag: createTag(), name: manifest.name, manifest });
   });
 
-/** People leave out `https://`. The server refuses whatever is no web address. */
+/**
+ * Returns a typed link as a whole address. People leave out `https://`. The server refuses whatever
+ * is no web address.
+ */
 function parseLink(typed: string): string {
   try {
     return new URL(/^[^\s/:@]+\.[^\s/:@]+(:\d+)?(\/|$)/.test(typed) ? `https://${typed}` : typed)

@@ -1,4 +1,5 @@
-// The questions and slides of the lesson that the teacher looks at. A vote changes one text here.
+// Lists the questions and slides of the lesson that the teacher looks at. A vote changes one text
+// here.
 
 import { computed, useComputed } from "@preact/signals";
 import type { VNode } from "preact";
@@ -22,7 +23,7 @@ import { RichText } from "../ui/text";
 const listQuestionIds = (lesson: string): string[] =>
   listQuestions(state.value, lesson).map(([id]) => id);
 
-/** As one text, which stays the same from vote to vote. */
+/** The ids as one text, which stays the same from vote to vote. */
 const listedIds = computed(() => listQuestionIds(viewedLessonId.value).join(" "));
 
 async function moveQuestion(poll_id: string, lesson: string, step: 1 | -1): Promise<void> {

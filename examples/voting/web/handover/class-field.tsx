@@ -1,10 +1,12 @@
+// The field in which the teacher names a class, or picks a known one.
+
 import type { VNode } from "preact";
 import { useEffect, useId } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { classNames, loadClass } from "../classes/class-store";
 import { hashClassName } from "../model/names";
 
-/** So many classes have a button. The field suggests all. */
+/** How many classes have a button. The field suggests all. */
 const RECENT_CLASSES = 6;
 
 interface Props {

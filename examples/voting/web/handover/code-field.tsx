@@ -1,4 +1,4 @@
-// The choice of a join code, which decides whose phones stay.
+// Lets the teacher choose whether a class gets a new join code, which decides whose phones stay.
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
@@ -9,10 +9,13 @@ import { lesson, onlineCount, state } from "../model/server";
 import { getAdmittedName, isAdmitted } from "./pending";
 import type { CodeChoice } from "./pending";
 
-/** False for a class that was only renamed, which has shut nobody out. */
+/**
+ * Whether it is settled which phones may stay. It is not for a class that was only renamed, which
+ * has shut nobody out.
+ */
 export const isAccessDecided = (): boolean => isAdmitted() || "_listed" in lesson.value.names;
 
-/** The classes whose phones may be inside. One without a name could be any. */
+/** Returns the classes whose phones may be inside. One without a name could be any. */
 function listClassesInside(): (string | undefined)[] {
   const [{ run }, earlier] = [state.value, listPastRuns(state.value)];
   const lastNamed = earlier.find(({ name }) => name)?.name;
@@ -20,7 +23,10 @@ function listClassesInside(): (string | undefined)[] {
   return isAccessDecided() ? [run._name] : [run._name, getAdmittedName() ?? lastNamed];
 }
 
-/** Without a name it is a plain restart, after which scripts and links go on working. */
+/**
+ * Returns the choice to suggest for a class. Without a name it is a plain restart, after which
+ * scripts and links go on working.
+ */
 export function suggestCode(name: string, forSameClass: CodeChoice): CodeChoice {
   if (!name) return "same";
   const another = listClassesInside().some(

@@ -1,4 +1,5 @@
-// What the start place reads of the class in progress. Votes change none of it.
+// Signals for the class in progress, and for the one that the teacher is about to start. Votes
+// change none of them.
 
 import { computed, signal } from "@preact/signals";
 import { pastRuns } from "../classes/class-store";
@@ -31,7 +32,9 @@ export const lastClassName = computed(
  */
 export const typedClassName = signal<string | undefined>(undefined);
 
-/** The lesson that she chose under Start before she ended a class, whose results she now sees. */
+/**
+ * The lesson that the teacher chose under Start before ending a class and turning to its results.
+ */
 export const plannedLesson = signal<string | undefined>(undefined);
 
 /** Resolves once another run is in progress. The state may lag behind a reply. */

@@ -1,4 +1,4 @@
-// Hands the room to another class, a new or an archived one. And guards the class in progress
+// Hands the room to another class, a new or an archived one. It also guards the class in progress
 // against what the teacher does while preparing.
 
 import type { VNode } from "preact";
@@ -141,19 +141,22 @@ export async function offerList(): Promise<void> {
 }
 
 /**
- * Whether the class can be moved to a lesson without asking: nothing would be lost, and the students
- * would not get an earlier class's names and answers.
+ * Whether the class can be moved to a lesson without asking: nothing would be lost, and the
+ * students would not get an earlier class's names and answers.
  */
 const canMoveClassSilently = (lessonId: string): boolean =>
   !runHasBegun.value && !runName.value && !(lessonId in state.value._paused);
 
-/** Looks at a lesson. A class that has not begun follows. */
+/** Shows the teacher a lesson. A class that has not begun follows. */
 export async function viewLesson(lessonId: string): Promise<void> {
   chosenLesson.value = lessonId;
   if (canMoveClassSilently(lessonId)) await send("select_lesson", { lesson_id: lessonId });
 }
 
-/** Call it before showing a lesson's question. Resolves to false if the teacher keeps the class in progress. */
+/**
+ * Makes the class ready for a question of a lesson. Call it before showing one. Resolves to false
+ * if the teacher keeps the class in progress.
+ */
 export const prepareClassFor = async (lessonId: string): Promise<boolean> =>
   runLesson.value === lessonId
     ? leavePaced()

@@ -1,4 +1,5 @@
-// What a class that has just started is still owed: a new join code, and its list of students.
+// Finishes the start of a class: it changes the join code, and then sends the list of students.
+// Both can be pending for a while, also across a reload.
 //
 // The order matters. The earlier class's phones may be voters, so they are shut out only once its
 // run is archived. A phone that stands by gets the whole state, so the new code is made only once
@@ -27,7 +28,7 @@ interface PendingCode {
   replaces?: string;
 }
 
-/** A signal that outlasts a reload. */
+/** Returns a signal that outlasts a reload. */
 function createSessionSignal<Value>(key: string): Signal<Value | null> {
   const kept = signal<Value | null>(null);
   try {
@@ -41,7 +42,10 @@ function createSessionSignal<Value>(key: string): Signal<Value | null> {
 
 export const pendingCode = createSessionSignal<PendingCode>("voting.code");
 
-/** The class for which the teacher last chose a join code, and whether its list is still to be tried. */
+/**
+ * The class for which the teacher last chose a join code, and whether its list is still to be
+ * tried.
+ */
 const admittedClass = createSessionSignal<{ run: string; name: string; due: boolean }>(
   "voting.list",
 );
@@ -50,7 +54,7 @@ let [changing, listing] = [false, false];
 
 export const isShuttingOut = (): boolean => pendingCode.value?.keep === false;
 
-/** The name under which this page started the run in progress. */
+/** Returns the name under which this page started the run in progress. */
 export const getAdmittedName = (): string | undefined =>
   admittedClass.value?.run === state.value.run.id ? admittedClass.value.name : undefined;
 
@@ -59,12 +63,16 @@ export const isAdmitted = (): boolean => getAdmittedName() === state.value.run._
 
 export const isListPending = (): boolean => isAdmitted() && admittedClass.value?.due === true;
 
+/** Sends a run its class's list as soon as that is safe. */
 export function scheduleList(run: string, name: string): void {
   admittedClass.value = { run, name, due: name !== "" };
   advanceHandover();
 }
 
-/** Resolves once the new code is there, or cannot be expected soon. */
+/**
+ * Changes the join code as soon as that is safe. Resolves once the new code is there, or cannot be
+ * expected soon.
+ */
 export async function scheduleCodeChange(choice: CodeChoice, after = ""): Promise<void> {
   if (choice === "same") return;
   // A class that is still to be shut out stays so.
@@ -86,7 +94,7 @@ export function cancelCodeChange(): void {
   pendingCode.value = null;
 }
 
-/** Changes the join code that is owed, whatever is still in the state. */
+/** Carries out the pending change of the join code, whatever is still in the state. */
 export async function changeCodeNow(): Promise<void> {
   if (!pendingCode.value || changing) return;
   pendingCode.value = { ...pendingCode.value, replaces: connection.joinCode };
@@ -123,6 +131,7 @@ async function sendPendingList(): Promise<void> {
   advanceHandover();
 }
 
+/** Starts whichever pending step can be taken. */
 function advanceHandover(): void {
   const code = pendingCode.value;
   if (code?.replaces && connection.joinCode && code.replaces !== connection.joinCode)

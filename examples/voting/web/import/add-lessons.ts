@@ -16,7 +16,7 @@ import { groupIntoBlocks } from "./blocks";
 import type { Block, NoteCodes } from "./blocks";
 import { LESSON_QUESTIONS } from "./pairing";
 
-/** This leaves room for the number of a part. */
+/** The length of a shortened title, which leaves room for the number of a part. */
 const TITLE_CHARS = 70;
 /** A request may have 64 KiB. */
 const BATCH_BYTES = 60_000;
@@ -39,7 +39,10 @@ export const describeNote = ({ code, values }: Note): string => t(`read_${code}`
 export const countFreePlaces = (lesson: string): number =>
   LESSON_QUESTIONS - listQuestions(state.value, lesson).filter(([, { page }]) => !page).length;
 
-/** Waits for the state, which lags behind replies. It may never pass, if another page interferes. */
+/**
+ * Waits until the state passes a test, since it lags behind replies. It gives up in the end, since
+ * another page may interfere.
+ */
 export async function waitForState(test: (now: VotingState) => unknown): Promise<void> {
   let stop: (() => void) | undefined;
   await new Promise<void>((resolve) => {
@@ -57,7 +60,7 @@ async function createLesson(title: string): Promise<string> {
 
 export const getFileStem = (file: string): string => file.replace(/^.*\/|\.\w+$/g, "");
 
-/** `part` counts from 0. */
+/** Returns the title of one of a file's lessons. `part` counts from 0. */
 function buildPartTitle(title: string, part: number, parts: number): string {
   const name = Array.from(title);
   if (parts === 1 && name.length <= QUESTION_LIMITS.title) return title;
@@ -70,7 +73,7 @@ interface SealedBlock {
   members: { tag: string; flag: string | null };
 }
 
-/** A picture that cannot be used does not cost its question. */
+/** Seals a block's question. A picture that cannot be used does not cost its question. */
 export async function sealBlock(block: Block): Promise<SealedBlock> {
   const draft = block.draft as Draft;
   const { members } = await sealDraft(draft).catch((error) => {
@@ -80,7 +83,10 @@ export async function sealBlock(block: Block): Promise<SealedBlock> {
   return { block, members: { ...members, tag: createTag(), flag: await sealFlag(block.why) } };
 }
 
-/** Halves a batch that is too large, or that has a question which the server refuses. */
+/**
+ * Adds questions to a lesson. It halves a batch that is too large, or that has a question which the
+ * server refuses.
+ */
 async function addBatch(lesson_id: string, batch: SealedBlock[]): Promise<void> {
   const questions = batch.map(({ members }) => members);
   const only = batch.length === 1 ? batch[0] : undefined;
@@ -103,7 +109,10 @@ export function skipBlock(block: Block, why: string): void {
   block.why = why;
 }
 
-/** `advance` is called for each question, and returns false to stop. */
+/**
+ * Adds a file's questions as new lessons. `advance` is called for each question, and returns false
+ * to stop.
+ */
 export async function addLessons(
   report: Report,
   codes: NoteCodes,

@@ -1,4 +1,5 @@
-// What the teacher can do to a block of an imported file.
+// Carries out what the teacher does to a block of an imported file: change its question, read its
+// lines again, or make a question of it.
 
 /* oxlint-disable no-await-in-loop -- the questions keep their order */
 
@@ -34,14 +35,20 @@ export const findLessonId = (id = ""): string =>
 export const getStoredQuestion = ({ id = "" }: { id?: string }): Question | undefined =>
   state.value._questions[id];
 
-/** Options that were mixed once stay so, since votes go by their places. */
+/**
+ * Puts a draft's options in the stored order. Once shuffled they stay so, since votes go by their
+ * places.
+ */
 function keepShuffledOrder(stored: Question, draft: EditedDraft): EditedDraft {
   const kept = stored.options.map((text) => draft.options.find((one) => one.text === text));
   const others = draft.options.filter((one) => !kept.includes(one));
   return { ...draft, options: [...kept.flatMap((one) => one ?? others.shift() ?? []), ...others] };
 }
 
-/** Resolves to the id that the question has now, or to "" if the teacher keeps it for its votes. */
+/**
+ * Saves a draft over a question. Resolves to the id that it has afterwards, or to "" if the teacher
+ * keeps it for its votes.
+ */
 export async function rewriteQuestion(
   id: string,
   draft: EditedDraft,
@@ -60,7 +67,10 @@ export async function rewriteQuestion(
 
 let changing: Promise<unknown> = Promise.resolve();
 
-/** Each change builds on the one before. The flag stays, since another tick may follow. */
+/**
+ * Changes a block's question. Each change builds on the one before. The flag stays, since another
+ * tick may follow.
+ */
 export function changeBlock(
   block: Block,
   changed: (draft: EditedDraft) => EditedDraft,
@@ -79,7 +89,10 @@ export function changeBlock(
   return (changing = changing.then(work, work));
 }
 
-/** A tick that is still on its way would bring the flag back. */
+/**
+ * Clears flags once the changes are done, since a tick that is still on its way would bring the
+ * flag back.
+ */
 export const confirmFlags = (ids: string[]): Promise<void> =>
   Promise.allSettled([changing]).then(() => clearFlags(ids));
 
@@ -91,7 +104,10 @@ export function setOptionRight(draft: EditedDraft, text: string, right: boolean)
   return { ...draft, options };
 }
 
-/** Behind the question before it. If that lesson is full, in the file's next one that has room. */
+/**
+ * Adds a block's question behind the one before it, or, if that lesson is full, to the file's next
+ * one that has room.
+ */
 async function insertQuestion(
   outcome: ImportOutcome,
   block: Block,
@@ -133,7 +149,10 @@ async function replaceBlock(outcome: ImportOutcome, block: Block, made: Block[])
   outcome.blocks.value = outcome.blocks.value.flatMap((one) => (one === block ? made : [one]));
 }
 
-/** The lines may not show a picture, a key elsewhere in the file, or what was set in the form. */
+/**
+ * Completes a draft from the `old` one. The lines may not show a picture, a key elsewhere in the
+ * file, or what was set in the form.
+ */
 function fillFromOld(draft: Draft, old: EditedDraft): EditedDraft {
   const { picture, shared, seconds, explanation, weight, shuffled } = old;
   const given = Object.entries(draft).filter(([, value]) => value !== undefined);
@@ -177,7 +196,10 @@ export async function rereadBlock(
   await replaceBlock(outcome, block, made);
 }
 
-/** The lines may hold the answer, so the question is flagged until it is saved in the form. */
+/**
+ * Makes a question of a block's text. The lines may hold the answer, so the question is flagged
+ * until it is saved in the form.
+ */
 export async function makeQuestion(
   outcome: ImportOutcome,
   block: Block,

@@ -1,4 +1,4 @@
-// A block of a file beside what became of it.
+// Shows a block of a file's lines beside the question that it became.
 
 import { useComputed, useSignal } from "@preact/signals";
 import type { VNode } from "preact";
@@ -27,10 +27,13 @@ import { getBlockText } from "./blocks";
 import type { Block } from "./blocks";
 import { addLineNumbers } from "./report";
 
-/** A line may hold a whole picture, and a damaged file may be one block. */
+/**
+ * How much of a block is shown. A line may hold a whole picture, and a damaged file may be one
+ * block.
+ */
 const SHOWN = { chars: 2000, lines: 200 };
 
-/** Without an outcome, as after a reload, there is only the question. */
+/** A block to review. Without an outcome, as after a reload, there is only the question. */
 export interface ReviewRow {
   block: Block;
   outcome?: ImportOutcome;
@@ -187,7 +190,7 @@ interface ResultProps {
   save: (changed: (draft: Draft) => Draft) => unknown;
 }
 
-/** The question as the server has it, whoever has changed it. */
+/** Shows the question as the server has it, whoever has changed it. */
 function StoredQuestion({ stored, save }: ResultProps): VNode {
   const { picture, ...rest } = stored;
   const [opened, setOpened] = useState<Draft | string>("");

@@ -2,7 +2,7 @@
 
 import type { Accounted, Note, Report } from "/ftweb/questions.js";
 
-/** More lines without a question are parted, so that each part can be mended by itself. */
+/** The most lines without a question in one block, so that each part can be edited by itself. */
 const LOOSE_LINES = 30;
 
 export interface Block {
@@ -27,7 +27,9 @@ export interface NoteCodes {
   SKIPS: readonly string[];
 }
 
-/** Each line, question and skip of the report is in one block. They are in the file's order. */
+/**
+ * Returns the blocks of a report in the file's order. Each line, question and skip is in one block.
+ */
 export function groupIntoBlocks(
   report: Report,
   codes: NoteCodes,
@@ -72,7 +74,9 @@ export function groupIntoBlocks(
   return blocks.sort((a, b) => a.line - b.line);
 }
 
-/** A block's lines without those in a key elsewhere, which may be that of many questions. */
+/**
+ * Returns a block's lines without those in a key elsewhere, which may be that of many questions.
+ */
 export function listOwnLines({ lines }: Block): Accounted[] {
   const far = lines.findIndex(
     ({ fate, line }, at) => fate === "key" && line > (lines[at - 1]?.line ?? line) + 2,
@@ -80,7 +84,7 @@ export function listOwnLines({ lines }: Block): Accounted[] {
   return lines.filter(({ fate }, at) => far < 0 || at < far || fate !== "key");
 }
 
-/** With the blank lines, which the source does not list. */
+/** Returns a block's text with the blank lines, which the source does not list. */
 export function getBlockText(block: Block): string {
   const own = listOwnLines(block);
   return own
@@ -88,7 +92,10 @@ export function getBlockText(block: Block): string {
     .join("\n");
 }
 
-/** 0 for a flagged block, 1 if skipped, 2 if unused, else -1. Mending does not move it in a list. */
+/**
+ * Returns 0 for a flagged block, 1 if skipped, 2 if unused, else -1. Editing a block does not move
+ * it in a list.
+ */
 export function rankDoubt(block: Block): number {
   const { fate, why } = block.original && rankDoubt(block.original) >= 0 ? block.original : block;
   return [why && "question", "skipped", "unused"].indexOf(fate);

@@ -1,4 +1,4 @@
-// The teacher says what each column of a table holds.
+// Lets the teacher say what each column of a table holds.
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";

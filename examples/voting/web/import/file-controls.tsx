@@ -54,7 +54,10 @@ function allowDrop(event: DragEvent): void {
 
 const isPicture = ({ type, name }: File) => type.startsWith("image/") || /\.hei[cf]$/i.test(name);
 
-/** Files may be dropped anywhere. But the editor takes a picture, and a dialog or the handouts any file. */
+/**
+ * Imports files that are dropped anywhere. But the editor takes a picture, and a dialog or the
+ * handouts any file.
+ */
 function importDroppedFiles(event: DragEvent): void {
   const files = [...(event.dataTransfer?.files ?? [])];
   if (files.length === 0) return;
@@ -100,7 +103,7 @@ export function FileControls(): VNode {
   );
 }
 
-/** What is pasted into the empty box is imported at once. */
+/** The box for questions as text. What is pasted into the empty box is imported at once. */
 function PasteBox(): VNode {
   const text = useSignal("");
   const { busy, attempt } = useAttempt();

@@ -11,7 +11,7 @@ import type { ReviewRow } from "./block-row";
 import { isFromLatestImport, showLatestImport } from "./import-files";
 import { Review } from "./review";
 
-/** The source is there only until a reload or the next import. */
+/** Shows the flagged questions. Their source is there only until a reload or the next import. */
 function reviewFlags(): void {
   goTo("edit");
   if (Object.keys(flags.value).every(isFromLatestImport)) return showLatestImport();

@@ -36,15 +36,18 @@ interface Import {
   before: { lessons: string[]; lesson: string; viewed: string };
 }
 
-/** Drawing it more often would slow the import down. */
+/** How often the progress is drawn. More would slow the import down. */
 const PROGRESS_MS = 150;
 const progress = signal({ done: 0, total: 0 });
-/** Another notice may take the place of its report, and the teacher can come back to it. */
+/**
+ * The latest import. Another notice may take the place of its report, and the teacher can come back
+ * to it.
+ */
 const latestImport = signal<Import | undefined>(undefined);
 let stopped = false;
 let queue: Promise<unknown> = Promise.resolve();
 
-/** One import waits for the other, so that none is lost. */
+/** Does the `work` once the earlier work is done, so that no import is lost. */
 function enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
   return (queue = queue.then(work, work));
 }
@@ -54,7 +57,7 @@ function showError(error: unknown): false {
   return false;
 }
 
-/** Reports what happened, and resolves to whether any question was imported. */
+/** Imports files and reports what happened. Resolves to whether any question was imported. */
 export function importFiles(files: File[]): Promise<boolean> {
   if (!stageOnly.value) goTo("edit");
   return enqueue(() => runImport(files)).catch(showError);
@@ -102,7 +105,7 @@ async function readAndAddLessons(
   return outcomes;
 }
 
-/** Turns to the first lesson of the `news`. */
+/** Turns to the first lesson of the `news`, and shows the import's report. */
 async function showImport(made: Import, news: ImportOutcome[]): Promise<void> {
   const [first] = news.flatMap(({ lessons }) => lessons);
   const last = news.flatMap(({ blocks }) => blocks.value.flatMap(({ id }) => id ?? [])).pop();
@@ -135,7 +138,10 @@ function isUsed(lesson: string): boolean {
   return lesson in _paused || !!hasMore || Object.keys(lessons[lesson]?._handouts ?? {}).length > 0;
 }
 
-/** It asks if a lesson has been used or changed since the import. */
+/**
+ * Resolves to whether imported lessons may be deleted. It asks if one has been used or changed
+ * since.
+ */
 async function confirmRemoval(outcomes: ImportOutcome[]): Promise<boolean> {
   const [now, lessons] = [state.value, outcomes.flatMap((one) => one.lessons)];
   const ids = new Set(outcomes.flatMap(({ blocks }) => blocks.value).map(({ id }) => id));
@@ -230,7 +236,10 @@ function ImportReport({ made }: { made: Import }): VNode {
   );
 }
 
-/** It does not follow the state: the search for lessons would run at every vote. */
+/**
+ * Offers to replace an older lesson, or to pick a table's columns. It does not follow the state:
+ * the search for lessons would run at every vote.
+ */
 function ImportOffers({ made, outcome }: { made: Import; outcome: ImportOutcome }): VNode {
   const [{ table }, { lessons, viewed }] = [outcome.report, made.before];
   if (outcome.replaced) return <p>{t("replaceDone", getCommonTitle(outcome.lessons))}</p>;

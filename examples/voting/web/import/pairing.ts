@@ -1,6 +1,6 @@
 // Works out how a corrected file changes its lessons.
 
-/** As in lessons.py. */
+/** How many questions a lesson can have, as in lessons.py. */
 export const LESSON_QUESTIONS = 50;
 const MOST_LESSONS = 200;
 
@@ -13,7 +13,7 @@ export interface QuestionEntry {
 
 const toSortedJson = (items: unknown[]): string[] => items.map((one) => JSON.stringify(one)).sort();
 
-/** The same for two imports of one question, however each was mixed. */
+/** Returns a text that is the same for two imports of one question, however each was shuffled. */
 export function fingerprintDraft(draft: Draft): string {
   const options = draft.shuffled ? toSortedJson(draft.options) : draft.options;
   return JSON.stringify({ ...draft, options, distractors: toSortedJson(draft.distractors ?? []) });
@@ -55,7 +55,10 @@ const RULES: [key: (draft: Draft) => string, fits: (old: Draft, fresh: Draft) =>
   ],
 ];
 
-/** For a question of the file, the one that it corrects. In doubt none: it would get its votes. */
+/**
+ * Finds for each question of the file the one that it corrects. In doubt there is none, since it
+ * would get that one's votes.
+ */
 export function pairQuestions(
   old: QuestionEntry[],
   fresh: QuestionEntry[],
@@ -74,8 +77,8 @@ export function pairQuestions(
 }
 
 /**
- * The file's questions by lesson. An old one stays where its votes are. A new one follows the one
- * before it, or goes to the next lesson that has `room`, which may be a further one.
+ * Returns the file's questions by lesson. An old one stays where its votes are. A new one follows
+ * the one before it, or goes to the next lesson that has `room`, which may be a further one.
  */
 export function distributeQuestions(
   fresh: QuestionEntry[],
@@ -97,7 +100,10 @@ export function distributeQuestions(
   return parts;
 }
 
-/** The `wanted` ids change places among themselves, so that slides keep theirs. */
+/**
+ * Returns `order` with the `wanted` ids in their order. They change places among themselves, so
+ * that slides keep theirs.
+ */
 export function reorderIds(order: string[], wanted: string[]): string[] {
   const next = wanted.filter((id) => order.includes(id));
   return order.map((id) => (wanted.includes(id) ? (next.shift() ?? id) : id));
@@ -105,7 +111,7 @@ export function reorderIds(order: string[], wanted: string[]): string[] {
 
 export const PART_SUFFIX = / (\d+)\/(\d+)$/;
 
-/** The ids of lessons, with those together that one file became: "Sums 1/2" and "Sums 2/2". */
+/** Groups the ids of the lessons that one file became, such as "Sums 1/2" and "Sums 2/2". */
 export function groupLessonParts(titles: [id: string, title: string][]): string[][] {
   const [found, seen] = [new Map<string, string[]>(), new Map<string, number>()];
   for (const [id, title] of titles) {

@@ -96,7 +96,10 @@ async function hasContent(pdf: Pdf): Promise<boolean> {
   return false;
 }
 
-/** Nobody should find out in class that a page cannot be drawn. The lesson can be used meanwhile. */
+/**
+ * Returns the pages that cannot be drawn, so that nobody finds out in class. The lesson can be used
+ * meanwhile.
+ */
 async function findFlawedPages(pdf: Pdf): Promise<number[]> {
   const [stop, flawed] = [new AbortController(), [] as number[]];
   reportProgress({ step: t("pdfChecking"), done: 0, cancel: () => stop.abort() });

@@ -40,11 +40,13 @@ const getOrder = (lesson: string): string[] => state.value.lessons[lesson]?._ord
 export const getCommonTitle = (lessons: string[]): string =>
   lessons.length > 1 ? getTitle(lessons[0]).replace(PART_SUFFIX, "") : getTitle(lessons[0]);
 
-/** What a file can hold of a lesson. */
+/** Returns the questions of a lesson that a file can hold. */
 const listWrittenQuestions = (lesson: string): [string, Question][] =>
   listQuestions(state.value, lesson).filter(([, { page, quick }]) => !page && !quick);
 
-/** The `older` lessons that have the file's title, name or questions, and the `viewed` one. */
+/**
+ * Returns the `older` lessons that have the file's title, name or questions, and the `viewed` one.
+ */
 export function findReplaceableLessons(
   outcome: ImportOutcome,
   older: string[],
@@ -150,7 +152,10 @@ async function arrangeLesson(
   if (settled.some(getFlag)) await clearFlags(settled);
 }
 
-/** Asks first. Resolves to what the outcome has become, unless the teacher thinks better of it. */
+/**
+ * Asks, and then corrects older lessons. Resolves to what the outcome has become, unless the
+ * teacher cancels.
+ */
 export async function replaceLessons(
   outcome: ImportOutcome,
   family: string[],

@@ -8,20 +8,22 @@ import { describeNote } from "./add-lessons";
 import type { ImportOutcome } from "./add-lessons";
 import type { NoteCodes } from "./blocks";
 
-/** A longer list would only slow the page down. */
+/** How many remarks are listed. A longer list would only slow the page down. */
 const MOST_REMARKS = 300;
-/** More remarks would bury the questions, so they are folded. */
+/** How many remarks are shown at once. More would bury the questions, so they are collapsed. */
 const OPEN_REMARKS = 3;
 const MOST_LINE_NUMBERS = 20;
 
-/** Spreadsheets count rows, and Word has paragraphs. */
+/**
+ * Puts the lines that a text is about before it. Spreadsheets count rows, and Word has paragraphs.
+ */
 export function addLineNumbers(format: string, lines: number | string, text: string): string {
   if (String(lines) === "0") return text;
   if (format === "Word") return t("readParagraph", String(lines), text);
   return t(/Excel|Kahoot|Quizizz/.test(format) ? "readRow" : "line", String(lines), text);
 }
 
-/** The same remark at many lines is given once. */
+/** Groups notes by their text, so that the same remark at many lines is given once. */
 export function groupNotes(notes: Note[]): [lines: string, text: string][] {
   const lines = new Map<string, Set<number>>();
   for (const note of [...notes].sort((a, b) => a.line - b.line)) {

@@ -1,4 +1,4 @@
-// The blocks of imported files, a page at a time: those in doubt, or all in the files' order.
+// Shows the blocks of imported files, a page at a time: those in doubt, or all in the files' order.
 
 import type { VNode } from "preact";
 import { useRef, useState } from "preact/hooks";

@@ -1,4 +1,5 @@
-// Carries out the steps of a lesson. Buttons, keys and the small window share one state.
+// Sends the messages of a step through the lesson. Buttons, keys and the small window share one
+// state.
 
 import { computed, signal } from "@preact/signals";
 import { explain } from "/lib/words.js";
@@ -8,7 +9,10 @@ import { lesson, createTag, send, state } from "./server";
 import { planActions, listUnmarkedPolls } from "./steps";
 import type { Message, Step } from "./steps";
 
-/** The kit guards clicks, but a clicker's key can bounce too, and would reveal what it has just asked. */
+/**
+ * The kit guards clicks, but a clicker's key can bounce too, and would reveal what it has just
+ * asked.
+ */
 const BOUNCE_MS = 700;
 
 export const actions = computed(() => planActions(state.value, lesson.value));

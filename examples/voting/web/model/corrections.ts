@@ -1,8 +1,12 @@
-// What is laid over a run's polls before they are marked. Its ballots never change.
+// Applies a teacher's corrections and the right answers to a run before it is marked. Its ballots
+// never change.
 
 import { listRounds } from "./rounds";
 
-/** It is kept sealed beside an archived run, by the id of the question's first round. */
+/**
+ * A change to a question's wording, key or weight. It is stored sealed beside an archived run, by
+ * the id of the question's first round.
+ */
 export type Correction = Pick<
   Poll,
   "question" | "options" | "weight" | "partial" | "commitment" | "_sealed" | "right"
@@ -30,7 +34,7 @@ export function applyCorrections(
   return { ...run, polls };
 }
 
-/** What a key lists, or else the options that it marks. */
+/** Returns the answers that a key lists, or else the ids of the options that it marks. */
 export function parseRightAnswers(key: string): string[] {
   if (key.startsWith("[")) return JSON.parse(key.slice(0, key.lastIndexOf(":"))) as string[];
   return Array.from(key.split(":")[0] ?? "").flatMap((sign, at) =>
@@ -38,7 +42,10 @@ export function parseRightAnswers(key: string): string[] {
   );
 }
 
-/** Adds the right answers that were never revealed. A key that `open` cannot give leaves its question unmarked. */
+/**
+ * Adds the right answers that were never revealed. A key that `open` cannot give leaves its
+ * question unmarked.
+ */
 export async function addUnrevealedAnswers(
   run: ArchivedRun,
   open: (sealed: string) => Promise<unknown>,

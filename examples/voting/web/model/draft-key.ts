@@ -1,4 +1,4 @@
-// Parts a draft into what students see and its key, and puts the two together again.
+// Splits a draft into what students see and its key, and puts the two together again.
 
 import { isTyped } from "/lib/marks.js";
 import { mixed, same } from "/lib/polls.js";
@@ -12,13 +12,19 @@ export const listTargets = ({ options, distractors = [] }: Answers): string[] =>
   ...new Set([...options.map(({ match = "" }) => match), ...distractors]),
 ];
 
-/** Doing nothing must not solve it. Of two, though, the wrong order would tell the right one. */
+/**
+ * Shuffles texts so that doing nothing does not solve the task. Two texts may stay in order, since
+ * the wrong order would tell the right one.
+ */
 function shuffleOutOfOrder(texts: string[]): string[] {
   const order = mixed(texts);
   return new Set(texts).size > 2 && same(order, texts) ? shuffleOutOfOrder(texts) : order;
 }
 
-/** A correction leaves each text where it was `shown`, so that the ballots still fit. */
+/**
+ * Orders texts for students. A correction leaves each text where it was `shown`, so that the
+ * ballots still fit.
+ */
 function arrangeAsShown(texts: string[], earlier: string[] = [], shown: string[] = []): string[] {
   const gone = earlier.filter((text) => !texts.includes(text));
   const fresh = texts.filter((text) => !earlier.includes(text));
@@ -27,10 +33,13 @@ function arrangeAsShown(texts: string[], earlier: string[] = [], shown: string[]
   return shown.map((text) => fresh[gone.indexOf(text)] ?? text);
 }
 
-/** As the server stores a written answer. */
+/** Normalises a written answer as the server does. */
 export const toOneLine = (text: string): string => text.normalize().replace(/\s+/g, " ").trim();
 
-/** `stored` is the question that the draft corrects, and `right` what its key says. */
+/**
+ * Splits a draft into what students see and its key. `stored` is the question that the draft
+ * corrects, and `right` what its key says.
+ */
 export function splitOffKey(
   draft: Draft,
   stored?: Question,

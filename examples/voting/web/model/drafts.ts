@@ -16,7 +16,10 @@ export interface SealedDraft {
   opened: string | undefined;
 }
 
-/** A key, explanation or picture that is still that of `stored` is used again. */
+/**
+ * Turns a draft into the members of a message, with its key and explanation sealed. A key,
+ * explanation or picture that is still that of `stored` is used again.
+ */
 export async function sealDraft(draft: EditedDraft, stored?: Question): Promise<SealedDraft> {
   const before = stored && { stored, ...(await openSolution(stored)) };
   const { right, ...shown } = splitOffKey(
@@ -44,7 +47,7 @@ function hasVotes(stored: Question | undefined): boolean {
     .some(({ commitment, voters }) => commitment === stored.commitment && voters > 0);
 }
 
-/** What a draft, a message and a stored question have alike. */
+/** Returns the members that a draft, a message and a stored question have alike. */
 function pickCommonMembers(one: Draft | Question): Omit<Draft, "options"> {
   const { kind, question, seconds, weight, partial, unit, strict, shuffled } = one;
   return { kind, question, seconds, weight, partial, unit, strict, shuffled };
@@ -73,7 +76,7 @@ async function preparePicture(
   };
 }
 
-/** The members that make a stored question again. */
+/** Returns the members of a message that makes a stored question again. */
 export function toMessageMembers(stored: Question): object {
   const { options, targets, page, _explanation: explanation, _flag: flag } = stored;
   const picture = stored.picture && { alt: stored.picture.alt, manifest: stored.picture._manifest };

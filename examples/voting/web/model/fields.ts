@@ -1,11 +1,11 @@
-// What the form holds. That is more than a draft has: empty options, and what was typed for another
-// kind of question.
+// Converts between a draft and the fields of the form. They hold more than a draft does: empty
+// options, and what was typed for another kind of question.
 
 import { isArranged } from "/lib/marks.js";
 import { showNumber } from "/lib/numbers.js";
 import { readRange } from "./ranges";
 
-/** As in questions.py. */
+/** The server's limits for a question, as in questions.py. */
 export const QUESTION_LIMITS = {
   options: 20,
   question: 2000,
@@ -19,7 +19,10 @@ export const QUESTION_LIMITS = {
 
 export type Option = Draft["options"][number];
 
-/** `shared` is the id of the picture's file, if the picture is still that of the saved question. */
+/**
+ * A draft in the form. `shared` is the id of the picture's file, if the picture is still that of
+ * the saved question.
+ */
 export type EditedDraft = Draft & { shared?: string | undefined };
 
 export interface Fields extends Omit<EditedDraft, "seconds" | "weight"> {
@@ -42,7 +45,7 @@ export const isQuiz = (draft: Draft): boolean =>
   isArranged(draft) || !!draft.accepted?.length || draft.options.some(({ right }) => right);
 export const makeOption = (text: string): Option => ({ text, right: false });
 
-/** There is always an empty option to type into. */
+/** Adds empty options, so that there is always one to type into. */
 export function addSpareOption(options: Option[]): Option[] {
   const full =
     options.length < 2 || (options.length < QUESTION_LIMITS.options && options.at(-1)?.text);

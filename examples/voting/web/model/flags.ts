@@ -1,4 +1,5 @@
-// The imported questions that the teacher must look at. The server has each reason, sealed.
+// Tracks the flags of imported questions that the teacher must check. The server has each reason,
+// sealed.
 
 import { computed, effect, signal } from "@preact/signals";
 import { t } from "/lib/words.js";
@@ -7,7 +8,7 @@ import { connection, send, state } from "./server";
 
 const KEY = "voting-flags";
 
-/** ftweb 1.1 kept flags in the browser. */
+/** The flags that ftweb 1.1 stored in the browser, by question. */
 const localFlags = signal<Record<string, string>>({});
 try {
   localFlags.value = { ...(JSON.parse(localStorage.getItem(KEY) ?? "{}") as object) };
@@ -15,9 +16,9 @@ try {
   // Without storage there are none.
 }
 
-/** By sealed text. `learned` counts those that were opened, so that the page follows. */
+/** The opened reasons, by sealed text. `learned` counts them, so that the page follows. */
 const [reasons, learned] = [new Map<string, string>(), signal(0)];
-/** By reason. Sealing takes time, and a whole quiz may have the same one. */
+/** The sealed texts, by reason. Sealing takes time, and a whole quiz may have the same one. */
 const seals = new Map<string, string>();
 const questions = computed(() => state.value._questions);
 

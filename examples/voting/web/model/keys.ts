@@ -1,4 +1,5 @@
-// Right answers are sealed here, before they leave this page. scores.py describes the key.
+// Seals right answers before they leave this page, and opens them again. scores.py describes the
+// key.
 
 import { sha256 } from "/ftweb/client.js";
 import { connection } from "./server";
@@ -12,7 +13,10 @@ export interface Key {
 /** A key that is a list is padded to a multiple of this, to hide how long the answer is. */
 const PADDED_BYTES = 120;
 
-/** What stands before the salt: a tick for each option, or a list. Empty without a right answer. */
+/**
+ * Returns the part of a key before its salt: a digit for each option, or a list. It is empty
+ * without a right answer.
+ */
 export function formatKey(right: boolean[] | string[]): string {
   if (!right.some(Boolean)) return "";
   return typeof right[0] === "string" ? JSON.stringify(right) : right.map(Number).join("");
@@ -34,10 +38,10 @@ export async function makeKey(right: boolean[] | string[]): Promise<Key | undefi
 const openText = async (sealed: string | undefined): Promise<string> =>
   sealed ? ((await connection.open(sealed)) as string) : "";
 
-/** Empty if the question has no key. */
+/** Resolves to a question's key in plain text, or to "" if it has none. */
 export const openKey = ({ _sealed }: Question): Promise<string> => openText(_sealed);
 
-/** What a reveal tells the class. */
+/** Resolves to the key and the explanation, which a reveal tells the class. */
 export async function openSolution(
   question: Question,
 ): Promise<{ key: string; explanation: string }> {

@@ -1,17 +1,17 @@
-// What the editor needs to know of lessons, and of the class in progress.
+// Reads a lesson's title, questions and votes from the state.
 
 import { t } from "/lib/words.js";
 
 export const getLessonTitle = (lesson: Lesson | undefined): string =>
   lesson?._title || t("untitled");
 
-/** Enough of a question to tell it from the others. */
+/** Returns a question's first line, which is enough to tell it from the others. */
 export function abbreviateQuestion(text: string): string {
   const line = text.split("\n").find((one) => !/^\s*(```|\$\$\s*$|$)/.test(one)) ?? "";
   return line.trim() === text.trim() ? line : `${line} …`;
 }
 
-/** A lesson's questions with their ids, without further rounds. */
+/** Returns a lesson's questions with their ids, without further rounds. */
 export function listQuestions(state: VotingState, lessonId: string): [string, Question][] {
   return (state.lessons[lessonId]?._order ?? []).flatMap((id) => {
     const question = state._questions[id];
@@ -23,7 +23,10 @@ export function listQuestions(state: VotingState, lessonId: string): [string, Qu
 export const isLive = ({ current, run, polls }: VotingState, id: string): boolean =>
   [current, run.kept_open, polls[current ?? ""]?.first].includes(id);
 
-/** The ballots of a lesson, or of all rounds of one question, that are not in the archive yet. */
+/**
+ * Counts the ballots of a lesson, or of all rounds of one question, that are not in the archive
+ * yet.
+ */
 export function countVotes(state: VotingState, lessonId: string, id?: string): number {
   const polls = lessonId === state.lesson ? state.polls : state._paused[lessonId]?.polls;
   if (!polls || (id && !polls[id])) return 0;

@@ -1,10 +1,15 @@
-// Names and ids of students, as students.py has them.
+// Compares students' names, derives their ids, and finds who took part in a run. It must agree with
+// students.py.
 
+/** A class's students, by id. */
 export type StudentList = Record<string, Student>;
 
 export const NAME_CHARS = 30;
 
-/** Names differ by more than case, width, apostrophes and invisible characters. */
+/**
+ * Returns the form in which names are compared. It ignores case, width, the kind of apostrophe and
+ * invisible characters.
+ */
 export function normalizeName(name: string): string {
   // Python's casefold, which keeps the Turkish dotless i.
   const folded = name
@@ -18,7 +23,7 @@ export function normalizeName(name: string): string {
 
 const encoder = new TextEncoder();
 
-/** The FNV-1a hash of a name. */
+/** Returns the id that a name gives a student: its FNV-1a hash. */
 export function hashName(name: string): string {
   let number = 0xcbf29ce484222325n;
   for (const byte of encoder.encode(normalizeName(name))) {
@@ -27,12 +32,12 @@ export function hashName(name: string): string {
   return `s${number.toString(16)}`;
 }
 
-/** Runs belong to one class if their names have the same key. */
+/** Returns the key of a class. Runs whose names have the same key belong to one class. */
 export const hashClassName = hashName;
 
 export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
 
-/** Follows a student's merges to the one who was kept. */
+/** Follows a student's merges, and returns the id that the last one leads to. */
 export function resolveMergedId(list: StudentList, id: string): string {
   const into = list[id]?.into;
   return into && into in list ? resolveMergedId(list, into) : id;
@@ -60,7 +65,9 @@ export function createIdFinder(names: Names, list: StudentList): (name: string) 
   };
 }
 
-/** Who took part in a run, in the order of arrival. `list` may be newer than the run's own. */
+/**
+ * Returns who took part in a run, in the order of arrival. `list` may be newer than the run's own.
+ */
 export function attendees(names: Names, list = names._students ?? {}): Attendee[] {
   const find = createIdFinder(names, list);
   const found = new Map<string, Attendee>();

@@ -1,14 +1,15 @@
-// A draft has its picture as a `data:` address. Saving makes a shared file of it.
+// Reads, shrinks and shares a question's picture. A draft has it as a `data:` address, and saving
+// makes a shared file of it.
 
 import { share } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 
-/** More than any camera's photo. The page holds it in memory until it is saved. */
+/** The largest file: more than any camera's photo. It is held in memory until it is saved. */
 const PICTURE_MB = 50;
 /** The longer side: sharp on a projector, and light enough for a whole class to load. */
 const PICTURE_PIXELS = 1280;
-/** A moving picture cannot be made smaller here, and every phone loads it. */
+/** The largest moving picture. It cannot be made smaller here, and every phone loads it. */
 const MOVING_MB = 8;
 
 /** How the files of moving pictures begin. A canvas would keep only their first frame. */
@@ -28,7 +29,7 @@ export function readAsDataUrl(blob: Blob, type = blob.type): Promise<string> {
   });
 }
 
-/** One character for each byte; none if the address is damaged. */
+/** Returns one character for each byte, or "" if the address is damaged. */
 function decodeDataUrl(source: string): string {
   try {
     return atob(source.split(";base64,")[1] ?? "");
@@ -72,7 +73,10 @@ export async function sharePicture(source: string): Promise<Manifest> {
   return (await sharing.described).manifest;
 }
 
-/** Redrawing also strips the camera's metadata, such as the location. */
+/**
+ * Redraws a picture as a JPEG of limited size. That also strips the camera's metadata, such as the
+ * location.
+ */
 async function shrinkToJpeg(image: HTMLImageElement): Promise<Blob> {
   const fitting = PICTURE_PIXELS / Math.max(image.width, image.height);
   const scale = image.src.startsWith("data:image/svg") ? fitting : Math.min(1, fitting);

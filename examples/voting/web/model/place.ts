@@ -1,4 +1,5 @@
-// Where the teacher is: in which of the four places, and at which lesson.
+// Tracks which of the page's four places (Start, Edit, Present, Results) and which lesson the
+// teacher looks at.
 
 import { computed, signal } from "@preact/signals";
 import { state } from "./server";
@@ -15,7 +16,7 @@ export const place = signal(readPlaceFromUrl());
 history.scrollRestoration = "manual"; // the address alone says which place is in view
 addEventListener("popstate", () => (place.value = readPlaceFromUrl()));
 
-/** The fragment has the tokens, so the place is in the query. */
+/** Returns the address of a place. The fragment has the tokens, so the place is in the query. */
 export function buildPlaceUrl(wanted: Place, page = location.href): string {
   const url = new URL(page);
   url.searchParams.set("place", wanted);

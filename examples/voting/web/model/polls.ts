@@ -1,4 +1,5 @@
-// What the stage needs to know about a poll.
+// Answers what the stage needs to know about a poll: whether its results start hidden, and what was
+// written.
 
 import { fold, listOf } from "/lib/polls.js";
 
@@ -7,7 +8,7 @@ export interface PollWithId {
   poll: Poll;
 }
 
-/** A question as a poll that nobody has voted in. */
+/** Returns a question as a poll that nobody has voted in. */
 export const toEmptyPoll = (question: Question): Poll => ({
   ...question,
   status: "ready",
@@ -17,8 +18,9 @@ export const toEmptyPoll = (question: Question): Poll => ({
 });
 
 /**
- * Results that grow while people vote would sway them, and a quiz hides them until its reveal.
- * A cloud and the class's questions are meant to be watched.
+ * Whether a poll's results are hidden at first. Results that grow while people vote would sway
+ * them, and a quiz hides them until its reveal. A cloud and the class's questions are meant to be
+ * watched.
  */
 export const startsCovered = ({ kind, status, commitment, shown }: Poll): boolean =>
   (status !== "closed" || !!commitment) && !shown && kind !== "cloud" && kind !== "questions";
@@ -32,7 +34,10 @@ export interface WrittenAnswer {
 
 const known = new WeakMap<Poll, WrittenAnswer[]>();
 
-/** Every written answer, also those that the class does not see, in the order in which they came. */
+/**
+ * Returns every written answer, also those that the class does not see, in the order in which they
+ * came.
+ */
 export function listWrittenAnswers(poll: Poll): WrittenAnswer[] {
   const all = known.get(poll) ?? readBallots(poll);
   known.set(poll, all);

@@ -1,9 +1,12 @@
-// A right number as the teacher types it.
+// Reads a right number and its tolerance, as the teacher types them.
 
 import { numberProblem, readings } from "/lib/numbers.js";
 import { t } from "/lib/words.js";
 
-/** `range` is for the key. The tolerance may be in percent, unless that is the unit. */
+/**
+ * Returns the `range` for the key, or else the `problem`. The tolerance may be in percent, unless
+ * that is the unit.
+ */
 export function readRange(
   [value = "", ...rest]: string[],
   unit = "",

@@ -1,4 +1,4 @@
-// What the results place shows.
+// Tracks which tab and which class the Results place shows.
 
 import { signal } from "@preact/signals";
 import { goTo } from "./place";

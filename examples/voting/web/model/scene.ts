@@ -1,4 +1,4 @@
-// What is on the stage, in slices that a vote changes as little as possible.
+// Signals for what is on the stage. They are small, so that a vote changes as few as possible.
 
 import { computed, effect, signal } from "@preact/signals";
 import { attendees } from "./names";

@@ -1,4 +1,5 @@
-// The connection, and what it reports as signals. They are set before anything is drawn.
+// The connection to the app's server, and its state and status as signals. They are set before
+// anything is drawn.
 
 import { computed, signal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
@@ -7,7 +8,7 @@ export let connection: VotingConnection;
 export let state: Signal<VotingState>;
 export let status: Signal<ReturnType<VotingConnection["status"]>>;
 
-/** Resolves once the first state has come. */
+/** Keeps the signals in step with a connection. Resolves once the first state has come. */
 export function attachConnection(joined: VotingConnection): Promise<void> {
   connection = joined;
   status = signal(joined.status());
@@ -32,6 +33,6 @@ export async function send<Reply = unknown>(type: string, members: object = {}):
   return (await connection.send({ type, ...members })) as Reply;
 }
 
-/** Eight random letters for the id of a new poll, lesson or run. */
+/** Returns eight random letters for the id of a new poll, lesson or run. */
 export const createTag = (): string =>
   String.fromCharCode(...crypto.getRandomValues(new Uint8Array(8)).map((byte) => 97 + (byte % 26)));

@@ -1,9 +1,12 @@
-// What the presenter's buttons do. Next alone steps through a lesson: ask, reveal, ask, reveal,
-// finale. The rounds of a question are one step, which shows the latest.
+// Works out what the presenter's buttons do. Next alone steps through a lesson: ask, reveal, ask,
+// reveal, finale. The rounds of a question are one step, which shows the latest.
 
 import { listRounds } from "./rounds";
 
-/** Its sender adds what is sealed to a reveal, `keys` to the finale, and `tag` to a new round. */
+/**
+ * A message that a step sends. Its sender adds what is sealed to a reveal, `keys` to the finale,
+ * and `tag` to a new round.
+ */
 export interface Message {
   type: string;
   poll_id?: string | null;
@@ -35,10 +38,11 @@ const isUnfinished = (poll?: Poll): boolean => !poll || awaitsVotes(poll) || isU
 export const isPage = (state: VotingState, id?: string | null): boolean =>
   !!state._questions[id ?? ""]?.page;
 
-/** The polls whose keys the finale needs. */
+/** Returns the ids of the polls whose keys the finale needs. */
 export const listUnmarkedPolls = ({ polls }: VotingState): string[] =>
   Object.entries(polls).flatMap(([id, poll]) => (lacksKey(poll) && poll.voters ? [id] : []));
 
+/** Returns the action of each button that can be pressed in this state. */
 export function planActions(state: VotingState, lesson: Lesson): Actions {
   // A clicker must not take the lesson away from students who are working on it.
   if (state.run.paced) return {};
@@ -80,7 +84,9 @@ function planActionsForOrder(state: VotingState, all: string[]): Actions {
   return { previous, next: planResume(state) ?? planStart(state, current ?? due ?? order[0]) };
 }
 
-/** Goes to a question, and opens it if it is new or was interrupted. After the last is the finale. */
+/**
+ * Goes to a question, and opens it if it is new or was interrupted. After the last is the finale.
+ */
 function planGoTo({ polls }: VotingState, label: string, id: string | undefined): Action {
   if (id === undefined) return { label, messages: [{ type: "show_finale" }] };
   return makeAction(label, id, awaitsVotes(polls[id]) ? "open_poll" : "select_poll");
@@ -92,7 +98,7 @@ function planStart(state: VotingState, id: string | undefined): Action | undefin
   return planGoTo(state, state.polls[id] ? "next" : label, id);
 }
 
-/** What is left to do with the poll on the screen. */
+/** Returns what is left to do with the poll on the screen. */
 function planFinish({ current, run }: VotingState, poll: Poll): Action | undefined {
   if (poll.kind === "slide" || current === run.kept_open) return undefined;
   if (awaitsVotes(poll) && !poll.voters) return makeAction("start", current, "open_poll");
@@ -100,13 +106,18 @@ function planFinish({ current, run }: VotingState, poll: Poll): Action | undefin
   return done ? undefined : makeAction("reveal", current, "reveal");
 }
 
-/** A quick poll is a detour: it leads back to the question that it cut short, and is not repeated. */
+/**
+ * Whether a poll is a quick poll. That leads back to the question that it cut short, and is not
+ * repeated.
+ */
 function isDetour({ polls, _questions: questions }: VotingState, id = ""): boolean {
   const poll = polls[id];
   return !!poll && !poll.commitment && !!questions[poll.first ?? id]?.quick;
 }
 
-/** Leads back to a self-paced lesson that was interrupted, unless the teacher has gone on with it. */
+/**
+ * Leads back to a self-paced lesson that was interrupted, unless the teacher has gone on with it.
+ */
 function planResume(state: VotingState): Action | undefined {
   if (state.current !== null && !isDetour(state, state.current)) return undefined;
   const left = Object.values(state.polls).filter((poll) => poll._paced);
@@ -130,7 +141,10 @@ function findNextQuestion(
   );
 }
 
-/** A step that nobody has voted in is taken back, as if it had not been made. */
+/**
+ * Returns the action of Back. A step that nobody has voted in is taken back, as if it had not been
+ * made.
+ */
 function planBack(state: VotingState, asked: string | null, after: string[]): Action | undefined {
   const { current, polls, run } = state;
   const plain = makeAction(

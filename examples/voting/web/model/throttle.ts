@@ -15,5 +15,6 @@ export async function waitForTurn(): Promise<void> {
   if (due > now) await new Promise((resolve) => setTimeout(resolve, due - now));
 }
 
+/** Sends a request once its turn has come. */
 export const sendThrottled = (type: string, members: object): Promise<unknown> =>
   waitForTurn().then(() => send(type, members));

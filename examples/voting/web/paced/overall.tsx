@@ -1,8 +1,10 @@
+// The progress bar of a self-paced lesson.
+
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { paced, progress } from "./state";
 
-/** How far the class has got, without names. */
+/** Shows how far the class has got, without names. */
 export function OverallProgress(): VNode {
   const { share, finished, students } = progress.value;
   return (

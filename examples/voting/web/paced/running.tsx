@@ -11,7 +11,10 @@ import { showDialog } from "../ui/dialog";
 import { showNotice } from "../ui/notice";
 import { paced, progress } from "./state";
 
-/** Call it before putting anything on the screen. Resolves to false if the students are to go on. */
+/**
+ * Asks, and then interrupts a self-paced lesson. Call it before putting anything on the screen.
+ * Resolves to false if the students are to go on.
+ */
 export async function leavePaced(): Promise<boolean> {
   const run = state.value.run.id;
   return (
@@ -38,7 +41,7 @@ async function endPaced(): Promise<void> {
   if (isEnding(run)) await sendStepMessage({ type: "show_finale" });
 }
 
-/** Another presenter's page may have gone on meanwhile. */
+/** Whether this run is still self-paced. Another presenter's page may have gone on meanwhile. */
 const isEnding = (run: string): boolean => state.value.run.id === run && !!paced.value;
 
 async function revealPoll(poll_id: string): Promise<void> {
@@ -49,7 +52,7 @@ async function revealPoll(poll_id: string): Promise<void> {
   if (opened) await send("reveal", { poll_id, ...opened });
 }
 
-/** In place of Back and Next, which a clicker would press. */
+/** The buttons that stand in place of Back and Next, which a clicker would press. */
 export function PacedButtons(): VNode {
   const ended = paced.value?.ended;
   return (

@@ -1,4 +1,5 @@
-// Asks, and then gives the current lesson to the students.
+// Starts a self-paced lesson, in which each student goes through the questions alone. It asks
+// first.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";

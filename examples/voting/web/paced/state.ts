@@ -1,4 +1,4 @@
-// The self-paced lesson in progress.
+// Signals for the self-paced lesson in progress.
 
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
@@ -27,7 +27,7 @@ const pollsOnPhones = computed(() =>
   }),
 );
 
-/** Numbered as on the phones, which have no quick polls. */
+/** The questions to answer, numbered as on the phones, which have no quick polls. */
 export const pacedQuestions = computed(() =>
   pollsOnPhones.value
     .filter(({ poll }) => !poll.page)
@@ -35,14 +35,17 @@ export const pacedQuestions = computed(() =>
     .filter(({ poll }) => wantsAnswer(poll)),
 );
 
-/** Where students read what the others write, beside the Q&A that is kept open. */
+/** The Q&As in which students read what the others write, beside the one that is kept open. */
 export const pacedInboxes = computed(() =>
   pollsOnPhones.value.filter(
     ({ id, poll }) => poll.kind === "questions" && id !== keptOpenId.value,
   ),
 );
 
-/** A question that was revealed before the start is held against nobody. */
+/**
+ * How far the students have got. A question that was revealed before the start is held against
+ * nobody.
+ */
 export const progress = computed(() => {
   const due = pacedQuestions.value.filter(
     ({ poll }) => paced.value?.ended ?? poll.status === "open",
@@ -57,14 +60,19 @@ export const progress = computed(() => {
   };
 });
 
-/** Empty while the phones have the lesson as it is. It changes with each part that they get. */
+/**
+ * A text that is empty while the phones have the lesson as it is. It changes with each part that
+ * they get.
+ */
 export const unsentSteps = computed(() => {
   if (!paced.value || paced.value.ended) return "";
   const [has, wants] = [pollsOnPhones.value.map(({ id }) => id).join(), steps.value.join()];
   return has === wants ? "" : `${has} ${wants}`;
 });
 
-/** Gives the phones the rest of a long lesson, and its edits. Returns a function that stops this. */
+/**
+ * Gives the phones the rest of a long lesson, and its edits. Returns a function that stops this.
+ */
 export const watchPaced = (): (() => void) =>
   unsentSteps.subscribe((due) => {
     if (due) send("fill_paced").catch((error) => showNotice(explain(error)));

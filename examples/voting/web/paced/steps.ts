@@ -1,6 +1,6 @@
-// What a self-paced lesson consists of, and how far the students have got.
+// Works out which questions a self-paced lesson has, and which of them a student has answered.
 
-/** What students should have, as in paced.py. */
+/** Returns the ids of what students go through, as paced.py does. */
 export function listPacedSteps({ _questions: questions }: VotingState, lesson: Lesson): string[] {
   const latest = new Map<string, string>();
   for (const id of lesson._order) {
@@ -11,7 +11,7 @@ export function listPacedSteps({ _questions: questions }: VotingState, lesson: L
   return [...latest.values()];
 }
 
-/** Nobody has to ask the teacher a question. */
+/** Whether a step counts towards a student's progress. Nobody has to ask the teacher a question. */
 export const wantsAnswer = ({ kind }: Question): boolean =>
   kind !== "slide" && kind !== "questions";
 

@@ -1,4 +1,4 @@
-// How to join, in short. The kit's panel has the whole of it (join-panel.tsx).
+// Shows the join address, its QR code and the join code. join-panel.tsx has the full panel.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";

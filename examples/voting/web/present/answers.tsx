@@ -24,7 +24,10 @@ interface AnswerSource extends PollWithId {
   editable: boolean;
 }
 
-/** `columns` is the number of rounds that share the screen. */
+/**
+ * Shows a poll's written answers, a page at a time. `columns` is the number of rounds that share
+ * the screen.
+ */
 export function WrittenAnswers({
   id,
   editable,
@@ -81,7 +84,7 @@ function Cloud({ page, ...asked }: AnswerSource & { page: Row[] }): VNode {
 const pickTone = (text: string): number =>
   Array.from(text).reduce((sum, one) => sum + (one.codePointAt(0) ?? 0), 0) % 5;
 
-/** A click takes it off all screens. */
+/** One answer. A click takes it off all screens. */
 function Answer({
   id,
   editable,

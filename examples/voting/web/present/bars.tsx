@@ -1,4 +1,4 @@
-// The options of a poll with their votes. Each round of a question has a column.
+// Shows the options of a poll with their votes, as bars. Each round of a question has a column.
 
 import type { VNode } from "preact";
 import { byVotes, rows, share } from "/lib/polls.js";

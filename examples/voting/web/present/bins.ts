@@ -1,6 +1,6 @@
-// The columns of a histogram.
+// Chooses the bins of a histogram.
 
-/** It holds the numbers from `from` up to, but not including, `to`. */
+/** A bin holds the numbers from `from` up to, but not including, `to`. */
 export interface Bin {
   from: number;
   to: number;
@@ -10,8 +10,9 @@ const MOST_BINS = 8;
 const roundOffFloatError = (value: number): number => Number(value.toPrecision(15));
 
 /**
- * Round bins of one width, which cover the bulk of the `values` and the `right` one. The first and
- * the last are open, so that one wild guess does not squeeze the class into a single column.
+ * Returns round bins of one width, which cover the bulk of the `values` and the `right` one. The
+ * first and the last are open, so that one wild guess does not squeeze the class into a single
+ * column.
  */
 export function chooseBins(values: number[], right: number[]): Bin[] {
   const sorted = [...values].sort((a, b) => a - b);

@@ -13,7 +13,10 @@ export function keyToStep(key: string): Step | undefined {
 
 const isFocusWithin = (selector: string): boolean => !!document.activeElement?.closest(selector);
 
-/** A clicker works with the cursor in an empty editor. In a draft the keys are for writing. */
+/**
+ * Whether a key is needed for something else. A clicker works with the cursor in an empty editor,
+ * but in a draft the keys are for writing.
+ */
 function hasOtherUse(key: string): boolean {
   if (place.value === "results" || isFocusWithin("dialog, #notice-text, [data-testid=import-text]"))
     return true;

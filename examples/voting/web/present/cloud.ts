@@ -12,7 +12,7 @@ interface Cloud {
 
 export const compareIds = (a: { id: string }, b: { id: string }): number => (a.id < b.id ? -1 : 1);
 
-/** The word with the most votes must come first. */
+/** Lays out a cloud. The word with the most votes must come first. */
 export function useCloud(page: Row[]): Cloud {
   const [most, least] = [page[0]?.votes ?? 1, page[page.length - 1]?.votes ?? 1];
   // In steps, so that not every vote moves every word.

@@ -15,7 +15,7 @@ import { focusStage, setPresenting } from "./full-screen";
 import { useHandle } from "./handles";
 import { Turnout } from "./progress";
 
-/** By label. The other buttons have their step as their handle. */
+/** The buttons' handles, by label. The other buttons have their step as their handle. */
 const HANDLES: Record<string, string> = {
   closeVoting: "close-poll",
   reopen: "reopen-poll",
@@ -73,7 +73,10 @@ function leaveForResults(): void {
   showResults("lesson");
 }
 
-/** A button of its own, since one Next too many must not put the marks on the projector. */
+/**
+ * Leads from the finale to the results. It is a button of its own, since one Next too many must not
+ * put the marks on the projector.
+ */
 const ResultsButton = (): VNode | null =>
   inFinale.value ? (
     <button

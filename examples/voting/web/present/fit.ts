@@ -7,7 +7,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 const WHOLE_WORDS = 1 / 50;
 const SMALLEST = 1 / 110;
 
-/** Sets `--fit` on the box that gets this ref. `ems` is its width in its largest type. */
+/** Returns a ref that sets `--fit` on its box. `ems` is the box's width in its largest type. */
 export function useFit(ems: number): RefObject<HTMLDivElement | null> {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => (box.current ? watchBox(box.current, ems) : undefined), [ems]);
@@ -33,7 +33,10 @@ function fitFontSize(box: HTMLElement, ems: number): void {
   fits(small);
 }
 
-/** A window that is covered draws no frames, so the box's own window must do the watching. */
+/**
+ * Fits the type again whenever the box changes. A window that is covered draws no frames, so the
+ * box's own window must do the watching.
+ */
 function watchBox(box: HTMLElement, ems: number): () => void {
   const page = box.ownerDocument;
   const view = page.defaultView ?? window;

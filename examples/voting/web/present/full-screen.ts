@@ -6,7 +6,10 @@ import { goTo, stageOnly } from "../model/place";
 import { keyToStep } from "./clicker";
 
 const IDLE_MS = 3000;
-/** Remembered for this tab, so that a reload does not put the right answers on the projector. */
+/**
+ * The view is remembered for this tab, so that a reload does not put the right answers on the
+ * projector.
+ */
 const STORAGE_KEY = "voting-presenting";
 
 let idleTimer = 0;
@@ -44,7 +47,7 @@ function handleKey({ key, target }: KeyboardEvent): void {
     target.blur();
 }
 
-/** It lasts as long as the page. */
+/** Follows full screen, the pointer and the keys for as long as the page lasts. */
 export function watchPresenting(): void {
   document.addEventListener("fullscreenchange", () =>
     setStageOnly(document.fullscreenElement !== null),

@@ -1,3 +1,5 @@
+// Keeps handles (test ids) unique: the stage has them, and its copies do not.
+
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 

@@ -1,4 +1,5 @@
-// The class's numbers. The right ones are the solid part of each column.
+// Shows the numbers that the class gave as a histogram. The right ones are the solid part of each
+// column.
 
 import type { VNode } from "preact";
 import { credit } from "/lib/marks.js";
@@ -23,7 +24,7 @@ function formatBin({ from, to }: Bin, whole: boolean): string {
   return `${showNumber(from)}\n…\u00A0${whole ? showNumber(to - 1) : `<\u00A0${showNumber(to)}`}`;
 }
 
-/** All `rounds` have the same columns. */
+/** The histogram of one round. All `rounds` have the same columns. */
 export function Histogram({ poll, rounds }: { poll: Poll; rounds: Poll[] }): VNode {
   const [handle, all, own] = [
     useHandle(),

@@ -1,4 +1,5 @@
-// Where things go on the projector: pages of a list, places with ties, and the words of a cloud.
+// Computes where things go on the projector: pages of a list, places with ties, and the words of a
+// cloud.
 
 import { compareNames, attendees } from "../model/names";
 
@@ -28,7 +29,7 @@ export interface Tie {
   names: string[];
 }
 
-/** The students who have points, by place. Names that await approval are left out. */
+/** Returns the students who have points, by place. Names that await approval are left out. */
 export function standings({ scores, names }: Lesson): Tie[] {
   const ties = new Map<number, Tie>();
   for (const { name, devices, approved } of attendees(names)) {

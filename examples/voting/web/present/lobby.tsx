@@ -1,4 +1,4 @@
-// How to join, while no question is on the screen. Names arrive beside it.
+// Shows how to join, while no question is on the screen. Names arrive beside it.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
@@ -15,7 +15,10 @@ import { useOptionStyle } from "./option-style";
 import { usePages } from "./pager";
 import { ties } from "./podium";
 
-/** It stays mounted while hidden, since scripts read the join panel's handles at any time. */
+/**
+ * Shows the invitation. It stays mounted while hidden, since scripts read the join panel's handles
+ * at any time.
+ */
 export const Lobby = ({ hidden }: { hidden: boolean }): VNode => (
   <div class="lobby" hidden={hidden}>
     <div class="invitation">
@@ -30,7 +33,7 @@ export const Lobby = ({ hidden }: { hidden: boolean }): VNode => (
   </div>
 );
 
-/** The newest name comes first, so that everybody sees their own arrive. */
+/** Lists who has come. The newest name is first, so that everybody sees their own arrive. */
 function Arrivals(): VNode {
   const all = students.value;
   const shown = all.flatMap(({ name, devices, approved }, number) =>

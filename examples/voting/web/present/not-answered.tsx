@@ -1,3 +1,5 @@
+// Lists the students who have not answered the question on the screen.
+
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { listOf } from "/lib/polls.js";
@@ -5,7 +7,7 @@ import { t } from "/lib/words.js";
 import { compareNames } from "../model/names";
 import { shownPoll, students } from "../model/scene";
 
-/** Who has not answered. In an anonymous poll that would tell who has cast the latest vote. */
+/** Draws nothing for an anonymous poll, since the list would tell who has cast the latest vote. */
 export function NotAnswered(): VNode | null {
   const [open, setOpen] = useState(false);
   const poll = shownPoll.value;

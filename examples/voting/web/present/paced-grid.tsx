@@ -1,4 +1,5 @@
-// Students by questions. It is for the teacher, so full screen does not have it.
+// The table of students by questions in a self-paced lesson. It is for the teacher, so full screen
+// does not have it.
 
 import type { VNode } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
@@ -135,7 +136,7 @@ const Head = (): VNode => (
   </thead>
 );
 
-/** A vote redraws only its own line. */
+/** One student's row. A vote redraws only its own. */
 function StudentRow({ name, cells }: { name: string; cells: Standing[] }): VNode {
   return useMemo(() => {
     const named = cells.filter((cell) => cell !== "anonymous");

@@ -1,10 +1,14 @@
+// Shows a long list a page at a time.
+
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { useHandle } from "./handles";
 import { paginate } from "./layout";
 
-/** Returns one page of a long list, and the buttons that turn it. After the last comes the first. */
+/**
+ * Returns one page of a long list, and the buttons that turn it. After the last comes the first.
+ */
 export function usePages<Item extends { label: string }>(
   items: Item[],
   most: number,

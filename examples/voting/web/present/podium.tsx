@@ -1,5 +1,5 @@
-// Who leads a quiz, and how it ends. Students with the same points are always treated alike: a tie
-// is listed whole, or as a number.
+// Shows who leads a quiz, and how it ends. Students with the same points are always treated alike:
+// a tie is listed whole, or as a number.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
@@ -18,7 +18,7 @@ export const ties = computed(() => standings(lesson.value));
 
 type Line = Omit<Tie, "names"> & { label: string };
 
-/** `room` is how many names fit. */
+/** Returns a line for each name of a tie, or a single one if there are more than `room`. */
 const listTieLines = (tie: Tie, room = Infinity): Line[] =>
   (tie.names.length > room ? [t("tied", tie.names.length)] : tie.names).map((label) => ({
     place: tie.place,
@@ -54,7 +54,7 @@ export function Leaderboard(): VNode | null {
   return lines.length > 0 ? <Scores title={t("board")} lines={lines} /> : null;
 }
 
-/** Without points it is a plain ending. */
+/** The end of a lesson, with the podium. Without points it is a plain ending. */
 export function Finale(): VNode {
   const handle = useHandle();
   const [lines, pager] = usePages(

@@ -1,4 +1,4 @@
-// The present place: the stage, and what runs the lesson.
+// The Present place: the stage, and the buttons that run the lesson.
 
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";

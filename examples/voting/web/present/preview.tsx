@@ -1,3 +1,5 @@
+// Previews a question as the projector will show it.
+
 import type { VNode } from "preact";
 import { toEmptyPoll } from "../model/polls";
 import { Projection, Slide } from "./slide";
@@ -8,7 +10,7 @@ interface Props {
   source?: string | undefined;
 }
 
-/** A question as the projector will show it. It fills its parent, which needs a size. */
+/** Draws the question so that it fills its parent, which needs a size. */
 export const Preview = ({ question, source }: Props): VNode => (
   <Projection class="projection filling">
     <Slide poll={toEmptyPoll(question)} covered source={source} />

@@ -1,4 +1,5 @@
-// How far the poll on the stage has got: its votes, its time, and what a screen reader is told.
+// Shows how far the poll on the stage has got: its votes, its time, and what a screen reader is
+// told.
 
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";

@@ -1,4 +1,4 @@
-// The teacher asks aloud, and types nothing.
+// The buttons for quick polls, in which the teacher asks aloud and types nothing.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
@@ -13,7 +13,7 @@ async function startQuickPoll(poll: object): Promise<void> {
   await send("quick_poll", { tag: createTag(), question: t("quick"), ...poll });
 }
 
-/** Two places have these buttons, and one at a time has the `handles`. */
+/** Draws the buttons. Two places have them, and one at a time has the `handles`. */
 export function QuickPolls({ handles }: { handles: boolean }): VNode {
   const polls = [
     { name: `${t("yes")} / ${t("no")}`, kind: "single", options: [t("yes"), t("no")] },

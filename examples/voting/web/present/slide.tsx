@@ -97,7 +97,10 @@ function Heading({ poll }: { poll: Poll }): VNode {
 function Picture({ poll: { picture }, source }: Pick<Props, "poll" | "source">): VNode {
   const [copy, setCopy] = useState("");
   useLayoutEffect(() => () => URL.revokeObjectURL(copy), [copy]);
-  /** This page's bridge may be gone. The browser or another bridge has a copy. */
+  /**
+   * Fetches the picture from the browser's store or another bridge, since this page's bridge may be
+   * gone.
+   */
   function fetchCopy(): void {
     if (!picture || source || copy) return;
     download(picture._manifest).done.then(

@@ -45,7 +45,10 @@ function setUpWindow(view: Window): void {
   addEventListener("pagehide", () => view.close());
 }
 
-/** Those of maths and code are added when they are first needed. */
+/**
+ * Copies this page's style sheets into a window, also later ones. Those of maths and code are added
+ * when they are first needed.
+ */
 function shareStyles(view: Window): void {
   const shared = new Set<string>();
   function share(): void {

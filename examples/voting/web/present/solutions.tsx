@@ -1,4 +1,5 @@
-// Short answers, numbers, matching and ordering on the projector, and any question's explanation.
+// Shows short answers, numbers, matching and ordering on the projector, and any question's
+// explanation.
 
 import type { VNode } from "preact";
 import { useContext } from "preact/hooks";
@@ -88,7 +89,7 @@ function Round({
   );
 }
 
-/** What is to be put in order, or matched. */
+/** Shows what is to be put in order, or matched. */
 function Task({ poll }: { poll: Poll }): VNode {
   const { right: _right, targets, ...open } = poll;
   if (!targets) return <Bars poll={open} earlier={[]} covered />;
@@ -107,7 +108,7 @@ function Task({ poll }: { poll: Poll }): VNode {
   );
 }
 
-/** The solution, and how many have each part of it. */
+/** Shows the solution, and how many have each part of it. */
 function SolutionParts({ poll }: { poll: Poll }): VNode {
   const handle = useHandle();
   return (

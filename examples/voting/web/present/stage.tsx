@@ -1,4 +1,5 @@
-// What the class looks at: how to join, the current question with its results, or the finale.
+// The stage, which the class looks at: how to join, the current question with its results, or the
+// finale.
 
 import type { VNode } from "preact";
 import { isAnswered } from "/lib/lists.js";

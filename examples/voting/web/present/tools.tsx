@@ -70,7 +70,7 @@ async function takeQuestions(on: boolean): Promise<void> {
   await send("keep_open", { poll_id: on ? await findOrCreateQuestionsPoll() : null });
 }
 
-/** The lesson's Q&A. A lesson without one gets one. */
+/** Resolves to the id of the lesson's Q&A. A lesson without one gets one. */
 async function findOrCreateQuestionsPoll(): Promise<string> {
   const { current, lesson: lesson_id, _questions: questions } = state.value;
   const found = [current ?? "", ...lesson.value._order].find(

@@ -1,4 +1,5 @@
-// Adds what a student typed to the key, or takes it out again. Everybody is marked anew.
+// The button that adds what a student typed to the key, or takes it out again. Everybody is marked
+// anew.
 
 import type { VNode } from "preact";
 import { credit, isTyped } from "/lib/marks.js";
@@ -7,11 +8,17 @@ import { Button } from "../ui/controls";
 import { sendCorrection } from "./apply-correction";
 import type { CorrectionTarget } from "./apply-correction";
 
-/** The screen lags behind quick clicks, so each builds on the key that the one before has sent. */
+/**
+ * The key that was sent last. The screen lags behind quick clicks, so each builds on the one
+ * before.
+ */
 let lastSent = { target: "", commitments: new Set<string | undefined>(), right: [""] };
 let queue = Promise.resolve();
 
-/** The teacher's first answer stays, and so does a range. */
+/**
+ * Returns the right answers without those that accept `answer`. The teacher's first answer stays,
+ * and so does a range.
+ */
 const removeAnswer = (poll: Poll, right: string[], answer: string): string[] =>
   right.filter(
     (one, at) =>

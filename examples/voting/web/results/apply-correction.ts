@@ -1,4 +1,5 @@
-// Sends a correction: beside an archived run, or to the lesson and its class in progress.
+// Sends a correction: to be stored beside an archived run, or to the lesson and its class in
+// progress.
 
 import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
@@ -9,7 +10,7 @@ import { makeKey } from "../model/keys";
 import { isRevealed } from "../model/rounds";
 import { connection, send, state } from "../model/server";
 
-/** Without `run`, it is in the class in progress. */
+/** The poll to correct. Without `run`, it is in the class in progress. */
 export interface CorrectionTarget {
   run?: Run | undefined;
   id: string;
@@ -21,7 +22,7 @@ export function isArchived({ id, lesson_id }: Run): boolean {
   return id !== run.id && id !== _paused[lesson_id]?.id;
 }
 
-/** Resolves to the new key's commitment. */
+/** Seals and sends a correction. Resolves to the new key's commitment. */
 export async function sendCorrection(
   { run, id, poll }: CorrectionTarget,
   typed: Correction,

@@ -1,4 +1,4 @@
-// The list of earlier runs.
+// The list of earlier runs, with the buttons that view, save, move, reopen and delete them.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";

@@ -1,4 +1,5 @@
-// Downloads a backup from the bridge that served this page. docs/data.md describes the exchange.
+// Downloads a backup from the bridge that served this page. docs/protocol.md describes the
+// exchange.
 
 import { sha256 } from "/ftweb/client.js";
 import { save } from "/ftweb/files.js";

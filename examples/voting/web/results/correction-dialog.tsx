@@ -1,4 +1,4 @@
-// Corrects a question from its results: its wording, its key, and how it counts.
+// The dialog that corrects a question from its results: its wording, its key, and how it counts.
 
 import type { VNode } from "preact";
 import { isArranged, isTyped } from "/lib/marks.js";
@@ -46,7 +46,7 @@ const TextArea = ({ name, label, text }: { name: string; label: string; text: st
   />
 );
 
-/** An option's right match, or its right place. */
+/** The choice of an option's right match, or its right place. */
 function PartnerSelect({
   poll: { options, targets, right = [] },
   at,

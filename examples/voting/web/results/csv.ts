@@ -1,9 +1,9 @@
-// Tables as CSV files for spreadsheets: UTF-8 with a byte order mark (or Excel guesses another
-// encoding), RFC 4180 quoting and line ends, and no cell that would run as a formula.
+// Writes tables as CSV files for spreadsheets: UTF-8 with a byte order mark (or Excel guesses
+// another encoding), RFC 4180 quoting and line ends, and no cell that would run as a formula.
 
 // oxlint-disable-next-line no-control-regex -- spreadsheets skip a leading NUL
 const FORMULA = /^[\s\u0000]*[=+\-@\t\r\n\uFF1D\uFF0B\uFF0D\uFF20]/u;
-/** Every spreadsheet shows such a number as it is written. A longer one gets an exponent. */
+/** A number that every spreadsheet shows as it is written. A longer one gets an exponent. */
 const WHOLE_NUMBER = /^(0|-?[1-9]\d{0,10})$/;
 /** The words that a number, a time or a date may have, in the page's languages. */
 const NUMBER_WORDS =
@@ -13,10 +13,10 @@ export const toCsv = (table: Table): string =>
   `\uFEFF${table.map((line) => `${line.map(formatCell).join(",")}\r\n`).join("")}`;
 
 /**
- * CSV cannot say that a cell is text, so two kinds of text are marked. What begins like a formula
- * gets an apostrophe in front: anybody in the room can write an answer, and the teacher opens it.
- * What would be read as a date or as another number, like 1/2 and 007, gets a tab behind it, which
- * does not show.
+ * Formats one cell. CSV cannot say that a cell is text, so two kinds of text are marked. What
+ * begins like a formula gets an apostrophe in front: anybody in the room can write an answer, and
+ * the teacher opens it. What would be read as a date or as another number, like 1/2 and 007, gets a
+ * tab behind it, which does not show.
  */
 function formatCell(value: string | number): string {
   if (typeof value === "number" || WHOLE_NUMBER.test(value)) return String(value);

@@ -1,4 +1,4 @@
-// Saves results as files.
+// Saves results as CSV and Excel files.
 
 import type { VNode } from "preact";
 import { loadModule } from "/ftweb/client.js";
@@ -32,7 +32,7 @@ const buildSheets = (run: MarkedRun): Sheet[] => [
   { name: t("perStudent"), rows: tabulateByStudent(run, translateHeadings()) },
 ];
 
-/** `handles` is how their test ids begin. */
+/** The buttons that save a run's results. `handles` is how their test ids begin. */
 export function SaveButtons({
   id,
   handles,

@@ -1,6 +1,6 @@
-/**
- * A name for a run's files that every system takes. The time of day tells two runs of a day apart.
- */
+// Makes names for saved files that every operating system takes.
+
+/** Returns the name for a run's files. The time of day tells two runs of a day apart. */
 export function buildFileName({
   id,
   title,

@@ -1,4 +1,6 @@
-/** The tables' words. CSV files keep them in English, since scripts read those by their headings. */
+// The English words of the tables of results. CSV files keep them in every language, since scripts
+// read those by their headings.
+
 export const HEADINGS = {
   colPoll: "Poll",
   colQuestion: "Question",

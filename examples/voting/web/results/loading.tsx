@@ -1,4 +1,4 @@
-// Loads what the results show, and again when it changes.
+// Loads what the results show, and loads it again when the state changes.
 
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -10,10 +10,10 @@ import { connection, state } from "../model/server";
 import { showNotice } from "../ui/notice";
 import type { MarkedRun } from "./marks";
 
-/** The page rests this long between two loads, since every vote is a change. */
+/** The pause between two loads, since every vote is a change. */
 const RELOAD_PAUSE_MS = 300;
 
-/** A run with its right answers, and its students as they are called today. */
+/** Loads a run with its right answers, and its students as they are called today. */
 export async function loadMarkedRun(id: string): Promise<MarkedRun> {
   const run = await addRightAnswers(await loadRun(id));
   const { run: now, _archive } = state.peek();

@@ -1,4 +1,4 @@
-// A run's marks, from its ballots. A poll that has `right` is a quiz question.
+// Computes a run's marks from its ballots. A poll that has `right` is a quiz question.
 
 import { credit as creditOf, isArranged, isTyped, mark } from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
@@ -38,8 +38,8 @@ export function listAskedQuestions({
 export type ResultRow = Row & { right?: boolean; hidden?: boolean; place?: number };
 
 /**
- * A poll's options, or its written answers with those that the class did not see at the end. In a
- * ranking `votes` are points, and equal points share a place.
+ * Returns a poll's options, or its written answers with those that the class did not see at the
+ * end. In a ranking `votes` are points, and equal points share a place.
  */
 export function tallyResults(poll: Poll): ResultRow[] {
   if (isArranged(poll)) return tallyParts(poll);
@@ -70,7 +70,7 @@ export function tallyResults(poll: Poll): ResultRow[] {
   return [...poll.right.map((id) => ({ id, mark: "", label: id, votes: 0, right: true })), ...all];
 }
 
-/** Each right pair or place, with the number of students who have it. */
+/** Returns each right pair or place, with the number of students who have it. */
 export function tallyParts({ options, targets, right = [], _of = {} }: Poll): ResultRow[] {
   const ballots = Object.values(_of);
   return right.map((id, at) => ({
@@ -88,7 +88,7 @@ export interface Person {
   removed?: true;
 }
 
-/** The devices that answered by name, but have none. */
+/** Returns the devices that answered a named poll, but have no name. */
 export function listNamelessDevices({ polls, names }: Run): string[] {
   const voters = Object.values(polls).flatMap((poll) =>
     poll.named ? Object.keys(poll._of ?? {}) : [],
@@ -96,7 +96,9 @@ export function listNamelessDevices({ polls, names }: Run): string[] {
   return [...new Set(voters)].filter((device) => !(device in names._of));
 }
 
-/** Everybody who has or had a name, then those without one. An anonymous poll adds nobody. */
+/**
+ * Returns everybody who has or had a name, then those without one. An anonymous poll adds nobody.
+ */
 export function listPeople(run: MarkedRun, w: Headings): Person[] {
   const { _of, _former = {} } = run.names;
   const removed = Object.entries(_former).flatMap(([device, name]): Person[] =>
@@ -109,7 +111,10 @@ export function listPeople(run: MarkedRun, w: Headings): Person[] {
   ];
 }
 
-/** A right answer earns the question's weight in marks. Only points depend on speed. */
+/**
+ * What a student has earned. A right answer earns the question's weight in marks. Only points
+ * depend on speed.
+ */
 export interface Total {
   points: number;
   marks: number;
@@ -126,7 +131,10 @@ export function sumMarks(questions: AskedQuestion[], devices: string[]): Total {
   return sum;
 }
 
-/** A question that nobody answered was skipped, and is held against nobody. */
+/**
+ * Adds up the marks that could be earned. A question that nobody answered was skipped, and is held
+ * against nobody.
+ */
 export const sumPossibleMarks = (questions: AskedQuestion[]): number =>
   questions.reduce(
     (sum, { poll, counts }) => sum + (counts && poll.voters ? (poll.weight ?? 1) : 0),
@@ -140,7 +148,7 @@ export function describeCredit(credit: number | undefined, w: Headings): string 
   return credit === 1 ? w.cellRight : credit ? w.cellPartly : w.cellWrong;
 }
 
-/** A student's ballot in words. */
+/** Returns a student's ballot in words. */
 export function describeAnswer(poll: Poll, devices: string[], w: Headings): string {
   const { device } = mark(poll, devices);
   const upvoted = poll._upvoted?.[device];

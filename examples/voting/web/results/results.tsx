@@ -1,4 +1,4 @@
-// The results place: a lesson, the term, a class's students, and the archive.
+// The Results place, with tabs for a lesson, the term, a class's students, and the archive.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";

@@ -1,4 +1,4 @@
-// One run's results, by question and by student.
+// Shows one run's results, by question and by student.
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";

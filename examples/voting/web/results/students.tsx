@@ -1,4 +1,4 @@
-// A class's list.
+// Shows a class's list of students, and lets the teacher add, rename, merge and delete them.
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
@@ -20,12 +20,15 @@ import { sanitizeFileName } from "./file-names";
 import { Loader } from "./loading";
 import { useShowMore } from "./table-parts";
 
-/** As in students.py. */
+/** How many students a class can have, as in students.py. */
 const MOST_STUDENTS = 1000;
 
 type StudentWithId = Student & { id: string };
 
-/** Deleted students come last, for as long as they can be brought back. */
+/**
+ * Returns a list's students by name. Deleted students come last, for as long as they can be brought
+ * back.
+ */
 const listStudents = (list: StudentList): StudentWithId[] =>
   Object.entries(list)
     .flatMap(([id, student]) =>
@@ -163,7 +166,7 @@ function StudentRow({
   );
 }
 
-/** Cleans new names, or says what is wrong with one. */
+/** Returns new names cleaned, or throws what is wrong with one. */
 function validateNames(list: StudentList, typed: string[], own = ""): string[] {
   const taken = new Set(
     Object.entries(list).flatMap(([id, { name }]) => (id === own ? [] : normalizeName(name))),

@@ -1,10 +1,13 @@
-// Small parts of the tables.
+// What the tables of results share: formatted numbers, the head row, and "show more".
 
 import type { ComponentChild, VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 
-/** Drawing all rows of a lecture's term at once would stall the page. */
+/**
+ * How many rows are added at a time. Drawing all rows of a lecture's term at once would stall the
+ * page.
+ */
 const ROWS_AT_ONCE = 50;
 
 const numberFormat = new Intl.NumberFormat(document.documentElement.lang, {

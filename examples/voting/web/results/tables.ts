@@ -1,4 +1,4 @@
-// A run's results as tables for spreadsheets. Columns that only some runs need come last.
+// Builds a run's results as tables for spreadsheets. Columns that only some runs need come last.
 
 import { mark } from "/lib/marks.js";
 import { share } from "/lib/polls.js";
@@ -18,7 +18,7 @@ import type { AskedQuestion, MarkedRun } from "./marks";
 const hasDefaultMarking = ({ poll, round }: AskedQuestion): boolean =>
   !round && !poll.partial && (poll.weight ?? 1) === 1;
 
-/** A row for each option or written answer. */
+/** Returns a table with a row for each option or written answer. */
 export function tabulateByQuestion(run: ArchivedRun, w = HEADINGS): Table {
   const questions = listAskedQuestions(run);
   const header = [w.colPoll, w.colQuestion, w.colKind, w.colStatus, w.colOption, w.colAnswer];
@@ -45,7 +45,10 @@ export function tabulateByQuestion(run: ArchivedRun, w = HEADINGS): Table {
   return [header, ...lines.map((line) => line.flat().slice(0, header.length))];
 }
 
-/** A row for each student: the answers, the totals, then each quiz question's mark. */
+/**
+ * Returns a table with a row for each student: the answers, the totals, then each quiz question's
+ * mark.
+ */
 export function tabulateByStudent(run: MarkedRun, w = HEADINGS): Table {
   const named = listAskedQuestions(run).filter(({ poll }) => poll.named);
   const quiz = named.filter(({ poll }) => poll.right);

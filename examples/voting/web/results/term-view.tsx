@@ -1,4 +1,4 @@
-// The table for the term, and the plot of its hardest questions.
+// Shows a class's table for the term, and the plot of its hardest questions.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";

@@ -1,4 +1,4 @@
-// A class's term: students by lessons.
+// Computes a class's marks for the term, as a table of students by lessons.
 
 import { mark } from "/lib/marks.js";
 import { compareNames, resolveMergedId, attendees } from "../model/names";
@@ -60,7 +60,10 @@ export function buildColumn(run: ArchivedRun, list: StudentList): LessonColumn {
 
 const sum = (values: number[]): number => values.reduce((all, value) => all + value, 0);
 
-/** Nobody has missed a lesson in which nothing was shown, or which had no names. */
+/**
+ * Adds up the lessons for each student. Nobody has missed a lesson in which nothing was shown, or
+ * which had no names.
+ */
 export function buildTerm(all: LessonColumn[], list: StudentList): Term {
   const columns = all.filter(({ run, totals }) => totals.size && Object.keys(run.polls).length);
   const lines = Object.entries(list).flatMap(([id, { name, deleted }]) => {
@@ -93,7 +96,10 @@ export const rankByDifficulty = ({ columns }: Term): LessonColumn["questions"] =
 const formatLessonLabel = ({ title, date }: ArchivedRun): string =>
   date === null ? title : `${new Date(date * 1000).toLocaleString("sv").slice(0, 16)} ${title}`;
 
-/** A lesson's cell has the marks, and its heading those that were possible. */
+/**
+ * Returns the term as a table for spreadsheets. A lesson's cell has the marks, and its heading
+ * those that were possible.
+ */
 export function tabulateTerm(term: Term, w = HEADINGS): Table {
   const { columns, lines } = term;
   const header = [

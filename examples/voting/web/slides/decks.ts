@@ -1,4 +1,5 @@
-// The PDFs that this page has open: those of the class's lesson, and of the one that is looked at.
+// Opens the PDFs of the class's lesson and of the one that the teacher looks at, and draws their
+// pages.
 
 import { computed, effect } from "@preact/signals";
 import { loadModule } from "/ftweb/client.js";
@@ -33,7 +34,7 @@ async function fetchDeck(tag: string): Promise<Engine.Pdf> {
   return openPdf(cipher(key as number[]).decrypt(new Uint8Array(await file.arrayBuffer())));
 }
 
-/** After a failure, the next call tries again. */
+/** Opens a PDF once. After a failure, the next call tries again. */
 function openDeck(tag: string): Promise<Engine.Pdf> {
   const pdf = openDecks.get(tag) ?? fetchDeck(tag);
   openDecks.set(tag, pdf);
@@ -55,7 +56,9 @@ export async function drawPage(
 
 const listDeckTags = (id: string): string[] => Object.keys(state.value.lessons[id]?._decks ?? {});
 
-/** Opens them before they are shown, while the laptop is there. Returns a function that stops this. */
+/**
+ * Opens PDFs before they are shown, while the laptop is there. Returns a function that stops this.
+ */
 export function watchDecks(): () => void {
   const needed = computed(() =>
     [state.value.lesson, viewedLessonId.value].flatMap(listDeckTags).join(),

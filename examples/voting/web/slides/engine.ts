@@ -8,7 +8,7 @@ import type { PDFPageProxy } from "pdfjs-dist/legacy/build/pdf.mjs";
 /** From build.mjs: the worker's code, and fonts, character maps and decoders in base64, by name. */
 declare const PDF_PARTS: { worker: string; files: Record<string, string> };
 
-/** pdf.js leaves out what it cannot read, and says so only on its worker's console. */
+/** Forwards the worker's warnings. Only there does pdf.js say that it left something out. */
 const REPORTING = "console.warn = (warning) => postMessage({ warning });";
 const LEFT_OUT =
   /Unable to decode image|ignoring (errors|XObject|sub-stream)|loadFont -|Invalid stream|Unknown command (?!"NaN")/;
@@ -26,7 +26,10 @@ class BinaryDataFactory {
   }
 }
 
-/** Each key encrypts one file, so the nonce can be fixed. Plain HTTP has no Web Crypto. */
+/**
+ * Returns the cipher for a PDF. Each key encrypts one file, so the nonce can be fixed. Plain HTTP
+ * has no Web Crypto.
+ */
 export const cipher = (key: number[]): ReturnType<typeof chacha20poly1305> =>
   chacha20poly1305(Uint8Array.from(key), new Uint8Array(12));
 
@@ -109,7 +112,7 @@ function renderPage(
   return task.promise;
 }
 
-/** A damaged font may draw nothing, without any warning. */
+/** Whether a canvas has one colour only. A damaged font may draw nothing, without any warning. */
 function isBlank(canvas: HTMLCanvasElement): boolean {
   const picture = canvas.getContext("2d")?.getImageData(0, 0, canvas.width, canvas.height);
   return !picture || new Uint32Array(picture.data.buffer).every((one, _, all) => one === all[0]);

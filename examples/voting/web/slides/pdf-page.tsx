@@ -1,4 +1,4 @@
-// A page of a PDF, drawn for the pixels of its box. The box may be in another window.
+// Shows a page of a PDF, drawn for the pixels of its box. The box may be in another window.
 
 import type { RefObject, VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
@@ -10,9 +10,12 @@ import type { Page } from "./decks";
 import type { DrawnPage, Size } from "./engine";
 
 const RETRY_MS = 5000;
-/** Safari draws no canvas beyond its square. */
+/** The longest side of a canvas. Safari draws none beyond its square. */
 const MOST_PIXELS = 4096;
-/** The last, this and the next slide, for the stage and the small window. */
+/**
+ * How many drawn pages are cached: the last, this and the next slide, for the stage and the small
+ * window.
+ */
 const CACHED_PAGES = 6;
 
 const recent = new Map<string, DrawnPage>();
@@ -31,7 +34,10 @@ function findNextPage(page: Page): Page | undefined {
   return pages[pages.findIndex((one) => same(one, page)) + 1];
 }
 
-/** In the screen's pixels. Unless it is `eager`, a box has a size only while it is in view. */
+/**
+ * Returns a box's size in the screen's pixels. Unless it is `eager`, a box has a size only while it
+ * is in view.
+ */
 function useSize(box: RefObject<HTMLElement | null>, eager: boolean): Size | undefined {
   const [size, setSize] = useState<Size | undefined>(undefined);
   useLayoutEffect(() => {

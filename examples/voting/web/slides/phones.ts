@@ -11,9 +11,15 @@ import { showNotice } from "../ui/notice";
 import { drawPage } from "./decks";
 import type { Page } from "./decks";
 
-/** Small print can be read when zoomed, and a hall can load it at once. */
+/**
+ * The size of a slide's picture. Small print can be read when zoomed, and a hall can load it at
+ * once.
+ */
 const SIZE = [1280, 1600] as const;
-/** A self-paced lesson shows all its slides, and a bridge keeps only 1,000 files. */
+/**
+ * How many slides go into one file. A self-paced lesson shows all its slides, and a bridge keeps
+ * only 1,000 files.
+ */
 const PER_FILE = 10;
 /** A remote leaves the work to the laptop's page, if there is one. */
 const REMOTE_WAITS_MS = 2000;
@@ -62,6 +68,6 @@ async function shareMissingPages(): Promise<void> {
   working = false;
 }
 
-/** Returns a function that stops this. */
+/** Shares each slide as soon as the phones need it. Returns a function that stops this. */
 export const watchPhones = (): (() => void) =>
   missingPages.subscribe(({ length }) => void (length > 0 && !working && shareMissingPages()));

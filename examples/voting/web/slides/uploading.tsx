@@ -1,4 +1,4 @@
-// Takes the teacher's files one after the other, and shows how far it is.
+// Uploads the teacher's files one after the other, and shows the progress.
 
 import { signal } from "@preact/signals";
 import type { VNode } from "preact";
@@ -26,7 +26,7 @@ interface Job {
 const job = signal<Job | undefined>(undefined);
 let queue = Promise.resolve(true);
 let waiting = 0;
-/** Those of files that were chosen together are shown together. */
+/** The problems so far. Those of files that were chosen together are shown together. */
 let fileProblems: string[] = [];
 
 export function reportProgress(news: Partial<Job>): void {
@@ -38,7 +38,7 @@ export function reportFileProblem({ name }: File, why: string): void {
   showNotice(fileProblems.join(" "));
 }
 
-/** Resolves to whether it worked. */
+/** Does the `work` for a file once the earlier files are done. Resolves to whether it worked. */
 export function enqueueFile(file: File, work: () => Promise<void>): Promise<boolean> {
   if (waiting++ === 0) fileProblems = [];
   queue = queue.then(async () => {
@@ -79,7 +79,9 @@ export async function uploadFile(file: File): Promise<Manifest> {
   return (await sharing.described).manifest;
 }
 
-/** Only up or down: `scrollIntoView` would also move the places sideways. */
+/**
+ * Scrolls the list up or down to an element. `scrollIntoView` would also move the places sideways.
+ */
 function bringIntoView(element: HTMLElement | null): void {
   const list = element?.closest(".library");
   if (element && list) list.scrollTop = element.offsetTop - list.clientHeight / 3;

@@ -1,4 +1,5 @@
-// Who has come. This place may be projected, so a name that is not approved stays behind a fold.
+// Lists the students who have come. This place may be projected, so names that are not approved are
+// collapsed.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
@@ -12,7 +13,10 @@ import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 
 const names = computed(() => lesson.value.names);
-/** Those who came after the lesson get no marks, but their names may need removing too. */
+/**
+ * Everybody who gave a name. Those who came after the lesson get no marks, but their names may need
+ * removing too.
+ */
 const arrived = computed(() => attendees({ ...names.value, _late: {} }));
 
 async function sendForEachDevice(type: string, devices: string[]): Promise<void> {

@@ -1,4 +1,4 @@
-// The panel of the class in progress.
+// The panel of the class in progress: its name, who has come, and the button that ends it.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";

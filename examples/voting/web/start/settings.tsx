@@ -1,3 +1,5 @@
+// The panel with the room's settings, and the link that makes a phone the remote.
+
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { qrSvg } from "/ftweb/client.js";
@@ -7,7 +9,7 @@ import { connection, send, state } from "../model/server";
 import { Button, Switch } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 
-/** Scripts may count on the order of the first three. */
+/** Each setting with the key of its label. Scripts may count on the order of the first three. */
 const LABELS = [
   ["names", "names"],
   ["board", "board"],

@@ -1,4 +1,4 @@
-// The start place: today's class and lesson, how to join, and who has come.
+// The Start place: today's class and lesson, how to join, and who has come.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";

@@ -1,4 +1,5 @@
-// Today's class and lesson. Choosing them leaves the class in progress alone until the teacher starts.
+// The form for today's class and lesson. Choosing them leaves the class in progress alone until the
+// teacher starts.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";

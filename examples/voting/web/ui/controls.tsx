@@ -30,6 +30,9 @@ export function Problems({ children }: { children: ComponentChildren }): VNode {
   );
 }
 
+/**
+ * Returns a function that runs an action and shows its error, and the attributes of a busy control.
+ */
 export function useAttempt(complain?: (text: string) => void): Attempt {
   const nearby = useContext(NearbyProblem);
   const working = useSignal(false);
@@ -75,7 +78,7 @@ interface SwitchProps {
   children: ComponentChildren;
 }
 
-/** It shows what the server has, so the click itself does not change it. */
+/** A checkbox that shows what the server has, so the click itself does not change it. */
 export function Switch({ on, onSwitch, children, ...rest }: SwitchProps): VNode {
   const { busy, attempt } = useAttempt();
   function click(event: MouseEvent): void {

@@ -1,3 +1,5 @@
+// Modal dialogs that ask the teacher something, and resolve to the answer.
+
 import { signal } from "@preact/signals";
 import type { ComponentChildren, VNode } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";

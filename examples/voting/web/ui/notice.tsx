@@ -1,3 +1,5 @@
+// The notice that shows an error or a report until the teacher closes it.
+
 import { signal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
@@ -8,13 +10,17 @@ export const notice = signal<string | VNode>("");
 
 /**
  * Shows a notice until it is closed; "" closes it. A text is an error, and is shown in the header.
- * A node is a report. That is shown under Edit, off the projector, since it may quote right answers.
+ * A node is a report. That is shown under Edit, off the projector, since it may quote right
+ * answers.
  */
 export function showNotice(what: string | VNode): void {
   notice.value = what;
 }
 
-/** `scrollIntoView` would also scroll sideways, and take the teacher out of another place. */
+/**
+ * Scrolls an element to the top. `scrollIntoView` would also scroll sideways, and take the teacher
+ * out of another place.
+ */
 export function scrollUpTo(element: Element | null): void {
   if (!element) return;
   for (let outer = element.parentElement; outer; outer = outer.parentElement) {
@@ -23,7 +29,10 @@ export function scrollUpTo(element: Element | null): void {
   }
 }
 
-/** The page has one for errors and one for reports. Only one of them is drawn at a time. */
+/**
+ * Draws the notice. The page has one for errors and one for reports, and only one of them is drawn
+ * at a time.
+ */
 export function Notice({ reports = false }: { reports?: boolean }): VNode | null {
   const [shown, element] = [useStableDuringPress(notice.value), useRef<HTMLDivElement>(null)];
   useLayoutEffect(() => scrollUpTo(reports ? element.current : null), [shown]);

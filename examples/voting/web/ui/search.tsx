@@ -1,10 +1,12 @@
+// A search field for long lists.
+
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 
-/** A list of this length can be taken in at a glance. */
+/** A list of at most this length needs no search. */
 export const SHORT_LIST = 8;
 
-/** Ignores case and accents. */
+/** Returns a text without case and accents. */
 const normalizeForSearch = (text: string): string =>
   text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
 

@@ -1,4 +1,5 @@
-// A click is lost if its button moves between the press and the release.
+// Holds back changes of the layout during a click, which is lost if its button moves between the
+// press and the release.
 
 import { signal } from "@preact/signals";
 import { useRef } from "preact/hooks";
@@ -11,7 +12,10 @@ for (const type of ["pointerup", "pointercancel", "change", "keydown"]) {
   addEventListener(type, () => (pressed.value = false), true);
 }
 
-/** For news that takes up room: during a press, this returns the value from before it. */
+/**
+ * Returns the value, or during a press the value from before it. Use it for news that takes up
+ * room.
+ */
 export function useStableDuringPress<Value>(value: Value): Value {
   const held = useRef(value);
   if (held.current !== value && !pressed.value) held.current = value;

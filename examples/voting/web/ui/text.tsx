@@ -1,4 +1,4 @@
-// Texts that people have typed.
+// Shows and checks texts that people have typed.
 
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
@@ -12,7 +12,10 @@ export function RichText({ text }: { text: string }): VNode {
   return <span dir="auto" ref={element} />;
 }
 
-/** Says so if a text has too many characters. `maxlength` would cut what is pasted. */
+/**
+ * Returns an error text if a text has too many characters, and else "". `maxlength` would cut what
+ * is pasted.
+ */
 export function describeExcessLength(text: string, most: number): string {
   const { length } = Array.from(text.trim().normalize());
   return length > most ? t("textTooLong", length, most) : "";

@@ -1,3 +1,5 @@
+// A clock as a signal.
+
 import { signal } from "@preact/signals";
 
 /** The time, renewed every five seconds: for what changes without any news from the server. */
