@@ -13,7 +13,7 @@ import openpyxl
 
 from tests.examples.test_voting_pages import PAGES, run
 
-CELLS = PAGES.parents[2] / "static" / "src" / "questions" / "cells"
+CELLS = PAGES.parents[2] / "static" / "src" / "questions" / "tables" / "read-cells"
 READ = (
     f"import {{ readCells }} from {json.dumps(str(CELLS))};"
     + """
