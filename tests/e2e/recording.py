@@ -84,10 +84,15 @@ async def take_stills(made: Classroom) -> None:
     await teacher.get("edit-poll").first.click()
     await expect(teacher.page.locator("#preview-phone")).to_contain_text("Venus")
     await take("teaching-edit")
+    await teacher.get("to-start").click()
+    await teacher.get("start-class").click()
+    await teacher.get("class-name").fill("9a")
+    await teacher.page.locator('[data-testid="code-choice"][value="same"]').check()
+    await teacher.get("confirm-delete").click()
+    await expect(teacher.get("run-name")).to_have_value("9a")
     for tab, name in zip(made.phone_tabs, ("Comet", "Nova", "Orbit"), strict=True):
         await write(tab, "name", name)
         await tab.get("my-name").wait_for()
-    await teacher.get("to-start").click()
     await take("teaching-start")
     await teacher.get("next").click()
     for tab, option in zip(made.phone_tabs, "101", strict=True):

@@ -31,7 +31,18 @@ API = Path(__file__).parents[2] / "docs" / "python-api.md"
 MADE_BY_FTWEB = {"Connection", "Room", "Page", "Classroom", "Device"}
 """Classes whose constructors are not public."""
 
-MODULES = ["client", "files", "helpers", "kit", "math", "optimistic", "door", "text", "xlsx"]
+MODULES = [
+    "client",
+    "files",
+    "helpers",
+    "kit",
+    "math",
+    "optimistic",
+    "door",
+    "questions",
+    "text",
+    "xlsx",
+]
 
 NEEDS = " needs only: "
 """Marks the one kind of line in which less is better."""
