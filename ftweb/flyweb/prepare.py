@@ -40,7 +40,7 @@ async def prepared(server: Server, saved: Disk | None = None) -> Disk:
             lines = lifespan.cause.strip().splitlines()
             last = max((n for n, line in enumerate(lines) if line.startswith("  ")), default=-1)
             raise AppLoadError(f"The app's start-up has failed: {' '.join(lines[last + 1 :])}")
-        setup.commit(workspace)
+        setup.commit_open_transactions(workspace)
         return setup.captured(workspace, saved or Disk())
     finally:
         workspace.importing = False

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 
 from ftweb.app import Server
 from ftweb.app.api.folder import working_in
-from ftweb.app.disk.workspace import USER
+from ftweb.app.disk.workspace import CALLER
 from ftweb.errors import FtwebError
 from ftweb.flyweb.exchange import App, Message, Receive, Scope, Send
 from ftweb.flyweb.steps import Place, supervise
@@ -47,7 +47,7 @@ class Reader:
             await send(message)
 
         async def work() -> None:
-            USER.set(self)
+            CALLER.set(self)
             await app(scope, receive, when_committed)
 
         task = supervise(work(), self)
@@ -61,9 +61,9 @@ class Reader:
                     place.set_result(None)
 
     def delay(self, *, waited: bool) -> Place | None:
-        if self._over or (disk := self._submitter.disk) is None or disk.user is None:
+        if self._over or (disk := self._submitter.disk) is None or disk.owner is None:
             return None
-        disk.when_free(place := Place())
+        disk.notify_when_free(place := Place())
         self._places.add(place)
         place.add_done_callback(self._places.discard)
         return place

@@ -28,7 +28,7 @@ from ftweb.app.api import hashing
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.transaction import ON_DEMAND, Transaction, Visit
 from ftweb.app.disk.head import Head
-from ftweb.app.disk.workspace import USER
+from ftweb.app.disk.workspace import CALLER
 from ftweb.app.host.provenance import HTTP_CONTINUED
 from ftweb.errors import FtwebError
 from ftweb.flyweb.cookies import LOGINS
@@ -98,7 +98,7 @@ class Route:
         self._disk = submitter.disk
         self._seen: int | None = None
         """The revision of the disk that must be committed before it sends more."""
-        self._uses = 0
+        self._use_count = 0
         self._attempts = hashing.current()
         self._turn: Transaction | None = None
         self._reply: asyncio.Future[Replied] | None = None
@@ -226,24 +226,24 @@ class Route:
 
     @contextmanager
     def _using(self, disk: Head) -> Iterator[None]:
-        if disk.user is None:
+        if disk.owner is None:
             disk.enter(self)
-        self._uses = disk.workspace.uses
+        self._use_count = disk.workspace.use_count
         try:
             with working_in(self._directory):
                 yield
         finally:
             self._review_disk(waits=not self.response.complete)
-            if disk.user is self and not (self._turn and self._turn.running):
+            if disk.owner is self and not (self._turn and self._turn.running):
                 disk.leave()
 
     def _review_disk(self, *, waits: bool = False) -> None:
         """Take a turn if the route has written, and note what it may have read."""
         if (disk := self._disk) is None or self._turn or self._returned or self._over:
             return
-        if disk.workspace.uses != self._uses:
-            self._seen, self._uses = disk.disk.revision, disk.workspace.uses
-        if disk.user is self and disk.is_needed(for_reading=waits):
+        if disk.workspace.use_count != self._use_count:
+            self._seen, self._use_count = disk.disk.revision, disk.workspace.use_count
+        if disk.owner is self and disk.must_hold_files(for_reading=waits):
             self._take_turn()
 
     async def _await_what_was_read(self, disk: Head) -> None:
@@ -260,7 +260,7 @@ class Route:
 
     async def _run(self, app: App) -> None:
         ON_DEMAND.set(self._transaction)
-        USER.set(self)
+        CALLER.set(self)
         if self._disk is not None and not self._disk.is_open:  # it has waited through a hand-over
             self._returned = True
             raise RetryOnAnotherHostError

@@ -18,7 +18,7 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 
 from ftweb.app import Server, Source
-from ftweb.app.disk.workspace import USER
+from ftweb.app.disk.workspace import CALLER
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.exchange import App, HttpExchange, Message, Receive, Scope, Send
@@ -149,7 +149,7 @@ class Service:
                 disk.leave()  # the start-up needs the files
             await self._lifespan.start(self._serve)
             if disk is not None:
-                disk.enter(USER.get())
+                disk.enter(CALLER.get())
             if self._lifespan.failed:
                 raise RuntimeError("The app could not start: its lifespan failed.")
         return await self._app.route(request, source)

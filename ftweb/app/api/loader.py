@@ -77,10 +77,12 @@ def load_app(
         if uses_disk(folder):
             watch_files()  # to see which files the import opens as logs
         workspace = (
-            setup.in_place(folder) if in_tab else setup.in_copy(folder, saved, outlined=outlined)
+            setup.open_workspace_in_place(folder)
+            if in_tab
+            else setup.in_copy(folder, saved, outlined=outlined)
         )
         server = _load_in(workspace, folder)
-        setup.commit(workspace)
+        setup.commit_open_transactions(workspace)
     else:
         server = _load(folder)
         if server.has_disk:

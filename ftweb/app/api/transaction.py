@@ -331,7 +331,7 @@ class Transaction:
         """Keep the changes, and block further access through this transaction."""
         self.recorder.alive = False
         if self.disk is not None:
-            self.disk.keep()
+            self.disk.accept_changes()
             self.disk = None
 
     def undo(self) -> None:

@@ -14,9 +14,14 @@ from typing import Any, Final, Self
 
 import apsw
 
-from ftweb.app.disk.connections import OUR_PRAGMAS, TOO_MANY_UNREAD, disarm_pragmas, raise_later
+from ftweb.app.disk.connections import (
+    OUR_PRAGMAS,
+    TOO_MANY_UNREAD_ERROR,
+    disarm_pragmas,
+    raise_later,
+)
 from ftweb.app.disk.raw_connections import DROP_CACHES
-from ftweb.app.disk.workspace import READ_ONLY, Workspace, locate
+from ftweb.app.disk.workspace import READ_ONLY_ERROR, Workspace, locate
 from ftweb.limits import UNREAD_ROWS
 
 _REAL_CURSOR: Final[Any] = apsw.Cursor
@@ -31,43 +36,43 @@ def install() -> None:
 def _adopt(connection: Any) -> None:
     if connection.filename and (found := locate(connection.filename)) is not None:
         workspace, name = found
-        if workspace.importing or workspace.keeps_files:
+        if workspace.importing or workspace.has_declared_files:
             with suppress(apsw.Error):  # the app's first statement gets the error
                 _REAL_CURSOR(connection).execute(OUR_PRAGMAS).fetchall()
-            connection.cursor_factory = Guard(connection, workspace, name)
+            connection.cursor_factory = ConnectionGuard(connection, workspace, name)
 
 
-class Guard:
+class ConnectionGuard:
     """A connection's cursor factory, which stands for it in the workspace."""
 
     def __init__(self, connection: Any, workspace: Workspace, name: str) -> None:
         self._connection = weakref.ref(connection)  # or it would not close when it is dropped
         self._workspace, self._name = workspace, name
-        self._cursors: weakref.WeakSet[Cursor] = weakref.WeakSet()
+        self._cursors: weakref.WeakSet[ApswCursor] = weakref.WeakSet()
         self._is_read_only = False
 
-    def __call__(self, connection: Any) -> Cursor:
-        cursor = Cursor(connection)
+    def __call__(self, connection: Any) -> ApswCursor:
+        cursor = ApswCursor(connection)
         cursor.guard = self
         return cursor
 
-    def begin_statement(self, cursor: Cursor) -> str:
+    def begin_statement(self, cursor: ApswCursor) -> str:
         """Return why the statement must not write, if so.
 
         Raises:
             apsw.BusyError: it may not even read.
         """
-        workspace, why = self._workspace, ""
-        if workspace.keeps(self._name):  # other files are judged when the request ends
-            if closed := workspace.why_closed(self._name):
-                raise apsw.BusyError(closed)
-            why = "" if workspace.may_write else READ_ONLY % self._name
+        workspace, refusal = self._workspace, ""
+        if workspace.is_declared(self._name):  # other files are judged when the request ends
+            if problem := workspace.why_unreadable(self._name):
+                raise apsw.BusyError(problem)
+            refusal = "" if workspace.may_write else READ_ONLY_ERROR % self._name
         for name in self._list_attached():
             workspace.prepare_to_create(name)  # SQLite makes no journal for a file that has moved
-        self._set_read_only(is_read_only=bool(why))
+        self._set_read_only(is_read_only=bool(refusal))
         workspace.connections[id(self)] = self
         self._cursors.add(cursor)
-        return why
+        return refusal
 
     def _set_read_only(self, *, is_read_only: bool) -> None:
         if is_read_only != self._is_read_only:
@@ -94,12 +99,12 @@ class Guard:
         connection: Any = self._connection()
         return self.in_transaction and connection.txn_state() == apsw.SQLITE_TXN_WRITE
 
-    def ftweb_pause(self) -> None:
+    def ftweb_read_ahead(self) -> None:
         while self._cursors:
             self._cursors.pop().read_ahead()
 
-    def ftweb_end(self) -> None:
-        self.ftweb_pause()
+    def ftweb_end_transaction(self) -> None:
+        self.ftweb_read_ahead()
         if self.in_transaction:
             self._execute("ROLLBACK")
         self._set_read_only(is_read_only=False)  # blobs and backups begin no statement
@@ -118,11 +123,11 @@ class Guard:
         return [found[1] for path in paths if path and (found := locate(path))]
 
 
-class Cursor(_REAL_CURSOR):  # type: ignore[misc]
+class ApswCursor(_REAL_CURSOR):  # type: ignore[misc]
     """Reads its rows ahead when its request waits or ends, and so gives up its lock."""
 
-    guard: Guard
-    _ahead: Iterator[Any] | None = None
+    guard: ConnectionGuard
+    _buffered_rows: Iterator[Any] | None = None
     _description: Any = ()
 
     def read_ahead(self) -> None:
@@ -132,20 +137,20 @@ class Cursor(_REAL_CURSOR):  # type: ignore[misc]
                 self._description = super().description
             rows.extend(islice(self, UNREAD_ROWS))
             if len(rows) == UNREAD_ROWS:
-                raise apsw.TooBigError(TOO_MANY_UNREAD)
-            self._ahead = iter(rows)
+                raise apsw.TooBigError(TOO_MANY_UNREAD_ERROR)
+            self._buffered_rows = iter(rows)
         except Exception as error:  # the app's functions and tracers may raise anything
-            self._ahead = raise_later(rows, error.with_traceback(None))
+            self._buffered_rows = raise_later(rows, error.with_traceback(None))
             with suppress(apsw.Error):
                 super().execute("")
 
     def _run(self, method: Callable[..., Any], sql: str, *more: Any, **options: Any) -> Self:
-        why, self._ahead = self.guard.begin_statement(self), None
+        refusal, self._buffered_rows = self.guard.begin_statement(self), None
         try:
             method(disarm_pragmas(sql), *more, **options)
         except apsw.ReadOnlyError:
-            if why:
-                raise apsw.ReadOnlyError(why) from None
+            if refusal:
+                raise apsw.ReadOnlyError(refusal) from None
             raise
         return self
 
@@ -156,19 +161,19 @@ class Cursor(_REAL_CURSOR):  # type: ignore[misc]
         return self._run(super().executemany, statements, *more, **options)
 
     def __next__(self) -> Any:
-        return super().__next__() if self._ahead is None else next(self._ahead)
+        return super().__next__() if self._buffered_rows is None else next(self._buffered_rows)
 
     def fetchone(self) -> Any:
         return next(self, None)
 
     @property
     def description(self) -> Any:
-        return super().description if self._ahead is None else self._description
+        return super().description if self._buffered_rows is None else self._description
 
     @property
     def get(self) -> Any:
         """The rows with the least structure, as apsw defines it."""
-        if self._ahead is None:
+        if self._buffered_rows is None:
             return super().get
-        rows = [row[0] if len(row) == 1 else row for row in self._ahead]
+        rows = [row[0] if len(row) == 1 else row for row in self._buffered_rows]
         return rows if len(rows) > 1 else next(iter(rows), None)

@@ -24,7 +24,7 @@ _TABLE_INTERIOR: Final = 5
 _TABLE_LEAF: Final = 13
 _INTERIOR: Final = (_INDEX_INTERIOR, _TABLE_INTERIOR)
 
-_MOST_LEVELS: Final = 32
+_MAX_DEPTH: Final = 32
 
 _INTEGER_BYTES: Final = {1: 1, 2: 2, 3: 3, 4: 4, 5: 6, 6: 8}
 _REAL: Final = 7
@@ -96,8 +96,8 @@ class DatabaseFile:
 
     def _list_children(self, number: int) -> list[int]:
         _, page, start = self._read_node(number)
-        places = [*_locate_cells(page, start), start + 8]
-        return [int.from_bytes(page[place : place + 4]) for place in places]
+        offsets = [*_locate_cells(page, start), start + 8]
+        return [int.from_bytes(page[offset : offset + 4]) for offset in offsets]
 
     def read_records(self, number: int) -> Iterator[Record]:
         """Yield the records on one page of a b-tree."""
@@ -105,48 +105,48 @@ class DatabaseFile:
         if kind == _TABLE_INTERIOR:
             return
         for cell in _locate_cells(page, start):
-            length, place = _read_varint(page, cell + 4 * (kind == _INDEX_INTERIOR))
+            length, offset = _read_varint(page, cell + 4 * (kind == _INDEX_INTERIOR))
             rowid = None
             if kind == _TABLE_LEAF:
-                rowid, place = _read_rowid(page, place)
-            yield rowid, self._read_payload(page, place, length, has_rowid=rowid is not None)
+                rowid, offset = _read_rowid(page, offset)
+            yield rowid, self._read_payload(page, offset, length, has_rowid=rowid is not None)
 
     def find_record(self, root: int, rowid: int) -> bytes | None:
         """Return the encoded columns of one row of a table that has rowids."""
         number = root
-        for _ in range(_MOST_LEVELS):
+        for _ in range(_MAX_DEPTH):
             kind, page, start = self._read_node(number)
             if kind != _TABLE_INTERIOR:
                 return dict(self.read_records(number)).get(rowid)
             # Each cell has a child, and the last rowid below it.
             cells = _locate_cells(page, start)
-            place = next((at for at in cells if _read_rowid(page, at + 4)[0] >= rowid), start + 8)
-            number = int.from_bytes(page[place : place + 4])
+            offset = next((at for at in cells if _read_rowid(page, at + 4)[0] >= rowid), start + 8)
+            number = int.from_bytes(page[offset : offset + 4])
         raise ValueError("a b-tree has a cycle")
 
-    def _read_payload(self, page: bytes, place: int, length: int, *, has_rowid: bool) -> bytes:
+    def _read_payload(self, page: bytes, offset: int, length: int, *, has_rowid: bool) -> bytes:
         usable = self._usable_size
-        most = usable - 35 if has_rowid else (usable - 12) * 64 // 255 - 23
-        if length <= most:
-            return page[place : place + length]
-        least = (usable - 12) * 32 // 255 - 23
-        local = least + (length - least) % (usable - 4)
-        end = place + (local if local <= most else least)
-        payload, following = bytearray(page[place:end]), int.from_bytes(page[end : end + 4])
+        max_local = usable - 35 if has_rowid else (usable - 12) * 64 // 255 - 23
+        if length <= max_local:
+            return page[offset : offset + length]
+        min_local = (usable - 12) * 32 // 255 - 23
+        local = min_local + (length - min_local) % (usable - 4)
+        end = offset + (local if local <= max_local else min_local)
+        payload, next_page = bytearray(page[offset:end]), int.from_bytes(page[end : end + 4])
         while len(payload) < min(length, self.page_count * usable):
-            self.overflow_pages.add(following)
-            page = self.read_page(following)
+            self.overflow_pages.add(next_page)
+            page = self.read_page(next_page)
             payload += page[4:usable]
-            following = int.from_bytes(page[:4])
+            next_page = int.from_bytes(page[:4])
         return bytes(payload[:length])
 
     def decode_columns(self, payload: bytes) -> list[Value]:
         """Return a record's values."""
-        header_end, place = _read_varint(payload, 0)
+        header_end, offset = _read_varint(payload, 0)
         values: list[Value] = []
         start = header_end
-        while place < header_end:
-            serial_type, place = _read_varint(payload, place)
+        while offset < header_end:
+            serial_type, offset = _read_varint(payload, offset)
             if serial_type in _CONSTANTS:
                 values.append(_CONSTANTS[serial_type])
                 continue
@@ -166,19 +166,19 @@ class DatabaseFile:
 def _locate_cells(page: bytes, start: int) -> list[int]:
     first = start + (12 if page[start] in _INTERIOR else 8)
     count = int.from_bytes(page[start + 3 : start + 5])
-    return [page[place] << 8 | page[place + 1] for place in range(first, first + 2 * count, 2)]
+    return [page[offset] << 8 | page[offset + 1] for offset in range(first, first + 2 * count, 2)]
 
 
-def _read_rowid(page: bytes, place: int) -> tuple[int, int]:
-    unsigned, place = _read_varint(page, place)
-    return unsigned - (unsigned >> 63 << 64), place
+def _read_rowid(page: bytes, offset: int) -> tuple[int, int]:
+    unsigned, offset = _read_varint(page, offset)
+    return unsigned - (unsigned >> 63 << 64), offset
 
 
-def _read_varint(data: bytes, place: int) -> tuple[int, int]:
+def _read_varint(data: bytes, offset: int) -> tuple[int, int]:
     """Return the number, and the place behind it."""
     number = 0
-    for at in range(place, place + 8):
+    for at in range(offset, offset + 8):
         number = number << 7 | data[at] & 0x7F
         if data[at] < 0x80:
             return number, at + 1
-    return number << 8 | data[place + 8], place + 9
+    return number << 8 | data[offset + 8], offset + 9

@@ -24,7 +24,7 @@ from weakref import WeakSet
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed
 from ftweb.app.disk.raw_connections import DROP_CACHES
 from ftweb.app.disk.undeclared import advise_database
-from ftweb.app.disk.workspace import READ_ONLY, Workspace, locate
+from ftweb.app.disk.workspace import READ_ONLY_ERROR, Workspace, locate
 from ftweb.limits import UNREAD_ROWS
 
 _REAL_CONNECT: Final[Callable[..., Any]] = sqlite3.connect
@@ -34,7 +34,7 @@ _PARAMETERS: Final = (
     *("factory", "cached_statements", "uri"),
 )
 
-_OURS: Final = re.compile(
+_MANAGED_PRAGMA: Final = re.compile(
     r"""(pragma\s+(?:\S+\s*\.\s*)?["'`\[]?(?:journal_mode|locking_mode|busy_timeout|mmap_size)"""
     r"""["'`\]]?)\s*[=(][^;]*""",
     re.IGNORECASE,
@@ -42,7 +42,7 @@ _OURS: Final = re.compile(
 
 OUR_PRAGMAS: Final = "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF"
 
-TOO_MANY_UNREAD: Final = (
+TOO_MANY_UNREAD_ERROR: Final = (
     f"A cursor had over {UNREAD_ROWS} unread rows when its request waited or ended."
 )
 
@@ -55,15 +55,15 @@ def install() -> None:
 
 
 def connect(database: Any, *more: Any, **options: Any) -> Any:
-    given = dict(zip(_PARAMETERS, more, strict=False)) | options
+    arguments = dict(zip(_PARAMETERS, more, strict=False)) | options
     if (found := locate(_path_of(database))) is None:
         return _REAL_CONNECT(database, *more, **options)
     # With autocommit=False a transaction would begin at once, and the pragmas fail in one.
-    autocommit = given.pop("autocommit", sqlite3.LEGACY_TRANSACTION_CONTROL)
-    factory = _mixed(given.get("factory", sqlite3.Connection), Connection)
-    given |= {"timeout": 0, "check_same_thread": False, "factory": factory}
-    connection = _REAL_CONNECT(database, **given)
-    connection.ftweb_begin(*found)
+    autocommit = arguments.pop("autocommit", sqlite3.LEGACY_TRANSACTION_CONTROL)
+    factory = _mix_classes(arguments.get("factory", sqlite3.Connection), Connection)
+    arguments |= {"timeout": 0, "check_same_thread": False, "factory": factory}
+    connection = _REAL_CONNECT(database, **arguments)
+    connection.ftweb_register(*found)
     if autocommit != sqlite3.LEGACY_TRANSACTION_CONTROL:
         connection.autocommit = autocommit
     return connection
@@ -79,13 +79,17 @@ def _path_of(database: Any) -> str | None:
 
 
 @cache
-def _mixed(theirs: Any, ours: type) -> Any:
+def _mix_classes(app_class: Any, our_class: type) -> Any:
     """A subclass of the app's class, whose calls to ``super()`` reach ours."""
-    if not isinstance(theirs, type):
-        raise TypeError(f"For a replicated database, factory must be a class, not {theirs!r}.")
-    if issubclass(theirs, ours):
-        return theirs
-    return ours if issubclass(ours, theirs) else type(theirs.__name__, (theirs, ours), {})
+    if not isinstance(app_class, type):
+        raise TypeError(f"For a replicated database, factory must be a class, not {app_class!r}.")
+    if issubclass(app_class, our_class):
+        return app_class
+    return (
+        our_class
+        if issubclass(our_class, app_class)
+        else type(app_class.__name__, (app_class, our_class), {})
+    )
 
 
 def disarm_pragmas(sql: Any) -> Any:
@@ -95,7 +99,9 @@ def disarm_pragmas(sql: Any) -> Any:
         is_quoted = not sqlite3.complete_statement(f"{sql[: found.start()]};")
         return found[0] if is_quoted else found[1]
 
-    return _OURS.sub(query, sql) if isinstance(sql, str) and "pragma" in sql.lower() else sql
+    return (
+        _MANAGED_PRAGMA.sub(query, sql) if isinstance(sql, str) and "pragma" in sql.lower() else sql
+    )
 
 
 class Connection(sqlite3.Connection):
@@ -104,51 +110,51 @@ class Connection(sqlite3.Connection):
     __workspace: Workspace | None = None
     __attached: tuple[str, ...] = ()
 
-    def ftweb_begin(self, workspace: Workspace, name: str) -> None:
+    def ftweb_register(self, workspace: Workspace, name: str) -> None:
         self.__workspace, self.__name = workspace, name
         self.__cursors: WeakSet[Cursor] = WeakSet()
         self.__blobs: WeakSet[sqlite3.Blob] = WeakSet()
         self.__read_only = False
-        self.__committed = self.__changes_seen = 0
+        self.__changes_at_commit = self.__changes_seen = 0
         with suppress(sqlite3.DatabaseError):  # the app's first statement gets the error
             sqlite3.Cursor(self).executescript(OUR_PRAGMAS)
 
-    def ftweb_use(self, cursor: Cursor | None) -> str:
+    def ftweb_begin_statement(self, cursor: Cursor | None) -> str:
         """Call this before each statement. Returns why it must not write, if so."""
         if (workspace := self.__workspace) is None:  # the app's __init__ is running
             return ""
-        if not (workspace.importing or workspace.keeps_files):  # all its files are scratch
+        if not (workspace.importing or workspace.has_declared_files):  # all its files are scratch
             return ""
-        why = ""
+        refusal = ""
         for name in (*self.__attached, self.__name):
             if workspace.importing or workspace.undeclared.is_temporary(name):
                 continue
-            if not workspace.keeps(name):
-                if not is_listed(name, workspace.whole_files):  # tabs are sent none of its rows
+            if not workspace.is_declared(name):
+                if not is_listed(name, workspace.listed_paths):  # tabs are sent none of its rows
                     raise sqlite3.OperationalError(f"{advise_database(name)}{_OR_LIST_IT}")
                 # A write to an attached one is judged when the request ends.
-                why = advise_database(name) if name == self.__name else why
+                refusal = advise_database(name) if name == self.__name else refusal
                 continue
-            if closed := workspace.why_closed(name):
-                raise sqlite3.OperationalError(closed)
+            if problem := workspace.why_unreadable(name):
+                raise sqlite3.OperationalError(problem)
             if not workspace.may_write:
-                why = READ_ONLY % name
+                refusal = READ_ONLY_ERROR % name
             elif name not in workspace.databases:
                 workspace.prepare_to_create(name)  # SQLite refuses to write a file that has moved
-        if bool(why) != self.__read_only:
-            self.__read_only = bool(why)
+        if bool(refusal) != self.__read_only:
+            self.__read_only = bool(refusal)
             sqlite3.Cursor(self).execute(f"PRAGMA query_only={self.__read_only}")
         if not self.in_transaction:
-            self.__committed = self.total_changes
+            self.__changes_at_commit = self.total_changes
         workspace.connections[id(self)] = self
         if cursor is not None:
             self.__cursors.add(cursor)
-        return why
+        return refusal
 
     def ftweb_warn_if_lost(self) -> None:
         """Call this after each statement, to warn an app that declares nothing of lost rows."""
         workspace = self.__workspace
-        if workspace is None or workspace.keeps_files:
+        if workspace is None or workspace.has_declared_files:
             return
         if self.total_changes != self.__changes_seen and not workspace.importing:
             workspace.warn_once(advise_database(self.__name))
@@ -159,14 +165,14 @@ class Connection(sqlite3.Connection):
         self.__attached = tuple(found[1] for *_, path in listed if path and (found := locate(path)))
 
     def ftweb_is_writing(self) -> bool:
-        return self.in_transaction and self.total_changes != self.__committed
+        return self.in_transaction and self.total_changes != self.__changes_at_commit
 
-    def ftweb_pause(self) -> None:
+    def ftweb_read_ahead(self) -> None:
         while self.__cursors:
             self.__cursors.pop().ftweb_read_ahead()
 
-    def ftweb_end(self) -> None:
-        self.ftweb_pause()
+    def ftweb_end_transaction(self) -> None:
+        self.ftweb_read_ahead()
         while self.__blobs:
             self.__blobs.pop().close()
         if self.in_transaction:
@@ -174,16 +180,16 @@ class Connection(sqlite3.Connection):
             if self.autocommit is False:
                 sqlite3.Cursor(self).execute("BEGIN")
         if (workspace := self.__workspace) is not None and any(
-            workspace.keeps(name) and name not in workspace.databases
+            workspace.is_declared(name) and name not in workspace.databases
             for name in (*self.__attached, self.__name)
         ):
             for statement in DROP_CACHES:  # an undo gives a folder's files no new counters
                 with suppress(sqlite3.DatabaseError):
                     sqlite3.Cursor(self).execute(statement)
-        self.__committed = self.total_changes
+        self.__changes_at_commit = self.total_changes
 
     def cursor(self, factory: Any = sqlite3.Cursor) -> Any:
-        return sqlite3.Connection.cursor(self, _mixed(factory, Cursor))
+        return sqlite3.Connection.cursor(self, _mix_classes(factory, Cursor))
 
     def execute(self, sql: str, parameters: Any = (), /) -> Any:
         return Connection.cursor(self).execute(sql, parameters)
@@ -195,13 +201,13 @@ class Connection(sqlite3.Connection):
         return Connection.cursor(self).executescript(script)
 
     def blobopen(self, *where: Any, **options: Any) -> sqlite3.Blob:
-        self.ftweb_use(None)
+        self.ftweb_begin_statement(None)
         self.__blobs.add(blob := super().blobopen(*where, **options))
         return blob
 
     def commit(self) -> None:
         super().commit()
-        self.__committed = self.total_changes
+        self.__changes_at_commit = self.total_changes
 
     def close(self) -> None:
         if self.__workspace is not None:
@@ -218,28 +224,28 @@ class Connection(sqlite3.Connection):
 
 
 class Cursor(sqlite3.Cursor):
-    __ahead: Iterator[Any] | None = None
+    __buffered_rows: Iterator[Any] | None = None
 
     def ftweb_read_ahead(self) -> None:
         rows: list[Any] = []
         try:
             rows = sqlite3.Cursor.fetchmany(self, UNREAD_ROWS)
             if len(rows) == UNREAD_ROWS:
-                raise sqlite3.OperationalError(TOO_MANY_UNREAD)
-            self.__ahead = iter(rows)
+                raise sqlite3.OperationalError(TOO_MANY_UNREAD_ERROR)
+            self.__buffered_rows = iter(rows)
         except Exception as error:  # the app's converters may raise anything
-            self.__ahead = raise_later(rows, error.with_traceback(None))
+            self.__buffered_rows = raise_later(rows, error.with_traceback(None))
             with suppress(sqlite3.ProgrammingError):
                 sqlite3.Cursor.execute(self, "")
 
     def __run(self, method: Callable[..., Any], sql: str, *more: Any) -> Self:
         connection: Any = self.connection
-        why, self.__ahead = connection.ftweb_use(self), None
+        refusal, self.__buffered_rows = connection.ftweb_begin_statement(self), None
         try:
             method(disarm_pragmas(sql), *more)
         except sqlite3.OperationalError as error:
-            if why and getattr(error, "sqlite_errorcode", 0) == sqlite3.SQLITE_READONLY:
-                raise sqlite3.OperationalError(why) from None
+            if refusal and getattr(error, "sqlite_errorcode", 0) == sqlite3.SQLITE_READONLY:
+                raise sqlite3.OperationalError(refusal) from None
             raise
         if "tach" in sql.lower():  # ATTACH or DETACH
             connection.ftweb_note_attached()
@@ -256,17 +262,23 @@ class Cursor(sqlite3.Cursor):
         return self.__run(super().executescript, script)
 
     def __next__(self) -> Any:
-        return super().__next__() if self.__ahead is None else next(self.__ahead)
+        return super().__next__() if self.__buffered_rows is None else next(self.__buffered_rows)
 
     def fetchone(self) -> Any:
-        return super().fetchone() if self.__ahead is None else next(self.__ahead, None)
+        return (
+            super().fetchone() if self.__buffered_rows is None else next(self.__buffered_rows, None)
+        )
 
     def fetchmany(self, size: int | None = None) -> list[Any]:
         size = self.arraysize if size is None else size
-        return super().fetchmany(size) if self.__ahead is None else list(islice(self.__ahead, size))
+        return (
+            super().fetchmany(size)
+            if self.__buffered_rows is None
+            else list(islice(self.__buffered_rows, size))
+        )
 
     def fetchall(self) -> list[Any]:
-        return super().fetchall() if self.__ahead is None else list(self.__ahead)
+        return super().fetchall() if self.__buffered_rows is None else list(self.__buffered_rows)
 
 
 def raise_later(rows: list[Any], error: Exception) -> Iterator[Any]:

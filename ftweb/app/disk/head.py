@@ -25,27 +25,27 @@ class Head:
         self.disk = committed.copy()
         self._changes: Changes | None = None
         self._waiting: list[asyncio.Future[None]] = []
-        workspace.user = None
-        workspace.show(self.disk)
+        workspace.owner = None
+        workspace.check_out(self.disk)
 
     @property
     def is_open(self) -> bool:
-        return self.workspace.shown is self.disk
+        return self.workspace.baseline is self.disk
 
     @property
-    def user(self) -> object:
-        return self.workspace.user if self.is_open else None
+    def owner(self) -> object:
+        return self.workspace.owner if self.is_open else None
 
-    def enter(self, user: object) -> None:
-        """Let the code write whose :data:`~ftweb.app.disk.workspace.USER` is this."""
+    def enter(self, owner: object) -> None:
+        """Let the code write whose :data:`~ftweb.app.disk.workspace.CALLER` is this."""
         if self.is_open:
             self.workspace.end_transactions()  # of readers
             self.undo_unowned_writes()
-            self.workspace.user = user
+            self.workspace.owner = owner
 
     def undo_unowned_writes(self) -> str:
         """Undo and log what was written while nobody had the files. Returns the error, if any."""
-        if not self.is_open or self.workspace.user is not None:
+        if not self.is_open or self.workspace.owner is not None:
             return ""
         if why := self.workspace.undo_unowned_writes():
             _log.error("A write outside any request is not kept. %s", why)
@@ -55,19 +55,19 @@ class Head:
         """Undo what was not kept, and free the files."""
         if self.is_open:
             self.undo()
-            self.workspace.user = None
+            self.workspace.owner = None
         while self._waiting:
-            if not (place := self._waiting.pop()).done():
-                place.set_result(None)
+            if not (waiter := self._waiting.pop()).done():
+                waiter.set_result(None)
 
-    def when_free(self, place: asyncio.Future[None]) -> None:
+    def notify_when_free(self, waiter: asyncio.Future[None]) -> None:
         """Complete a future when the user leaves."""
-        self._waiting.append(place)
+        self._waiting.append(waiter)
 
     def close(self) -> None:
         self.leave()
         if self.is_open:
-            self.workspace.shown = None
+            self.workspace.baseline = None
 
     @property
     def is_writing(self) -> bool:
@@ -75,13 +75,13 @@ class Head:
         connections = self.workspace.connections.values()
         return self.is_open and any(one.ftweb_is_writing() for one in connections)
 
-    def is_needed(self, *, for_reading: bool) -> bool:
+    def must_hold_files(self, *, for_reading: bool) -> bool:
         """Whether the user must keep the files while it waits: it has written, or with
         ``for_reading`` has any transaction open."""
         if not self.is_open:
             return False
         for connection in list(self.workspace.connections.values()):
-            connection.ftweb_pause()
+            connection.ftweb_read_ahead()
             if connection.ftweb_is_writing() or (for_reading and connection.in_transaction):
                 return True
         return self.workspace.is_changed()
@@ -89,7 +89,7 @@ class Head:
     def finish(self) -> Changes:
         """The user is done. Return what it has changed."""
         if self._changes is None and self.is_open:
-            self._changes = self.workspace.finish()
+            self._changes = self.workspace.collect_changes()
         return self._changes or {}
 
     def check_for_loss(self) -> None:
@@ -103,7 +103,7 @@ class Head:
             _log.error("%s", loss)
             raise FtwebError(loss, code="not_replicated")
 
-    def keep(self) -> None:
+    def accept_changes(self) -> None:
         """Make the user's changes part of the head, and free the files."""
         if self.is_open:
             if changes := self.finish():

@@ -21,10 +21,10 @@ from ftweb.limits import DISK_BYTES, DISK_CHANGE_BYTES, DISK_FILES, DISK_NAME_BY
 
 BLOCK: Final = 1024
 
-_GROUP: Final = 28
+_BLOCKS_PER_GROUP: Final = 28
 """Blocks that are deflated together. Their old bytes must fit in deflate's window of 32 KiB."""
 
-_SEGMENT: Final = 64 * BLOCK
+_SEGMENT_BYTES: Final = 64 * BLOCK
 """A checksum is made from those of segments, so that a small write needs little hashing."""
 
 MAGIC: Final = b"SQLite format 3\0"
@@ -63,10 +63,10 @@ class Change(msgspec.Struct, frozen=True):
 
 type Changes = Mapping[str, Change]
 
-_EDITS: Final = msgspec.msgpack.Decoder(list[Edit])
+_EDITS_DECODER: Final = msgspec.msgpack.Decoder(list[Edit])
 
 
-class _Saved(msgspec.Struct):
+class _SavedDisk(msgspec.Struct):
     files: dict[str, File]
     databases: list[str]
     prepared_for: str
@@ -94,7 +94,7 @@ class Disk:
     def copy(self) -> Disk:
         other = Disk()
         vars(other).update(vars(self), databases=list(self.databases), _checksums={})
-        other.files = {name: File(one.data[:], one.modified) for name, one in self.files.items()}
+        other.files = {name: File(file.data[:], file.modified) for name, file in self.files.items()}
         return other
 
     def read(self, name: str) -> bytes | bytearray:
@@ -107,9 +107,11 @@ class Disk:
         for name, file in sorted(self.files.items()):
             total.update(f"{name}\0{len(file.data)}\0".encode())
             known = self._checksums.setdefault(name, {})
-            for start in range(0, len(file.data), _SEGMENT):
+            for start in range(0, len(file.data), _SEGMENT_BYTES):
                 if start not in known:
-                    known[start] = hashlib.sha256(file.data[start : start + _SEGMENT]).digest()
+                    known[start] = hashlib.sha256(
+                        file.data[start : start + _SEGMENT_BYTES]
+                    ).digest()
                 total.update(known[start])
         return total.digest()
 
@@ -117,11 +119,13 @@ class Disk:
         """Drop those of the segments that a change will touch."""
         if (known := self._checksums.pop(name, None)) and change.size is not None:
             end = min(change.size, len(self.read(name)))
-            touched = {number * BLOCK // _SEGMENT * _SEGMENT for number in change.blocks}
+            touched = {
+                number * BLOCK // _SEGMENT_BYTES * _SEGMENT_BYTES for number in change.blocks
+            }
             self._checksums[name] = {
                 start: checksum
                 for start, checksum in known.items()
-                if start + _SEGMENT <= end and start not in touched
+                if start + _SEGMENT_BYTES <= end and start not in touched
             }
 
     def put(self, name: str, data: bytes | bytearray, modified: int = 0) -> None:
@@ -130,7 +134,7 @@ class Disk:
         Raises:
             LimitError: there is no room for it, or its name cannot be kept.
         """
-        self.size = self._size_after({name: len(data)})
+        self.size = self._check_size_after({name: len(data)})
         self.files[name] = File(bytearray(data), modified)
         self._checksums.pop(name, None)
 
@@ -146,15 +150,15 @@ class Disk:
         Raises:
             LimitError: ``too_large`` or ``state_too_large``.
         """
-        self._size_after({name: change.size for name, change in changes.items()})
-        _check_amount(len(change.blocks) for change in changes.values())
+        self._check_size_after({name: change.size for name, change in changes.items()})
+        _check_write_limit(len(change.blocks) for change in changes.values())
         edits = []
         for name, change in changes.items():
             old, groups = self.read(name), []
-            for numbers in batched(change.blocks, _GROUP):
-                packer = zlib.compressobj(zdict=_joined(old, numbers))
+            for numbers in batched(change.blocks, _BLOCKS_PER_GROUP):
+                compressor = zlib.compressobj(zdict=_join_blocks(old, numbers))
                 new = b"".join([change.blocks[number] for number in numbers])
-                groups.append(packer.compress(new) + packer.flush())
+                groups.append(compressor.compress(new) + compressor.flush())
             edits.append(Edit(name, change.size, change.modified, list(change.blocks), groups))
         return binascii.b2a_base64(msgspec.msgpack.encode(edits), newline=False).decode()
 
@@ -167,10 +171,10 @@ class Disk:
         if not self.prepared_for:
             raise FrameError("It writes files, and the app has none.")
         try:
-            edits = _EDITS.decode(binascii.a2b_base64(text))
-            self._size_after({edit.name: edit.size for edit in edits})
-            _check_amount(len(edit.blocks) for edit in edits)
-            return {edit.name: _inflated(edit, self.read(edit.name)) for edit in edits}
+            edits = _EDITS_DECODER.decode(binascii.a2b_base64(text))
+            self._check_size_after({edit.name: edit.size for edit in edits})
+            _check_write_limit(len(edit.blocks) for edit in edits)
+            return {edit.name: _inflate_edit(edit, self.read(edit.name)) for edit in edits}
         except (ValueError, RecursionError, zlib.error) as error:
             raise FrameError(f"Its writes do not fit the files: {error}.") from None
 
@@ -190,10 +194,10 @@ class Disk:
             for number, block in change.blocks.items():
                 file.data[number * BLOCK : number * BLOCK + len(block)] = block
 
-    def _size_after(self, sizes: Mapping[str, int | None]) -> int:
+    def _check_size_after(self, sizes: Mapping[str, int | None]) -> int:
         size, count = self.size, len(self.files)
         for name, new in sizes.items():
-            if name not in self.files and not is_name(name):
+            if name not in self.files and not is_valid_name(name):
                 raise LimitError(
                     f"The file name {name!a:.80} cannot be kept. A path may have {DISK_NAME_BYTES} "
                     "bytes, and no backslash or control character. Nothing was changed."
@@ -209,7 +213,7 @@ class Disk:
         return size
 
     def to_json(self) -> Any:
-        return msgspec.to_builtins(_Saved(self.files, self.databases, self.prepared_for))
+        return msgspec.to_builtins(_SavedDisk(self.files, self.databases, self.prepared_for))
 
     @classmethod
     def load(cls, data: Any) -> Disk:
@@ -218,9 +222,11 @@ class Disk:
         Raises:
             ValueError: it is malformed, or too large.
         """
-        saved, disk = msgspec.convert(data, _Saved), cls()
+        saved, disk = msgspec.convert(data, _SavedDisk), cls()
         try:
-            disk.size = disk._size_after({name: len(one.data) for name, one in saved.files.items()})
+            disk.size = disk._check_size_after(
+                {name: len(file.data) for name, file in saved.files.items()}
+            )
         except LimitError as error:
             raise ValueError(error.message) from None
         disk.files, disk.prepared_for = saved.files, saved.prepared_for
@@ -228,10 +234,10 @@ class Disk:
         return disk
 
 
-def is_name(name: str) -> bool:
+def is_valid_name(name: str) -> bool:
     """Whether it is a path that stays inside the app's directory."""
     return (
-        not any(one < " " or one == "\\" or "\ud800" <= one <= "\udfff" for one in name)
+        not any(char < " " or char == "\\" or "\ud800" <= char <= "\udfff" for char in name)
         and len(name.encode()) <= DISK_NAME_BYTES
         and {"", ".", ".."}.isdisjoint(name.removesuffix("/").split("/"))
     )
@@ -259,7 +265,7 @@ def changed_blocks(old: bytes | bytearray, new: bytes, start: int = 0) -> dict[i
     return found
 
 
-def _check_amount(blocks: Iterable[int]) -> None:
+def _check_write_limit(blocks: Iterable[int]) -> None:
     if (amount := BLOCK * sum(max(1, count) for count in blocks)) > DISK_CHANGE_BYTES:
         raise LimitError(
             f"One request may write {DISK_CHANGE_BYTES >> 20} MiB to databases and files, and this "
@@ -267,17 +273,17 @@ def _check_amount(blocks: Iterable[int]) -> None:
         )
 
 
-def _joined(data: bytes | bytearray, numbers: Sequence[int]) -> bytes:
+def _join_blocks(data: bytes | bytearray, numbers: Sequence[int]) -> bytes:
     return b"".join([data[number * BLOCK : (number + 1) * BLOCK] for number in numbers])
 
 
-def _inflated(edit: Edit, old: bytes | bytearray) -> Change:
+def _inflate_edit(edit: Edit, old: bytes | bytearray) -> Change:
     blocks = {}
-    for numbers, packed in zip(batched(edit.blocks, _GROUP), edit.groups, strict=True):
-        unpacker = zlib.decompressobj(zdict=_joined(old, numbers))
-        new = unpacker.decompress(packed, _GROUP * BLOCK + 1)
+    for numbers, packed in zip(batched(edit.blocks, _BLOCKS_PER_GROUP), edit.groups, strict=True):
+        decompressor = zlib.decompressobj(zdict=_join_blocks(old, numbers))
+        new = decompressor.decompress(packed, _BLOCKS_PER_GROUP * BLOCK + 1)
         for place, number in enumerate(numbers):
             block = blocks[number] = new[place * BLOCK : (place + 1) * BLOCK]
-            if not unpacker.eof or len(block) != min(BLOCK, (edit.size or 0) - number * BLOCK):
+            if not decompressor.eof or len(block) != min(BLOCK, (edit.size or 0) - number * BLOCK):
                 raise ValueError(f"block {number} has the wrong length")
     return Change(edit.size, edit.modified, blocks)

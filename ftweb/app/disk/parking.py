@@ -39,11 +39,11 @@ class ParkedFiles:
         if not names:
             return
         open_files = _list_open_files()
-        for name, place in list(self._parked):
-            os.truncate(place, 0)
-            if _identify(place) not in open_files:
-                self._parked.remove((name, place))
-                place.unlink()
+        for name, parked_path in list(self._parked):
+            os.truncate(parked_path, 0)
+            if _identify_file(parked_path) not in open_files:
+                self._parked.remove((name, parked_path))
+                parked_path.unlink()
         for name in names:
             path = self._root / name
             with suppress(OSError):  # it may be gone, and Windows leaves an open file empty
@@ -53,43 +53,43 @@ class ParkedFiles:
                     continue
                 with suppress(PermissionError):
                     os.truncate(path, 0)
-                if _identify(path) in open_files:
-                    place = path.rename(self._folder / str(next(self._numbers)))
-                    self._parked.append((name, place))
+                if _identify_file(path) in open_files:
+                    parked_path = path.rename(self._folder / str(next(self._numbers)))
+                    self._parked.append((name, parked_path))
                 else:
                     path.unlink()
 
-    def bring_back(self, name: str) -> None:
+    def unpark(self, name: str) -> None:
         """Return a file to its path, if it is parked and the path is free."""
-        for parked_name, place in list(self._parked):
+        for parked_name, parked_path in list(self._parked):
             if parked_name == name:
-                self._move_back(name, place)
+                self._move_back(name, parked_path)
 
-    def bring_back_written(self) -> list[str]:
+    def unpark_written(self) -> list[str]:
         """Return the files that were written to. The result names those whose path is taken."""
-        taken = []
-        for name, place in list(self._parked):
-            if not has_content(place):
+        blocked = []
+        for name, parked_path in list(self._parked):
+            if not has_content(parked_path):
                 continue
-            if self._move_back(name, place):
-                self.bring_back(strip_side_suffix(name))
+            if self._move_back(name, parked_path):
+                self.unpark(strip_side_suffix(name))
             else:
-                os.truncate(place, 0)
-                taken.append(name)
-        return taken
+                os.truncate(parked_path, 0)
+                blocked.append(name)
+        return blocked
 
-    def _move_back(self, name: str, place: Path) -> bool:
+    def _move_back(self, name: str, parked_path: Path) -> bool:
         path = self._root / name
         with suppress(OSError):
             if not path.exists():
                 path.parent.mkdir(parents=True, exist_ok=True)
-                place.rename(path)
-                self._parked.remove((name, place))
+                parked_path.rename(path)
+                self._parked.remove((name, parked_path))
                 return True
         return False
 
 
-def _identify(file: Path | int) -> tuple[int, int]:
+def _identify_file(file: Path | int) -> tuple[int, int]:
     status = os.stat(file)  # noqa: PTH116 (it may be a descriptor)
     return status.st_dev, status.st_ino
 
@@ -103,5 +103,5 @@ def _list_open_files() -> set[tuple[int, int]]:
     found = set()
     for descriptor in descriptors:
         with suppress(OSError):
-            found.add(_identify(int(descriptor.name)))
+            found.add(_identify_file(int(descriptor.name)))
     return found

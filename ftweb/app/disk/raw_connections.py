@@ -16,16 +16,16 @@ DROP_CACHES: Final = ("PRAGMA writable_schema=RESET", "PRAGMA shrink_memory")
 """Make a connection read its schemas and its pages again, whatever the header's counters say."""
 
 
-def settle(database: Path) -> None:
+def reset_connections(database: Path) -> None:
     """Roll back all open transactions on a database, and move its log's commits into its file.
 
     Its connections also drop their caches, since the file may be restored next.
     """
-    everything = _list_connections()
+    connections = _list_connections()
     # Even a pragma can draw a connection into the log, so ftweb's own are asked last.
-    _settle([one for one in everything if not hasattr(one, "ftweb_end")], database)
+    _reset([one for one in connections if not hasattr(one, "ftweb_end_transaction")], database)
     if Path(f"{database}-wal").exists():
-        _settle([one for one in everything if hasattr(one, "ftweb_end")], database)
+        _reset([one for one in connections if hasattr(one, "ftweb_end_transaction")], database)
 
 
 def prepare_for_removal(databases: list[Path]) -> None:
@@ -44,8 +44,8 @@ def prepare_for_removal(databases: list[Path]) -> None:
     stuck = [
         connection
         for connection, schema in found
-        if _execute(connection, f"{_begin_pragma(schema)}journal_mode=MEMORY") != [("memory",)]
-        and _execute(connection, f"{_begin_pragma(schema)}journal_mode") == [("wal",)]
+        if _execute(connection, f"{_pragma_prefix(schema)}journal_mode=MEMORY") != [("memory",)]
+        and _execute(connection, f"{_pragma_prefix(schema)}journal_mode") == [("wal",)]
     ]
     for connection in stuck:
         connection.close()
@@ -54,7 +54,7 @@ def prepare_for_removal(databases: list[Path]) -> None:
             _execute(connection, statement)
 
 
-def _begin_pragma(schema: str) -> str:
+def _pragma_prefix(schema: str) -> str:
     return 'PRAGMA "{}".'.format(schema.replace('"', '""'))
 
 
@@ -63,14 +63,14 @@ def _list_connections() -> list[sqlite3.Connection]:
     return [one for one in gc.get_objects() if issubclass(type(one), sqlite3.Connection)]
 
 
-def _settle(connections: list[sqlite3.Connection], database: Path) -> None:
+def _reset(connections: list[sqlite3.Connection], database: Path) -> None:
     found = [(one, schema) for one in connections for schema in _find_schemas(one, database)]
     for connection, _ in found:
         _execute(connection, "PRAGMA busy_timeout=0")  # no other thread could release a lock
         if connection.in_transaction:
             _execute(connection, "ROLLBACK")
     for connection, schema in found:
-        pragma = _begin_pragma(schema)
+        pragma = _pragma_prefix(schema)
         if _execute(connection, f"{pragma}journal_mode") == [("wal",)]:
             _execute(connection, f"{pragma}wal_checkpoint(TRUNCATE)")
             _execute(connection, f"{pragma}journal_mode=MEMORY")  # only the log's last user can

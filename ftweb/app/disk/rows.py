@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from ftweb.app.disk.btree import DatabaseFile, Real, Record, Value
 from ftweb.app.disk.image import BLOCK, Change, Changes, Disk
-from ftweb.app.disk.tables import Table, find_target, may_hold_accounts, read_tables
+from ftweb.app.disk.tables import TableSchema, find_target, may_hold_accounts, read_tables
 from ftweb.limits import FOOTPRINT_CHARS, FOOTPRINT_PAGES
 from ftweb.protocol.stamps import FILES, Key, RowChange
 
@@ -26,7 +26,7 @@ _KEY_CHARS: Final = 64
 _NUMBER_IN_NAME: Final = re.compile(r"(?i)(?<![a-z0-9])[a-z]*([0-9]+)(?![a-z0-9])")
 """As in ``7.jpg`` or ``note7.jpg``, but not within a random name such as ``9a71ba4f.jpg``."""
 
-type _Tables = dict[str, tuple[int, Table]]
+type _Tables = dict[str, tuple[int, TableSchema]]
 
 
 def list_row_changes(
@@ -78,7 +78,7 @@ def _checksum_target(file: DatabaseFile, tables: _Tables, name: str, rowid: int)
     root, table = tables.get(name, (0, None))
     if table is None or not table.reuses_keys or not (record := file.find_record(root, rowid)):
         return 0
-    telling = [
+    identifying = [
         value
         for column, value in enumerate(file.decode_columns(record))
         # Without a unique column, all count but numbers that may be counters.
@@ -88,7 +88,7 @@ def _checksum_target(file: DatabaseFile, tables: _Tables, name: str, rowid: int)
             or (isinstance(value, int | Real) and not find_target(table, column, tables))
         )
     ]
-    return zlib.crc32(ascii(telling).encode()) or 1
+    return zlib.crc32(ascii(identifying).encode()) or 1
 
 
 def make_key(value: object) -> Key:
@@ -148,7 +148,7 @@ def _compare_database(
         )
         old_rows = _decode_rows(old, table, before - after)
         new_rows = _decode_rows(new, table, after - before)
-        describer = _Describer(name, table_name, table, old, old_tables, mentioned)
+        describer = _RowDescriber(name, table_name, table, old, old_tables, mentioned)
         for key in old_rows | new_rows:
             if old_rows.get(key) != new_rows.get(key):  # VACUUM may change only the rowid
                 yield describer.describe_change(key, old_rows.get(key), new_rows.get(key))
@@ -161,7 +161,9 @@ def _read_pages(file: DatabaseFile, pages: set[int]) -> set[Record]:
     return {record for page in pages for record in file.read_records(page)}
 
 
-def _decode_rows(file: DatabaseFile, table: Table, records: set[Record]) -> dict[Key, list[Value]]:
+def _decode_rows(
+    file: DatabaseFile, table: TableSchema, records: set[Record]
+) -> dict[Key, list[Value]]:
     rows = {}
     for rowid, encoded in sorted(records):
         values = file.decode_columns(encoded)
@@ -189,12 +191,12 @@ def _check_overflow_pages(old: DatabaseFile, new: DatabaseFile, written: set[int
 
 
 @dataclass(frozen=True, slots=True)
-class _Describer:
+class _RowDescriber:
     """Describes the changed rows of one table."""
 
     database: str
     name: str
-    table: Table
+    table: TableSchema
     old_file: DatabaseFile
     old_tables: _Tables
     mentioned: Collection[Key]
@@ -204,7 +206,9 @@ class _Describer:
     ) -> RowChange:
         table = self._qualify(self.name)
         if new is None:
-            return RowChange(table=table, key=key, kind="delete", before=self._identify(old or []))
+            return RowChange(
+                table=table, key=key, kind="delete", before=self._checksum_columns(old or [])
+            )
         pairs = list(zip_longest(old or [], new))
         changed = [column for column, (one, other) in enumerate(pairs) if one != other]
         links, values = self._find_references([(column, pairs[column][1]) for column in changed])
@@ -220,21 +224,21 @@ class _Describer:
         return replace(
             row,
             kind="update",
-            before=self._identify(old),
+            before=self._checksum_columns(old),
             changed=changed,
             is_increment=all(
                 isinstance(value, int | Real) for column in changed for value in pairs[column]
             ),
         )
 
-    def _identify(self, values: list[Value]) -> list[int]:
+    def _checksum_columns(self, values: list[Value]) -> list[int]:
         """Return the checksums that tell a row from a later one with the same id."""
         table = self.table
         if not table.reuses_keys:
             return []
-        telling = table.unique or set(range(len(values))) - {table.rowid_column}
+        identifying = table.unique or set(range(len(values))) - {table.rowid_column}
         return [
-            (zlib.crc32(ascii(value).encode()) or 1) if column in telling else 0
+            (zlib.crc32(ascii(value).encode()) or 1) if column in identifying else 0
             for column, value in enumerate(values)
         ]
 

@@ -39,13 +39,13 @@ MODULES: Final = frozenset(
 )
 """The kinds of virtual table that tabs have."""
 
-_MIGRATIONS: Final = re.compile(
+_MIGRATIONS_TABLE: Final = re.compile(
     r"(django_|schema_|_yoyo_|_)?migrations?|migratehistory|(alembic|schema|db)_versions?"
 )
 
 _QUOTED: Final = re.compile(r"""'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--[^\n]*|/\*.*?\*/""", re.DOTALL)
 
-_NEWER: Final = re.compile(
+_NEWER_FEATURE: Final = re.compile(
     r"""\b(?<!table\ )(?<!references\ )(?<!into\ )(?:
         (?: concat(?:_ws)? | if | json_error_position | json_pretty | jsonb\w* | median
           | octet_length | percentile\w* | string_agg | timediff | unhex | unistr\w* ) (?=\s*\()
@@ -75,12 +75,12 @@ def read_database(path: Path, name: str = "") -> bytes:
         AppLoadError: it is no database, is damaged, or needs more than the tabs' SQLite has.
     """
     name = name or str(path)
-    with _copy_of(path, name) as (db, copy):
+    with _open_copy(path, name) as (db, copy):
         if not copy.stat().st_size:
             db.execute("PRAGMA user_version=0")  # without a header it could have no counters
-        if (lacking := next(_lacking(db), None)) is not None:
+        if (feature := next(_find_unsupported_features(db), None)) is not None:
             raise AppLoadError(
-                f"{name}: {lacking}, which tabs do not have with their SQLite {TABS_SQLITE}. "
+                f"{name}: {feature}, which tabs do not have with their SQLite {TABS_SQLITE}. "
                 "Nothing was changed."
             )
         # It cannot be checked if it needs the app's own functions or collations.
@@ -91,16 +91,16 @@ def read_database(path: Path, name: str = "") -> bytes:
         return with_counters(copy.read_bytes())
 
 
-def _lacking(db: sqlite3.Connection) -> Iterator[str]:
-    for kind, name, sql in _schema(db):
+def _find_unsupported_features(db: sqlite3.Connection) -> Iterator[str]:
+    for kind, name, sql in _read_schema(db):
         bare = _QUOTED.sub(lambda found: " " if found[0][0] in "-/" else "'", sql)
-        if newer := _NEWER.search(bare):
+        if newer := _NEWER_FEATURE.search(bare):
             yield f"the {kind} {name} uses {newer[0]}"
         if module := re.match(r"(?is)create virtual table.*?\busing\s+(\w+)", bare):
             if module[1].lower() not in MODULES:
                 yield f"the table {name} uses {module[1]}"
             elif module[1].lower() == "fts5":
-                config = _quoted(f"{name}_config")
+                config = _quote_name(f"{name}_config")
                 if db.execute(f"SELECT 1 FROM {config} WHERE k = 'version' AND v > 4").fetchall():
                     yield f"the table {name} uses secure-delete"
 
@@ -111,17 +111,17 @@ def outline(path: Path) -> str:
     Raises:
         AppLoadError: the file cannot be read.
     """
-    with _copy_of(path, str(path)) as (db, _):
+    with _open_copy(path, str(path)) as (db, _):
         statements = [
             f"PRAGMA {pragma}={db.execute(f'PRAGMA {pragma}').fetchone()[0]!r}"
             for pragma in ("encoding", "user_version", "application_id")
         ]
-        for kind, name, sql in _schema(db):
+        for kind, name, sql in _read_schema(db):
             statements.append(sql)
-            if kind == "table" and _MIGRATIONS.fullmatch(name.lower()):
-                table = _quoted(name)
+            if kind == "table" and _MIGRATIONS_TABLE.fullmatch(name.lower()):
+                table = _quote_name(name)
                 columns = db.execute("SELECT name FROM pragma_table_info(?)", (name,))
-                values = " || ',' || ".join(f"quote({_quoted(one)})" for (one,) in columns)
+                values = " || ',' || ".join(f"quote({_quote_name(one)})" for (one,) in columns)
                 rows = db.execute(f"SELECT {values} FROM {table}")
                 statements += (f"INSERT INTO {table} VALUES ({row})" for (row,) in rows)
     return "\0".join(statements)
@@ -138,19 +138,19 @@ def write_outline(path: Path, text: str) -> None:
                 db.execute(statement)
 
 
-def _schema(db: sqlite3.Connection) -> list[tuple[str, str, str]]:
+def _read_schema(db: sqlite3.Connection) -> list[tuple[str, str, str]]:
     return db.execute(
         "SELECT type, name, sql FROM sqlite_master WHERE name NOT GLOB 'sqlite_*' "
         "ORDER BY sql NOT LIKE 'create virtual %', rowid"
     ).fetchall()
 
 
-def _quoted(name: str) -> str:
+def _quote_name(name: str) -> str:
     return '"{}"'.format(name.replace('"', '""'))
 
 
 @contextmanager
-def _copy_of(path: Path, name: str) -> Iterator[tuple[sqlite3.Connection, Path]]:
+def _open_copy(path: Path, name: str) -> Iterator[tuple[sqlite3.Connection, Path]]:
     """Merely opening a database can change it, or the files beside it."""
     with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
         copy = Path(folder, "copy")

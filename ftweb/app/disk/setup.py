@@ -17,7 +17,7 @@ from ftweb.app.disk import connections, schema
 from ftweb.app.disk.image import Disk
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
 from ftweb.app.disk.workspace import Workspace, write_file
-from ftweb.app.disk.writes import NOT_THE_APPS, SIDE_FILES
+from ftweb.app.disk.writes import SIDE_FILES, TOOL_FOLDERS
 from ftweb.errors import AppLoadError
 
 
@@ -31,7 +31,7 @@ def manage_connections() -> None:
             apsw_connections.install()
 
 
-def in_place(directory: Path) -> Workspace:
+def open_workspace_in_place(directory: Path) -> Workspace:
     """A tab's workspace."""
     _expand_outlines(directory)
     workspace = Workspace(directory)
@@ -49,23 +49,23 @@ def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace
     workspace = Workspace(Path(top, directory.resolve().name))
     weakref.finalize(workspace, shutil.rmtree, top, ignore_errors=True)
     try:
-        whole = _read_part_of_app(directory)
+        listed = _read_part_of_app(directory)
         for folder, folders, files in directory.walk():
             if "identity.json" in files and "bridge-id" in files:
                 # A data directory. Even reading its database would release a bridge's lock on it.
                 files[:] = [name for name in files if not name.startswith("replica.")]
-            folders[:] = [one for one in folders if one[0] != "." and one not in NOT_THE_APPS]
+            folders[:] = [one for one in folders if one[0] != "." and one not in TOOL_FOLDERS]
             (target := workspace.root / folder.relative_to(directory)).mkdir()
             for path in (folder / name for name in files if name[0] != "."):
-                is_whole = is_listed(path.relative_to(directory).as_posix(), whole)
-                if outlined and not is_whole and schema.is_database(path):
+                has_rows_for_tabs = is_listed(path.relative_to(directory).as_posix(), listed)
+                if outlined and not has_rows_for_tabs and schema.is_database(path):
                     schema.write_outline(target / path.name, schema.outline(path))
                 elif path.is_file() and not (outlined and path.name.endswith(SIDE_FILES)):
                     shutil.copyfile(path, target / path.name)
         _expand_outlines(workspace.root)  # the app may have come from a tab
-        _allow_reading(workspace, whole)
+        _allow_reading(workspace, listed)
         if saved is not None:
-            _lay(saved, workspace)
+            _restore_saved_files(saved, workspace)
     except OSError as error:
         raise AppLoadError(f"The app cannot be copied to {top}: {error}.") from None
     return workspace
@@ -79,7 +79,7 @@ def _read_part_of_app(directory: Path) -> list[str]:
 def _allow_reading(workspace: Workspace, listed: list[str]) -> None:
     """Let the app read the databases that it lists. Merely opening one that has a write-ahead log
     would write beside it, so each is switched to a journal."""
-    workspace.whole_files = listed
+    workspace.listed_paths = listed
     for top in (workspace.root / name for name in listed):
         for path in filter(schema.is_database, [top, *top.rglob("*")]):
             if path.resolve().is_relative_to(workspace.root) and not Path(f"{path}-wal").exists():
@@ -90,7 +90,7 @@ def _allow_reading(workspace: Workspace, listed: list[str]) -> None:
 
 def _expand_outlines(root: Path) -> None:
     for folder, folders, files in root.walk():
-        folders[:] = [one for one in folders if one not in NOT_THE_APPS]
+        folders[:] = [one for one in folders if one not in TOOL_FOLDERS]
         for name in files:
             if name.endswith(schema.OUTLINE):
                 database = folder / name.removesuffix(schema.OUTLINE)
@@ -99,7 +99,7 @@ def _expand_outlines(root: Path) -> None:
                 (folder / name).unlink()
 
 
-def _lay(saved: Disk, workspace: Workspace) -> None:
+def _restore_saved_files(saved: Disk, workspace: Workspace) -> None:
     """Put saved files in the place of the first content."""
     root, folders = workspace.root, [name for name in saved.files if name.endswith("/")]
     for name in folders:
@@ -113,14 +113,14 @@ def _lay(saved: Disk, workspace: Workspace) -> None:
             with suppress(OSError):  # Windows refuses some names; such a file stays as it is saved
                 write_file(root, name, file)
     workspace.folders, workspace.databases = folders, saved.databases
-    workspace.laid = workspace.read_folders()
+    workspace.restored = workspace.read_folders()
     workspace.folders, workspace.databases = [], []
 
 
-def commit(workspace: Workspace) -> None:
+def commit_open_transactions(workspace: Workspace) -> None:
     """Commit what the import has left open, as the app's first ``commit()`` would."""
     for connection in list(workspace.connections.values()):
-        connection.ftweb_pause()
+        connection.ftweb_read_ahead()
         connection.commit()
     workspace.end_transactions()
 
@@ -132,12 +132,12 @@ def captured(workspace: Workspace, saved: Disk) -> Disk:
         AppLoadError: a database is damaged, or tabs could not open it.
         LimitError: there is no room.
     """
-    disk, laid, found = saved.copy(), workspace.laid.files, workspace.read_folders().files
-    for name in laid.keys() - found.keys():
-        if workspace.keeps(name):
+    disk, restored, found = saved.copy(), workspace.restored.files, workspace.read_folders().files
+    for name in restored.keys() - found.keys():
+        if workspace.is_declared(name):
             disk.remove(name)
     for name, file in found.items():
-        if name not in laid or laid[name].data != file.data:
+        if name not in restored or restored[name].data != file.data:
             disk.put(name, file.data, file.modified)
     for name in workspace.databases:
         (workspace.root / name).touch()

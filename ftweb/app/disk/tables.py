@@ -14,7 +14,7 @@ from ftweb.app.disk.btree import SCHEMA_PAGE, DatabaseFile
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Table:
+class TableSchema:
     """Columns are numbered as they are stored in a record."""
 
     columns: tuple[str, ...] = ()
@@ -34,14 +34,14 @@ _ACCOUNT: Final = re.compile(
 )
 
 
-def may_hold_accounts(name: str, table: Table) -> bool:
+def may_hold_accounts(name: str, table: TableSchema) -> bool:
     """Whether a table's rows can be looked up by a name, or its names suggest logins."""
     return bool(
         table.unique or table.primary_key or _ACCOUNT.search(" ".join((name, *table.columns)))
     )
 
 
-def find_target(table: Table, column: int, names: Collection[str]) -> str | None:
+def find_target(table: TableSchema, column: int, names: Collection[str]) -> str | None:
     """Return the table that a column refers to, by its declaration or a name like ``user_id``."""
     if column in table.foreign_keys or column >= len(table.columns):
         return table.foreign_keys.get(column)
@@ -50,7 +50,7 @@ def find_target(table: Table, column: int, names: Collection[str]) -> str | None
     return named[0] if len(named) == 1 else None
 
 
-def read_tables(file: DatabaseFile) -> dict[str, tuple[int, Table]]:
+def read_tables(file: DatabaseFile) -> dict[str, tuple[int, TableSchema]]:
     """Return the root page and description of each table that has the app's rows, by its name in
     lower case. SQLite's own tables and the indexes of virtual tables are left out."""
     if not file.page_count:
@@ -71,13 +71,13 @@ def read_tables(file: DatabaseFile) -> dict[str, tuple[int, Table]]:
 
 
 @lru_cache(512)
-def describe_table(sql: str) -> Table:
+def describe_table(sql: str) -> TableSchema:
     """Have SQLite read a ``CREATE TABLE`` statement."""
     with closing(sqlite3.Connection(":memory:")) as db:
         try:
             db.execute(sql)
         except sqlite3.Error:  # it needs a function or collation of the app's
-            return Table()
+            return TableSchema()
         name, has_no_rowid = db.execute(
             "SELECT name, wr FROM pragma_table_list WHERE name NOT GLOB 'sqlite_*'"
         ).fetchone()
@@ -98,7 +98,7 @@ def describe_table(sql: str) -> Table:
     key = tuple(number for number, (_, place) in enumerate(stored) if place)
     # A primary key has an index, unless it is another name for the rowid.
     is_natural = has_no_rowid or any(origin == "pk" for origin, _ in indexed)
-    return Table(
+    return TableSchema(
         columns=columns,
         primary_key=key if is_natural else (),
         rowid_column=key[0] if key and not is_natural else None,

@@ -13,9 +13,9 @@ from pathlib import Path
 from ftweb.app.disk import image
 from ftweb.app.disk.writes import (
     ASSETS,
-    NOT_THE_APPS,
     SIDE_FILES,
-    Kind,
+    TOOL_FOLDERS,
+    WriteKind,
     has_content,
     is_bytecode,
     is_sqlite_file,
@@ -25,7 +25,7 @@ from ftweb.app.disk.writes import (
 
 def why_not_declarable(name: str) -> str:
     """Say why no database or folder can have this name. Empty if one can."""
-    if not image.is_name(name) or ":" in name:
+    if not image.is_valid_name(name) or ":" in name:
         return "it must be a path inside the app's directory"
     if "/." in f"/{name}":
         return "hidden files are not part of the app"
@@ -79,7 +79,7 @@ class UndeclaredFiles:
         self._new: set[str] = set()
         """Those that did not exist before the request, or that earlier ones have left empty."""
 
-    def record(self, kind: Kind, name: str) -> None:
+    def record(self, kind: WriteKind, name: str) -> None:
         """Note a change that the file system has reported."""
         if name in self.logs or is_bytecode(name) or name.endswith("-shm"):
             return
@@ -152,7 +152,7 @@ class UndeclaredFiles:
 
     def _find_sqlite_files(self, is_declared: Callable[[str], bool]) -> Iterator[str]:
         for folder, folders, files in self._root.walk():
-            folders[:] = [one for one in folders if one not in NOT_THE_APPS]
+            folders[:] = [one for one in folders if one not in TOOL_FOLDERS]
             for path in (folder / file for file in files if not file.endswith(ASSETS)):
                 name = path.relative_to(self._root).as_posix()
                 if not is_declared(name) and is_sqlite_file(path):

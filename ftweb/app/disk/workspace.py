@@ -32,9 +32,9 @@ from ftweb.app.disk.undeclared import UndeclaredFiles, advise_folder, why_not_de
 from ftweb.app.disk.writes import SIDE_FILES as SIDE_FILES
 from ftweb.app.disk.writes import (
     WHOLE_FILE,
-    Kind,
     Scanner,
     Write,
+    WriteKind,
     has_content,
     is_bytecode,
     is_sqlite_file,
@@ -44,25 +44,25 @@ from ftweb.app.disk.writes import (
 
 _log = logging.getLogger(__name__)
 
-USER: Final[ContextVar[object]] = ContextVar("ftweb_disk_user", default=None)
+CALLER: Final[ContextVar[object]] = ContextVar("ftweb_disk_user", default=None)
 """For whom the code in this context works."""
 
 IMPORTING: Final[ContextVar[Workspace | None]] = ContextVar("ftweb_importing", default=None)
 
-READ_ONLY: Final = (
+READ_ONLY_ERROR: Final = (
     "%s can be changed only by a running route, handler or job: not by a WebSocket, or by a task "
     "that was left behind. To act later, call server.after()."
 )
 
-_ONLY_SQL: Final = "%s is a database, which only SQL can change."
+_ONLY_SQL_ERROR: Final = "%s is a database, which only SQL can change."
 
-_IN_THE_LOG: Final = (
+_PENDING_WRITES_ERROR: Final = (
     "A library has left its writes to %s in a file beside it, which the next host would not have. "
     "Open the database with sqlite3.connect() or apsw, or have the library run this line, and "
     "commit before the request ends: PRAGMA journal_mode=MEMORY"
 )
 
-_ORPHANED: Final = (
+_ORPHANED_ERROR: Final = (
     "The app writes to %s through a handle from an earlier request, but the file was replaced "
     "after a request was undone or the host changed. Open the file in the request that writes "
     "to it."
@@ -72,7 +72,7 @@ _LOGGERS: Final = ("logging", "loguru")
 
 _TEMPFILE_EVENTS: Final = ("tempfile.mkstemp", "tempfile.mkdtemp")
 
-_PATHS: Final = {
+_PATH_ARGUMENTS: Final = {
     **dict.fromkeys(_TEMPFILE_EVENTS, (0,)),
     **dict.fromkeys(("open", "os.mkdir", "os.remove", "os.rmdir"), (0,)),
     **dict.fromkeys(("os.truncate", "os.utime", "shutil.rmtree"), (0,)),
@@ -82,20 +82,20 @@ _PATHS: Final = {
 }
 """Audit events, and which of their arguments are paths that change."""
 
-_WRITING: Final = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
+_WRITE_FLAGS: Final = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 
-_all: Final[WeakValueDictionary[str, Workspace]] = WeakValueDictionary()
+_workspaces: Final[WeakValueDictionary[str, Workspace]] = WeakValueDictionary()
 
 
-class Connection(Protocol):
+class ManagedConnection(Protocol):
     """See :mod:`ftweb.app.disk.connections`."""
 
     @property
     def in_transaction(self) -> bool: ...
     def commit(self) -> None: ...
     def ftweb_is_writing(self) -> bool: ...
-    def ftweb_pause(self) -> None: ...
-    def ftweb_end(self) -> None: ...
+    def ftweb_read_ahead(self) -> None: ...
+    def ftweb_end_transaction(self) -> None: ...
 
 
 class Workspace:
@@ -103,7 +103,7 @@ class Workspace:
 
     Attributes:
         databases, folders: the declared names. A folder's ends in ``/``.
-        whole_files: the paths in ``part-of-app.txt``, whose content every tab has.
+        listed_paths: the paths in ``part-of-app.txt``, whose content every tab has.
         importing: the app's import, or its start-up on the laptop, is running.
         laid: the saved files of the folders, as the import has found them.
         shown: the bytes that the files have, but for the user's changes. None without a host.
@@ -118,12 +118,12 @@ class Workspace:
         self.databases: list[str] = []
         self.folders: list[str] = []
         self.importing = True
-        self.whole_files: list[str] = []
-        self.shown: Disk | None = None
-        self.laid = Disk()
-        self.user: object = None
-        self.uses = 0
-        self.connections: WeakValueDictionary[int, Connection] = WeakValueDictionary()
+        self.listed_paths: list[str] = []
+        self.baseline: Disk | None = None
+        self.restored = Disk()
+        self.owner: object = None
+        self.use_count = 0
+        self.connections: WeakValueDictionary[int, ManagedConnection] = WeakValueDictionary()
         self.take_writes: Callable[[], Iterable[Write]] | None = None
         self.undeclared = UndeclaredFiles(self.root)
         self._scanner = Scanner(self.root)
@@ -137,10 +137,10 @@ class Workspace:
         self._announced: set[str] = set()
         """The paths in the folders that Python has said it would change."""
         self._loss = ""
-        self._count = 1 << 24
-        self._is_own = self._has_warned = False
+        self._change_counter = 1 << 24
+        self._is_audit_suspended = self._has_warned = False
         self.prefix = os.path.normcase(f"{self.root}{os.sep}")
-        _all[self.prefix] = self
+        _workspaces[self.prefix] = self
 
     def declare(self, path: str | os.PathLike[str], *, folder: bool) -> str:
         """Keep a database or a folder, and return its name.
@@ -149,26 +149,26 @@ class Workspace:
             ValueError: it cannot be kept.
         """
         text = os.fsdecode(path)
-        whole = (self.root / text).resolve()
-        name = whole.relative_to(self.root).as_posix() if self.root in whole.parents else ""
+        absolute = (self.root / text).resolve()
+        name = absolute.relative_to(self.root).as_posix() if self.root in absolute.parents else ""
         why = why_not_declarable(name)
-        if not why and whole.exists() and whole.is_dir() != folder:
+        if not why and absolute.exists() and absolute.is_dir() != folder:
             why = "it is a file" if folder else "it is a folder"
         if why:
             raise ValueError(
                 f"{text!r} cannot be the app's {'folder' if folder else 'database'}: {why}."
             )
-        (whole if folder else whole.parent).mkdir(parents=True, exist_ok=True)
+        (absolute if folder else absolute.parent).mkdir(parents=True, exist_ok=True)
         names, name = (self.folders, f"{name}/") if folder else (self.databases, name)
         if name not in names:
             names.append(name)
         return name
 
     @property
-    def keeps_files(self) -> bool:
+    def has_declared_files(self) -> bool:
         return bool(self.databases or self.folders)
 
-    def keeps(self, name: str) -> bool:
+    def is_declared(self, name: str) -> bool:
         return name in self.databases or self._is_in_folder(name)
 
     def _is_in_folder(self, name: str) -> bool:
@@ -183,7 +183,7 @@ class Workspace:
     def _is_stored_by_app(self, name: str) -> bool:
         """Whether the app itself has put this file into a folder, whatever its name suggests."""
         return self._is_in_folder(name) and (
-            self.shown is None or name in self.shown.files or name in self._announced
+            self.baseline is None or name in self.baseline.files or name in self._announced
         )
 
     def _is_sqlites_own(self, name: str) -> bool:
@@ -191,69 +191,69 @@ class Workspace:
 
     @property
     def may_write(self) -> bool:
-        return self.importing or (self.user is not None and USER.get() is self.user)
+        return self.importing or (self.owner is not None and CALLER.get() is self.owner)
 
-    def why_closed(self, name: str) -> str:
+    def why_unreadable(self, name: str) -> str:
         """Why the caller may not even read a declared file now; empty if it may."""
-        self.uses += 1
+        self.use_count += 1
         if self.may_write:
             return ""
-        if self.shown is None:
+        if self.baseline is None:
             return f"{name} can be used only by the host, or while the app is imported."
-        return "" if self.user is None else f"{name} is locked: a request is using it."
+        return "" if self.owner is None else f"{name} is locked: a request is using it."
 
     # --- what the app does --------------------------------------------------------------------
 
-    def note(self, event: str, name: str, *, writes: bool) -> None:
+    def check_access(self, event: str, name: str, *, writes: bool) -> None:
         """The app is about to use a path.
 
         Raises:
             PermissionError: it may not.
         """
-        if self._is_own:
+        if self._is_audit_suspended:
             return
         if self.importing:
             if writes and event == "open" and not is_bytecode(name):
                 self.undeclared.opened_at_start.add(name)
             return
-        self._bring_back_written()
+        self._unpark_written_files()
         if self._is_in_folder(name):
-            if why := self.why_closed(name):
+            if why := self.why_unreadable(name):
                 raise PermissionError(why)
             if writes and not self.may_write:
-                raise PermissionError(READ_ONLY % name)
+                raise PermissionError(READ_ONLY_ERROR % name)
             if event in ("os.link", "os.symlink"):
                 raise PermissionError(f"{name} would be a link, and only files can be kept.")
             if writes:
                 self._touched.add(name)
                 self._announced.add(name)
-        elif event in _TEMPFILE_EVENTS and self.keeps_files:
+        elif event in _TEMPFILE_EVENTS and self.has_declared_files:
             self.undeclared.temporary.add(name)
         elif writes and event != "os.mkdir" and not is_bytecode(name):
             self._check_undeclared(name)
 
     def _check_undeclared(self, name: str) -> None:
         if name in self.databases:
-            raise PermissionError(_ONLY_SQL % name)
-        if not self.keeps_files:
+            raise PermissionError(_ONLY_SQL_ERROR % name)
+        if not self.has_declared_files:
             self.warn_once(advise_folder(self.root, name))
             return
-        if self.shown is not None:
-            self._collect()  # a library may have just made the file
+        if self.baseline is not None:
+            self._collect_writes()  # a library may have just made the file
         if not self.undeclared.may_change(name):
             raise PermissionError(advise_folder(self.root, name))
 
     def prepare_to_create(self, name: str) -> None:
         """The app is about to open a file, and to make it if it is missing. Handles from an undone
         request must then share that file."""
-        if self.may_write and not self._is_own:
-            with self._own_work():
-                self._parked.bring_back(name)
+        if self.may_write and not self._is_audit_suspended:
+            with self._suspend_audit():
+                self._parked.unpark(name)
 
-    def _bring_back_written(self) -> None:
-        with self._own_work():
-            for name in self._parked.bring_back_written():
-                self._loss = _ORPHANED % name
+    def _unpark_written_files(self) -> None:
+        with self._suspend_audit():
+            for name in self._parked.unpark_written():
+                self._loss = _ORPHANED_ERROR % name
 
     def warn_once(self, text: str) -> None:
         """Warn an app that declares nothing. Those for ftweb 1.1 may rely on scratch files."""
@@ -265,36 +265,36 @@ class Workspace:
         """Roll back what the app has not committed, as closing its connections would."""
         if self.connections:
             for connection in list(self.connections.values()):
-                connection.ftweb_end()
+                connection.ftweb_end_transaction()
             self.connections.clear()
 
     # --- from the files to the bytes ----------------------------------------------------------
 
     def is_changed(self) -> bool:
-        """Whether the files may differ from :attr:`shown`, or there is a loss."""
-        self._collect()
+        """Whether the files may differ from :attr:`baseline`, or there is a loss."""
+        self._collect_writes()
         return bool(self._spans or (self._touched and self._find_changes()) or self.describe_loss())
 
-    def _collect(self) -> None:
+    def _collect_writes(self) -> None:
         """Sort the file system's reports by the kind of file."""
-        self._bring_back_written()
-        with self._own_work():
+        self._unpark_written_files()
+        with self._suspend_audit():
             if self.take_writes is not None:
-                self._sort_writes(self.take_writes())
+                self._record_writes(self.take_writes())
             else:
                 watched = [*self.folders, *self.undeclared.opened_at_start]
-                self._sort_writes(self._scanner.scan(self.databases, watched))
+                self._record_writes(self._scanner.scan(self.databases, watched))
 
-    def _sort_writes(self, writes: Iterable[Write]) -> None:
+    def _record_writes(self, writes: Iterable[Write]) -> None:
         for kind, name, start, end in writes:
             if kind == "orphan":  # otherwise the app has removed the file, and means it as scratch
                 if name in self._replaced:
-                    self._loss = _ORPHANED % name
+                    self._loss = _ORPHANED_ERROR % name
             elif name in self.databases:
                 if kind == "write":
                     span = start - start % BLOCK, end + -end % BLOCK
                 else:
-                    span, self._loss = WHOLE_FILE, _ONLY_SQL % name
+                    span, self._loss = WHOLE_FILE, _ONLY_SQL_ERROR % name
                 self._spans.setdefault(name, set()).add(span)
             elif (database := strip_side_suffix(name)) in self.databases:
                 if kind == "write" and not name.endswith("-shm"):
@@ -304,7 +304,7 @@ class Workspace:
             else:
                 self.undeclared.record(kind, name)
 
-    def _record_in_folder(self, kind: Kind, name: str) -> None:
+    def _record_in_folder(self, kind: WriteKind, name: str) -> None:
         if not self._is_sqlites_own(name):
             self._touched.add(name)
         if kind == "write" and not name.endswith("-shm") and self._is_beside_sqlite_file(name):
@@ -315,11 +315,13 @@ class Workspace:
         """Name a write that cannot be replicated, and the remedy. Empty if there is none."""
         if self._loss:
             return self._loss
-        with self._own_work():
+        with self._suspend_audit():
             for name in self._journaled:
-                is_whole = any(self._is_stored_by_app(name + side) for side in ("-wal", "-journal"))
-                if not is_whole and self._has_pending_writes(name):
-                    return _IN_THE_LOG % name
+                is_replicated = any(
+                    self._is_stored_by_app(name + side) for side in ("-wal", "-journal")
+                )
+                if not is_replicated and self._has_pending_writes(name):
+                    return _PENDING_WRITES_ERROR % name
             return self.undeclared.describe_loss()
 
     def _has_pending_writes(self, database: str) -> bool:
@@ -328,49 +330,51 @@ class Workspace:
             return True
         journal = f"{database}-journal"
         # With journal_mode=PERSIST the file stays, and a commit fills its header with zeros.
-        with self._own_work():
-            return has_content(self.root / journal) and any(self._header(journal)[:28])
+        with self._suspend_audit():
+            return has_content(self.root / journal) and any(self._read_header(journal)[:28])
 
-    def _settle(self, database: str) -> None:
+    def _reset_connections(self, database: str) -> None:
         """Deal with connections that ftweb has not made as with its own."""
         from ftweb.app.disk import raw_connections  # late: it imports sqlite3
 
-        with self._own_work():
-            raw_connections.settle(self.root / database)
-        self._collect()
+        with self._suspend_audit():
+            raw_connections.reset_connections(self.root / database)
+        self._collect_writes()
 
-    def finish(self) -> dict[str, Change]:
-        """End all transactions, and return how the files differ from :attr:`shown`."""
+    def collect_changes(self) -> dict[str, Change]:
+        """End all transactions, and return how the files differ from :attr:`baseline`."""
         self.end_transactions()
-        self._collect()
+        self._collect_writes()
         for name in sorted(filter(self._has_pending_writes, self._journaled)):
-            self._settle(name)
+            self._reset_connections(name)
         return self._find_changes()
 
     def undo_unowned_writes(self) -> str:
         """Undo what was written while there was no user. Returns the error for it, if any."""
-        self._collect()
+        self._collect_writes()
         names = [*self._spans, *filter(self._has_pending_writes, self._journaled)]
         if self._touched - self.undeclared.logs:
             names += (name for name in self._find_changes() if name not in self.undeclared.logs)
-        if why := READ_ONLY % names[0] if names else self.describe_loss():
+        if why := READ_ONLY_ERROR % names[0] if names else self.describe_loss():
             self.revert()
         return why
 
     def _find_changes(self) -> dict[str, Change]:
-        assert self.shown is not None
-        old, found = self.shown, {}
-        with self._own_work():
+        assert self.baseline is not None
+        old, found = self.baseline, {}
+        with self._suspend_audit():
             for name, spans in self._spans.items():
                 with suppress(FileNotFoundError):  # that is a loss
-                    found[name] = self._compare(name, spans, old.read(name))
-            for name in self._names_at(self._touched):
-                data, modified = self._read(name)
+                    found[name] = self._compare_database(name, spans, old.read(name))
+            for name in self._list_names_under(self._touched):
+                data, modified = self._read_file(name)
                 blocks = image.changed_blocks(old.read(name), data or b"")
                 found[name] = Change(None if data is None else len(data), modified, blocks)
-        return {name: one for name, one in found.items() if _differs(one, old.files.get(name))}
+        return {name: one for name, one in found.items() if _changes_file(one, old.files.get(name))}
 
-    def _compare(self, name: str, spans: set[tuple[int, int]], old: bytes | bytearray) -> Change:
+    def _compare_database(
+        self, name: str, spans: set[tuple[int, int]], old: bytes | bytearray
+    ) -> Change:
         blocks: dict[int, bytes] = {}
         with open(f"{self.root}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 (it is quicker)
             size = file.seek(0, os.SEEK_END)
@@ -382,9 +386,9 @@ class Workspace:
                 )
         return Change(size, 0, dict(sorted(blocks.items())))
 
-    def _names_at(self, tops: Iterable[str]) -> list[str]:
+    def _list_names_under(self, tops: Iterable[str]) -> list[str]:
         """The files and folders that are or were at these paths, or below."""
-        known = self.shown.files if self.shown else {}
+        known = self.baseline.files if self.baseline else {}
         names: set[str] = set()
         for top in (one.removesuffix("/") for one in tops):
             names |= {top, f"{top}/"}
@@ -397,7 +401,7 @@ class Workspace:
             one for one in names if self._is_in_folder(one) and not self._is_sqlites_own(one)
         )
 
-    def _read(self, name: str) -> tuple[bytes | None, int]:
+    def _read_file(self, name: str) -> tuple[bytes | None, int]:
         path = self.root / name
         try:
             if name.endswith("/"):
@@ -411,12 +415,12 @@ class Workspace:
     def read_folders(self) -> Disk:
         """All that is in the folders."""
         disk = Disk()
-        with self._own_work():
-            for name in self._names_at(self.folders):
+        with self._suspend_audit():
+            for name in self._list_names_under(self.folders):
                 if name.endswith("-wal") and self._is_beside_sqlite_file(name):
-                    self._settle(strip_side_suffix(name))
-            for name in self._names_at(self.folders):
-                data, modified = self._read(name)
+                    self._reset_connections(strip_side_suffix(name))
+            for name in self._list_names_under(self.folders):
+                data, modified = self._read_file(name)
                 if (not data or name.endswith("-shm")) and self._is_beside_sqlite_file(name):
                     continue  # it holds no rows
                 if data is not None:
@@ -424,8 +428,8 @@ class Workspace:
         return disk
 
     def forget_changes(self) -> None:
-        """The files and :attr:`shown` agree."""
-        self._collect()
+        """The files and :attr:`baseline` agree."""
+        self._collect_writes()
         self._spans.clear()
         self._touched.clear()
         self._journaled.clear()
@@ -435,17 +439,17 @@ class Workspace:
 
     def accept_undeclared_files(self) -> None:
         """Leave them as they are now: every host's start-up makes them again."""
-        self._collect()
-        with self._own_work():
-            self.undeclared.accept_files(self.keeps)
+        self._collect_writes()
+        with self._suspend_audit():
+            self.undeclared.accept_files(self.is_declared)
 
     # --- from the bytes to the files ----------------------------------------------------------
 
-    def show(self, disk: Disk) -> None:
+    def check_out(self, disk: Disk) -> None:
         """Give the files this content."""
         self.end_transactions()
         self.accept_undeclared_files()
-        self.shown = disk
+        self.baseline = disk
         self._spans = {name: {WHOLE_FILE} for name in self.databases}
         self._journaled = set(self.databases)
         self._touched = set(self.folders)
@@ -454,50 +458,50 @@ class Workspace:
     def revert(self) -> None:
         """Undo all changes to the files."""
         self.end_transactions()
-        self._collect()
-        if self.shown is None:
+        self._collect_writes()
+        if self.baseline is None:
             return
         is_changed = self._spans or self._touched or self._journaled
         if not (is_changed or self.describe_loss() or self.undeclared.list_new_files()):
             self.undeclared.forget_changes()
             return
-        with self._own_work():
+        with self._suspend_audit():
             for name in sorted({*self._journaled, *self._spans}):
                 self._discard_side_files(name)
             for name in self.undeclared.list_changed_databases():
-                self._settle(name)
+                self._reset_connections(name)
                 self._discard_side_files(name)
             self._remove_new_files(self.undeclared.list_new_files())
             self.undeclared.restore_changed_files()
             for name, spans in self._spans.items():
-                self._rewrite(name, spans, self.shown.read(name))
-            self._restore_folders(self.shown)
+                self._rewrite_database(name, spans, self.baseline.read(name))
+            self._restore_folders(self.baseline)
         self.forget_changes()
 
-    def _restore_folders(self, shown: Disk) -> None:
+    def _restore_folders(self, baseline: Disk) -> None:
         def is_intact(name: str) -> bool:
-            data, modified = self._read(name)
-            file = shown.files.get(name)
+            data, modified = self._read_file(name)
+            file = baseline.files.get(name)
             return (
                 data is None
                 if file is None
                 else (data, modified) == (bytes(file.data), file.modified)
             )
 
-        for name in self._names_at(self._touched):
+        for name in self._list_names_under(self._touched):
             has_log = has_content(self.root / f"{name}-wal")
             if is_sqlite_file(self.root / name) and (has_log or not is_intact(name)):
-                self._settle(name)
+                self._reset_connections(name)
                 self._discard_side_files(name)
-        names = [name for name in self._names_at(self._touched) if not is_intact(name)]
-        new = [name for name in names if name not in shown.files]
+        names = [name for name in self._list_names_under(self._touched) if not is_intact(name)]
+        new = [name for name in names if name not in baseline.files]
         self._remove_new_files([name for name in new if not name.endswith("/")])
         for name in new:
             if name.endswith("/"):
                 shutil.rmtree(self.root / name, ignore_errors=True)
         for name in names:
-            if name in shown.files:
-                self._restore_file(name, shown.files[name])
+            if name in baseline.files:
+                self._restore_file(name, baseline.files[name])
 
     def _remove_new_files(self, names: list[str]) -> None:
         from ftweb.app.disk import raw_connections  # late: it imports sqlite3
@@ -510,32 +514,34 @@ class Workspace:
         self._parked.remove([*names, *filter(self._is_sqlites_own, sides)])
 
     def _restore_file(self, name: str, file: image.File) -> None:
-        self._parked.bring_back(name)
+        self._parked.unpark(name)
         path = self.root / name
         if not path.exists():
             self._replaced.add(name)
         elif self._is_sqlites_own(f"{name}-wal") and os.path.exists(f"{path}-wal") and file.data:  # noqa: PTH110 (it never raises)
             data = bytearray(file.data)  # connections that use the log lock all others out
-            data[image.FORMAT_VERSIONS] = self._header(name)[image.FORMAT_VERSIONS] or b"\1\1"
+            data[image.FORMAT_VERSIONS] = self._read_header(name)[image.FORMAT_VERSIONS] or b"\1\1"
             file = image.File(data, file.modified)
         write_file(self.root, name, file)
 
     def _discard_side_files(self, database: str) -> None:
         """Leave nothing beside a database that SQLite would lay over its restored bytes."""
         if self._has_pending_writes(database) or (self.root / f"{database}-wal").exists():
-            self._settle(database)
+            self._reset_connections(database)
         if self._has_pending_writes(database):  # they are from another copy of SQLite
             for side in ("-wal", "-journal"):
                 with suppress(OSError):
                     os.truncate(self.root / f"{database}{side}", 0)
             # The log's index still lists the rows, so other connections must stay out of it.
             with suppress(OSError), (self.root / database).open("r+b") as file:
-                file.write(image.with_counters(self._header(database), self._count))
+                file.write(image.with_counters(self._read_header(database), self._change_counter))
 
-    def _rewrite(self, name: str, spans: set[tuple[int, int]], data: bytes | bytearray) -> None:
-        header = self._header(name)
+    def _rewrite_database(
+        self, name: str, spans: set[tuple[int, int]], data: bytes | bytearray
+    ) -> None:
+        header = self._read_header(name)
         seen = (int.from_bytes(header[offset : offset + 4]) for offset in image.COUNTERS)
-        self._count = (max(self._count, *seen) + 1) % 2**31
+        self._change_counter = (max(self._change_counter, *seen) + 1) % 2**31
         (self.root / name).touch()
         with (self.root / name).open("r+b") as file, memoryview(data) as view:
             size = file.seek(0, os.SEEK_END)
@@ -544,14 +550,14 @@ class Workspace:
                 file.seek(start)
                 file.write(view[start:end])
             file.seek(0)
-            file.write(image.with_counters(data[: image.HEADER_BYTES], self._count))
+            file.write(image.with_counters(data[: image.HEADER_BYTES], self._change_counter))
             if header and (self.root / f"{name}-wal").exists():
                 file.seek(
                     image.FORMAT_VERSIONS.start
                 )  # connections that use it lock all others out
                 file.write(header[image.FORMAT_VERSIONS])
 
-    def _header(self, name: str) -> bytes:
+    def _read_header(self, name: str) -> bytes:
         try:
             with (self.root / name).open("rb", buffering=0) as file:
                 return file.read(image.HEADER_BYTES)
@@ -559,15 +565,15 @@ class Workspace:
             return b""
 
     @contextmanager
-    def _own_work(self) -> Iterator[None]:
-        was_own, self._is_own = self._is_own, True
+    def _suspend_audit(self) -> Iterator[None]:
+        was_suspended, self._is_audit_suspended = self._is_audit_suspended, True
         try:
             yield
         finally:
-            self._is_own = was_own
+            self._is_audit_suspended = was_suspended
 
 
-def _differs(change: Change, old: image.File | None) -> bool:
+def _changes_file(change: Change, old: image.File | None) -> bool:
     if old is None:
         return change.size is not None
     return bool(change.blocks) or (change.size, change.modified) != (len(old.data), old.modified)
@@ -586,12 +592,12 @@ def write_file(root: Path, name: str, file: image.File) -> None:
 def locate(path: Any) -> tuple[Workspace, str] | None:
     """The workspace that a path is in, and its name there."""
     try:
-        whole = os.path.abspath(os.fsdecode(path))  # noqa: PTH100 (resolve() would ask the disk)
+        absolute = os.path.abspath(os.fsdecode(path))  # noqa: PTH100 (resolve() would ask the disk)
     except (TypeError, OSError):  # a file descriptor, or no working directory
         return None
-    for reference in _all.valuerefs():  # a copy, since any thread may get here
-        if (workspace := reference()) and os.path.normcase(whole).startswith(workspace.prefix):
-            return workspace, whole[len(workspace.prefix) :].replace(os.sep, "/")
+    for reference in _workspaces.valuerefs():  # a copy, since any thread may get here
+        if (workspace := reference()) and os.path.normcase(absolute).startswith(workspace.prefix):
+            return workspace, absolute[len(workspace.prefix) :].replace(os.sep, "/")
     return None
 
 
@@ -604,12 +610,12 @@ def watch_files() -> None:
 def _audit(event: str, arguments: tuple[Any, ...]) -> None:
     if event == "sqlite3.connect" and (found := locate(arguments[0])) is not None:
         found[0].prepare_to_create(found[1])
-    if event not in _PATHS or not _all:
+    if event not in _PATH_ARGUMENTS or not _workspaces:
         return
     if event in ("os.remove", "os.rmdir") and arguments[1] != -1:
         return  # relative to an open folder, as within rmtree, which has an event of its own
-    writes = event != "open" or bool(arguments[2] & _WRITING)
-    for place in _PATHS[event]:
+    writes = event != "open" or bool(arguments[2] & _WRITE_FLAGS)
+    for place in _PATH_ARGUMENTS[event]:
         if (found := locate(arguments[place])) is None:
             continue
         workspace, name = found
@@ -617,6 +623,6 @@ def _audit(event: str, arguments: tuple[Any, ...]) -> None:
             workspace.undeclared.logs.add(name)
         # NamedTemporaryFile first names its folder.
         if not (event == "open" and writes and os.path.isdir(arguments[0])):  # noqa: PTH112
-            workspace.note(event, name, writes=writes)
+            workspace.check_access(event, name, writes=writes)
         if event == "open" and arguments[2] & (os.O_CREAT | os.O_EXCL) == os.O_CREAT:
             workspace.prepare_to_create(name)

@@ -14,10 +14,10 @@ from typing import Final, Literal
 
 from ftweb.app.disk.image import FORMAT_VERSIONS, HEADER_BYTES, MAGIC
 
-type Kind = Literal["create", "write", "remove", "orphan"]
+type WriteKind = Literal["create", "write", "remove", "orphan"]
 """A rename is a removal and a creation. ``orphan`` is a write to an open file that was removed."""
 
-type Write = tuple[Kind, str, int, int]
+type Write = tuple[WriteKind, str, int, int]
 """Its kind, the path from the app's directory, and the start and end of the bytes written."""
 
 WHOLE_FILE: Final = (0, sys.maxsize)
@@ -25,7 +25,7 @@ WHOLE_FILE: Final = (0, sys.maxsize)
 SIDE_FILES: Final = ("-journal", "-wal", "-shm")
 """SQLite adds these to a database's name, for the files that it keeps beside it."""
 
-NOT_THE_APPS: Final = ("__pycache__", "node_modules", "site-packages")
+TOOL_FOLDERS: Final = ("__pycache__", "node_modules", "site-packages")
 """Folders that tools fill."""
 
 ASSETS: Final = (
@@ -57,7 +57,7 @@ class Scanner:
                 for entry in entries:
                     new[name := prefix + entry.name] = None
                     if entry.is_dir(follow_symlinks=False):
-                        if entry.name not in NOT_THE_APPS:
+                        if entry.name not in TOOL_FOLDERS:
                             pending.append(f"{name}/")
                     elif not name.endswith(ASSETS) or name.startswith(prefixes):
                         with suppress(OSError):

@@ -13,7 +13,7 @@ from typing import Any, Final
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.server import NOT_ASYNC, Server
 from ftweb.app.api.transaction import CURRENT, Transaction
-from ftweb.app.disk.workspace import USER
+from ftweb.app.disk.workspace import CALLER
 from ftweb.errors import FtwebError, Refusal
 from ftweb.limits import ID_CHARS
 from ftweb.protocol.frames import Failure
@@ -68,7 +68,7 @@ async def call(
         CallError: it has refused, failed or taken too long.
     """
     token = CURRENT.set((server, transaction))
-    user = transaction.disk and USER.set(transaction)
+    user = transaction.disk and CALLER.set(transaction)
     started = time.monotonic()
     try:
         with working_in(server.directory):
@@ -103,7 +103,7 @@ async def call(
     finally:
         CURRENT.reset(token)
         if user:
-            USER.reset(user)
+            CALLER.reset(user)
         took = time.monotonic() - started
         if took > seconds:
             _log.warning("%s took %.1f s; others wait meanwhile.", name, took)

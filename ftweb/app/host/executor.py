@@ -177,7 +177,7 @@ class Executor:
     async def _call(
         self, watched: Forward, transaction: Transaction, name: str, function: Callable[[], Any]
     ) -> Any:
-        if self.disk is not None and self.disk.user not in (None, transaction):
+        if self.disk is not None and self.disk.owner not in (None, transaction):
             # A route has the files, and reports its own steps to the watchdog.
             return await call(self.server, transaction, name, function, self._seconds)
         if self.disk is not None and transaction.disk is None:

@@ -203,7 +203,7 @@ class Stamper:
         if self._machine.lineage.provisional:
             stamp = replace(stamp, footprint=replace(first, parent=self.ancestry.latest))
         head.disk.apply(head.disk.decode(writes))
-        head.workspace.show(head.disk)
+        head.workspace.check_out(head.disk)
         return writes, stamp
 
     @property
