@@ -1,4 +1,4 @@
-"""Gives apsw's connections the rules of :mod:`ftweb.app.disk.connections`.
+"""Makes apsw's connections follow the same rules as sqlite3's (:mod:`ftweb.app.disk.connections`).
 
 FastHTML uses apsw, which has a SQLite of its own and asks for a write-ahead log. A connection's
 cursors do the work, since ``Connection.execute`` and ``Connection.pragma`` go through them.
@@ -28,7 +28,7 @@ _REAL_CURSOR: Final[Any] = apsw.Cursor
 
 
 def install() -> None:
-    """Adopt each new connection to a file in an app's directory, before other hooks see it."""
+    """Take control of each new connection to an app's file, before other hooks see it."""
     if _adopt not in apsw.connection_hooks:
         apsw.connection_hooks.insert(0, _adopt)
 
@@ -43,7 +43,11 @@ def _adopt(connection: Any) -> None:
 
 
 class ConnectionGuard:
-    """A connection's cursor factory, which stands for it in the workspace."""
+    """Applies a workspace's rules to one apsw connection.
+
+    It is the connection's cursor factory, and the
+    :class:`~ftweb.app.disk.workspace.ManagedConnection` that stands for it in the workspace.
+    """
 
     def __init__(self, connection: Any, workspace: Workspace, name: str) -> None:
         self._connection = weakref.ref(connection)  # or it would not close when it is dropped
@@ -57,7 +61,7 @@ class ConnectionGuard:
         return cursor
 
     def begin_statement(self, cursor: ApswCursor) -> str:
-        """Return why the statement must not write, if so.
+        """Prepare for a statement. Return why it must not write; empty if it may.
 
         Raises:
             apsw.BusyError: it may not even read.
@@ -124,13 +128,14 @@ class ConnectionGuard:
 
 
 class ApswCursor(_REAL_CURSOR):  # type: ignore[misc]
-    """Reads its rows ahead when its request waits or ends, and so gives up its lock."""
+    """A cursor that can read its rows ahead when its request waits or ends, to give up its lock."""
 
     guard: ConnectionGuard
     _buffered_rows: Iterator[Any] | None = None
     _description: Any = ()
 
     def read_ahead(self) -> None:
+        """Buffer the remaining rows. An error is raised only when the app reads that far."""
         rows: list[Any] = []
         try:
             with suppress(apsw.ExecutionCompleteError):

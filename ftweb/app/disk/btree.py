@@ -37,10 +37,10 @@ class Real(bytes):
 
 
 class DatabaseFile:
-    """A database's bytes, with a change laid over them if one is given.
+    """Reads the pages of a database, as they are or as they would be after a change.
 
     Attributes:
-        overflow_pages: those that :meth:`read_records` has visited.
+        overflow_pages: the overflow pages that :meth:`read_records` has visited.
     """
 
     def __init__(self, data: bytes | bytearray, change: Change | None = None) -> None:
@@ -80,6 +80,7 @@ class DatabaseFile:
         return pages
 
     def list_free_pages(self) -> set[int]:
+        """Return the pages of the freelist, which hold no data."""
         pages: set[int] = set()
         trunk = int.from_bytes(self._header[32:36])
         while trunk and trunk not in pages:
@@ -125,6 +126,7 @@ class DatabaseFile:
         raise ValueError("a b-tree has a cycle")
 
     def _read_payload(self, page: bytes, offset: int, length: int, *, has_rowid: bool) -> bytes:
+        """Return a cell's payload, including the part of it that is on overflow pages."""
         usable = self._usable_size
         max_local = usable - 35 if has_rowid else (usable - 12) * 64 // 255 - 23
         if length <= max_local:
@@ -164,6 +166,7 @@ class DatabaseFile:
 
 
 def _locate_cells(page: bytes, start: int) -> list[int]:
+    """Return the offsets of a page's cells. ``start`` is that of the page's header."""
     first = start + (12 if page[start] in _INTERIOR else 8)
     count = int.from_bytes(page[start + 3 : start + 5])
     return [page[offset] << 8 | page[offset + 1] for offset in range(first, first + 2 * count, 2)]
@@ -175,7 +178,7 @@ def _read_rowid(page: bytes, offset: int) -> tuple[int, int]:
 
 
 def _read_varint(data: bytes, offset: int) -> tuple[int, int]:
-    """Return the number, and the place behind it."""
+    """Return the variable-length integer at an offset, and the offset after it."""
     number = 0
     for at in range(offset, offset + 8):
         number = number << 7 | data[at] & 0x7F

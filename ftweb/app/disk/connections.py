@@ -1,11 +1,13 @@
-"""What ``sqlite3.connect`` returns for a file in an app's directory.
+"""Replaces ``sqlite3.connect``, so that connections to an app's files follow a workspace's rules.
 
-- The journal is in memory, and nobody waits for a lock: the log makes the data last, and a tab has
-  no other thread that could release one. Pragmas that would change this only report it.
-- A transaction that is left open ends with its request.
-- A cursor with unread rows holds a lock. So they are read into memory before anybody else runs.
-- A connection is read-only, unless its caller is the workspace's user.
-- In an app that declares no database or folder, it writes freely, and the app is warned.
+- The journal is in memory, since it is the replicated log that makes the data last. Nobody waits
+  for a lock, since a tab has no other thread that could release one. Pragmas that would change
+  these settings only report them.
+- A transaction that the app leaves open is rolled back when its request ends.
+- A cursor with unread rows holds a lock. So its rows are read into memory before another request
+  runs.
+- A connection is read-only unless its caller is the workspace's owner.
+- In an app that declares no database or folder, a connection writes freely, and the app is warned.
 """
 
 from __future__ import annotations
@@ -50,11 +52,12 @@ _OR_LIST_IT: Final = f"\nIf the app only reads it, list it in {PART_OF_APP} inst
 
 
 def install() -> None:
-    """Replace ``sqlite3.connect``. For all other files it does what it did."""
+    """Replace ``sqlite3.connect``. It behaves as before for files outside an app's directory."""
     sqlite3.connect = sqlite3.dbapi2.connect = connect
 
 
 def connect(database: Any, *more: Any, **options: Any) -> Any:
+    """Open a database as ``sqlite3.connect`` does, and manage it if it is in a workspace."""
     arguments = dict(zip(_PARAMETERS, more, strict=False)) | options
     if (found := locate(_path_of(database))) is None:
         return _REAL_CONNECT(database, *more, **options)
@@ -70,6 +73,7 @@ def connect(database: Any, *more: Any, **options: Any) -> Any:
 
 
 def _path_of(database: Any) -> str | None:
+    """Return the file that a path or a ``file:`` URI names. None for a database in memory."""
     path = os.fsdecode(database)
     if path.startswith("file:"):
         parts = urlsplit(path)
@@ -80,7 +84,7 @@ def _path_of(database: Any) -> str | None:
 
 @cache
 def _mix_classes(app_class: Any, our_class: type) -> Any:
-    """A subclass of the app's class, whose calls to ``super()`` reach ours."""
+    """Return a subclass of the app's class, whose calls to ``super()`` reach our class."""
     if not isinstance(app_class, type):
         raise TypeError(f"For a replicated database, factory must be a class, not {app_class!r}.")
     if issubclass(app_class, our_class):
@@ -105,12 +109,19 @@ def disarm_pragmas(sql: Any) -> Any:
 
 
 class Connection(sqlite3.Connection):
-    """Its additions have a prefix, since it is mixed with the app's own class."""
+    """A connection that asks its workspace before each statement.
+
+    It may be mixed with a class of the app's, so the methods that it adds have the prefix
+    ``ftweb_``. It has the name of sqlite3's class, since apps see that name in errors and reprs.
+    :class:`ftweb.app.disk.workspace.ManagedConnection` describes the methods that a workspace
+    calls.
+    """
 
     __workspace: Workspace | None = None
     __attached: tuple[str, ...] = ()
 
     def ftweb_register(self, workspace: Workspace, name: str) -> None:
+        """Tie a new connection to its workspace and its file, and apply ftweb's settings."""
         self.__workspace, self.__name = workspace, name
         self.__cursors: WeakSet[Cursor] = WeakSet()
         self.__blobs: WeakSet[sqlite3.Blob] = WeakSet()
@@ -120,7 +131,11 @@ class Connection(sqlite3.Connection):
             sqlite3.Cursor(self).executescript(OUR_PRAGMAS)
 
     def ftweb_begin_statement(self, cursor: Cursor | None) -> str:
-        """Call this before each statement. Returns why it must not write, if so."""
+        """Prepare for a statement. Return why it must not write; empty if it may.
+
+        Raises:
+            sqlite3.OperationalError: it may not even read.
+        """
         if (workspace := self.__workspace) is None:  # the app's __init__ is running
             return ""
         if not (workspace.importing or workspace.has_declared_files):  # all its files are scratch
@@ -152,7 +167,7 @@ class Connection(sqlite3.Connection):
         return refusal
 
     def ftweb_warn_if_lost(self) -> None:
-        """Call this after each statement, to warn an app that declares nothing of lost rows."""
+        """After a statement, warn an app that declares nothing if it has changed rows."""
         workspace = self.__workspace
         if workspace is None or workspace.has_declared_files:
             return
@@ -161,6 +176,7 @@ class Connection(sqlite3.Connection):
         self.__changes_seen = self.total_changes
 
     def ftweb_note_attached(self) -> None:
+        """Record which files of the app's directory are attached to this connection."""
         listed = sqlite3.Cursor(self).execute("PRAGMA database_list")
         self.__attached = tuple(found[1] for *_, path in listed if path and (found := locate(path)))
 
@@ -218,15 +234,18 @@ class Connection(sqlite3.Connection):
         super().close()
 
     def __del__(self) -> None:
-        """Without a ResourceWarning: a host ends without telling its app."""
+        """Close without a ResourceWarning, since a host ends without telling its app."""
         with suppress(sqlite3.ProgrammingError):
             super().close()
 
 
 class Cursor(sqlite3.Cursor):
+    """A cursor that can read its rows ahead when its request waits or ends, to give up its lock."""
+
     __buffered_rows: Iterator[Any] | None = None
 
     def ftweb_read_ahead(self) -> None:
+        """Buffer the remaining rows. An error is raised only when the app reads that far."""
         rows: list[Any] = []
         try:
             rows = sqlite3.Cursor.fetchmany(self, UNREAD_ROWS)

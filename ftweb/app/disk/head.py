@@ -1,8 +1,9 @@
-"""A host's disk: the bytes as they will be once all its commands are applied.
+"""Manages the host's own copy of the disk, and lends the real files to one request at a time.
 
-The files always have these bytes, and not the committed ones. Otherwise a route that reads and then
-writes would overwrite newer rows. What a reader sends waits for the commit instead
-(:mod:`ftweb.flyweb.route`).
+That copy is the *head*: the bytes as they will be once all the host's commands are committed and
+applied. The real files always have these bytes, and not the committed ones. Otherwise a route that
+reads and then writes would overwrite newer rows. In return, a response that was read from the files
+must wait until they are committed (:mod:`ftweb.flyweb.route`).
 """
 
 from __future__ import annotations
@@ -18,7 +19,16 @@ _log = logging.getLogger(__name__)
 
 
 class Head:
-    """Lends the files to one user at a time. Once closed, it leaves them to the next host."""
+    """The host's bytes, together with the real files that hold them.
+
+    A request calls :meth:`enter` to become the files' *owner*. It ends with :meth:`accept_changes`,
+    or with :meth:`leave`, which undoes its writes. Once the head is closed, it leaves the files to
+    the next host, and its methods have no effect on them.
+
+    Attributes:
+        workspace: the real files.
+        disk: the bytes, without the changes of the current owner.
+    """
 
     def __init__(self, workspace: Workspace, committed: Disk) -> None:
         self.workspace = workspace
@@ -30,21 +40,23 @@ class Head:
 
     @property
     def is_open(self) -> bool:
+        """Whether the files still belong to this head, and not to a later host's."""
         return self.workspace.baseline is self.disk
 
     @property
     def owner(self) -> object:
+        """The transaction, route or start-up that may write now. None if the files are free."""
         return self.workspace.owner if self.is_open else None
 
     def enter(self, owner: object) -> None:
-        """Let the code write whose :data:`~ftweb.app.disk.workspace.CALLER` is this."""
+        """Give the files to an owner: code may write if :data:`CALLER` is this object."""
         if self.is_open:
             self.workspace.end_transactions()  # of readers
             self.undo_unowned_writes()
             self.workspace.owner = owner
 
     def undo_unowned_writes(self) -> str:
-        """Undo and log what was written while nobody had the files. Returns the error, if any."""
+        """Undo and log writes made while the files had no owner. Return the error text, if any."""
         if not self.is_open or self.workspace.owner is not None:
             return ""
         if why := self.workspace.undo_unowned_writes():
@@ -52,7 +64,7 @@ class Head:
         return why
 
     def leave(self) -> None:
-        """Undo what was not kept, and free the files."""
+        """Undo the changes that were not accepted, and free the files."""
         if self.is_open:
             self.undo()
             self.workspace.owner = None
@@ -61,10 +73,11 @@ class Head:
                 waiter.set_result(None)
 
     def notify_when_free(self, waiter: asyncio.Future[None]) -> None:
-        """Complete a future when the user leaves."""
+        """Complete a future when the owner leaves."""
         self._waiting.append(waiter)
 
     def close(self) -> None:
+        """Free the files, and leave them to the next host."""
         self.leave()
         if self.is_open:
             self.workspace.baseline = None
@@ -76,8 +89,10 @@ class Head:
         return self.is_open and any(one.ftweb_is_writing() for one in connections)
 
     def must_hold_files(self, *, for_reading: bool) -> bool:
-        """Whether the user must keep the files while it waits: it has written, or with
-        ``for_reading`` has any transaction open."""
+        """Return whether the owner must hold on to the files while it waits.
+
+        It must if it has written. With ``for_reading``, any open SQL transaction counts too.
+        """
         if not self.is_open:
             return False
         for connection in list(self.workspace.connections.values()):
@@ -87,13 +102,13 @@ class Head:
         return self.workspace.is_changed()
 
     def finish(self) -> Changes:
-        """The user is done. Return what it has changed."""
+        """End the owner's SQL transactions, and return its changes. Later calls return the same."""
         if self._changes is None and self.is_open:
             self._changes = self.workspace.collect_changes()
         return self._changes or {}
 
     def check_for_loss(self) -> None:
-        """The user is done. Make sure that :meth:`finish` has all its writes.
+        """Call :meth:`finish`, and check that its result has all the owner's writes.
 
         Raises:
             FtwebError: ``not_replicated``, with the file and the remedy.
@@ -104,7 +119,7 @@ class Head:
             raise FtwebError(loss, code="not_replicated")
 
     def accept_changes(self) -> None:
-        """Make the user's changes part of the head, and free the files."""
+        """Make the owner's changes part of the head, and free the files."""
         if self.is_open:
             if changes := self.finish():
                 self.disk.apply(changes)
@@ -112,6 +127,7 @@ class Head:
         self.leave()
 
     def undo(self) -> None:
+        """Give the files the head's bytes again. The owner stays the same."""
         self._changes = None
         if self.is_open:
             self.workspace.revert()

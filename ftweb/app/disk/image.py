@@ -1,8 +1,12 @@
-"""The bytes of an app's databases and files, as every replica has them.
+"""Holds the bytes of an app's databases and files, and encodes changes to them for the log.
 
-An edit holds a file's changed blocks, deflated with the old blocks as the dictionary. What SQLite
-only moves, within a page or when it splits one, thus costs a few bytes. And zlib refuses an edit
-that was made for other bytes.
+Every replica has a :class:`Disk` in memory. Files are compared in blocks of :data:`BLOCK` bytes. A
+:class:`Change` holds the blocks of one file that differ, and an :class:`Edit` is its compressed
+form in a log entry.
+
+The new blocks are deflated with the old blocks as the dictionary. This has two effects. Data that
+SQLite only moves, within a page or when it splits one, costs just a few bytes. And zlib refuses an
+edit that was made for other bytes.
 """
 
 from __future__ import annotations
@@ -22,15 +26,16 @@ from ftweb.limits import DISK_BYTES, DISK_CHANGE_BYTES, DISK_FILES, DISK_NAME_BY
 BLOCK: Final = 1024
 
 _BLOCKS_PER_GROUP: Final = 28
-"""Blocks that are deflated together. Their old bytes must fit in deflate's window of 32 KiB."""
+"""So many blocks are deflated together. Their old bytes must fit in deflate's window of 32 KiB."""
 
 _SEGMENT_BYTES: Final = 64 * BLOCK
-"""A checksum is made from those of segments, so that a small write needs little hashing."""
+"""Files are hashed in segments of this size, so that a small write needs little hashing."""
 
 MAGIC: Final = b"SQLite format 3\0"
 HEADER_BYTES: Final = 100
 COUNTERS: Final = (24, 40, 92)
-"""Where a database's header counts changes. Connections keep their caches while these stay."""
+"""The offsets of the change counters in a database's header. A SQLite connection trusts its cache
+as long as these counters stay the same."""
 FORMAT_VERSIONS: Final = slice(18, 20)
 """Where the header says whether the database has a write-ahead log: 2 if so, else 1."""
 
@@ -39,49 +44,61 @@ _Time = Annotated[int, msgspec.Meta(ge=0, le=2**42)]
 
 
 class File(msgspec.Struct, array_like=True):
+    """The content of one database or file. A folder is a file without content."""
+
     data: bytearray
     modified: _Time = 0
     """Milliseconds since 1970; 0 for a database or a folder."""
 
 
 class Edit(msgspec.Struct, frozen=True, array_like=True):
+    """A change to one file, as the log stores it."""
+
     name: str
     size: _Size | None = None
-    """None removes the file."""
+    """The file's new size. None removes the file."""
     modified: _Time = 0
     blocks: list[_Size] = []
+    """The numbers of the changed blocks."""
     groups: list[bytes] = []
+    """The new content of those blocks, deflated in groups."""
 
 
 class Change(msgspec.Struct, frozen=True):
-    """An edit that is not compressed."""
+    """A change to one file, uncompressed."""
 
     size: int | None
+    """The file's new size. None removes the file."""
     modified: int = 0
     blocks: dict[int, bytes] = {}
+    """The new content of each changed block, by the block's number."""
 
 
 type Changes = Mapping[str, Change]
+"""The changes of one request or job, by the name of the file."""
 
 _EDITS_DECODER: Final = msgspec.msgpack.Decoder(list[Edit])
 
 
 class _SavedDisk(msgspec.Struct):
+    """A disk as a snapshot stores it."""
+
     files: dict[str, File]
     databases: list[str]
     prepared_for: str
 
 
 class Disk:
-    """One copy.
+    """One copy of an app's databases and files, in memory.
 
     Attributes:
-        files: by their paths from the app's directory, with ``/``. A folder's name ends in one.
-        databases: the names of those that are databases.
-        prepared_for: the bundles whose import has run against it, latest first and with spaces
-            between. Empty if the app has no disk.
-        size: the bytes of all files.
-        revision: counts the changes to this copy, and to the one that it was copied from.
+        files: the files by name. A name is the path from the app's directory, with forward slashes.
+            A folder's name ends in a slash.
+        databases: the names of the files that are databases.
+        prepared_for: the bundles whose import has run against this disk, latest first and separated
+            by spaces. It is empty if the app has no disk.
+        size: the total size of the files, in bytes.
+        revision: counts the changes to this copy, including those before it was copied.
     """
 
     def __init__(self) -> None:
@@ -98,7 +115,7 @@ class Disk:
         return other
 
     def read(self, name: str) -> bytes | bytearray:
-        """A file's content, not to be changed. Empty if there is no such file."""
+        """Return a file's content, or no bytes if it is missing. Do not modify the result."""
         return self.files[name].data if name in self.files else b""
 
     def checksum(self) -> bytes:
@@ -116,7 +133,7 @@ class Disk:
         return total.digest()
 
     def _forget_checksums(self, name: str, change: Change) -> None:
-        """Drop those of the segments that a change will touch."""
+        """Drop the cached checksums of the segments that a change will touch."""
         if (known := self._checksums.pop(name, None)) and change.size is not None:
             end = min(change.size, len(self.read(name)))
             touched = {
@@ -129,23 +146,23 @@ class Disk:
             }
 
     def put(self, name: str, data: bytes | bytearray, modified: int = 0) -> None:
-        """Replace a whole file, outside the log.
+        """Add or replace a whole file directly, without a log entry.
 
         Raises:
-            LimitError: there is no room for it, or its name cannot be kept.
+            LimitError: there is no room for the file, or its name is not allowed.
         """
         self.size = self._check_size_after({name: len(data)})
         self.files[name] = File(bytearray(data), modified)
         self._checksums.pop(name, None)
 
     def remove(self, name: str) -> None:
-        """Remove a file, outside the log."""
+        """Remove a file directly, without a log entry."""
         self._checksums.pop(name, None)
         self.size -= len(self.read(name))
         self.files.pop(name, None)
 
     def encode(self, changes: Changes) -> str:
-        """The text for a log entry.
+        """Compress changes to this disk into text for a log entry. They are not applied yet.
 
         Raises:
             LimitError: ``too_large`` or ``state_too_large``.
@@ -163,10 +180,10 @@ class Disk:
         return binascii.b2a_base64(msgspec.msgpack.encode(edits), newline=False).decode()
 
     def decode(self, text: str) -> Changes:
-        """Read the text in a log entry. Nothing changes yet.
+        """Return the changes that the text in a log entry stands for. They are not applied yet.
 
         Raises:
-            FrameError: it is malformed, too large, or for other bytes.
+            FrameError: the text is malformed, too large, or was made for other bytes.
         """
         if not self.prepared_for:
             raise FrameError("It writes files, and the app has none.")
@@ -179,7 +196,7 @@ class Disk:
             raise FrameError(f"Its writes do not fit the files: {error}.") from None
 
     def apply(self, changes: Changes) -> None:
-        """Make changes that have passed :meth:`encode` or come from :meth:`decode`."""
+        """Apply changes that :meth:`encode` has accepted or :meth:`decode` has returned."""
         self.revision += 1
         for name, change in changes.items():
             self._forget_checksums(name, change)
@@ -195,6 +212,11 @@ class Disk:
                 file.data[number * BLOCK : number * BLOCK + len(block)] = block
 
     def _check_size_after(self, sizes: Mapping[str, int | None]) -> int:
+        """Return the disk's size if these files had these sizes. None stands for a removal.
+
+        Raises:
+            LimitError: a new name is not allowed, or the disk would be too large.
+        """
         size, count = self.size, len(self.files)
         for name, new in sizes.items():
             if name not in self.files and not is_valid_name(name):
@@ -235,7 +257,7 @@ class Disk:
 
 
 def is_valid_name(name: str) -> bool:
-    """Whether it is a path that stays inside the app's directory."""
+    """Return whether a name is a short, portable path that stays inside the app's directory."""
     return (
         not any(char < " " or char == "\\" or "\ud800" <= char <= "\udfff" for char in name)
         and len(name.encode()) <= DISK_NAME_BYTES
@@ -244,7 +266,11 @@ def is_valid_name(name: str) -> bool:
 
 
 def with_counters(start: bytes | bytearray, count: int = 1) -> bytes:
-    """The start of a database, without what differs between copies that have the same content."""
+    """Return the first bytes of a database with a normalized header.
+
+    Two copies with the same content may differ in their change counters, their journal mode and
+    their version of SQLite. The counters are set to ``count``, and the others to fixed values.
+    """
     header = bytearray(start[:HEADER_BYTES])
     if len(header) == HEADER_BYTES:
         for offset in COUNTERS:
@@ -255,7 +281,10 @@ def with_counters(start: bytes | bytearray, count: int = 1) -> bytes:
 
 
 def changed_blocks(old: bytes | bytearray, new: bytes, start: int = 0) -> dict[int, bytes]:
-    """Compare a part of a file, which begins with a block at ``start``, with the old content."""
+    """Return the blocks of ``new`` that differ from the ``old`` content of a file, by number.
+
+    ``new`` may be a part of the file. It begins at the offset ``start``, which is that of a block.
+    """
     found = {}
     for outer in range(0, len(new), 64 * BLOCK):
         if not old.startswith(part := new[outer : outer + 64 * BLOCK], start + outer):
@@ -266,6 +295,7 @@ def changed_blocks(old: bytes | bytearray, new: bytes, start: int = 0) -> dict[i
 
 
 def _check_write_limit(blocks: Iterable[int]) -> None:
+    """Raise ``LimitError`` if one request writes too much. ``blocks`` has a count for each file."""
     if (amount := BLOCK * sum(max(1, count) for count in blocks)) > DISK_CHANGE_BYTES:
         raise LimitError(
             f"One request may write {DISK_CHANGE_BYTES >> 20} MiB to databases and files, and this "
@@ -278,6 +308,7 @@ def _join_blocks(data: bytes | bytearray, numbers: Sequence[int]) -> bytes:
 
 
 def _inflate_edit(edit: Edit, old: bytes | bytearray) -> Change:
+    """Decompress an edit, given the content of the file that it was made for."""
     blocks = {}
     for numbers, packed in zip(batched(edit.blocks, _BLOCKS_PER_GROUP), edit.groups, strict=True):
         decompressor = zlib.decompressobj(zdict=_join_blocks(old, numbers))

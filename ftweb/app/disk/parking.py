@@ -21,7 +21,7 @@ from ftweb.app.disk.writes import has_content, strip_side_suffix
 
 
 class ParkedFiles:
-    """The parked files of one directory, by their names in it."""
+    """Parks the files of one directory, and moves them back. They go by their names in it."""
 
     def __init__(self, root: Path) -> None:
         self._root = root
@@ -60,13 +60,13 @@ class ParkedFiles:
                     path.unlink()
 
     def unpark(self, name: str) -> None:
-        """Return a file to its path, if it is parked and the path is free."""
+        """Move a file back to its path, if it is parked and the path is free."""
         for parked_name, parked_path in list(self._parked):
             if parked_name == name:
                 self._move_back(name, parked_path)
 
     def unpark_written(self) -> list[str]:
-        """Return the files that were written to. The result names those whose path is taken."""
+        """Move back the files that were written to. Return the names whose path is taken."""
         blocked = []
         for name, parked_path in list(self._parked):
             if not has_content(parked_path):
@@ -90,6 +90,7 @@ class ParkedFiles:
 
 
 def _identify_file(file: Path | int) -> tuple[int, int]:
+    """Return a file's device and inode, which stay the same when it is moved."""
     status = os.stat(file)  # noqa: PTH116 (it may be a descriptor)
     return status.st_dev, status.st_ino
 

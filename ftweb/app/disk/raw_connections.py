@@ -1,7 +1,8 @@
-"""Connections that bypass ``sqlite3.connect``, such as ``sqlite3.Connection(path)``.
+"""Finds and resets *raw* connections: those that bypass ``sqlite3.connect``.
 
-Nothing keeps a list of them. They show when they leave a journal or a write-ahead log beside a
-database, and only then are they searched for.
+``sqlite3.Connection(path)`` makes one, for example. There is no list of them, so they are searched
+for among all of Python's objects. That is done only when there is a sign of one, such as a journal
+or a write-ahead log beside a database.
 """
 
 from __future__ import annotations
@@ -13,7 +14,8 @@ from pathlib import Path
 from typing import Final
 
 DROP_CACHES: Final = ("PRAGMA writable_schema=RESET", "PRAGMA shrink_memory")
-"""Make a connection read its schemas and its pages again, whatever the header's counters say."""
+"""Statements that make a connection read its schemas and pages again, even if the change counters
+in the header are the same."""
 
 
 def reset_connections(database: Path) -> None:
@@ -29,10 +31,11 @@ def reset_connections(database: Path) -> None:
 
 
 def prepare_for_removal(databases: list[Path]) -> None:
-    """Let connections go on without these paths, or else close them.
+    """Prepare the connections to these databases for the removal of their files.
 
-    SQLite cannot make a journal beside a file that has moved. And no connection can leave a
-    write-ahead log while another has it open.
+    SQLite cannot make a journal beside a file that has moved, so each connection is switched to a
+    journal in memory. No connection can leave a write-ahead log while another has it open. Those
+    that are stuck in this way are closed.
     """
     connections = _list_connections()
     found = [

@@ -1,5 +1,10 @@
-"""Lists the rows and files that a request has changed, for its footprint
-(:mod:`ftweb.protocol.stamps`)."""
+"""Lists the rows and files that a request has changed, so that a merge can check its replay.
+
+After a split of the network, a request from one side may run again on the other. There the id 7 may
+belong to another row. The list made here goes into the request's *footprint*
+(:mod:`ftweb.protocol.stamps`), and :mod:`ftweb.app.host.stamping` compares the footprints of the
+two runs. A row's *targets* are the rows that it refers to.
+"""
 
 from __future__ import annotations
 
@@ -32,12 +37,13 @@ type _Tables = dict[str, tuple[int, TableSchema]]
 def list_row_changes(
     disk: Disk, changes: Changes, mentioned: Collection[Key] = ()
 ) -> list[RowChange] | None:
-    """Return what these changes do to the rows and files of a disk that does not have them yet.
-    None if that is too much to list, or cannot be told.
+    """Return the rows and files that these changes affect, on a disk that does not have them yet.
+
+    Returns None if there are too many to list, or if they cannot be determined.
 
     Args:
-        mentioned: the numbers in the request. Only with one of them may a row refer to its own
-            table without a declared foreign key.
+        mentioned: the numbers that occur in the request. Without a declared foreign key, a value
+            counts as a reference to the row's own table only if it is one of them.
     """
     rows: list[RowChange] = []
     size = 0
@@ -57,7 +63,8 @@ def list_row_changes(
 
 
 def has_same_targets(disk: Disk, rows: list[RowChange]) -> bool:
-    """Whether the rows that these point at are on a disk, and have not given their ids away."""
+    """Return whether the rows that these rows refer to are on a disk, and are still the same
+    rows."""
     databases: dict[str, tuple[DatabaseFile, _Tables]] = {}
     try:
         for table, key, checksum in {target for row in rows for target in row.targets}:
@@ -92,7 +99,7 @@ def _checksum_target(file: DatabaseFile, tables: _Tables, name: str, rowid: int)
 
 
 def make_key(value: object) -> Key:
-    """Return the form in which footprints have a key. ``7`` and ``"7"`` name the same row."""
+    """Normalize a row's key for a footprint. ``7`` and ``"7"`` name the same row."""
     if isinstance(value, str) and re.fullmatch("0|[1-9][0-9]{0,14}", value):
         return int(value)
     if isinstance(value, int) and abs(value) < 10**15:
@@ -101,6 +108,7 @@ def make_key(value: object) -> Key:
 
 
 def _compare_file(name: str, disk: Disk, change: Change) -> Iterator[RowChange]:
+    """Yield the change to a file in a folder, described as if the file were a row."""
     if name.endswith("/"):
         return
     key, old = make_key(f"/{name}"), disk.read(name)
@@ -128,7 +136,7 @@ def _compare_file(name: str, disk: Disk, change: Change) -> Iterator[RowChange]:
 def _compare_database(
     name: str, data: bytes | bytearray, change: Change, mentioned: Collection[Key]
 ) -> Iterator[RowChange]:
-    """Raises ``ValueError`` if the rows cannot be told."""
+    """Yield a database's changed rows. Raises ``ValueError`` if they cannot be determined."""
     old, new = DatabaseFile(data), DatabaseFile(data, change)
     written = {
         start // new.page_size + 1
@@ -178,7 +186,8 @@ def _decode_rows(
 
 
 def _check_overflow_pages(old: DatabaseFile, new: DatabaseFile, written: set[int]) -> None:
-    """Refuse a long value that was overwritten in place, since no changed page leads to its row."""
+    """Raise ``ValueError`` if a long value was overwritten in place. Its row is then unknown, since
+    no changed page leads to it."""
     last = min(old.page_count, new.page_count)
     unexplained = set()
     for number in written - old.overflow_pages - new.overflow_pages:
@@ -204,6 +213,8 @@ class _RowDescriber:
     def describe_change(
         self, key: Key, old: list[Value] | None, new: list[Value] | None
     ) -> RowChange:
+        """Describe an insert, update or delete. ``old`` or ``new`` is None if there is no such
+        row."""
         table = self._qualify(self.name)
         if new is None:
             return RowChange(
@@ -245,7 +256,7 @@ class _RowDescriber:
     def _find_references(
         self, written: Sequence[tuple[int, Value]]
     ) -> tuple[list[tuple[str, Key]], list[Key]]:
-        """Return a row's ``links`` and ``values``."""
+        """Return a row's ``links`` (keys in a known table) and ``values`` (other possible keys)."""
         links, values = [], []
         for column, value in written:
             is_short = isinstance(value, str | bytes) and 0 < len(value) <= _KEY_CHARS

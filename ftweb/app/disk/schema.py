@@ -1,8 +1,9 @@
-"""Databases on the laptop: reading one in, and the outline of it that tabs get with the app.
+"""Reads an app's databases on the laptop, checks that tabs can open them, and makes their outlines.
 
-Any phone can download the app, so that must have no rows. But a tab imports the app before it has
-the data, and the import may alter tables. So it runs against an *outline*: the empty tables, and
-the record of which migrations they have had.
+An *outline* is a database without its data: the empty tables, and the record of which migrations
+they have had. Tabs get outlines with the app, for two reasons. Any phone can download the app, so
+the app must contain no rows. But a tab imports the app before it has the data, and the import may
+alter tables, so the tables must exist.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from ftweb.app.disk.image import MAGIC, with_counters
 from ftweb.errors import AppLoadError
 
 OUTLINE: Final = ".ftweb-outline"
-"""Added to a database's name, for the file with its outline."""
+"""The suffix that is added to a database's name for the file with its outline."""
 
 TABS_SQLITE: Final = "3.39"
 
@@ -37,7 +38,7 @@ MODULES: Final = frozenset(
         "rtree_i32",
     }
 )
-"""The kinds of virtual table that tabs have."""
+"""The kinds of virtual table that SQLite has in tabs."""
 
 _MIGRATIONS_TABLE: Final = re.compile(
     r"(django_|schema_|_yoyo_|_)?migrations?|migratehistory|(alembic|schema|db)_versions?"
@@ -59,7 +60,8 @@ _NEWER_FEATURE: Final = re.compile(
     )""",
     re.IGNORECASE | re.VERBOSE | re.DOTALL,
 )
-"""What SQLite has learnt since, and a schema can hold. The format of the file is the same."""
+"""Matches SQL that a schema may contain, but that is newer than :data:`TABS_SQLITE`. The format of
+the file itself is the same."""
 
 
 def is_database(path: Path) -> bool:
@@ -69,7 +71,7 @@ def is_database(path: Path) -> bool:
 
 
 def read_database(path: Path, name: str = "") -> bytes:
-    """A database's bytes for the disk, with what its write-ahead log has.
+    """Return a database's bytes for the disk, including the commits in its write-ahead log.
 
     Raises:
         AppLoadError: it is no database, is damaged, or needs more than the tabs' SQLite has.
@@ -92,6 +94,7 @@ def read_database(path: Path, name: str = "") -> bytes:
 
 
 def _find_unsupported_features(db: sqlite3.Connection) -> Iterator[str]:
+    """Yield a description of each part of a schema that SQLite in tabs does not support."""
     for kind, name, sql in _read_schema(db):
         bare = _QUOTED.sub(lambda found: " " if found[0][0] in "-/" else "'", sql)
         if newer := _NEWER_FEATURE.search(bare):
@@ -106,7 +109,7 @@ def _find_unsupported_features(db: sqlite3.Connection) -> Iterator[str]:
 
 
 def outline(path: Path) -> str:
-    """SQL that makes a database's outline.
+    """Return the SQL statements that create a database's outline, separated by NUL characters.
 
     Raises:
         AppLoadError: the file cannot be read.
@@ -128,7 +131,7 @@ def outline(path: Path) -> str:
 
 
 def write_outline(path: Path, text: str) -> None:
-    """Make a database from :func:`outline`."""
+    """Create a database from the statements that :func:`outline` has returned."""
     path.unlink(missing_ok=True)
     with closing(sqlite3.Connection(path, isolation_level=None)) as db:
         db.execute("PRAGMA synchronous=OFF")
@@ -151,7 +154,10 @@ def _quote_name(name: str) -> str:
 
 @contextmanager
 def _open_copy(path: Path, name: str) -> Iterator[tuple[sqlite3.Connection, Path]]:
-    """Merely opening a database can change it, or the files beside it."""
+    """Open a temporary copy of a database, and yield the connection and the copy's path.
+
+    Merely opening the original could change it, or its side files. ``name`` is for error messages.
+    """
     with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
         copy = Path(folder, "copy")
         try:

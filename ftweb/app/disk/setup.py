@@ -1,7 +1,7 @@
-"""The files that an app's import finds, and the disk that it leaves.
+"""Prepares the real files for an app's import, and reads back what the import has done to them.
 
-An import may open its database before it declares it, and by any path. So outside a tab the whole
-directory is copied, and the user's own files never change.
+An import may open its database before it declares it, and by any path. So outside a tab the app is
+imported from a copy of its whole directory, and the user's own files never change.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from ftweb.errors import AppLoadError
 
 
 def manage_connections() -> None:
-    """Take charge of new SQLite connections. The app's packages must be on the path."""
+    """Make new SQLite connections follow ftweb's rules. The app's packages must be on the path."""
     connections.install()
     if importlib.util.find_spec("apsw"):
         with suppress(ImportError):  # if the app needs it, its own import reports that
@@ -32,7 +32,7 @@ def manage_connections() -> None:
 
 
 def open_workspace_in_place(directory: Path) -> Workspace:
-    """A tab's workspace."""
+    """Return a workspace in the app's directory itself. This is for a tab, which has a copy."""
     _expand_outlines(directory)
     workspace = Workspace(directory)
     _allow_reading(workspace, _read_part_of_app(directory))
@@ -40,7 +40,14 @@ def open_workspace_in_place(directory: Path) -> Workspace:
 
 
 def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace:
-    """A workspace in a temporary directory, which lasts as long as it does.
+    """Copy an app's directory to a temporary one, and return a workspace there.
+
+    The copy is deleted together with the workspace.
+
+    Args:
+        directory: the app's directory.
+        saved: files from earlier runs, which replace those that come with the app.
+        outlined: leave out the databases' rows, as in a tab (:mod:`ftweb.app.disk.schema`).
 
     Raises:
         AppLoadError: the app cannot be copied.
@@ -77,8 +84,11 @@ def _read_part_of_app(directory: Path) -> list[str]:
 
 
 def _allow_reading(workspace: Workspace, listed: list[str]) -> None:
-    """Let the app read the databases that it lists. Merely opening one that has a write-ahead log
-    would write beside it, so each is switched to a journal."""
+    """Let the app read the databases that it lists in ``part-of-app.txt``.
+
+    Merely opening a database that has a write-ahead log would write beside it. So each one is
+    switched to a rollback journal.
+    """
     workspace.listed_paths = listed
     for top in (workspace.root / name for name in listed):
         for path in filter(schema.is_database, [top, *top.rglob("*")]):
@@ -89,6 +99,7 @@ def _allow_reading(workspace: Workspace, listed: list[str]) -> None:
 
 
 def _expand_outlines(root: Path) -> None:
+    """Replace each outline file with the empty database that it describes."""
     for folder, folders, files in root.walk():
         folders[:] = [one for one in folders if one not in TOOL_FOLDERS]
         for name in files:
@@ -100,7 +111,7 @@ def _expand_outlines(root: Path) -> None:
 
 
 def _restore_saved_files(saved: Disk, workspace: Workspace) -> None:
-    """Put saved files in the place of the first content."""
+    """Write the saved databases and folders over those that come with the app."""
     root, folders = workspace.root, [name for name in saved.files if name.endswith("/")]
     for name in folders:
         shutil.rmtree(root / name, ignore_errors=True)
@@ -126,11 +137,13 @@ def commit_open_transactions(workspace: Workspace) -> None:
 
 
 def captured(workspace: Workspace, saved: Disk) -> Disk:
-    """The saved disk with what the import has done. Files that it does not declare stay.
+    """Return a copy of the saved disk with the changes that the import has made.
+
+    Saved files that the app no longer declares stay as they are.
 
     Raises:
         AppLoadError: a database is damaged, or tabs could not open it.
-        LimitError: there is no room.
+        LimitError: the disk would be too large.
     """
     disk, restored, found = saved.copy(), workspace.restored.files, workspace.read_folders().files
     for name in restored.keys() - found.keys():

@@ -15,16 +15,18 @@ from ftweb.app.disk.btree import SCHEMA_PAGE, DatabaseFile
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class TableSchema:
-    """Columns are numbered as they are stored in a record."""
+    """The columns and keys of one table. Columns are numbered in the order of a stored record."""
 
     columns: tuple[str, ...] = ()
     primary_key: tuple[int, ...] = ()
-    """Empty if rows go by their rowid."""
+    """The columns of the primary key. Empty if rows are identified by their rowid."""
     rowid_column: int | None = None
     """An ``INTEGER PRIMARY KEY``, which a record stores as NULL."""
     reuses_keys: bool = True
-    """SQLite may give a deleted row's id to a new row."""
+    """Whether SQLite may give a deleted row's id to a new row."""
     unique: frozenset[int] = frozenset()
+    """The columns that are part of a ``UNIQUE`` constraint, or of a primary key other than the
+    rowid."""
     foreign_keys: Mapping[int, str] = field(default_factory=dict)
     """The table that each column is declared to refer to, in lower case."""
 
@@ -35,7 +37,7 @@ _ACCOUNT: Final = re.compile(
 
 
 def may_hold_accounts(name: str, table: TableSchema) -> bool:
-    """Whether a table's rows can be looked up by a name, or its names suggest logins."""
+    """Guess whether a table holds accounts: it has a unique column, or its names suggest logins."""
     return bool(
         table.unique or table.primary_key or _ACCOUNT.search(" ".join((name, *table.columns)))
     )
@@ -72,7 +74,7 @@ def read_tables(file: DatabaseFile) -> dict[str, tuple[int, TableSchema]]:
 
 @lru_cache(512)
 def describe_table(sql: str) -> TableSchema:
-    """Have SQLite read a ``CREATE TABLE`` statement."""
+    """Return the schema that a ``CREATE TABLE`` statement defines, by having SQLite run it."""
     with closing(sqlite3.Connection(":memory:")) as db:
         try:
             db.execute(sql)

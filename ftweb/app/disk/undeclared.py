@@ -1,7 +1,8 @@
-"""Files in an app's directory that it has not declared: which are scratch, and which are data.
+"""Tracks writes to the files in an app's directory that it has not declared.
 
-The next host will not have them. So a request may make such a file only if it removes it again.
-Logs are the exception: apps have always written them there, and no reply vouches for them.
+These files are not replicated, so the next host will not have them. A request may therefore create
+one only as scratch, and must remove it again. Log files are the exception: apps have always written
+them there, and no reply promises that they last.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ from ftweb.app.disk.writes import (
 
 
 def why_not_declarable(name: str) -> str:
-    """Say why no database or folder can have this name. Empty if one can."""
+    """Return why a database or folder cannot have this name; empty if it can."""
     if not image.is_valid_name(name) or ":" in name:
         return "it must be a path inside the app's directory"
     if "/." in f"/{name}":
@@ -35,7 +36,7 @@ def why_not_declarable(name: str) -> str:
 
 
 def advise_database(name: str) -> str:
-    """Say how to keep a database."""
+    """Return the error text for an undeclared database, which says how to declare it."""
     problem = f"The app uses the database {name}, which the next host would not have."
     if why := why_not_declarable(name):
         return (
@@ -46,7 +47,7 @@ def advise_database(name: str) -> str:
 
 
 def advise_folder(root: Path, name: str) -> str:
-    """Say how to keep a file."""
+    """Return the error text for an undeclared file, which says how to declare a folder for it."""
     folder, how = name.rpartition("/")[0], "Add"
     if not folder:
         folder, how = "files", "Put it into a folder, and add"
@@ -59,7 +60,7 @@ def advise_folder(root: Path, name: str) -> str:
 
 
 class UndeclaredFiles:
-    """What the current request has done to them.
+    """Records what the current request has done to undeclared files, to judge and undo that.
 
     Attributes:
         logs: the files that a logging library has opened.
@@ -73,11 +74,12 @@ class UndeclaredFiles:
         self.opened_at_start: set[str] = set()
         self._root = root
         self._originals: dict[str, bytes] = {}
-        """The content of the files that can change without the audit hook's consent."""
+        """The content to restore, for files that can change without the audit hook seeing it:
+        SQLite files, and files that are open since the start."""
         self._has_searched = False
         self._changed: set[str] = set()
         self._new: set[str] = set()
-        """Those that did not exist before the request, or that earlier ones have left empty."""
+        """The files that did not exist before the request, or that earlier ones left empty."""
 
     def record(self, kind: WriteKind, name: str) -> None:
         """Note a change that the file system has reported."""
@@ -92,15 +94,15 @@ class UndeclaredFiles:
         self._changed.add(name)
 
     def is_temporary(self, name: str) -> bool:
-        """Whether :mod:`tempfile` has named this path, or a folder above it."""
+        """Return whether :mod:`tempfile` has named this path, or a folder above it."""
         return any(f"{name}/".startswith(f"{top}/") for top in self.temporary)
 
     def may_change(self, name: str) -> bool:
-        """Whether a change to this path can wait for the request's end to be judged."""
+        """Return whether a write to this path is allowed for now. The request's end decides."""
         return name in self._new or name in self.logs or self.is_temporary(name)
 
     def describe_loss(self) -> str:
-        """Name a change that the next host would lack, and the remedy. Empty if there is none."""
+        """Return an error text for a change that the next host would lack; empty if none."""
         for name in sorted(self._changed):
             if name not in self._new or has_content(self._root / name):
                 database = strip_side_suffix(name)
@@ -110,7 +112,7 @@ class UndeclaredFiles:
         return ""
 
     def list_changed_databases(self) -> list[str]:
-        """The SQLite files that the request has changed, or has begun to."""
+        """Return the SQLite files that the request has changed, or has begun to change."""
         return sorted(
             strip_side_suffix(name)
             for name in self._changed
@@ -118,7 +120,7 @@ class UndeclaredFiles:
         )
 
     def list_new_files(self) -> list[str]:
-        """The files that an undo must remove, or a retry would find its work done.
+        """Return the files that an undo must remove. Otherwise a retry would find its work done.
 
         An empty temporary file stays, since its request may only be waiting.
         """
@@ -137,7 +139,7 @@ class UndeclaredFiles:
                 (self._root / name).write_bytes(self._originals[name])
 
     def accept_files(self, is_declared: Callable[[str], bool]) -> None:
-        """Take the files as they are now for the state that an undo returns to."""
+        """Record the files as they are now, as the state that an undo returns to."""
         names = self._changed | (self.opened_at_start - self._originals.keys())
         if not self._has_searched:
             self._has_searched = True
@@ -159,7 +161,7 @@ class UndeclaredFiles:
                     yield name
 
     def forget_changes(self) -> None:
-        """Accept the files as they are."""
+        """Clear the record for the next request. A new file that is still empty counts as new."""
         for name in self._changed & self._new:
             if has_content(self._root / name) or not (self._root / name).is_file():
                 self._new.remove(name)

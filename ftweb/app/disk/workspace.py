@@ -1,14 +1,25 @@
-"""The real files of one imported app: what was done to them, and who may use them.
+"""Watches an app's real files: decides who may use them, finds their changes, and undoes those.
 
-- During the import anything goes. Afterwards one *user* at a time may write: a handler, a job or a
-  route. Others may read while there is no user.
-- The file system reports what has changed (:mod:`ftweb.app.disk.writes`), whichever library did it.
-  A change is either replicated, or it is a *loss*, and its request fails.
-- An audit hook sees the paths that Python is about to change, and refuses most losses at once.
-- A database is rewritten in place, since the app may have it open. It then gets counters that no
-  connection has seen, or one would bring back an undone row from its cache.
-- A SQLite file in a folder is replicated byte for byte, without the files that SQLite keeps beside
-  it. Its counters cannot change, so its connections are made to drop their caches instead.
+Three terms are used here:
+
+- The *owner* is the one handler, job or route that may write at the moment. While there is no
+  owner, any code may read. During the app's import there are no restrictions.
+- The *baseline* is the bytes that the files had when the owner began. Changes are found by
+  comparing with it, and undone by writing it back.
+- A *loss* is a write that cannot be replicated, such as one to a file that the app has not
+  declared. The next host would lack it, so its request fails.
+
+Writes are noticed in two ways. An audit hook sees the paths that Python is about to change, and
+refuses most losses at once. Afterwards the file system reports what has changed, whichever library
+did it (:mod:`ftweb.app.disk.writes`).
+
+An undo must also reach SQLite's connections, or one would bring back an undone row from its cache:
+
+- A declared database is rewritten in place, since the app may have it open. Its header then gets
+  change counters that no connection has seen.
+- A SQLite file in a declared folder is replicated byte for byte, without its *side files* (the
+  journal, the write-ahead log and the log's index). So its counters cannot change, and its
+  connections are made to drop their caches instead.
 """
 
 from __future__ import annotations
@@ -45,9 +56,11 @@ from ftweb.app.disk.writes import (
 _log = logging.getLogger(__name__)
 
 CALLER: Final[ContextVar[object]] = ContextVar("ftweb_disk_user", default=None)
-"""For whom the code in this context works."""
+"""The transaction, route or reader for which the code in this context runs. That code may write
+only while this is the workspace's owner."""
 
 IMPORTING: Final[ContextVar[Workspace | None]] = ContextVar("ftweb_importing", default=None)
+"""The workspace of the app that is being imported, in which it declares its files."""
 
 READ_ONLY_ERROR: Final = (
     "%s can be changed only by a running route, handler or job: not by a WebSocket, or by a task "
@@ -80,35 +93,49 @@ _PATH_ARGUMENTS: Final = {
     "os.link": (1,),
     "os.symlink": (1,),
 }
-"""Audit events, and which of their arguments are paths that change."""
+"""For each audit event, the positions of the arguments that are paths which may change."""
 
 _WRITE_FLAGS: Final = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 
 _workspaces: Final[WeakValueDictionary[str, Workspace]] = WeakValueDictionary()
+"""All workspaces of this process, by their ``prefix``."""
 
 
 class ManagedConnection(Protocol):
-    """See :mod:`ftweb.app.disk.connections`."""
+    """A SQLite connection as a workspace controls it.
+
+    :mod:`ftweb.app.disk.connections` implements this for sqlite3, and
+    :mod:`ftweb.app.disk.apsw_connections` for apsw.
+    """
 
     @property
     def in_transaction(self) -> bool: ...
     def commit(self) -> None: ...
-    def ftweb_is_writing(self) -> bool: ...
-    def ftweb_read_ahead(self) -> None: ...
-    def ftweb_end_transaction(self) -> None: ...
+    def ftweb_is_writing(self) -> bool:
+        """Return whether an open transaction has changed rows."""
+
+    def ftweb_read_ahead(self) -> None:
+        """Read the cursors' remaining rows into memory, which releases their locks."""
+
+    def ftweb_end_transaction(self) -> None:
+        """Release the cursors' locks, and roll back what has not been committed."""
 
 
 class Workspace:
-    """``root`` is the app's directory in a tab, and a copy of it elsewhere.
+    """The real files of one imported app.
+
+    A file's *name* is its path from ``root``, with forward slashes.
 
     Attributes:
-        databases, folders: the declared names. A folder's ends in ``/``.
+        root: the app's directory in a tab, and a temporary copy of it elsewhere.
+        databases, folders: the declared names. A folder's name ends in ``/``.
         listed_paths: the paths in ``part-of-app.txt``, whose content every tab has.
-        importing: the app's import, or its start-up on the laptop, is running.
-        laid: the saved files of the folders, as the import has found them.
-        shown: the bytes that the files have, but for the user's changes. None without a host.
-        uses: counts statements, and files that were opened.
-        connections: those that have been used since the last user left.
+        importing: whether the app's import, or its start-up on the laptop, is running.
+        restored: the saved files that were put into the folders before the import.
+        baseline: the bytes of the files without the owner's changes. None without a host.
+        owner: who may write now, if anybody.
+        use_count: counts SQL statements and opened files, so that a route can tell if it has read.
+        connections: those that have been used since the last owner left.
         take_writes: returns the file system's reports since the last call. None outside a tab.
         undeclared: the other files in the directory.
     """
@@ -128,7 +155,9 @@ class Workspace:
         self.undeclared = UndeclaredFiles(self.root)
         self._scanner = Scanner(self.root)
         self._touched: set[str] = set()
+        """The paths in the declared folders that may have changed."""
         self._spans: dict[str, set[tuple[int, int]]] = {}
+        """For each declared database, the ranges of bytes that were written to."""
         self._journaled: set[str] = set()
         """Databases whose journal or write-ahead log was written to."""
         self._parked = ParkedFiles(self.root)
@@ -138,15 +167,16 @@ class Workspace:
         """The paths in the folders that Python has said it would change."""
         self._loss = ""
         self._change_counter = 1 << 24
+        """The counter that a database got in the latest undo."""
         self._is_audit_suspended = self._has_warned = False
         self.prefix = os.path.normcase(f"{self.root}{os.sep}")
         _workspaces[self.prefix] = self
 
     def declare(self, path: str | os.PathLike[str], *, folder: bool) -> str:
-        """Keep a database or a folder, and return its name.
+        """Add a database or a folder to those that are replicated, and return its name.
 
         Raises:
-            ValueError: it cannot be kept.
+            ValueError: this path cannot be replicated.
         """
         text = os.fsdecode(path)
         absolute = (self.root / text).resolve()
@@ -169,32 +199,36 @@ class Workspace:
         return bool(self.databases or self.folders)
 
     def is_declared(self, name: str) -> bool:
+        """Return whether a path is a declared database, or is in a declared folder."""
         return name in self.databases or self._is_in_folder(name)
 
     def _is_in_folder(self, name: str) -> bool:
+        """Return whether a path is in a declared folder, and is no part of a declared database."""
         return f"{name}/".startswith(tuple(self.folders)) and not any(
             name == database + side for database in self.databases for side in ("", *SIDE_FILES)
         )
 
     def _is_beside_sqlite_file(self, name: str) -> bool:
-        """Whether a path is that of the journal, the log or the log's index of a SQLite file."""
+        """Return whether a path is named like a side file of a SQLite file that exists."""
         return name.endswith(SIDE_FILES) and may_be_sqlite_file(self.root / strip_side_suffix(name))
 
     def _is_stored_by_app(self, name: str) -> bool:
-        """Whether the app itself has put this file into a folder, whatever its name suggests."""
+        """Return whether the app itself put this file into a folder, whatever its name suggests."""
         return self._is_in_folder(name) and (
             self.baseline is None or name in self.baseline.files or name in self._announced
         )
 
     def _is_sqlites_own(self, name: str) -> bool:
+        """Return whether SQLite made this path as a side file. It is then not replicated."""
         return self._is_beside_sqlite_file(name) and not self._is_stored_by_app(name)
 
     @property
     def may_write(self) -> bool:
+        """Whether the calling code may write: it runs for the owner, or during the import."""
         return self.importing or (self.owner is not None and CALLER.get() is self.owner)
 
     def why_unreadable(self, name: str) -> str:
-        """Why the caller may not even read a declared file now; empty if it may."""
+        """Count a use of a declared file. Return why the caller may not read it, if it may not."""
         self.use_count += 1
         if self.may_write:
             return ""
@@ -202,13 +236,13 @@ class Workspace:
             return f"{name} can be used only by the host, or while the app is imported."
         return "" if self.owner is None else f"{name} is locked: a request is using it."
 
-    # --- what the app does --------------------------------------------------------------------
+    # --- checking what the app does -----------------------------------------------------------
 
     def check_access(self, event: str, name: str, *, writes: bool) -> None:
-        """The app is about to use a path.
+        """Check and record a path that Python is about to use. The audit hook calls this.
 
         Raises:
-            PermissionError: it may not.
+            PermissionError: the app may not use the path in this way.
         """
         if self._is_audit_suspended:
             return
@@ -233,6 +267,7 @@ class Workspace:
             self._check_undeclared(name)
 
     def _check_undeclared(self, name: str) -> None:
+        """Refuse a direct write outside the declared folders, unless the file may be scratch."""
         if name in self.databases:
             raise PermissionError(_ONLY_SQL_ERROR % name)
         if not self.has_declared_files:
@@ -244,19 +279,27 @@ class Workspace:
             raise PermissionError(advise_folder(self.root, name))
 
     def prepare_to_create(self, name: str) -> None:
-        """The app is about to open a file, and to make it if it is missing. Handles from an undone
-        request must then share that file."""
+        """Unpark a file that the app is about to open, and to create if it is missing.
+
+        Handles that remain from an undone request then share the file with the new one.
+        """
         if self.may_write and not self._is_audit_suspended:
             with self._suspend_audit():
                 self._parked.unpark(name)
 
     def _unpark_written_files(self) -> None:
+        """Move back parked files that the app has written to. If a path is taken, that is a
+        loss."""
         with self._suspend_audit():
             for name in self._parked.unpark_written():
                 self._loss = _ORPHANED_ERROR % name
 
     def warn_once(self, text: str) -> None:
-        """Warn an app that declares nothing. Those for ftweb 1.1 may rely on scratch files."""
+        """Log a warning, unless this workspace has logged one before.
+
+        An app that declares nothing is only warned, since apps for ftweb 1.1 may rely on scratch
+        files.
+        """
         if not self._has_warned:
             self._has_warned = True
             _log.warning("%s", text)
@@ -268,15 +311,15 @@ class Workspace:
                 connection.ftweb_end_transaction()
             self.connections.clear()
 
-    # --- from the files to the bytes ----------------------------------------------------------
+    # --- finding changes ----------------------------------------------------------------------
 
     def is_changed(self) -> bool:
-        """Whether the files may differ from :attr:`baseline`, or there is a loss."""
+        """Return whether the files may differ from :attr:`baseline`, or there is a loss."""
         self._collect_writes()
         return bool(self._spans or (self._touched and self._find_changes()) or self.describe_loss())
 
     def _collect_writes(self) -> None:
-        """Sort the file system's reports by the kind of file."""
+        """Fetch the file system's new reports, and record each by the kind of its file."""
         self._unpark_written_files()
         with self._suspend_audit():
             if self.take_writes is not None:
@@ -287,7 +330,8 @@ class Workspace:
 
     def _record_writes(self, writes: Iterable[Write]) -> None:
         for kind, name, start, end in writes:
-            if kind == "orphan":  # otherwise the app has removed the file, and means it as scratch
+            if kind == "orphan":
+                # If the app has removed the file itself, it means it as scratch.
                 if name in self._replaced:
                     self._loss = _ORPHANED_ERROR % name
             elif name in self.databases:
@@ -312,7 +356,7 @@ class Workspace:
             self._touched.add(database)
 
     def describe_loss(self) -> str:
-        """Name a write that cannot be replicated, and the remedy. Empty if there is none."""
+        """Return an error text for a write that cannot be replicated; empty if there is none."""
         if self._loss:
             return self._loss
         with self._suspend_audit():
@@ -325,7 +369,7 @@ class Workspace:
             return self.undeclared.describe_loss()
 
     def _has_pending_writes(self, database: str) -> bool:
-        """Whether its write-ahead log has content, or a transaction is using its journal."""
+        """Return whether a database's write-ahead log has content, or its journal is in use."""
         if has_content(self.root / f"{database}-wal"):
             return True
         journal = f"{database}-journal"
@@ -334,7 +378,7 @@ class Workspace:
             return has_content(self.root / journal) and any(self._read_header(journal)[:28])
 
     def _reset_connections(self, database: str) -> None:
-        """Deal with connections that ftweb has not made as with its own."""
+        """End the transactions of all connections to a database, even those ftweb did not open."""
         from ftweb.app.disk import raw_connections  # late: it imports sqlite3
 
         with self._suspend_audit():
@@ -350,7 +394,7 @@ class Workspace:
         return self._find_changes()
 
     def undo_unowned_writes(self) -> str:
-        """Undo what was written while there was no user. Returns the error for it, if any."""
+        """Undo what was written while there was no owner. Return the error text, if any."""
         self._collect_writes()
         names = [*self._spans, *filter(self._has_pending_writes, self._journaled)]
         if self._touched - self.undeclared.logs:
@@ -360,6 +404,7 @@ class Workspace:
         return why
 
     def _find_changes(self) -> dict[str, Change]:
+        """Compare the files that were reported as written with the baseline."""
         assert self.baseline is not None
         old, found = self.baseline, {}
         with self._suspend_audit():
@@ -375,6 +420,7 @@ class Workspace:
     def _compare_database(
         self, name: str, spans: set[tuple[int, int]], old: bytes | bytearray
     ) -> Change:
+        """Compare the written ranges of a database with its old bytes."""
         blocks: dict[int, bytes] = {}
         with open(f"{self.root}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 (it is quicker)
             size = file.seek(0, os.SEEK_END)
@@ -387,7 +433,7 @@ class Workspace:
         return Change(size, 0, dict(sorted(blocks.items())))
 
     def _list_names_under(self, tops: Iterable[str]) -> list[str]:
-        """The files and folders that are or were at these paths, or below."""
+        """List the replicated files and folders that are, or were, at these paths or below them."""
         known = self.baseline.files if self.baseline else {}
         names: set[str] = set()
         for top in (one.removesuffix("/") for one in tops):
@@ -402,6 +448,7 @@ class Workspace:
         )
 
     def _read_file(self, name: str) -> tuple[bytes | None, int]:
+        """Return a file's content, or None if it is missing, and its time in milliseconds."""
         path = self.root / name
         try:
             if name.endswith("/"):
@@ -413,7 +460,7 @@ class Workspace:
         return path.read_bytes(), min(max(0, round(path.stat().st_mtime * 1000)), 2**42)
 
     def read_folders(self) -> Disk:
-        """All that is in the folders."""
+        """Return the content of all declared folders."""
         disk = Disk()
         with self._suspend_audit():
             for name in self._list_names_under(self.folders):
@@ -428,7 +475,7 @@ class Workspace:
         return disk
 
     def forget_changes(self) -> None:
-        """The files and :attr:`baseline` agree."""
+        """Clear the recorded writes. Call this when the files and :attr:`baseline` agree."""
         self._collect_writes()
         self._spans.clear()
         self._touched.clear()
@@ -438,15 +485,18 @@ class Workspace:
         self.undeclared.forget_changes()
 
     def accept_undeclared_files(self) -> None:
-        """Leave them as they are now: every host's start-up makes them again."""
+        """Accept the undeclared files as they are now, so that they count as no loss.
+
+        This is for what a start-up has written: every host's start-up makes those files again.
+        """
         self._collect_writes()
         with self._suspend_audit():
             self.undeclared.accept_files(self.is_declared)
 
-    # --- from the bytes to the files ----------------------------------------------------------
+    # --- restoring the files ------------------------------------------------------------------
 
     def check_out(self, disk: Disk) -> None:
-        """Give the files this content."""
+        """Write a disk's content into the real files, and make it the baseline."""
         self.end_transactions()
         self.accept_undeclared_files()
         self.baseline = disk
@@ -456,7 +506,7 @@ class Workspace:
         self.revert()
 
     def revert(self) -> None:
-        """Undo all changes to the files."""
+        """Undo all changes to the files since the baseline."""
         self.end_transactions()
         self._collect_writes()
         if self.baseline is None:
@@ -479,6 +529,8 @@ class Workspace:
         self.forget_changes()
 
     def _restore_folders(self, baseline: Disk) -> None:
+        """Undo the changes in the declared folders."""
+
         def is_intact(name: str) -> bool:
             data, modified = self._read_file(name)
             file = baseline.files.get(name)
@@ -504,6 +556,7 @@ class Workspace:
                 self._restore_file(name, baseline.files[name])
 
     def _remove_new_files(self, names: list[str]) -> None:
+        """Remove files that an undone request has created. Those that are open get parked."""
         from ftweb.app.disk import raw_connections  # late: it imports sqlite3
 
         paths = [self.root / name for name in names]
@@ -525,7 +578,7 @@ class Workspace:
         write_file(self.root, name, file)
 
     def _discard_side_files(self, database: str) -> None:
-        """Leave nothing beside a database that SQLite would lay over its restored bytes."""
+        """Empty a database's journal and log, or SQLite would apply them to the restored bytes."""
         if self._has_pending_writes(database) or (self.root / f"{database}-wal").exists():
             self._reset_connections(database)
         if self._has_pending_writes(database):  # they are from another copy of SQLite
@@ -539,6 +592,7 @@ class Workspace:
     def _rewrite_database(
         self, name: str, spans: set[tuple[int, int]], data: bytes | bytearray
     ) -> None:
+        """Restore the written ranges of a database in place, and give it new change counters."""
         header = self._read_header(name)
         seen = (int.from_bytes(header[offset : offset + 4]) for offset in image.COUNTERS)
         self._change_counter = (max(self._change_counter, *seen) + 1) % 2**31
@@ -552,9 +606,8 @@ class Workspace:
             file.seek(0)
             file.write(image.with_counters(data[: image.HEADER_BYTES], self._change_counter))
             if header and (self.root / f"{name}-wal").exists():
-                file.seek(
-                    image.FORMAT_VERSIONS.start
-                )  # connections that use it lock all others out
+                # Stay in WAL mode: connections that use the log would lock all others out.
+                file.seek(image.FORMAT_VERSIONS.start)
                 file.write(header[image.FORMAT_VERSIONS])
 
     def _read_header(self, name: str) -> bytes:
@@ -566,6 +619,8 @@ class Workspace:
 
     @contextmanager
     def _suspend_audit(self) -> Iterator[None]:
+        """Let ftweb itself use the files in this block, without the checks that apply to the
+        app."""
         was_suspended, self._is_audit_suspended = self._is_audit_suspended, True
         try:
             yield
@@ -580,7 +635,7 @@ def _changes_file(change: Change, old: image.File | None) -> bool:
 
 
 def write_file(root: Path, name: str, file: image.File) -> None:
-    """Make a real file, or a folder."""
+    """Create or overwrite a real file, or create a folder."""
     path = root / name
     (path if name.endswith("/") else path.parent).mkdir(parents=True, exist_ok=True)
     if not name.endswith("/"):
@@ -590,7 +645,8 @@ def write_file(root: Path, name: str, file: image.File) -> None:
 
 
 def locate(path: Any) -> tuple[Workspace, str] | None:
-    """The workspace that a path is in, and its name there."""
+    """Return the workspace that contains a path, and the path's name in it. None if there is
+    none."""
     try:
         absolute = os.path.abspath(os.fsdecode(path))  # noqa: PTH100 (resolve() would ask the disk)
     except (TypeError, OSError):  # a file descriptor, or no working directory
@@ -603,11 +659,12 @@ def locate(path: Any) -> tuple[Workspace, str] | None:
 
 @cache
 def watch_files() -> None:
-    """Have workspaces told of the paths that Python uses. This cannot be undone."""
+    """Install the audit hook that reports Python's file access. It cannot be removed again."""
     sys.addaudithook(_audit)
 
 
 def _audit(event: str, arguments: tuple[Any, ...]) -> None:
+    """Pass an audit event on to the workspace that contains its path."""
     if event == "sqlite3.connect" and (found := locate(arguments[0])) is not None:
         found[0].prepare_to_create(found[1])
     if event not in _PATH_ARGUMENTS or not _workspaces:

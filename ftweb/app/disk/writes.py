@@ -1,6 +1,7 @@
-"""Reports of what has changed in an app's directory, whichever library has changed it.
+"""Reports which files in an app's directory have changed, whichever library has changed them.
 
-A tab's file system makes them (``static/src/tab/writes.ts``). Elsewhere a :class:`Scanner` does.
+In a tab the file system itself makes these reports (``static/src/tab/writes.ts``). Elsewhere a
+:class:`Scanner` makes them. This module also has the tests for kinds of file that the others share.
 """
 
 from __future__ import annotations
@@ -15,24 +16,26 @@ from typing import Final, Literal
 from ftweb.app.disk.image import FORMAT_VERSIONS, HEADER_BYTES, MAGIC
 
 type WriteKind = Literal["create", "write", "remove", "orphan"]
-"""A rename is a removal and a creation. ``orphan`` is a write to an open file that was removed."""
+"""What happened to a file. A rename is reported as a removal and a creation. ``orphan`` is a write
+to a file that was removed while it was open."""
 
 type Write = tuple[WriteKind, str, int, int]
-"""Its kind, the path from the app's directory, and the start and end of the bytes written."""
+"""One report: its kind, the path from the app's directory, and the range of bytes written."""
 
 WHOLE_FILE: Final = (0, sys.maxsize)
 
 SIDE_FILES: Final = ("-journal", "-wal", "-shm")
-"""SQLite adds these to a database's name, for the files that it keeps beside it."""
+"""The suffixes of a database's *side files*: its journal, write-ahead log and the log's index."""
 
 TOOL_FOLDERS: Final = ("__pycache__", "node_modules", "site-packages")
-"""Folders that tools fill."""
+"""Folders that tools fill. They hold none of the app's data, and are skipped."""
 
 ASSETS: Final = (
     *(".py", ".html", ".css", ".js", ".map", ".po", ".mo", ".md"),
     *(".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".ico", ".woff", ".woff2", ".ttf"),
 )
-"""An app may have thousands of these, and keeps none open. So only their names are compared."""
+"""Suffixes of files for which a scan compares only the names. An app may have thousands of them,
+and keeps none open."""
 
 
 class Scanner:
@@ -46,8 +49,8 @@ class Scanner:
         """Return the changes since the last call.
 
         Args:
-            databases: the declared ones.
-            watched: how the names begin whose content may change, even if they look like assets.
+            databases: the names of the declared databases.
+            watched: prefixes of names whose content is compared even if they look like assets.
         """
         old, new = self._versions, dict[str, object]()
         prefixes, pending = tuple(watched), [""]
@@ -74,6 +77,7 @@ class Scanner:
         return writes + [("write", name, *WHOLE_FILE) for name in new if new[name] != old.get(name)]
 
     def _read_version(self, name: str) -> object:
+        """Return a value that changes whenever the file does."""
         path = f"{self._root}/{name}"
         status = os.stat(path)  # noqa: PTH116 (on Windows the listing's own is out of date)
         version = status.st_size, status.st_mtime_ns, status.st_ino
@@ -92,28 +96,28 @@ def _read_database_version(path: str) -> object:
 
 
 def has_content(path: Path) -> bool:
-    """Whether there is a file at this path, and it is not empty."""
+    """Return whether there is a file at this path that is not empty."""
     with suppress(OSError):
         return path.is_file() and path.stat().st_size > 0
     return False
 
 
 def is_sqlite_file(path: Path) -> bool:
-    """Whether there is a file at this path that begins as SQLite's do."""
+    """Return whether there is a file at this path that begins with SQLite's header."""
     with suppress(OSError), path.open("rb", buffering=0) as file:
         return file.read(len(MAGIC)) == MAGIC
     return False
 
 
 def may_be_sqlite_file(path: Path) -> bool:
-    """Whether there is a SQLite file at this path, or an empty one, as before its first commit."""
+    """Return whether this is a SQLite file, or an empty file, as before a first commit."""
     with suppress(OSError):
         return path.is_file() and (path.stat().st_size == 0 or is_sqlite_file(path))
     return False
 
 
 def is_bytecode(name: str) -> bool:
-    """Whether a path is one of Python's caches, or inside one."""
+    """Return whether a path is a ``__pycache__`` folder, or is inside one."""
     return "__pycache__" in name.split("/")
 
 
