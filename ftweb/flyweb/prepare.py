@@ -50,17 +50,17 @@ async def prepared(server: Server, saved: Disk | None = None) -> Disk:
 def main(app_dir: str, exchange: str) -> None:
     """Replace the disk in the file ``exchange`` with the result. If it is null, only find out what
     the app declares."""
-    given, told = payload.decode(Path(exchange).read_bytes()), dict[str, Any]()
+    given, result = payload.decode(Path(exchange).read_bytes()), dict[str, Any]()
     try:
         saved = None if given is None else Disk.load(given)
         server = load_app(app_dir, saved=saved, outlined=saved is None)
-        told = {"databases": server.databases, "folders": server.folders}
+        result = {"databases": server.databases, "folders": server.folders}
         if saved is not None:
             disk = asyncio.new_event_loop().run_until_complete(prepared(server, saved))
-            told["disk"] = disk.to_json()
+            result["disk"] = disk.to_json()
     except FtwebError as error:
-        told = {"error": error.message}
-    Path(exchange).write_bytes(payload.encode({"result": told}))
+        result = {"error": error.message}
+    Path(exchange).write_bytes(payload.encode({"result": result}))
     os._exit(0)  # without waiting for the app's threads
 
 

@@ -15,7 +15,7 @@ from ftweb.app.api.folder import working_in
 from ftweb.app.disk.workspace import CALLER
 from ftweb.errors import FtwebError
 from ftweb.flyweb.exchange import App, Message, Receive, Scope, Send
-from ftweb.flyweb.steps import Place, supervise
+from ftweb.flyweb.steps import StepPermit, supervise
 from ftweb.flyweb.submitter import HostingEndedError, Submitter
 
 
@@ -25,53 +25,53 @@ class Reader:
     def __init__(self, server: Server, submitter: Submitter) -> None:
         self._directory = server.directory
         self._submitter = submitter
-        self._starts = self._over = False
-        self._places: set[Place] = set()
+        self._is_starting = self._over = False
+        self._permits: set[StepPermit] = set()
         self._refusal = ""
         """Why a write was undone. The next ``send`` raises it, lest it confirm the write."""
 
     async def run(self, app: App, scope: Scope, receive: Receive, send: Send) -> None:
-        self._starts = scope["type"] == "lifespan"
+        self._is_starting = scope["type"] == "lifespan"
         disk = self._submitter.disk
 
-        async def when_committed(message: Message) -> None:
-            self._starts = False
+        async def send_after_commit(message: Message) -> None:
+            self._is_starting = False
             if scope["type"] == "websocket" and disk is not None:
                 refusal, self._refusal = disk.undo_unowned_writes() or self._refusal, ""
                 if refusal:
                     raise FtwebError(refusal, code="not_replicated")
                 try:
-                    await self._submitter.committed(disk, disk.disk.revision)
+                    await self._submitter.wait_for_commit(disk, disk.disk.revision)
                 except HostingEndedError:
                     raise ConnectionError("The host has changed.") from None
             await send(message)
 
         async def work() -> None:
             CALLER.set(self)
-            await app(scope, receive, when_committed)
+            await app(scope, receive, send_after_commit)
 
         task = supervise(work(), self)
         try:
             await asyncio.shield(task)
         finally:  # a task that waits for its place cannot be cancelled
-            self._starts, self._over = False, True
+            self._is_starting, self._over = False, True
             task.cancel()
-            for place in self._places:
-                if not place.done():
-                    place.set_result(None)
+            for permit in self._permits:
+                if not permit.done():
+                    permit.set_result(None)
 
-    def delay(self, *, waited: bool) -> Place | None:
+    def delay(self, *, waited: bool) -> StepPermit | None:
         if self._over or (disk := self._submitter.disk) is None or disk.owner is None:
             return None
-        disk.notify_when_free(place := Place())
-        self._places.add(place)
-        place.add_done_callback(self._places.discard)
-        return place
+        disk.notify_when_free(permit := StepPermit())
+        self._permits.add(permit)
+        permit.add_done_callback(self._permits.discard)
+        return permit
 
     @contextmanager
     def step(self) -> Iterator[None]:
-        disk, starts = self._submitter.disk, self._starts
-        if disk is not None and starts:
+        disk, is_starting = self._submitter.disk, self._is_starting
+        if disk is not None and is_starting:
             disk.enter(self)
         elif disk is not None:
             disk.undo_unowned_writes()  # those are somebody else's
@@ -79,7 +79,7 @@ class Reader:
             with working_in(self._directory):
                 yield
         finally:
-            if disk is not None and starts:
+            if disk is not None and is_starting:
                 disk.workspace.accept_undeclared_files()
                 disk.leave()
             elif disk is not None:

@@ -37,7 +37,7 @@ def request_of(scope: Scope, body: bytes) -> Request | None:
         "scheme": scope["scheme"],
         "client": None,
         "server": list(scope["server"]) if scope["server"] else None,
-        "headers": _texts(scope["headers"]),
+        "headers": _decode_headers(scope["headers"]),
         "body": base64.b64encode(body).decode(),
     }
     try:
@@ -61,7 +61,7 @@ def scope_of(request: Request, state: dict[str, Any]) -> Scope:
         "path": request["path"],
         "raw_path": request["raw_path"].encode("latin-1"),
         "query_string": request["query"].encode("latin-1"),
-        "headers": _bytes(request["headers"]),
+        "headers": _encode_headers(request["headers"]),
         "state": dict(state),
     }
 
@@ -78,7 +78,7 @@ def digest(data: bytes) -> str:
     return hashlib.sha256(data).hexdigest()[:32]
 
 
-def answers(reply: Any, request: Request) -> bool:
+def is_reply_to(reply: Any, request: Request) -> bool:
     """Whether the reply that the log has for a key is for this body."""
     return bool(reply["request"] == digest(request["body"].encode()))
 
@@ -98,28 +98,30 @@ class Response:
         return cls()._set_text(status, text)
 
     @classmethod
-    def kept(cls, reply: Any, request: Request) -> Self:
+    def from_reply(cls, reply: Any, request: Request) -> Self:
         """The response to a request with a key, from the reply in the log."""
-        if not answers(reply, request):
+        if not is_reply_to(reply, request):
             return cls.plain(422, "This Idempotency-Key was used with another body.")
-        response, kept = cls(), reply["response"]
-        response.status, response.headers = kept["status"], kept["headers"]
-        response.body += base64.b64decode(kept["body"])
+        response, saved = cls(), reply["response"]
+        response.status, response.headers = saved["status"], saved["headers"]
+        response.body += base64.b64decode(saved["body"])
         return response
 
-    def take(self, message: Message, *, keep: bool = True) -> None:
+    def take(self, message: Message, *, buffer: bool = True) -> None:
         """Take what the app sends. Without ``keep`` the body is dropped."""
         if message["type"] == "http.response.start" and not self.status:
             self.status = int(message["status"])
-            self.headers = _texts(message.get("headers", ()))
+            self.headers = _decode_headers(message.get("headers", ()))
         elif message["type"] == "http.response.body" and self.status and not self.complete:
-            if keep:
+            if buffer:
                 self.body += message.get("body", b"")
             self.complete = not message.get("more_body", False)
-        elif keep:  # otherwise the receiver checks it
+        elif buffer:  # otherwise the receiver checks it
             raise RuntimeError(f"Unexpected ASGI message '{message['type']}'.")
 
-    def settle(self, transaction: Transaction, request: Request | None, *, keyed: bool) -> Json:
+    def prepare_log_entry(
+        self, transaction: Transaction, request: Request | None, *, keyed: bool
+    ) -> Json:
         """Decide what the log keeps of a transaction, and return the reply for it."""
         if not self.complete:
             self._set_text(500, "Internal Server Error")
@@ -143,7 +145,7 @@ class Response:
     async def send(self, send: Send, *, started: bool = False) -> None:
         """Send it. ``started``: its head has been sent."""
         if not started:
-            headers = _bytes(self.headers)
+            headers = _encode_headers(self.headers)
             await send({"type": "http.response.start", "status": self.status, "headers": headers})
         await send({"type": "http.response.body", "body": bytes(self.body)})
 
@@ -159,9 +161,9 @@ class Response:
         return {"status": self.status, "headers": self.headers, "body": body}
 
 
-def _texts(headers: Any) -> list[list[str]]:
+def _decode_headers(headers: Any) -> list[list[str]]:
     return [[bytes(n).decode("latin-1"), bytes(v).decode("latin-1")] for n, v in headers]
 
 
-def _bytes(headers: list[list[str]]) -> list[tuple[bytes, bytes]]:
+def _encode_headers(headers: list[list[str]]) -> list[tuple[bytes, bytes]]:
     return [(name.encode("latin-1"), value.encode("latin-1")) for name, value in headers]

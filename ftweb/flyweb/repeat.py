@@ -18,7 +18,7 @@ from ftweb.limits import HTTP_WSGI_BYTES
 async def repeating(app: App, hasher: Hasher, scope: Scope, receive: Receive, send: Send) -> None:
     """An ASGI middleware, once it has its first two arguments."""
     attempts = Attempts(hasher, (scope.get("client") or [""])[0])
-    client = _Client(attempts, receive, send)
+    client = _ReplayableClient(attempts, receive, send)
     while True:
         client.position = 0
         fresh = dict(scope)  # routers write to it
@@ -29,7 +29,7 @@ async def repeating(app: App, hasher: Hasher, scope: Scope, receive: Receive, se
         if attempts.wanted is None:
             return
         try:
-            if not await client.stays_for_hash():
+            if not await client.fetch_hash_unless_gone():
                 return
         except FtwebError as error:
             if scope["type"] != "http":
@@ -38,7 +38,7 @@ async def repeating(app: App, hasher: Hasher, scope: Scope, receive: Receive, se
             return
 
 
-class _Client:
+class _ReplayableClient:
     """Keeps what a client has sent. ``position`` is how much of it the attempt has read."""
 
     def __init__(self, attempts: Attempts, receive: Receive, send: Send) -> None:
@@ -46,27 +46,27 @@ class _Client:
         self._attempts = attempts
         self._receive = receive
         self._send = send
-        self._kept: list[Message] = []
+        self._messages: list[Message] = []
         self._bytes = 0
 
     async def receive(self) -> Message:
-        if self.position == len(self._kept):
+        if self.position == len(self._messages):
             self._attempts.is_last |= self._bytes > HTTP_WSGI_BYTES
             if self._attempts.is_last:
                 return await self._receive()
-            await self._keep_next()
+            await self._buffer_next()
         self.position += 1
-        return self._kept[self.position - 1]
+        return self._messages[self.position - 1]
 
     async def send(self, message: Message) -> None:
         if self._attempts.wanted is None:
             self._attempts.is_last = True
             await self._send(message)
 
-    async def stays_for_hash(self) -> bool:
+    async def fetch_hash_unless_gone(self) -> bool:
         """Fetch the hash, unless the client leaves first: nobody should queue behind that."""
         fetching = asyncio.ensure_future(self._attempts.fetch())
-        leaving = asyncio.ensure_future(self._until_gone())
+        leaving = asyncio.ensure_future(self._wait_for_disconnect())
         try:
             await asyncio.wait([fetching, leaving], return_when=asyncio.FIRST_COMPLETED)
             if fetching.done():
@@ -77,12 +77,12 @@ class _Client:
             leaving.cancel()
             await asyncio.wait([leaving])
 
-    async def _until_gone(self) -> None:
-        while not (await self._keep_next())["type"].endswith("disconnect"):
+    async def _wait_for_disconnect(self) -> None:
+        while not (await self._buffer_next())["type"].endswith("disconnect"):
             if self._bytes > HTTP_WSGI_BYTES:
                 await asyncio.Event().wait()
 
-    async def _keep_next(self) -> Message:
-        self._kept.append(message := await self._receive())
+    async def _buffer_next(self) -> Message:
+        self._messages.append(message := await self._receive())
         self._bytes += len(message.get("body", b""))
         return message

@@ -41,9 +41,9 @@ from ftweb.flyweb.reader import Reader
 from ftweb.flyweb.recorded import (
     Request,
     Response,
-    answers,
     digest,
     has_effect,
+    is_reply_to,
     request_of,
     scope_of,
 )
@@ -89,7 +89,7 @@ class Replicated:
         elif self._server.has_disk:
             scope = hide_foreign_cookies(scope, self._submitter.read_ancestry())
             send = add_companions(send, self._submitter.read_ancestry)
-        key = _key(scope)
+        key = _read_idempotency_key(scope)
         changing = self._server.replicates_http and scope.get("method") in CHANGING
         if self._server.has_disk and scope["type"] != "http":
             await Reader(self._server, self._submitter).run(self._app, scope, receive, send)
@@ -97,7 +97,7 @@ class Replicated:
         if scope["type"] != "http" or not (changing or key or self._server.has_disk):
             await self._app(scope, receive, send)
             return
-        body, ended = await _read(receive)
+        body, ended = await _read_body(receive)
         if body is None:
             return  # the client is gone
         request = request_of(scope, body) if ended and len(body) <= HTTP_WRITE_BYTES else None
@@ -108,10 +108,12 @@ class Replicated:
             elif request is None:
                 await Response.plain(413, "With an Idempotency-Key that is too large.").send(send)
             else:
-                named = digest(b"\0".join((scope["method"].encode(), scope["path"].encode(), key)))
-                while (earlier := self._running.get(named)) is not None:
+                key_digest = digest(
+                    b"\0".join((scope["method"].encode(), scope["path"].encode(), key))
+                )
+                while (earlier := self._running.get(key_digest)) is not None:
                     await earlier.wait()
-                await self._serve(scope, receive, send, request, named)
+                await self._serve(scope, receive, send, request, key_digest)
         except TooManyKeysError:
             await Response.plain(429, "Too many different keys; try again later.").send(send)
         except HostingEndedError:
@@ -133,7 +135,7 @@ class Replicated:
                 request,
                 self._submitter,
                 ticket,
-                self._takes_turn,
+                self._on_turn,
                 reads=key is None and scope["method"] not in CHANGING,
                 directory=self._server.directory,
             )
@@ -141,18 +143,18 @@ class Replicated:
             if replied is None:
                 task = route.start(self._app, receive, send)
                 until_end.callback(route.end)
-                replied = await route.committed()
+                replied = await route.wait_for_reply()
             elif request is not None and self._submitter.is_provisional:
                 await _journal_repeat(replied, request, send)
             until_commit.close()
             if replied is not None:
                 await _respond(route, replied, request, send)
             if task is not None and (replied is None or replied.error is None):
-                route.answered()
+                route.mark_answered()
                 await asyncio.wait([task])  # unlike the task, this can be cancelled at any time
                 task.result()
 
-    def _takes_turn(self, route: Route) -> None:
+    def _on_turn(self, route: Route) -> None:
         self._in_turn = route
 
     # --- in the host --------------------------------------------------------------------------
@@ -170,7 +172,7 @@ class Replicated:
         assert current is not None
         turn, keyed = current[1], source.client_id.startswith(KEYED_CLIENT)
         response, finished = await _run_again(self._app, request, self._lifespan_state)
-        reply: Any = response.settle(turn, {**request, "client": None}, keyed=keyed)
+        reply: Any = response.prepare_log_entry(turn, {**request, "client": None}, keyed=keyed)
         if finished and has_effect(turn):
             return reply
         return {**(reply or {}), "status": response.status, "finished": finished}
@@ -178,11 +180,13 @@ class Replicated:
 
 async def _journal_repeat(replied: Replied, request: Request, send: Send) -> None:
     """The host that ran a request with a key may have died before its bridge heard of that."""
-    if replied.payload is not None and answers(replied.payload, request):
-        named = RequestId(
+    if replied.payload is not None and is_reply_to(replied.payload, request):
+        request_id = RequestId(
             client_id=replied.client_id, session=replied.session, serial=replied.serial
         )
-        await send({"type": WITHHELD, "part": Withheld(id=named, request=request, repeat=True)})
+        await send(
+            {"type": WITHHELD, "part": Withheld(id=request_id, request=request, repeat=True)}
+        )
 
 
 async def _respond(route: Route, replied: Replied, request: Request | None, send: Send) -> None:
@@ -196,7 +200,7 @@ async def _respond(route: Route, replied: Replied, request: Request | None, send
         _log.error("%s failed: %s", route.name, message)
         response = Response.plain(status, f"{failure.code}: {message}")
     elif replied.payload is not None and request is not None:
-        response = Response.kept(replied.payload, request)
+        response = Response.from_reply(replied.payload, request)
     if response.complete or not route.started:  # otherwise the connection is aborted
         await response.send(send, started=route.started)
 
@@ -228,7 +232,7 @@ async def _run_again(app: App, request: Request, state: dict[str, Any]) -> tuple
     return response, True
 
 
-async def _read(receive: Receive) -> tuple[bytes | None, bool]:
+async def _read_body(receive: Receive) -> tuple[bytes | None, bool]:
     """Read the body, stopping once it is too long. Return the bytes (None if the client is gone)
     and whether they are complete."""
     body = bytearray()
@@ -254,7 +258,7 @@ def _replay_body(body: bytes, ended: bool, receive: Receive) -> Receive:
     return first
 
 
-def _key(scope: Scope) -> bytes:
+def _read_idempotency_key(scope: Scope) -> bytes:
     for name, value in scope.get("headers", ()):
         if name == b"idempotency-key" and value:  # an empty key counts as none
             return bytes(value)

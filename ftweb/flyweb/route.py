@@ -42,7 +42,7 @@ from ftweb.flyweb.exchange import (
     Send,
 )
 from ftweb.flyweb.recorded import Request, Response, has_effect
-from ftweb.flyweb.steps import Place, supervise
+from ftweb.flyweb.steps import StepPermit, supervise
 from ftweb.flyweb.submitter import HostingEndedError, Submitter, Ticket
 from ftweb.flyweb.wire import Withheld
 from ftweb.limits import HANDLER_SECONDS, HTTP_REPLY_BYTES, REPLAY_PIECE_CHARS
@@ -96,14 +96,14 @@ class Route:
         self._on_turn = on_turn
         self._reads, self._directory = reads, directory
         self._disk = submitter.disk
-        self._seen: int | None = None
+        self._read_revision: int | None = None
         """The revision of the disk that must be committed before it sends more."""
         self._use_count = 0
         self._attempts = hashing.current()
         self._turn: Transaction | None = None
         self._reply: asyncio.Future[Replied] | None = None
         """Of the turn that the response waits for."""
-        self._places: set[Place] = set()
+        self._permits: set[StepPermit] = set()
         self._stepped = asyncio.Event()
         self._answered = asyncio.Event()
         self._returned = self._over = self._turn_has_key = False
@@ -118,13 +118,13 @@ class Route:
         self._task = supervise(self._run(app), self)
         return self._task
 
-    async def committed(self) -> Replied | None:
+    async def wait_for_reply(self) -> Replied | None:
         """Wait for the turn's reply. None if the app has responded or returned without a turn.
 
         Raises:
             HostingEndedError: this node no longer hosts.
         """
-        await self._until(
+        await self._wait_until(
             lambda: bool(self._reply is not None or self._answered.is_set() or self._returned)
         )
         try:
@@ -134,7 +134,7 @@ class Route:
                 raise RuntimeError("The host has changed in the middle of a response.") from None
             raise
 
-    def answered(self) -> None:
+    def mark_answered(self) -> None:
         """The client has its response: let the app go on."""
         self._answered.set()
 
@@ -144,9 +144,9 @@ class Route:
         self._over = True
         self._task.cancel()
         self._stepped.set()
-        for place in self._places:
-            if not place.done():
-                place.set_result(None)
+        for permit in self._permits:
+            if not permit.done():
+                permit.set_result(None)
 
     async def hold(self) -> Json:
         """As the host's handler: keep the turn until the route is done with it. Returns the
@@ -154,7 +154,7 @@ class Route:
         turn = self._turn
         assert turn is not None
         try:
-            await self._until(
+            await self._wait_until(
                 lambda: self._returned or (self.response.complete and not turn.changing)
             )
         except asyncio.CancelledError:
@@ -166,7 +166,7 @@ class Route:
         if attempts is not None and attempts.wanted is not None:
             self._submitter.give_back(self._turn_id, hashing.HashWanted())
             raise hashing.HashWanted
-        reply = self.response.settle(turn, self._request, keyed=self._turn_has_key)
+        reply = self.response.prepare_log_entry(turn, self._request, keyed=self._turn_has_key)
         if attempts is not None:
             attempts.is_last = True
             if attempts.has_password:  # a registration may well come without a cookie
@@ -194,21 +194,21 @@ class Route:
             withheld = Withheld(id=self._turn_id, request=part)
             await self._client_send({"type": WITHHELD, "part": withheld})
 
-    async def _until(self, condition: Callable[[], bool]) -> None:
+    async def _wait_until(self, condition: Callable[[], bool]) -> None:
         while not (self._over or condition()):
             self._stepped.clear()
             await self._stepped.wait()
 
     # --- for the app's tasks ------------------------------------------------------------------
 
-    def delay(self, *, waited: bool) -> Place | None:
+    def delay(self, *, waited: bool) -> StepPermit | None:
         if self._over or (self._turn is not None and self._turn.running):
             return None
-        if not self._submitter.wait_in_line(place := Place(), queued=waited):
+        if not self._submitter.wait_in_line(permit := StepPermit(), queued=waited):
             return None
-        self._places.add(place)
-        place.add_done_callback(self._places.discard)
-        return place
+        self._permits.add(permit)
+        permit.add_done_callback(self._permits.discard)
+        return permit
 
     def step(self) -> AbstractContextManager[None]:
         return nullcontext() if self._over else self._step()
@@ -217,15 +217,15 @@ class Route:
     def _step(self) -> Iterator[None]:
         try:
             with (
-                nullcontext() if self._reads else self._submitter.watched(self.name),
-                nullcontext() if self._disk is None else self._using(self._disk),
+                nullcontext() if self._reads else self._submitter.watch_route(self.name),
+                nullcontext() if self._disk is None else self._use_files(self._disk),
             ):
                 yield
         finally:
             self._stepped.set()
 
     @contextmanager
-    def _using(self, disk: Head) -> Iterator[None]:
+    def _use_files(self, disk: Head) -> Iterator[None]:
         if disk.owner is None:
             disk.enter(self)
         self._use_count = disk.workspace.use_count
@@ -242,30 +242,33 @@ class Route:
         if (disk := self._disk) is None or self._turn or self._returned or self._over:
             return
         if disk.workspace.use_count != self._use_count:
-            self._seen, self._use_count = disk.disk.revision, disk.workspace.use_count
+            self._read_revision, self._use_count = disk.disk.revision, disk.workspace.use_count
         if disk.owner is self and disk.must_hold_files(for_reading=waits):
             self._take_turn()
 
     async def _await_what_was_read(self, disk: Head) -> None:
         # Nothing reports a look at a file's name or size, so the head always waits.
-        seen, self._seen = self._seen if self.started else disk.disk.revision, None
+        seen, self._read_revision = (
+            self._read_revision if self.started else disk.disk.revision,
+            None,
+        )
         if seen is None or self._reply is not None:
             return
         try:
-            await self._submitter.committed(disk, seen)
+            await self._submitter.wait_for_commit(disk, seen)
         except HostingEndedError as error:
             if self._reply is None:
                 self._reply = asyncio.get_running_loop().create_future()
                 self._reply.set_exception(error)
 
     async def _run(self, app: App) -> None:
-        ON_DEMAND.set(self._transaction)
+        ON_DEMAND.set(self._provide_transaction)
         CALLER.set(self)
         if self._disk is not None and not self._disk.is_open:  # it has waited through a hand-over
             self._returned = True
             raise RetryOnAnotherHostError
         try:
-            with hashing.ending_quietly():
+            with hashing.suppress_void_errors():
                 await app(self._scope, self._receive, self._send)
             self._review_disk()
         except Exception:
@@ -277,7 +280,7 @@ class Route:
                 self._take_turn()  # the log keeps a failure too
             self._returned = True
 
-    def _transaction(self, writes: bool) -> Transaction | None:
+    def _provide_transaction(self, writes: bool) -> Transaction | None:
         if self._over or self._returned:
             return None
         if self._turn is not None:
@@ -301,11 +304,11 @@ class Route:
         if first:
             self._reply = reply
         else:
-            reply.add_done_callback(self._report)
+            reply.add_done_callback(self._log_background_failure)
         self._stepped.set()
         return self._turn
 
-    def _report(self, reply: asyncio.Future[Replied]) -> None:
+    def _log_background_failure(self, reply: asyncio.Future[Replied]) -> None:
         """Nobody waits for the turn of a background task."""
         if reply.exception() is not None:
             _log.error("The host has changed during a background task of %s.", self.name)
@@ -330,10 +333,10 @@ class Route:
             self._review_disk()
             await self._await_what_was_read(self._disk)
         if self._reply is None and not self._ticket.keyed:
-            response.take(message, keep=False)
+            response.take(message, buffer=False)
             self.started = True
             if response.complete:
-                self.answered()
+                self.mark_answered()
             await self._client_send(message)
             return
         response.take(message)

@@ -14,7 +14,7 @@ from contextvars import ContextVar, copy_context
 from typing import Any, Final, Protocol
 
 
-class Place(asyncio.Future[None]):
+class StepPermit(asyncio.Future[None]):
     """What a task waits for before a step. If it is cancelled, it learns so in that step."""
 
     def cancel(self, msg: Any = None) -> bool:
@@ -22,7 +22,7 @@ class Place(asyncio.Future[None]):
 
 
 class Supervisor(Protocol):
-    def delay(self, *, waited: bool) -> Place | None:
+    def delay(self, *, waited: bool) -> StepPermit | None:
         """What the next step must wait for, if anything. It is asked again after that."""
 
     def step(self) -> AbstractContextManager[None]:
@@ -65,10 +65,10 @@ class _Supervised(Coroutine[Any, Any, Any]):
         """What the next step raises in the coroutine."""
 
     def send(self, value: Any) -> Any:
-        place = self._supervisor.delay(waited=self._waited)
-        self._waited = place is not None
-        if place is not None:
-            return next(place.__await__())
+        permit = self._supervisor.delay(waited=self._waited)
+        self._waited = permit is not None
+        if permit is not None:
+            return next(permit.__await__())
         error, self._error = self._error, None
         with self._supervisor.step():
             return self._inner.send(value) if error is None else self._inner.throw(error)

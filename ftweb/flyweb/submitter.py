@@ -59,7 +59,7 @@ class Submitter:
         self._replica = replica
         self._shared = f"{HTTP_CLIENT}{replica.node_id}"
         self._serial = 0
-        self._done = 0
+        self._acknowledged = 0
         """All serials up to this one are answered."""
         self._answered: set[int] = set()
         self._openings: dict[str, list[asyncio.Future[int]]] = {}
@@ -88,7 +88,7 @@ class Submitter:
         """The host's databases and files, if the app has any."""
         return self._replica.runner.disk
 
-    async def committed(self, head: Head, revision: int) -> None:
+    async def wait_for_commit(self, head: Head, revision: int) -> None:
         """Wait until what was read from a head is committed.
 
         Raises:
@@ -185,7 +185,7 @@ class Submitter:
         same_host = (status.epoch, status.term) == (ticket.epoch, ticket.term)
         if opened is None or not same_host or self.known_reply(ticket):
             raise HostingEndedError
-        serial, done = (1, 0) if ticket.keyed else (self._serial + 1, self._done)
+        serial, done = (1, 0) if ticket.keyed else (self._serial + 1, self._acknowledged)
         forward = self._forward(client_id, session=opened.session, serial=serial, acknowledged=done)
         if (transaction := self._replica.runner.cut_in(forward)) is None:
             raise HostingEndedError
@@ -206,14 +206,14 @@ class Submitter:
             if not reply.done():
                 reply.set_exception(reason)
 
-    def wait_in_line(self, place: asyncio.Future[None], *, queued: bool) -> bool:
+    def wait_in_line(self, permit: asyncio.Future[None], *, queued: bool) -> bool:
         """Queue ``place``, unless a turn could be taken now. Returns whether it was queued."""
         if waits := self._replica.runner.is_in_the_way(queued=queued):
-            self._replica.runner.queue(place)
+            self._replica.runner.queue(permit)
         return waits
 
     @contextmanager
-    def watched(self, route: str) -> Iterator[None]:
+    def watch_route(self, route: str) -> Iterator[None]:
         """Have the watchdog end this tab's Python, and name the route, if the block hangs."""
         self._replica.listener.handler_begins(self._forward(f"{HTTP_ROUTE}{route}"[:ID_CHARS]))
         try:
@@ -223,9 +223,9 @@ class Submitter:
 
     def _acknowledge(self, serial: int) -> None:
         self._answered.add(serial)
-        while self._done + 1 in self._answered:
-            self._done += 1
-            self._answered.discard(self._done)
+        while self._acknowledged + 1 in self._answered:
+            self._acknowledged += 1
+            self._answered.discard(self._acknowledged)
 
     def _count_key(self) -> None:
         now = self._replica.clock.monotonic() / 1000

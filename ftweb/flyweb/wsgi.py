@@ -36,7 +36,7 @@ SLICE_SECONDS: Final = 0.005
 def kind_of(app: Any) -> str | None:
     """``asgi`` or ``wsgi``, by an application's signature. None if that could be either's."""
     for follow in (True, False):  # a decorator may change the signature that it claims to keep
-        if (two := _takes(app, 2, follow)) != _takes(app, 3, follow):
+        if (two := _takes_arguments(app, 2, follow)) != _takes_arguments(app, 3, follow):
             return "wsgi" if two else "asgi"
     if any(map(inspect.iscoroutinefunction, (app, type(app).__call__))):
         return "asgi"
@@ -184,7 +184,7 @@ def _environ(scope: Scope, body: io.BytesIO) -> dict[str, Any]:
     return environ
 
 
-def _takes(app: Any, count: int, follow: bool) -> bool:
+def _takes_arguments(app: Any, count: int, follow: bool) -> bool:
     try:
         inspect.signature(app, follow_wrapped=follow).bind(*range(count))
     except (TypeError, ValueError):

@@ -78,7 +78,7 @@ class Hasher:
         self._here = here
         self._apart = apart
         self._worker = asyncio.Lock()
-        self._lines: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
+        self._sender_locks: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
         self._waiting: list[str] = []
 
     @contextmanager
@@ -103,7 +103,7 @@ class Hasher:
         if name not in DIGESTS:
             raise ValueError(f"Tabs have PBKDF2 with {', '.join(DIGESTS)}, not {hash_name!r}.")
         length = hashlib.new(name).digest_size if dklen is None else dklen
-        return self._get(name, password, salt, length=length, n=iterations)
+        return self._derive_key(name, password, salt, length=length, n=iterations)
 
     def scrypt(
         self,
@@ -121,9 +121,9 @@ class Hasher:
             raise ValueError("n must be a power of 2.")
         if 128 * r * (n + p + 2) > (maxmem or SCRYPT_BYTES):
             raise ValueError("scrypt would need more memory than maxmem allows.")
-        return self._get("scrypt", password, salt, length=dklen, n=n, r=r, p=p)
+        return self._derive_key("scrypt", password, salt, length=dklen, n=n, r=r, p=p)
 
-    def _get(self, name: str, password: Buffer, salt: Buffer, **numbers: int) -> bytes:
+    def _derive_key(self, name: str, password: Buffer, salt: Buffer, **numbers: int) -> bytes:
         if not all(0 < operator.index(number) < 2**31 for number in numbers.values()):
             raise ValueError("A hash's length and costs must be between 1 and 2**31 - 1.")
         secret, salted = memoryview(password).hex(), memoryview(salt).hex()
@@ -150,7 +150,7 @@ class Hasher:
             raise FtwebError(text, code="too_many_pending")
         self._waiting.append(sender)
         try:
-            async with self._lines.setdefault(sender, asyncio.Lock()):
+            async with self._sender_locks.setdefault(sender, asyncio.Lock()):
                 await self._worker.acquire()
                 work = asyncio.ensure_future(self._apart(job))
                 work.add_done_callback(lambda _: self._worker.release())
@@ -189,7 +189,7 @@ class Attempts:
         self._draws.clear()
         token = _ATTEMPTS.set(self)
         try:
-            with ending_quietly():
+            with suppress_void_errors():
                 yield
         finally:
             _ATTEMPTS.reset(token)
@@ -245,7 +245,7 @@ def is_void() -> bool:
 
 
 @contextmanager
-def ending_quietly() -> Iterator[None]:
+def suppress_void_errors() -> Iterator[None]:
     """Drop a void attempt's error, in whatever a framework has wrapped it."""
     try:
         yield

@@ -117,7 +117,7 @@ def declares_disk(text: str) -> bool:
 
 def _load_in(workspace: Workspace, folder: Path) -> Server:
     if (root := str(workspace.root)) != str(folder):
-        _forget(folder)
+        _unload_modules(folder)
         gone = {one for one in _added if not Path(one).exists()}
         sys.path[:] = [one for one in sys.path if one not in gone]
         # Under `python -m pytest` the original is on the path, and must not be found first.
@@ -144,7 +144,7 @@ def _load_in(workspace: Workspace, folder: Path) -> Server:
 
 def _load(folder: Path) -> Server:
     path = folder / APP_FILE
-    servers = _servers(_import(path, folder))
+    servers = _find_servers(_import(path, folder))
     if not servers:
         raise AppLoadError(
             f"{path}: no server. Make one at the top level: server = ftweb.init_server(…)."
@@ -187,7 +187,7 @@ def _use_own_packages(folder: Path) -> None:
 
 
 def _import(path: Path, folder: Path) -> ModuleType:
-    _forget(folder)
+    _unload_modules(folder)
     _use_own_packages(folder)
     if str(folder) not in sys.path:
         sys.path.append(str(folder))
@@ -207,8 +207,10 @@ def _import(path: Path, folder: Path) -> ModuleType:
     except KeyboardInterrupt:
         raise
     except BaseException as error:
-        _forget(folder)
-        raise AppLoadError(f"{_place(error, path, folder)}: {_say(error)}") from error
+        _unload_modules(folder)
+        raise AppLoadError(
+            f"{_locate_error(error, path, folder)}: {_describe_error(error)}"
+        ) from error
     finally:
         sys.dont_write_bytecode = writes
     return module
@@ -228,7 +230,7 @@ def _put_before_other_apps(folder: Path) -> None:
                 del sys.modules[name]
 
 
-def _servers(module: ModuleType) -> dict[str, Server]:
+def _find_servers(module: ModuleType) -> dict[str, Server]:
     """The servers at the top level of a module, each once, by the name of its variable."""
     found: dict[str, Server] = {}
     for name, value in vars(module).items():
@@ -237,7 +239,7 @@ def _servers(module: ModuleType) -> dict[str, Server]:
     return found
 
 
-def _forget(folder: Path) -> None:
+def _unload_modules(folder: Path) -> None:
     """Drop modules that were imported from the app's directory: they may have changed."""
     sys.modules.pop(MODULE, None)
     inside = os.path.normcase(folder)
@@ -254,7 +256,7 @@ def is_own(file: Path, folder: Path) -> bool:
     return folder in file.parents and "site-packages" not in file.parts
 
 
-def _place(error: BaseException, path: Path, folder: Path) -> str:
+def _locate_error(error: BaseException, path: Path, folder: Path) -> str:
     """The file and line of a syntax error, or else of the innermost frame in the app's code."""
     if isinstance(error, SyntaxError) and error.filename and error.lineno:
         return f"{error.filename}:{error.lineno}"
@@ -264,6 +266,6 @@ def _place(error: BaseException, path: Path, folder: Path) -> str:
     return str(path)
 
 
-def _say(error: BaseException) -> str:
+def _describe_error(error: BaseException) -> str:
     text = error.msg if isinstance(error, SyntaxError) else str(error)
     return f"{type(error).__name__}: {text}" if text else type(error).__name__

@@ -81,7 +81,7 @@ class MessageHandler:
             forbid_unknown_fields=True,
         )
         for name in self._members.__struct_fields__:
-            if isinstance(_within(types.type_info(self._members), name), types.CustomType):
+            if isinstance(_member_type(types.type_info(self._members), name), types.CustomType):
                 raise TypeError(f"`{name}` has a type that nothing in a message can have.")
 
     def __call__(self, message: Any, source: Source) -> Any:
@@ -148,16 +148,16 @@ def _explain(error: str, members: type[msgspec.Struct]) -> str:
         return f"`{name}` is missing." if field[1] == "missing required" else f"Unknown: `{name}`."
     wanted: types.Type | None = types.type_info(members)
     for step in _STEP.finditer(f".{place}"):
-        wanted = _within(wanted, step[1])
-    return f"`{place}` must be {_say(wanted)}."
+        wanted = _member_type(wanted, step[1])
+    return f"`{place}` must be {_describe_type(wanted)}."
 
 
-def _within(outer: types.Type | None, name: str | None) -> types.Type | None:
+def _member_type(outer: types.Type | None, name: str | None) -> types.Type | None:
     """The type of a member, or of the items; None if it is not known."""
     if isinstance(outer, types.Metadata):
-        return _within(outer.type, name)
+        return _member_type(outer.type, name)
     if isinstance(outer, types.UnionType):
-        return next(filter(None, (_within(one, name) for one in outer.types)), None)
+        return next(filter(None, (_member_type(one, name) for one in outer.types)), None)
     if name is None:
         inner: types.Type | None = getattr(outer, "item_type", getattr(outer, "value_type", None))
         return inner
@@ -165,49 +165,49 @@ def _within(outer: types.Type | None, name: str | None) -> types.Type | None:
     return next((field.type for field in fields if field.encode_name == name), None)
 
 
-def _say(wanted: types.Type | None) -> str:
+def _describe_type(wanted: types.Type | None) -> str:
     match wanted:
         case types.Metadata():
-            said = (wanted.extra_json_schema or {}).get("description")
-            return str(said) if said else _say(wanted.type)
+            text = (wanted.extra_json_schema or {}).get("description")
+            return str(text) if text else _describe_type(wanted.type)
         case types.BoolType():
             return "true or false"
         case types.IntType():
-            return f"a whole number{_range(wanted)}"
+            return f"a whole number{_describe_range(wanted)}"
         case types.FloatType():
-            return f"a number{_range(wanted)}"
+            return f"a number{_describe_range(wanted)}"
         case types.StrType():
-            return f"text{_length(wanted, 'characters')}"
+            return f"text{_describe_length(wanted, 'characters')}"
         case types.ListType():
-            return f"a list{_length(wanted, 'items')}"
+            return f"a list{_describe_length(wanted, 'items')}"
         case types.DictType() | types.TypedDictType() | types.StructType() | types.DataclassType():
             return "an object"
         case types.LiteralType():
-            return _either([f"`{value}`" for value in wanted.values])
+            return _join_choices([f"`{value}`" for value in wanted.values])
         case types.UnionType():
-            return _either([_say(one) for one in wanted.types])
+            return _join_choices([_describe_type(one) for one in wanted.types])
         case types.NoneType():
             return "null"
     return f"a valid {type(wanted).__name__.removesuffix('Type')}"  # DateTime, UUID and others
 
 
-def _either(choices: list[str]) -> str:
+def _join_choices(choices: list[str]) -> str:
     *others, last = choices
     return f"{', '.join(others)} or {last}" if others else last
 
 
-def _range(wanted: types.IntType | types.FloatType) -> str:
+def _describe_range(wanted: types.IntType | types.FloatType) -> str:
     bounds = {
         "at least": wanted.ge,
         "more than": wanted.gt,
         "at most": wanted.le,
         "less than": wanted.lt,
     }
-    said = " and ".join(f"{word} {bound}" for word, bound in bounds.items() if bound is not None)
-    return f", {said}" if said else ""
+    text = " and ".join(f"{word} {bound}" for word, bound in bounds.items() if bound is not None)
+    return f", {text}" if text else ""
 
 
-def _length(wanted: types.StrType | types.ListType, unit: str) -> str:
+def _describe_length(wanted: types.StrType | types.ListType, unit: str) -> str:
     least, most = wanted.min_length, wanted.max_length
     if most is None:
         return f" of {least} or more {unit}" if least else ""

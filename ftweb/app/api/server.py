@@ -103,16 +103,16 @@ class Server:
         leave_after: float | None = None,
     ) -> None:
         self.name = check_name(name)
-        self.on_quorum_loss = _choice("on_quorum_loss", on_quorum_loss, ("wait", "continue"))
+        self.on_quorum_loss = _check_choice("on_quorum_loss", on_quorum_loss, ("wait", "continue"))
         self._hosting_is_given = hosting is not None
-        self.hosting = _choice(
+        self.hosting = _check_choice(
             "hosting", "anyone" if hosting is None else hosting, ("anyone", "trusted")
         )
         if type(standbys) is not int or not 1 <= standbys <= CONNECTIONS:
             raise ValueError(f"standbys is a number from 1 to {CONNECTIONS}, not {standbys!r}.")
         self.standbys = standbys
-        self.replication = _choice("replication", replication, ("passive", "active"))
-        self.ack = _choice("ack", ack, ("quorum", "leader"))
+        self.replication = _check_choice("replication", replication, ("passive", "active"))
+        self.ack = _check_choice("ack", ack, ("quorum", "leader"))
         if replication == "active" and ack == "leader":
             raise ValueError(
                 'replication="active" needs ack="quorum": nobody has checked an early reply.'
@@ -137,7 +137,7 @@ class Server:
         )
         self._committed: Committed = _Initial(self._initial, Agenda())
         self._clock: Callable[[], float] = lambda: time.time() * 1000
-        self._news: asyncio.Event | None = None
+        self._commit_event: asyncio.Event | None = None
 
     # --- for the app ----------------------------------------------------------------------
 
@@ -224,7 +224,7 @@ class Server:
             TypeError, ValueError: that is no job, or it cannot be called in this way.
             FtwebError: ``too_many_jobs``. Or no handler is running.
         """
-        transaction = self._transaction("after()")
+        transaction = self._require_transaction("after()")
         wait = milliseconds(seconds, "The time for after()")
         return transaction.schedule(self.hooks.job_name(job, arguments), wait, arguments)
 
@@ -240,7 +240,7 @@ class Server:
         given: object = job
         if not isinstance(given, str | None):
             raise TypeError(f"cancel() needs the id that after() has returned, not {job!r}.")
-        return self._transaction("cancel()").cancel(job or "")
+        return self._require_transaction("cancel()").cancel(job or "")
 
     def every[F: Handler](self, seconds: float) -> Callable[[F], F]:
         """Decorator: run this function as a job every so many seconds, without arguments.
@@ -290,7 +290,7 @@ class Server:
                 "init_server(…, leave_after=30), or put @server.on_join on a function.",
                 code="handler_failed",
             )
-        return list((self._current() or self._committed).agenda.present)
+        return list((self._current_transaction() or self._committed).agenda.present)
 
     def live(
         self,
@@ -309,9 +309,9 @@ class Server:
         Raises:
             ValueError: the name is bad or taken, there are too many, or a handler is running.
         """
-        if self._running() is not None:
+        if self._running_transaction() is not None:
             raise ValueError("live() declares a topic, at the top level of app.py. Pages send.")
-        to = _choice("to", to, ("everybody", "presenters"))
+        to = _check_choice("to", to, ("everybody", "presenters"))
         self.hooks.add_topic(topic, Topic(presenter=bool(presenter), to=to))
 
     def upgrade[F: Handler](self, version: int) -> Callable[[F], F]:
@@ -402,7 +402,7 @@ class Server:
         Raises:
             FtwebError: no handler is running.
         """
-        return self._transaction("change()").change()
+        return self._require_transaction("change()").change()
 
     def commit_change(self, patch: Any) -> None:
         """Change the state with a JSON Patch (RFC 6902): a list of operations.
@@ -411,7 +411,7 @@ class Server:
             FtwebError: ``bad_change``: it does not apply, and has changed nothing. Or no handler
                 is running.
         """
-        self._transaction("commit_change()").commit_change(patch)
+        self._require_transaction("commit_change()").commit_change(patch)
 
     def commit_state(self, value: Any) -> None:
         """Replace the whole state. Only the difference is sent, but finding it takes time.
@@ -420,7 +420,7 @@ class Server:
             TypeError, ValueError, LimitError: the value is not JSON, or too large.
             FtwebError: no handler is running.
         """
-        self._transaction("commit_state()").commit_state(value)
+        self._require_transaction("commit_state()").commit_state(value)
 
     def move(self, source: str, target: str) -> None:
         """Move a value of any size within the state. Both are JSON Pointers, such as ``/polls``.
@@ -430,7 +430,7 @@ class Server:
         Raises:
             FtwebError: ``bad_change``: it cannot be moved. Or a :meth:`change` block is open.
         """
-        self._transaction("move()").move(source, target)
+        self._require_transaction("move()").move(source, target)
 
     def archive(self, key: str, source: str, about: Any = None) -> None:
         """Move the value at a JSON Pointer out of the state, into the presenters' archive.
@@ -441,11 +441,11 @@ class Server:
         Raises:
             FtwebError: as for :meth:`move`, or the key is in use.
         """
-        self._transaction("archive()").archive(key, source, about)
+        self._require_transaction("archive()").archive(key, source, about)
 
     def state_bytes(self) -> int:
         """The size of the state as JSON. It is measured each time, so do not ask with each vote."""
-        transaction = self._current()
+        transaction = self._current_transaction()
         root = self._committed.state if transaction is None else transaction.recorder.root
         return payload.size(root)
 
@@ -455,7 +455,7 @@ class Server:
         To read part of a large state without copying it all, use :meth:`change`. Outside a handler,
         this returns the state last committed here, or the initial state.
         """
-        transaction = self._current()
+        transaction = self._current_transaction()
         root = self._committed.state if transaction is None else transaction.recorder.root
         return payload.clone(root)
 
@@ -466,7 +466,7 @@ class Server:
         goes back only to correct a wrong clock: when it is more than five minutes ahead of the
         laptop's, and the bridge restarts or goes on after losing its quorum.
         """
-        transaction = self._running()
+        transaction = self._running_transaction()
         return (self._clock() if transaction is None else transaction.at) / 1000
 
     def accepted_at(self) -> float:
@@ -475,7 +475,7 @@ class Server:
         That is :meth:`time`, unless the request runs again after a partition. Use it for what must
         come out the same then, such as dates and points for speed.
         """
-        transaction = self._running()
+        transaction = self._running_transaction()
         return self.time() if transaction is None else transaction.accepted / 1000
 
     @property
@@ -488,7 +488,7 @@ class Server:
         Raises:
             FtwebError: no handler is running.
         """
-        return self._transaction("server.random").generator
+        return self._require_transaction("server.random").generator
 
     def public_state(self) -> Any:
         """Like :meth:`get_state`, without the members whose names begin with ``_``.
@@ -502,9 +502,9 @@ class Server:
 
         Read the state, wait, then read it again.
         """
-        if self._news is None:
-            self._news = asyncio.Event()
-        await self._news.wait()
+        if self._commit_event is None:
+            self._commit_event = asyncio.Event()
+        await self._commit_event.wait()
 
     def send(self, client_id: str | Iterable[str], message: Any) -> None:
         """Send a message to one client, or several, if this request commits.
@@ -519,7 +519,7 @@ class Server:
         """
         if client_id is None:
             raise TypeError("send() needs a client id; broadcast() sends to everybody.")
-        self._transaction("send()").send(client_id, message)
+        self._require_transaction("send()").send(client_id, message)
 
     def group(self, name: str) -> Group:
         """The devices that see what ``_in`` holds under this name, as ``ours[name]``.
@@ -532,9 +532,9 @@ class Server:
         """
 
         def members(group: str) -> Iterable[str]:
-            return (self._current() or self._committed.agenda.groups).members(group)
+            return (self._current_transaction() or self._committed.agenda.groups).members(group)
 
-        return Group(name, self._transaction, members)
+        return Group(name, self._require_transaction, members)
 
     def broadcast(self, message: Any) -> None:
         """Send a message to every client, if this request commits.
@@ -542,7 +542,7 @@ class Server:
         Raises:
             FtwebError: as for :meth:`send`.
         """
-        self._transaction("broadcast()").send(None, message)
+        self._require_transaction("broadcast()").send(None, message)
 
     # --- for the runtime ------------------------------------------------------------------
 
@@ -574,9 +574,9 @@ class Server:
 
     def applied(self) -> None:
         """Wake the callers of :meth:`changed`."""
-        if self._news is not None:
-            self._news.set()
-            self._news = None
+        if self._commit_event is not None:
+            self._commit_event.set()
+            self._commit_event = None
 
     def handler_for(self, client_id: str, message: Any) -> Handler | None:
         """The handler for a message or an HTTP request, if there is one."""
@@ -602,21 +602,21 @@ class Server:
         message_type = message.get(TYPE) if type(message) is dict else None
         return self._handlers.get(message_type) if type(message_type) is str else None
 
-    def _current(self, *, writes: bool = False) -> Transaction | None:
+    def _current_transaction(self, *, writes: bool = False) -> Transaction | None:
         """The caller's transaction. An HTTP route gets one when it first asks."""
-        transaction = self._running()
+        transaction = self._running_transaction()
         if transaction is None and (demand := ON_DEMAND.get()) is not None:
             return demand(writes)
         return transaction
 
-    def _running(self) -> Transaction | None:
+    def _running_transaction(self) -> Transaction | None:
         current = CURRENT.get()
         if current is None or current[0] is not self or not current[1].running:
             return None
         return current[1]
 
-    def _transaction(self, what: str) -> Transaction:
-        transaction = self._current(writes=True)
+    def _require_transaction(self, what: str) -> Transaction:
+        transaction = self._current_transaction(writes=True)
         if transaction is None:
             raise FtwebError(
                 f"{what} works only while the handler of server {self.name!r} is running, or a "
@@ -698,7 +698,7 @@ def check_name(name: object) -> str:
     return name
 
 
-def _choice[T: str](option: str, value: T, supported: tuple[str, ...]) -> T:
+def _check_choice[T: str](option: str, value: T, supported: tuple[str, ...]) -> T:
     if value not in supported:
         choices = " or ".join(repr(choice) for choice in supported)
         raise ValueError(f"{option}={value!r} is not supported; it can be {choices}.")

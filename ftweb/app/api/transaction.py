@@ -126,7 +126,7 @@ class Transaction:
         Raises:
             FtwebError: another block is open.
         """
-        scope = self._scope("change()")
+        scope = self._open_scope("change()")
         mark = self.recorder.mark()
         self._open = True
         try:
@@ -145,7 +145,7 @@ class Transaction:
         Raises:
             FtwebError: ``bad_change``; nothing was changed by it.
         """
-        scope = self._scope("commit_change()")
+        scope = self._open_scope("commit_change()")
         try:
             checked = patch.check(operations)
         except (TypeError, ValueError) as error:
@@ -161,7 +161,7 @@ class Transaction:
         Raises:
             FtwebError: ``bad_change``; nothing was changed by it.
         """
-        self._scope("move()")
+        self._open_scope("move()")
         patch.move(self.recorder, source, target)
 
     def archive(self, key: Any, source: str, about: Any) -> None:
@@ -171,7 +171,7 @@ class Transaction:
             FtwebError: ``bad_change``; nothing was changed by it.
             TypeError, ValueError, LimitError: ``about`` is not JSON.
         """
-        self._scope("archive()")
+        self._open_scope("archive()")
         root = self.recorder.root
         held = root.get(archive.ARCHIVE, {}) if isinstance(root, dict) else None
         problem = ""
@@ -202,7 +202,7 @@ class Transaction:
         Raises:
             TypeError, ValueError, LimitError: the value is not JSON, or differs too much.
         """
-        self._scope("commit_state()")
+        self._open_scope("commit_state()")
         copied = payload.check(value, what="The new state", limit=STATE_BYTES)
         if payload.size(copied) > CHANGE_BYTES:  # refuse it here, where the handler can catch that
             length = payload.size(diff(self.recorder.root, copied, ""))
@@ -223,7 +223,7 @@ class Transaction:
             FtwebError: ``bad_reply``: the message is not JSON, too large, or one too many.
         """
         try:
-            clients = None if to is None else _clients(to)
+            clients = None if to is None else _check_client_ids(to)
             copied = payload.check(message, what="The message")
         except (TypeError, ValueError, LimitError) as error:
             raise FtwebError(str(error), code="bad_reply") from error
@@ -356,7 +356,7 @@ class Transaction:
             self.recorder.alive = False
         self.outbox.clear()
 
-    def _scope(self, what: str) -> Scope:
+    def _open_scope(self, what: str) -> Scope:
         if self._open:
             raise FtwebError(
                 f"{what} was called within a change() block: finish the block first.",
@@ -380,7 +380,7 @@ def is_id(value: object) -> bool:
     return isinstance(value, str) and 0 < len(value) <= ID_CHARS and value.isprintable()
 
 
-def _clients(to: str | Iterable[str]) -> list[str]:
+def _check_client_ids(to: str | Iterable[str]) -> list[str]:
     clients: list[Any] = [to] if isinstance(to, str) else list(to)
     for client in clients:
         if not is_id(client):

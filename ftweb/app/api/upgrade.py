@@ -29,7 +29,7 @@ def upgraded(server: Server, state: Json, version: int) -> Json:
     for step in range(version + 1, server.version + 1):
         function = server.hooks.upgrades.get(step)
         if function is None:
-            raise _failed(
+            raise _upgrade_error(
                 f"The data has version {version} and the app {server.version}, but no function is "
                 f"under @server.upgrade({step}). Add one, even if it does nothing"
             )
@@ -40,21 +40,25 @@ def upgraded(server: Server, state: Json, version: int) -> Json:
         except (Exception, SystemExit) as error:
             place = traceback.extract_tb(error.__traceback__)[1:2]
             where = "".join(f" at {frame.filename}:{frame.lineno}" for frame in place)
-            said = str(error).rstrip(".")
-            raise _failed(f"{which} raised {type(error).__name__}: {said}{where}") from error
+            cause = str(error).rstrip(".")
+            raise _upgrade_error(
+                f"{which} raised {type(error).__name__}: {cause}{where}"
+            ) from error
         if not isinstance(result, dict | None) and all(
             isinstance(one, dict) for one in (state, server.initial_state)
         ):  # `return state.pop("old")` would throw all the rest away
-            raise _failed(
+            raise _upgrade_error(
                 f"{which} returned {type(result).__name__}, which would replace the whole state. "
                 "Return a dict, or nothing"
             )
         try:
             state = payload.plain(state if result is None else result, what="The state")
         except (TypeError, ValueError, LimitError) as error:
-            raise _failed(f"{which} failed. {str(error).rstrip('.')}") from None
+            raise _upgrade_error(f"{which} failed. {str(error).rstrip('.')}") from None
     if (size := payload.size(state)) > STATE_BYTES:
-        raise _failed(f"The upgraded state would have {size} bytes; {STATE_BYTES} are allowed")
+        raise _upgrade_error(
+            f"The upgraded state would have {size} bytes; {STATE_BYTES} are allowed"
+        )
     return state
 
 
@@ -68,5 +72,5 @@ def check_not_newer(data: int, app: int) -> None:
         )
 
 
-def _failed(cause: str) -> AppLoadError:
+def _upgrade_error(cause: str) -> AppLoadError:
     return AppLoadError(f"{cause}. Nothing was changed.", code="upgrade_failed")

@@ -36,7 +36,7 @@ class Arrivals:
         for source in report.arrived:
             self._arrive(source)
 
-    def holds(self, forward: Forward) -> bool:
+    def hold_until_joined(self, forward: Forward) -> bool:
         """Keep a request if its device has yet to join."""
         if not self._arrive(forward.source):
             return False
@@ -70,5 +70,5 @@ class Arrivals:
         free = [key for key, one in self._held.items() if one.source.device_id not in self._runs]
         return [self._held.pop(key) for key in free]
 
-    def clock_was_put_back(self) -> None:
+    def on_clock_put_back(self) -> None:
         self._next_batch = 0

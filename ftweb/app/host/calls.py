@@ -68,7 +68,7 @@ async def call(
         CallError: it has refused, failed or taken too long.
     """
     token = CURRENT.set((server, transaction))
-    user = transaction.disk and CALLER.set(transaction)
+    caller_token = transaction.disk and CALLER.set(transaction)
     started = time.monotonic()
     try:
         with working_in(server.directory):
@@ -79,7 +79,10 @@ async def call(
             limit = asyncio.timeout(seconds)
             try:
                 async with limit:
-                    with working_in(server.directory), _repeating(on_wait, seconds / SIGNS_OF_LIFE):
+                    with (
+                        working_in(server.directory),
+                        _call_periodically(on_wait, seconds / SIGNS_OF_LIFE),
+                    ):
                         result = await result
             except TimeoutError:
                 if not limit.expired():
@@ -90,7 +93,7 @@ async def call(
                 ) from None
         return result
     except Refusal as refusal:
-        raise _refused(refusal, name) from None
+        raise _convert_refusal(refusal, name) from None
     except (Exception, SystemExit, asyncio.CancelledError) as error:
         if isinstance(error, CallError) or _is_cancelled(error):
             raise
@@ -102,15 +105,15 @@ async def call(
         raise CallError(code, f"{name} raised {_describe(error)}. Nothing was changed.") from None
     finally:
         CURRENT.reset(token)
-        if user:
-            CALLER.reset(user)
+        if caller_token:
+            CALLER.reset(caller_token)
         took = time.monotonic() - started
         if took > seconds:
             _log.warning("%s took %.1f s; others wait meanwhile.", name, took)
 
 
 @contextmanager
-def _repeating(function: Callable[[], None] | None, seconds: float) -> Iterator[None]:
+def _call_periodically(function: Callable[[], None] | None, seconds: float) -> Iterator[None]:
     """Call a function as soon as the block waits, and then every so many seconds."""
     if function is None:
         yield
@@ -130,14 +133,14 @@ def _repeating(function: Callable[[], None] | None, seconds: float) -> Iterator[
         timer.cancel()
 
 
-def _refused(refusal: Refusal, name: str) -> CallError:
+def _convert_refusal(refusal: Refusal, name: str) -> CallError:
     code: object = refusal.code
     if not isinstance(code, str) or not 0 < len(code) <= ID_CHARS or not code.isprintable():
         return CallError(
             "handler_failed",
             f"{name} raised a Refusal whose code is not a short string. Nothing was changed.",
         )
-    return CallError(code, _text(refusal), refusal=True)
+    return CallError(code, _truncate_message(refusal), refusal=True)
 
 
 def _is_cancelled(error: BaseException) -> bool:
@@ -148,7 +151,7 @@ def _is_cancelled(error: BaseException) -> bool:
     return bool(task and task.cancelling())
 
 
-def _text(error: BaseException) -> str:
+def _truncate_message(error: BaseException) -> str:
     """An exception's message, truncated."""
     try:
         return str(error)[:ERROR_CHARS]
@@ -157,7 +160,7 @@ def _text(error: BaseException) -> str:
 
 
 def _describe(error: BaseException) -> str:
-    text = _text(error).rstrip(".")
+    text = _truncate_message(error).rstrip(".")
     return f"{type(error).__name__}: {text}" if text else type(error).__name__
 
 

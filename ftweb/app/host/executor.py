@@ -85,12 +85,12 @@ class Executor:
     ) -> commands.Request:
         """Run the handler, and build a command from its result or its error."""
         try:
-            return await self._request(forward, at, transaction)
+            return await self._run_handler(forward, at, transaction)
         except BaseException as error:
             self.undo(transaction)
             if not isinstance(error, CallError):
                 raise
-            failure = self._shown(error.failure, presenter=forward.source.presenter)
+            failure = self._redact_failure(error.failure, presenter=forward.source.presenter)
             return results.refusal(forward, at, failure, transaction.seed)
 
     def undo(self, transaction: Transaction) -> None:
@@ -105,7 +105,7 @@ class Executor:
         self.bytes = payload.size(self.state)
         return True
 
-    async def _request(
+    async def _run_handler(
         self, forward: Forward, at: int, transaction: Transaction
     ) -> commands.Request:
         if (given := forward.refuse) is not None:
@@ -118,7 +118,7 @@ class Executor:
             return repeated
         handler = self.server.handler_for(forward.source.client_id, forward.payload)
         if handler is None:
-            raise CallError("no_handler", results.nobody_answers(forward.payload))
+            raise CallError("no_handler", results.describe_missing_handler(forward.payload))
         try:
             message = payload.check(forward.payload, what="The request")
         except LimitError as error:
@@ -140,7 +140,9 @@ class Executor:
             raise CallError("bad_reply", str(error)) from None
         early = self.server.ack == "leader" and forward.replay is None
         build = partial(results.answer, forward, at=at, request=transaction.request)
-        return self._keep(transaction, name, partial(build, reply=reply, early=early), forward)
+        return self._build_result(
+            transaction, name, partial(build, reply=reply, early=early), forward
+        )
 
     def _repeat_writes(self, forward: Forward, at: int) -> commands.Request | None:
         """Return the result of an HTTP request of another history, if its route need not run.
@@ -156,7 +158,7 @@ class Executor:
         if (repeated := self.stamper.repeat_writes(forward, self.disk)) is None:
             return None
         writes, stamp = repeated
-        self.stamper.keep_stamp(stamp)
+        self.stamper.record_stamp(stamp)
         reply = forward.replay.payload
         return results.answer(forward, at=at, reply=reply, writes=writes, stamp=stamp)
 
@@ -202,14 +204,14 @@ class Executor:
         attempts = hashing.Attempts(self.server.hasher, watched.source.client_id)
         while True:
             with attempts.attempt():
-                afresh = partial(function, **copy.deepcopy(function.keywords))
-                await self._call(watched, transaction, name, afresh)
+                fresh_call = partial(function, **copy.deepcopy(function.keywords))
+                await self._call(watched, transaction, name, fresh_call)
             if attempts.wanted is None:
                 return
             transaction.undo()
             await attempts.fetch()
 
-    def _keep[R](
+    def _build_result[R](
         self,
         transaction: Transaction,
         name: str,
@@ -247,7 +249,7 @@ class Executor:
                     f"{self._state_bytes} are allowed. Nothing was changed.",
                 )
         self.bytes = bound
-        self.stamper.keep_stamp(stamp)
+        self.stamper.record_stamp(stamp)
         transaction.close()
         self.state = transaction.recorder.root
         return result
@@ -262,14 +264,16 @@ class Executor:
             name, function = self._function_for(run, subject)
             if function is not None:
                 source = frames.Source(client_id=run.id, device_id=run.key)
-                calling = self._call if self.server.hasher is None else self._call_with_hashes
-                await calling(Forward(epoch=0, term=0, source=source), transaction, name, function)
-            result = self._keep(transaction, name, partial(results.with_result, run))
+                call_function = self._call if self.server.hasher is None else self._call_with_hashes
+                await call_function(
+                    Forward(epoch=0, term=0, source=source), transaction, name, function
+                )
+            result = self._build_result(transaction, name, partial(results.with_result, run))
         except BaseException as error:
             self.undo(transaction)
             if not isinstance(error, CallError):
                 raise
-            failure = self._shown(error.failure, presenter=True)
+            failure = self._redact_failure(error.failure, presenter=True)
             result = results.with_result(run, error=failure, seed=transaction.seed)
         agenda.end(result, at)
         return result
@@ -290,7 +294,7 @@ class Executor:
         )
         return f"Handler {name_of(handler)}", partial(handler, source)
 
-    def _shown(self, failure: Failure, *, presenter: bool) -> Failure:
+    def _redact_failure(self, failure: Failure, *, presenter: bool) -> Failure:
         """The failure, without the details that its sender may not see."""
         details = presenter or self.server.shows_errors
         # Other replicas could not confirm the details: they vary with the version of Python.

@@ -157,7 +157,7 @@ class Host:
     def reserve(self, forward: Forward) -> Transaction:
         """Open a request's transaction ahead of :meth:`run`, which must get that request next."""
         assert not self.busy
-        self._reserved = _transaction(
+        self._reserved = _begin_transaction(
             forward, self._executor.state, self._agenda, self.now(), self._chance
         )
         self._reserved.disk = self.disk  # its route is the user already
@@ -179,13 +179,13 @@ class Host:
                 self._arrivals.report(forward.presence)
                 return None
             if forward.saved is not None:
-                return self._archived(forward.saved)
+                return self._make_archived_command(forward.saved)
             if forward.tokens is not None:
                 return self._note_tokens(forward.tokens)
             if forward.serial == 0:
-                return self._open(forward.source.client_id)
+                return self._open_session(forward.source.client_id)
             try:
-                return await self._request(forward)
+                return await self._handle_request(forward)
             finally:
                 reserved, self._reserved = self._reserved, None
                 if reserved is not None and reserved.running:  # its session has refused it
@@ -197,7 +197,9 @@ class Host:
         For :mod:`ftweb.app.host.rerun`. A host that does this has no head, and must not handle
         requests.
         """
-        transaction = _transaction(forward, self._machine.state, self._machine.agenda, at, seed)
+        transaction = _begin_transaction(
+            forward, self._machine.state, self._machine.agenda, at, seed
+        )
         try:
             return await self._executor.request(forward, at, transaction)
         finally:
@@ -208,7 +210,7 @@ class Host:
         """Return the request that was waiting for this one, if any."""
         key = handled.source.client_id, handled.serial
         waiting = self._early.get(key)
-        if waiting is not None and waiting.after is not None and self._awaited(waiting):
+        if waiting is not None and waiting.after is not None and self._find_predecessor(waiting):
             return None  # otherwise two requests that name each other would loop forever
         return self._early.pop(key, None)
 
@@ -269,12 +271,12 @@ class Host:
         if not self._sessions.correct_clock(at):
             return None
         self._agenda.put_back(before - self._sessions.clock)
-        self._arrivals.clock_was_put_back()
+        self._arrivals.on_clock_put_back()
         self._ahead, self._latest = at - int(self._clock()), self._sessions.clock
         self._pending.append(command := commands.SetClock(at=at))
         return command
 
-    def _archived(self, saved: frames.ArchiveFile) -> commands.Archived | None:
+    def _make_archived_command(self, saved: frames.ArchiveFile) -> commands.Archived | None:
         if not self._executor.archive(saved):
             return None
         self._pending.append(command := commands.Archived(at=self.now(), saved=saved))
@@ -290,7 +292,7 @@ class Host:
 
     # --- sessions -----------------------------------------------------------------------------
 
-    def _open(self, client_id: str) -> commands.Open | None:
+    def _open_session(self, client_id: str) -> commands.Open | None:
         if client_id in self._sessions:
             return None
         command = commands.Open(client_id=client_id, at=self.now())
@@ -315,7 +317,7 @@ class Host:
 
     # --- requests -----------------------------------------------------------------------------
 
-    async def _request(self, forward: Forward) -> commands.Request | None:
+    async def _handle_request(self, forward: Forward) -> commands.Request | None:
         client_id, session, serial = forward.source.client_id, forward.session, forward.serial
         number = self._sessions.number_of(client_id)
         if number is not None and number < 0 and session > self._machine.applied_index:
@@ -326,8 +328,8 @@ class Host:
             session, self._machine.applied_index
         )
         replay = forward.replay is not None
-        looked = self._sessions.classify(client_id, session, serial, adopt=adopt, replay=replay)
-        if looked is RequestStatus.REPLIED and not (adopt or self._reply_has_changed(forward)):
+        status_now = self._sessions.classify(client_id, session, serial, adopt=adopt, replay=replay)
+        if status_now is RequestStatus.REPLIED and not (adopt or self._reply_has_changed(forward)):
             return None
         at = self.now()
         status = self._sessions.classify(
@@ -341,12 +343,12 @@ class Host:
             error = EXPIRED if status is RequestStatus.EXPIRED else ACKNOWLEDGED
             command = results.refusal(forward, at, error)
             return self._record_pending(forward, command, adopt=adopt, status=status)
-        if (awaited := self._awaited(forward)) is not None:
+        if (awaited := self._find_predecessor(forward)) is not None:
             self._hold(forward, awaited)
             return None
         if self._agenda.leave_after and self._waits_for_join(forward):
             return None
-        transaction = self._reserved or _transaction(
+        transaction = self._reserved or _begin_transaction(
             forward, self._executor.state, self._agenda, at, self._chance
         )
         runs = self._executor if self._executor.server.hasher is None else self._postponed
@@ -364,9 +366,9 @@ class Host:
 
     def _waits_for_join(self, forward: Forward) -> bool:
         is_device = not forward.source.client_id.startswith(HTTP_CLIENT)
-        return is_device and self._arrivals.holds(forward)
+        return is_device and self._arrivals.hold_until_joined(forward)
 
-    def _awaited(self, forward: Forward) -> tuple[str, int] | None:
+    def _find_predecessor(self, forward: Forward) -> tuple[str, int] | None:
         """Client id and serial of the request that has yet to run before this one."""
         client_id, serial, after = forward.source.client_id, forward.serial, forward.after
         if forward.replay is None:
@@ -391,7 +393,7 @@ class Host:
         """Update the head's sessions as applying the command will, and mark it as pending."""
         replay = forward.replay is not None
         if adopt or replay:
-            first = _accepted(forward, command.at)
+            first = _first_accepted_at(forward, command.at)
             command = msgspec.structs.replace(command, adopt=adopt, replay=replay, accepted=first)
         answer = self._sessions.answer(
             client_id=command.client_id,
@@ -431,24 +433,24 @@ class Host:
         """
         async with self._lock:
             at = self.now()
-            made: list[Command] = []
+            new_commands: list[Command] = []
             if not self._is_set_up:
                 self._agenda.set_up(setup := self._executor.server.hooks.setup(at))
                 self._is_set_up = True
-                made.append(setup)
+                new_commands.append(setup)
             runs: list[Run] = []
             while len(runs) < RUNS_AT_ONCE and self.now() - at < RUNS_MILLISECONDS:
                 if (run := self._next_run(until, at)) is None:
                     break
-                transaction = _transaction(
+                transaction = _begin_transaction(
                     run, self._executor.state, self._agenda, at, self._chance
                 )
                 runs.append(await self._executor.perform(run, transaction, give_up.get(run.id)))
-            made += results.entries(runs, at)
-            if made:
+            new_commands += results.entries(runs, at)
+            if new_commands:
                 self._sessions.advance(at)
-                self._pending += made
-            return made
+                self._pending += new_commands
+            return new_commands
 
     def released(self) -> list[Forward]:
         """Remove and return the requests that were waiting for their device's ``on_join``."""
@@ -466,7 +468,7 @@ class Host:
                 asked = Run(
                     kind=run.kind, key=run.key, client_id=run.client_id, presenter=run.presenter
                 )
-                transactions.append(_transaction(asked, state, agenda, at, run.seed or 0))
+                transactions.append(_begin_transaction(asked, state, agenda, at, run.seed or 0))
                 runs.append(await self._executor.perform(asked, transactions[-1], None))
                 state = transactions[-1].recorder.root
         finally:
@@ -482,7 +484,7 @@ class Host:
         return self._arrivals.take(at) if batch is not None and batch <= until else None
 
 
-def _transaction(
+def _begin_transaction(
     cause: Forward | Run, state: Json, agenda: Agenda, at: int, chance: Callable[[], float] | int
 ) -> Transaction:
     """``chance`` may be the seed that was logged."""
@@ -495,11 +497,11 @@ def _transaction(
         request, origin = None, (cause.id, 0 if once else at)
     transaction = Transaction(state, request, at=at, chance=draw, agenda=agenda, origin=origin)
     if isinstance(cause, Forward):
-        transaction.accepted = _accepted(cause, at) or at
+        transaction.accepted = _first_accepted_at(cause, at) or at
     return transaction
 
 
-def _accepted(forward: Forward, at: int) -> int:
+def _first_accepted_at(forward: Forward, at: int) -> int:
     """When a replayed request was first accepted; else 0. The other side's clock may have been
     ahead, and cutting that off would spoil the time between two requests. But a phone may name any
     time, so it is bounded."""

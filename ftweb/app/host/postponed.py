@@ -18,9 +18,9 @@ from ftweb.protocol.frames import Failure, Forward
 class Postponed:
     """``again`` is called with a request that can now run."""
 
-    def __init__(self, executor: Executor, again: Callable[[Forward], None]) -> None:
+    def __init__(self, executor: Executor, on_ready: Callable[[Forward], None]) -> None:
         self._executor = executor
-        self._again = again
+        self._on_ready = on_ready
         self._waiting: dict[
             tuple[str, int, int], tuple[Attempts, asyncio.Task[Failure | None]]
         ] = {}
@@ -47,7 +47,7 @@ class Postponed:
             return None  # a route's turn: the route fetches its hash itself
         if attempts.wanted is not None:
             fetching = asyncio.create_task(_fetch(attempts))
-            fetching.add_done_callback(lambda _: self._again(forward))
+            fetching.add_done_callback(lambda _: self._on_ready(forward))
             self._waiting[key] = attempts, fetching
         return command
 

@@ -56,19 +56,19 @@ class SignedRequest(Protocol):
     def proof(self) -> str: ...
 
 
-def verified_sender(asked: SignedRequest, verifier: ProofVerifier) -> Source | None:
+def verified_sender(signed: SignedRequest, verifier: ProofVerifier) -> Source | None:
     """Return the sender of a request, or None if it is forged."""
-    if asked.client_id.startswith(HTTP_CLIENT):
-        if isinstance(asked.request, dict) and asked.request.get("client") is not None:
+    if signed.client_id.startswith(HTTP_CLIENT):
+        if isinstance(signed.request, dict) and signed.request.get("client") is not None:
             return None
-        return Source(client_id=asked.client_id, device_id=HTTP_DEVICE)
+        return Source(client_id=signed.client_id, device_id=HTTP_DEVICE)
     try:
         source = verifier.request(
-            asked.proof, session=asked.session, serial=asked.serial, payload=asked.request
+            signed.proof, session=signed.session, serial=signed.serial, payload=signed.request
         )
     except FrameError:
         return None
-    return source if source.client_id == asked.client_id else None
+    return source if source.client_id == signed.client_id else None
 
 
 def check_forwarded(forward: Forward, verifier: ProofVerifier) -> None:
@@ -77,14 +77,14 @@ def check_forwarded(forward: Forward, verifier: ProofVerifier) -> None:
     Raises:
         FrameError: ``bad_proof``: the claimed sender did not sign it.
     """
-    asked = Replayable(
+    signed = Replayable(
         client_id=forward.source.client_id,
         session=forward.session,
         serial=forward.serial,
         request=forward.payload,
         proof=forward.proof,
     )
-    if forward.serial and verified_sender(asked, verifier) != forward.source:
+    if forward.serial and verified_sender(signed, verifier) != forward.source:
         raise FrameError("This request was never made.", code="bad_proof")
 
 
@@ -93,5 +93,5 @@ def is_backed(command: commands.Request, verifier: ProofVerifier) -> bool:
     source = verified_sender(command, verifier)
     if source is None or (command.error is None and door.is_refused(command.request, source)):
         return False
-    asked = trust.read(command.request)
-    return asked is None or command.error is not None or not trust.refusal(asked, {}, source)
+    request = trust.read(command.request)
+    return request is None or command.error is not None or not trust.refusal(request, {}, source)

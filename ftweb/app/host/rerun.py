@@ -94,7 +94,7 @@ class Rerun:
             finding = Finding(index=index, command=command, wrong=found[0], reason=found[1])
         elif type(command) is commands.Runs:
             finding = await self._check_runs(index, command)
-        elif type(command) is commands.Setup and not self._is_apps(command):
+        elif type(command) is commands.Setup and not self._is_apps_setup(command):
             reason = "its timers or its leave_after are not the app's"
             finding = Finding(index=index, command=None, wrong=True, reason=reason)
         if finding is not None:
@@ -102,7 +102,7 @@ class Rerun:
         self._machine.apply(index, command)
         return finding
 
-    def _is_apps(self, setup: commands.Setup) -> bool:
+    def _is_apps_setup(self, setup: commands.Setup) -> bool:
         return setup == self._server.hooks.setup(max(setup.at, self._machine.clock))
 
     async def _check(self, command: commands.Request) -> tuple[bool, str] | None:
@@ -135,27 +135,31 @@ class Rerun:
         return None if reason is None else (True, reason)
 
     async def _check_runs(self, index: Index, logged: commands.Runs) -> Finding | None:
-        def found(run: commands.Run | None, reason: str, *, wrong: bool = True) -> Finding:
+        def report(run: commands.Run | None, reason: str, *, wrong: bool = True) -> Finding:
             return Finding(index=index, command=run, wrong=wrong, reason=reason)
 
         if logged.at < self._machine.clock:
-            return found(None, "its time goes back")
+            return report(None, "its time goes back")
         for run in logged.runs:
             if run.error is not None and run.error.ftweb_code in GIVEN_UP:
                 due = self._machine.agenda.allows(run, logged.at)
                 if len(logged.runs) > 1 or _has_effect(run) or not due:
-                    return found(run, "it was given up, and yet its entry has an effect")
-                return found(run, f"the host gave it up ({run.error.code})", wrong=False)
+                    return report(run, "it was given up, and yet its entry has an effect")
+                return report(run, f"the host gave it up ({run.error.code})", wrong=False)
         if self._server.has_disk:
-            return found(None, _HAS_DISK, wrong=False)
+            return report(None, _HAS_DISK, wrong=False)
         try:
             own = await self._dry_host().dry_runs(logged)
         except TooLong:
-            return found(logged.runs[0], _TOO_LONG)
+            return report(logged.runs[0], _TOO_LONG)
         earlier: patch.Patch = []
         for mine, run in zip_longest(own, logged.runs):
-            if reason := "it was not due" if mine is None else self._differs(mine, run, earlier):
-                return found(run, reason)
+            if (
+                reason := "it was not due"
+                if mine is None
+                else self._describe_difference(mine, run, earlier)
+            ):
+                return report(run, reason)
             earlier += run.change
         return None
 
@@ -187,24 +191,26 @@ class Rerun:
             own = await self._dry_host().dry_run(forward, at=logged.at, seed=logged.seed or 0)
         except TooLong:
             return _TOO_LONG
-        return self._differs(own, logged, [])
+        return self._describe_difference(own, logged, [])
 
-    def _differs[R: (commands.Request, commands.Run)](
+    def _describe_difference[R: (commands.Request, commands.Run)](
         self, own: R, logged: R, earlier: patch.Patch
     ) -> str | None:
         """What differs, if anything. ``earlier`` is what the same entry has changed before."""
-        if self._error(None if own.error == _FULL else own.error) != self._error(logged.error):
+        if self._comparable_error(
+            None if own.error == _FULL else own.error
+        ) != self._comparable_error(logged.error):
             return "its error is not what the app's code gives"
         for part in (*_EFFECTS, "regrouped", "writes", "reply"):
             mine, theirs = getattr(own, part, None), getattr(logged, part, None)
             if payload.encode(mine) != payload.encode(theirs):
-                if part == "change" and self._same_effect(own.change, logged.change, earlier):
+                if part == "change" and self._has_same_effect(own.change, logged.change, earlier):
                     continue
                 what = f"{part} jobs are" if part in _EFFECTS[2:] else f"{part} is"
                 return f"its {what} not what the app's code gives"
         return None
 
-    def _same_effect(self, own: patch.Patch, logged: patch.Patch, earlier: patch.Patch) -> bool:
+    def _has_same_effect(self, own: patch.Patch, logged: patch.Patch, earlier: patch.Patch) -> bool:
         names = [(MINE, PARTS), (OURS, SHARES)][: 2 if self._machine.agenda.groups else 1]
         doubtful = (one for one in logged for pair in names if _may_mislead_pages(one, *pair))
         if any(operation not in own for operation in doubtful):
@@ -212,7 +218,7 @@ class Rerun:
         state = self._machine.state
         return patch.outcome(state, earlier + own) == patch.outcome(state, earlier + logged)
 
-    def _error(self, error: Failure | None) -> tuple[str, ...]:
+    def _comparable_error(self, error: Failure | None) -> tuple[str, ...]:
         """The part of an error that must match. Logs of 1.0 do not mark refusals."""
         if error is None:
             return ()

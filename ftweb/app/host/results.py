@@ -43,7 +43,7 @@ def error_of(given: Failure) -> CallError:
     return CallError(given.code[:ID_CHARS], given.message[:ERROR_CHARS], refusal=given.refusal)
 
 
-def nobody_answers(message: Json) -> str:
+def describe_missing_handler(message: Json) -> str:
     if isinstance(message, dict) and isinstance(message.get(TYPE), str):
         return encodable(
             f"The app has no handler for messages of type {message[TYPE]!r:.{ID_CHARS}}."
@@ -78,9 +78,12 @@ def identify(command: Command) -> tuple[object, ...]:
     return type(command), getattr(command, "client_id", None)
 
 
-def differs(forward: Forward, kept: CachedReply) -> bool:
-    told = forward.replay
-    return told is not None and (told.payload, told.error) != (kept.payload, kept.error)
+def differs(forward: Forward, cached: CachedReply) -> bool:
+    earlier = forward.replay
+    return earlier is not None and (earlier.payload, earlier.error) != (
+        cached.payload,
+        cached.error,
+    )
 
 
 def refusal(

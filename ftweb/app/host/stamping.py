@@ -111,7 +111,7 @@ class Stamper:
         self._writes = 0
         self._uploads: dict[str, list[str]] = {}
 
-    def keep_stamp(self, stamp: Stamp | None) -> None:
+    def record_stamp(self, stamp: Stamp | None) -> None:
         """Note that a result with this stamp will be logged."""
         if stamp is not None:
             self.ancestry.add_stamp(stamp)

@@ -42,7 +42,7 @@ def weight(job: Job) -> int:
     return payload.weight(msgspec.to_builtins(job))
 
 
-class _Saved(msgspec.Struct, kw_only=True, omit_defaults=True):
+class _SavedAgenda(msgspec.Struct, kw_only=True, omit_defaults=True):
     jobs: list[Job]
     present: list[Source]
     leave_after: Count
@@ -163,7 +163,7 @@ class Agenda:
 
     def put_back(self, milliseconds: int) -> None:
         """The clock was put back: let each job keep the time that it had left."""
-        self._fill(
+        self._replace_jobs(
             [
                 msgspec.structs.replace(job, due=max(0, job.due - milliseconds))
                 for job in self._order
@@ -182,7 +182,7 @@ class Agenda:
         del self._order[self._order.index(job, start)]
         self._chars -= weight(job)
 
-    def _fill(self, jobs: list[Job]) -> None:
+    def _replace_jobs(self, jobs: list[Job]) -> None:
         self._jobs, self._order, self._chars = {}, [], 0
         for job in jobs:
             self._add(job)
@@ -200,7 +200,7 @@ class Agenda:
     def to_json(self) -> Json:
         present = list(self.present.values())
         return msgspec.to_builtins(
-            _Saved(
+            _SavedAgenda(
                 jobs=self._order,
                 present=present,
                 groups=self.groups.to_json(),
@@ -215,8 +215,8 @@ class Agenda:
         Raises:
             msgspec.ValidationError: it is malformed.
         """
-        saved = msgspec.convert(data, _Saved)
-        self._fill(saved.jobs)
+        saved = msgspec.convert(data, _SavedAgenda)
+        self._replace_jobs(saved.jobs)
         self.groups = Groups(saved.groups)
         self.present = {source.device_id: source for source in saved.present}
         self.leave_after, self.topics = saved.leave_after, saved.topics

@@ -122,8 +122,8 @@ class Door:
         began = orders["end"][0].at if "end" in orders else 0
         valid = [order for order, _ in orders.values() if order.at >= began]
         devices = sorted((o for o in valid if o.order in _ABOUT_DEVICES), key=lambda o: o.rank)
-        kept = [order for order in valid if order.order not in _ABOUT_DEVICES]
-        orders = {o.subject: orders[o.subject] for o in kept + devices[-REMOVED_DEVICES:]}
+        general = [order for order in valid if order.order not in _ABOUT_DEVICES]
+        orders = {o.subject: orders[o.subject] for o in general + devices[-REMOVED_DEVICES:]}
         return self if orders == self._orders else Door(orders)
 
     def after(self, command: commands.Request) -> Door:

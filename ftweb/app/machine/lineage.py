@@ -111,9 +111,9 @@ def _is_work(command: commands.Request) -> bool:
         return True
     if command.scheduled or command.cancelled:
         return True
-    asked = command.request
-    is_built_in = type(asked) is dict and "ftweb" in asked
-    return is_built_in and command.error is None and type(trust.read(asked)) is not trust.Offer
+    request = command.request
+    is_built_in = type(request) is dict and "ftweb" in request
+    return is_built_in and command.error is None and type(trust.read(request)) is not trust.Offer
 
 
 class OpenEpoch(msgspec.Struct, frozen=True, kw_only=True):
@@ -252,7 +252,7 @@ class Lineage:
         elif not self.since and tail is not None:
             self.since, self.journal = tail
             self._chars = sum(item.weight for item in self.journal)
-            self._bound()
+            self._drop_journal_if_full()
 
     def apply(self, command: commands.Command, position: Position) -> None:
         """Follow a command that has taken effect."""
@@ -287,7 +287,7 @@ class Lineage:
         if self.since:
             self.journal.append(item)
             self._chars += item.weight
-            self._bound()
+            self._drop_journal_if_full()
 
     def settle(self, through: int) -> None:
         """Stop awaiting whoever went missing when this epoch was left, or an earlier one."""
@@ -303,7 +303,7 @@ class Lineage:
         else:
             self._become_firm()
 
-    def _bound(self) -> None:
+    def _drop_journal_if_full(self) -> None:
         """Drop a full journal, which makes the epoch firm."""
         if len(self.journal) > self._most or self._chars > self._most_chars:
             self._become_firm()

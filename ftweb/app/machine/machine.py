@@ -44,11 +44,11 @@ from ftweb.raft.types import Index, Json
 
 _log = logging.getLogger(__name__)
 
-_MISFIT: Final = Failure(code="bad_change", message=CODES["bad_change"])
+_BAD_CHANGE: Final = Failure(code="bad_change", message=CODES["bad_change"])
 
 _BASE64: Final = f"{string.ascii_letters}{string.digits}+/=".encode()
 
-_READ = (1, 2, 3, 4, 5)
+_READABLE_VERSIONS = (1, 2, 3, 4, 5)
 """Version 1 had no lineage, and sessions with one number and no holes. Before version 3 no request
 in the journal had a proof, so those are not replayed. Version 4 adds the agenda, the door and
 the app's version, and is written only if there are any: ftweb 1.0 then refuses what it would
@@ -129,15 +129,15 @@ class Machine:
             )
         match command:
             case commands.Request():  # the most common case
-                effects = self._request(command, (epoch, term, index))
+                effects = self._apply_request(command, (epoch, term, index))
             case commands.Genesis():
-                effects = self._begin(index, command)
+                effects = self._apply_genesis(index, command)
             case commands.Open():
                 self.sessions.advance(command.at)
                 number = self.sessions.open(command.client_id, index)
                 effects = [SessionOpened(client_id=command.client_id, session=number)]
             case commands.Runs():
-                effects = self._runs(index, command)
+                effects = self._apply_runs(index, command)
             case commands.Piece():
                 self._add_piece(command)
                 effects = []
@@ -152,7 +152,7 @@ class Machine:
                 self.correct_clock(command.at)
                 effects = []
             case commands.Archived():
-                effects = self._archived(index, command)
+                effects = self._apply_archived(index, command)
             case commands.Tokens():
                 self.sessions.advance(command.at)
                 self.ancestry.add_tokens(command.seen)
@@ -170,14 +170,14 @@ class Machine:
         if self.sessions.correct_clock(at):
             self.agenda.put_back(before - self.clock)
 
-    def _begin(self, index: Index, command: commands.Genesis) -> list[Effect]:
+    def _apply_genesis(self, index: Index, command: commands.Genesis) -> list[Effect]:
         self.guid, self.name, self.bundle = command.guid, command.name, command.bundle
         self.state, self.version = payload.clone(command.state), command.version
         self.sessions.advance(command.at)
         whole = {"op": "replace", "path": "", "value": command.state}
         return [Changed(index=index, patch=[whole])]
 
-    def _request(self, command: commands.Request, position: Position) -> list[Effect]:
+    def _apply_request(self, command: commands.Request, position: Position) -> list[Effect]:
         index = position[2]
         effects: list[Effect] = []
         status = self.status_of(command)
@@ -185,7 +185,7 @@ class Machine:
             command = self._change_state(index, command)
             if command.regrouped:
                 self.agenda.groups.apply(command.regrouped)
-                effects.append(_changed(index, command.change, command.regrouped))
+                effects.append(_make_changed(index, command.change, command.regrouped))
             elif command.change:
                 effects.append(Changed(index=index, patch=command.change))
             if command.outbox:
@@ -216,10 +216,10 @@ class Machine:
                     error=answer.error,
                 )
             )
-        effects.append(_replied(command.client_id, command.session, command.serial, answer))
+        effects.append(_make_replied(command.client_id, command.session, command.serial, answer))
         return effects
 
-    def _runs(self, index: Index, command: commands.Runs) -> list[Effect]:
+    def _apply_runs(self, index: Index, command: commands.Runs) -> list[Effect]:
         self.sessions.advance(command.at)
         change: list[dict[str, Json]] = []
         messages: list[Sent] = []
@@ -237,7 +237,7 @@ class Machine:
             messages += sent(index, run, len(messages))
             name = subject.name if isinstance(subject, commands.Job) else f"on_{run.kind}"
             ran.append(Ran(run_id=run.id, name=name, error=run.error))
-        changed = [_changed(index, change, regrouped)] if change or regrouped else []
+        changed = [_make_changed(index, change, regrouped)] if change or regrouped else []
         return [*changed, *messages, *ran]
 
     def _add_piece(self, piece: commands.Piece) -> None:
@@ -246,7 +246,7 @@ class Machine:
         if fits and self.disk.prepared_for and not piece.text.encode().translate(None, _BASE64):
             self._pieces += piece.text.encode()
 
-    def _archived(self, index: Index, command: commands.Archived) -> list[Effect]:
+    def _apply_archived(self, index: Index, command: commands.Archived) -> list[Effect]:
         self.sessions.advance(command.at)
         if not (change := archive.change(self.state, command.saved)):
             return []
@@ -266,7 +266,7 @@ class Machine:
             if isinstance(result, commands.Request):
                 nothing["reply"] = None
             return msgspec.structs.replace(
-                result, **nothing, regrouped=[], writes="", stamp=None, error=_MISFIT
+                result, **nothing, regrouped=[], writes="", stamp=None, error=_BAD_CHANGE
             )
         if changes is not None:
             self.disk.apply(changes)
@@ -305,12 +305,12 @@ class Machine:
         if status is RequestStatus.EXPIRED:
             if session > self.applied_index or self.lineage.is_foreign(session, self.applied_index):
                 return None  # opened in another epoch, or by an entry that has not come here yet
-            kept = CachedReply(error=EXPIRED)
+            cached = CachedReply(error=EXPIRED)
         elif status is RequestStatus.ACKNOWLEDGED:
-            kept = CachedReply(error=ACKNOWLEDGED)
+            cached = CachedReply(error=ACKNOWLEDGED)
         else:
-            kept = self.sessions.cached_reply(client_id, serial)
-        return _replied(client_id, session, serial, kept)
+            cached = self.sessions.cached_reply(client_id, serial)
+        return _make_replied(client_id, session, serial, cached)
 
     def settled(self, client_id: str, session: Index, serial: int) -> CachedReply | None:
         """The result here of another epoch's request; None if it has yet to run.
@@ -350,8 +350,10 @@ class Machine:
         """
         try:
             content: Any = payload.decode(text)
-            if content["version"] not in _READ:
-                raise ValueError(f"version {content['version']!r}, expected {_READ[-1]}")
+            if content["version"] not in _READABLE_VERSIONS:
+                raise ValueError(
+                    f"version {content['version']!r}, expected {_READABLE_VERSIONS[-1]}"
+                )
             sessions = self.sessions.empty()
             sessions.load(content["sessions"])
             lineage = self.lineage.empty()
@@ -427,7 +429,9 @@ def _unrecorded_work(sessions: Sessions, lineage: Lineage, index: Index) -> Work
     return Work(last=Mark(at=sessions.clock), unrecorded=index, last_session=max(own, default=0))
 
 
-def _changed(index: Index, change: patch.Patch, regrouped: list[commands.Regrouping]) -> Changed:
+def _make_changed(
+    index: Index, change: patch.Patch, regrouped: list[commands.Regrouping]
+) -> Changed:
     return Changed(index=index, patch=change, regrouped=tuple(device for _, device, _ in regrouped))
 
 
@@ -444,11 +448,11 @@ def sent(index: Index, result: commands.Request | commands.Run, first: int = 0) 
     ]
 
 
-def _replied(client_id: str, session: Index, serial: int, kept: CachedReply) -> Replied:
+def _make_replied(client_id: str, session: Index, serial: int, cached: CachedReply) -> Replied:
     return Replied(
         client_id=client_id,
         session=session,
         serial=serial,
-        payload=kept.payload,
-        error=kept.error,
+        payload=cached.payload,
+        error=cached.error,
     )

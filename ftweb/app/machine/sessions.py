@@ -99,7 +99,7 @@ class _Session:
     """As a snapshot has it, while it is unchanged."""
 
 
-type _Saved = tuple[
+type _SavedSession = tuple[
     str,
     Annotated[list[Index], msgspec.Meta(min_length=1)],
     Index,
@@ -187,7 +187,7 @@ class Sessions:
                 return RequestStatus.NEW
         if serial in found.replies:
             return RequestStatus.REPLIED
-        if serial > found.floor or (replay and _hole_of(found, serial) is not None):
+        if serial > found.floor or (replay and _find_hole(found, serial) is not None):
             return RequestStatus.NEW
         return RequestStatus.ACKNOWLEDGED
 
@@ -213,7 +213,7 @@ class Sessions:
                 break  # the others were used later
             expired.append(client_id)
         for client_id in expired:
-            self._end(client_id)
+            self._end_session(client_id)
 
     def correct_clock(self, at: int) -> bool:
         """Correct the clock if it is too far ahead of this time to be right. True if it was."""
@@ -227,15 +227,15 @@ class Sessions:
         the app has deleted since. The sessions stay, so nothing can run twice."""
         for client_id, session in list(self._sessions.items()):
             if session.replies and self.time - session.used > self.clock - before:
-                self._raise_floor(self._to_change(client_id), max(session.replies))
+                self._raise_floor(self._get_writable(client_id), max(session.replies))
 
     def open(self, client_id: str, index: Index) -> Index:
         """Open a session numbered ``index`` unless the client has one. Returns its number."""
-        return self._use(client_id, index).numbers[0]
+        return self._touch_session(client_id, index).numbers[0]
 
     def renumber(self, client_id: str, index: Index) -> None:
         """Give the final number to a session that a host opened ahead of the log."""
-        self._to_change(client_id).numbers[0] = index
+        self._get_writable(client_id).numbers[0] = index
 
     def reissue(self, entries: range, number: Index) -> None:
         """Give a new first number to the unused sessions that these entries have opened.
@@ -245,7 +245,7 @@ class Sessions:
         """
         for client_id, one in list(self._sessions.items()):
             if one.numbers[0] in entries and not (one.floor or one.replies):
-                self._to_change(client_id).numbers.insert(0, number)
+                self._get_writable(client_id).numbers.insert(0, number)
 
     def answer(
         self,
@@ -269,11 +269,11 @@ class Sessions:
         Returns:
             The answer for the sender.
         """
-        standing = self.classify(client_id, session, serial, at=at, adopt=adopt, replay=replay)
+        status = self.classify(client_id, session, serial, at=at, adopt=adopt, replay=replay)
         self.advance(at)
-        if standing is RequestStatus.EXPIRED:
+        if status is RequestStatus.EXPIRED:
             return CachedReply(error=EXPIRED)
-        found = self._use(client_id, session)
+        found = self._touch_session(client_id, session)
         if adopt:
             self._adopted[client_id, session] = None
             if len(self._adopted) > SESSIONS_ADOPTED:
@@ -283,13 +283,13 @@ class Sessions:
             if len(found.numbers) > SESSION_NUMBERS:
                 del found.numbers[1]
         answer = kept
-        if standing is RequestStatus.REPLIED:
+        if status is RequestStatus.REPLIED:
             answer = found.replies[serial]
-        elif standing is RequestStatus.ACKNOWLEDGED:
+        elif status is RequestStatus.ACKNOWLEDGED:
             answer = CachedReply(error=ACKNOWLEDGED)
         self._raise_floor(found, min(acknowledged, serial - 1))
-        if standing is RequestStatus.NEW:
-            self._keep(found, serial, kept)
+        if status is RequestStatus.NEW:
+            self._cache_reply(found, serial, kept)
         return answer
 
     # --- snapshots ----------------------------------------------------------------------------
@@ -313,7 +313,7 @@ class Sessions:
             "time": self.time,
             "adopted": [list(each) for each in self._adopted],
             "sessions": [
-                session.saved or _save(client_id, session)
+                session.saved or _serialize_session(client_id, session)
                 for client_id, session in self._sessions.items()
             ],
         }
@@ -325,7 +325,7 @@ class Sessions:
             Exception: the data is invalid. The type varies, and the caller wraps it.
         """
         sessions: dict[str, _Session] = {}
-        saved = msgspec.convert([_upgrade(item) for item in data["sessions"]], list[_Saved])
+        saved = msgspec.convert([_upgrade(item) for item in data["sessions"]], list[_SavedSession])
         for client_id, numbers, used, floor, holes, replies in saved:
             kept = {
                 serial: CachedReply(payload=value, error=error) for serial, value, error in replies
@@ -350,20 +350,20 @@ class Sessions:
 
     # --- internals ----------------------------------------------------------------------------
 
-    def _use(self, client_id: str, number: Index) -> _Session:
+    def _touch_session(self, client_id: str, number: Index) -> _Session:
         """Mark the client's session as used, creating it with this number if needed."""
         if client_id in self._sessions:
-            found = self._to_change(client_id)
+            found = self._get_writable(client_id)
             del self._sessions[client_id]
         else:
             found = _Session(numbers=[number], used=0, owner=self._token)
         found.used = self.time
         self._sessions[client_id] = found
         while len(self._sessions) > self._most:
-            self._end(next(iter(self._sessions)))
+            self._end_session(next(iter(self._sessions)))
         return found
 
-    def _to_change(self, client_id: str) -> _Session:
+    def _get_writable(self, client_id: str) -> _Session:
         session = self._sessions[client_id]
         if session.owner is not self._token:
             session = self._sessions[client_id] = _Session(
@@ -378,10 +378,10 @@ class Sessions:
         session.saved = None
         return session
 
-    def _keep(self, session: _Session, serial: int, kept: CachedReply) -> None:
+    def _cache_reply(self, session: _Session, serial: int, kept: CachedReply) -> None:
         self._raise_floor(session, serial - SESSION_REPLIES)
         if serial <= session.floor:
-            _fill(session, serial)
+            _fill_hole(session, serial)
             return  # the client already has an answer
         weight = _weight(kept)
         session.replies[serial] = kept
@@ -395,7 +395,7 @@ class Sessions:
             return self.time
         return self.time + min(at - self.clock, SESSION_GAP_SECONDS * 1000)
 
-    def _end(self, client_id: str) -> None:
+    def _end_session(self, client_id: str) -> None:
         self._weight -= self._sessions.pop(client_id).weight
 
     def _raise_floor(self, session: _Session, floor: int) -> None:
@@ -404,7 +404,7 @@ class Sessions:
             return
         if floor == session.floor + 1 and floor in session.replies:  # the common case
             session.floor = floor
-            self._drop(session, floor)
+            self._drop_reply(session, floor)
             return
         passed = sorted(serial for serial in session.replies if serial <= floor)
         first = session.floor + 1
@@ -414,19 +414,21 @@ class Sessions:
             first = serial + 1
         session.floor = floor
         for serial in passed:
-            self._drop(session, serial)
+            self._drop_reply(session, serial)
 
-    def _drop(self, session: _Session, serial: int) -> None:
+    def _drop_reply(self, session: _Session, serial: int) -> None:
         weight = _weight(session.replies.pop(serial))
         session.weight -= weight
         self._weight -= weight
 
     def _drop_oldest_of_heaviest(self) -> None:
-        heaviest = self._to_change(max(self._sessions, key=lambda one: self._sessions[one].weight))
+        heaviest = self._get_writable(
+            max(self._sessions, key=lambda one: self._sessions[one].weight)
+        )
         self._raise_floor(heaviest, min(heaviest.replies))
 
 
-def _save(client_id: str, session: _Session) -> list[Json]:
+def _serialize_session(client_id: str, session: _Session) -> list[Json]:
     replies = [
         [serial, kept.payload, kept.error and _failure_json(kept.error)]
         for serial, kept in sorted(session.replies.items())
@@ -444,7 +446,7 @@ def _upgrade(item: Any) -> Any:
     return item
 
 
-def _hole_of(session: _Session, serial: int) -> int | None:
+def _find_hole(session: _Session, serial: int) -> int | None:
     for place, (first, last) in enumerate(session.holes):
         if first <= serial <= last:
             return place
@@ -460,8 +462,8 @@ def _dig(session: _Session, first: int, last: int) -> None:
         del session.holes[0]
 
 
-def _fill(session: _Session, serial: int) -> None:
-    place = _hole_of(session, serial)
+def _fill_hole(session: _Session, serial: int) -> None:
+    place = _find_hole(session, serial)
     if place is None:
         return
     first, last = session.holes[place]

@@ -50,28 +50,28 @@ def read(payload: Any) -> Offer | Decision | None:
         return None
 
 
-def refusal(asked: Offer | Decision, helpers: Helpers, source: Source) -> str | None:
+def refusal(request: Offer | Decision, helpers: Helpers, source: Source) -> str | None:
     """Why a request is refused, as an error code; None if it is not."""
-    own = type(asked) is Offer and asked.device_id == source.device_id
+    own = type(request) is Offer and request.device_id == source.device_id
     if not own and not source.presenter:
         return "presenters_only"
-    removes = type(asked) is Decision and not asked.trusted
-    full = len(helpers) >= HELPERS and asked.device_id not in helpers
+    removes = type(request) is Decision and not request.trusted
+    full = len(helpers) >= HELPERS and request.device_id not in helpers
     return "too_many_helpers" if full and not removes else None
 
 
 def after(helpers: Helpers, command: commands.Request) -> Helpers:
     """The helpers once a request has been answered."""
-    asked = read(command.request)
-    if asked is None or command.error is not None:
+    request = read(command.request)
+    if request is None or command.error is not None:
         return helpers
-    device_id, before = asked.device_id, helpers.get(asked.device_id)
-    if type(asked) is Decision and not asked.trusted:
+    device_id, before = request.device_id, helpers.get(request.device_id)
+    if type(request) is Decision and not request.trusted:
         return {device: one for device, one in helpers.items() if device != device_id}
     if before is None:
         if len(helpers) >= HELPERS:
             return helpers  # concurrent offers filled the list
         number = 1 + max((one.number for one in helpers.values()), default=0)
         before = Helper(device_id=device_id, number=number)
-    trusted = before.trusted or type(asked) is Decision
+    trusted = before.trusted or type(request) is Decision
     return {**helpers, device_id: msgspec.structs.replace(before, trusted=trusted)}

@@ -95,7 +95,7 @@ class _Draft:
             parent = node._parent
             if parent is None:
                 if node._data is not recorder.root:
-                    raise _detached()
+                    raise _detached_error()
                 break
             steps.append(node._locate(parent))
             node = parent
@@ -108,7 +108,7 @@ class _Draft:
         data = parent._data
         if isinstance(data, dict):
             if data.get(cast(str, self._step)) is not self._data:
-                raise _detached()
+                raise _detached_error()
             return escape(cast(str, self._step))
         step = cast(int, self._step)
         if not (step < len(data) and data[step] is self._data):
@@ -117,7 +117,7 @@ class _Draft:
                     self._step = step = position
                     break
             else:
-                raise _detached()
+                raise _detached_error()
         return str(step)
 
     def __ftweb_plain__(self) -> Json:
@@ -486,7 +486,7 @@ def _position(index: SupportsIndex, length: int) -> int:
     return position
 
 
-def _detached() -> FtwebError:
+def _detached_error() -> FtwebError:
     return FtwebError(
         "This part of the state has been removed or replaced since it was taken; what is written "
         "to it would be lost. Take it from the draft again.",

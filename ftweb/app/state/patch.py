@@ -126,9 +126,9 @@ def move(recorder: Recorder, source: str, target: str) -> None:
     """
     for pointer in (source, target):
         if not split_pointer(pointer):
-            raise _bad("the whole state can be neither moved nor replaced by a move")
+            raise _bad_patch_error("the whole state can be neither moved nor replaced by a move")
     if sum(operation["op"] == "move" for operation in recorder.operations) >= MOVES:
-        raise _bad(f"one request may move {MOVES} values")
+        raise _bad_patch_error(f"one request may move {MOVES} values")
     operation = {"op": "move", "from": source, "path": target}
     recorder.freeze()
     mark = recorder.mark()
@@ -137,7 +137,7 @@ def move(recorder: Recorder, source: str, target: str) -> None:
     except (KeyError, IndexError, TypeError, ValueError) as error:
         recorder.rollback(mark)
         why = f"{type(error).__name__}: {error}"
-        raise _bad(f"{source!r} cannot be moved to {target!r} ({why})") from None
+        raise _bad_patch_error(f"{source!r} cannot be moved to {target!r} ({why})") from None
     recorder.operations.append(operation)
 
 
@@ -252,18 +252,18 @@ def check(patch: Any, *, limit: int = CHANGE_BYTES) -> Patch:
     # The list and its operations are not part of the state, so they do not count as nesting.
     copied = payload.check(patch, what="The patch", limit=limit, depth=-2)
     if not isinstance(copied, list):
-        raise _bad("it is not a list of operations")
+        raise _bad_patch_error("it is not a list of operations")
     for number, operation in enumerate(copied):
         if not isinstance(operation, dict):
-            raise _bad("not an object", number)
+            raise _bad_patch_error("not an object", number)
         members = _MEMBERS.get(cast(str, operation.get("op")))
         if members is None:
-            raise _bad(f"there is no operation {operation.get('op')!r}", number)
+            raise _bad_patch_error(f"there is no operation {operation.get('op')!r}", number)
         for member in ("path", "from"):
             if member == "path" or member in members:
                 split_pointer(operation.get(member), number)
         if "value" in members and "value" not in operation:
-            raise _bad("it has no value", number)
+            raise _bad_patch_error("it has no value", number)
     return copied
 
 
@@ -296,13 +296,15 @@ def split_pointer(pointer: Any, number: int | None = None) -> list[str]:
         FtwebError: ``bad_change``: the pointer is malformed.
     """
     if not isinstance(pointer, str):
-        raise _bad("a path must be a string", number)
+        raise _bad_patch_error("a path must be a string", number)
     if pointer == "":
         return []
     if not pointer.startswith("/"):
-        raise _bad(f"the path {pointer!r} does not start with /", number)
+        raise _bad_patch_error(f"the path {pointer!r} does not start with /", number)
     if _BAD_ESCAPE.search(pointer):
-        raise _bad(f"in the path {pointer!r} a ~ is followed by neither 0 nor 1", number)
+        raise _bad_patch_error(
+            f"in the path {pointer!r} a ~ is followed by neither 0 nor 1", number
+        )
     return [step.replace("~1", "/").replace("~0", "~") for step in pointer[1:].split("/")]
 
 
@@ -312,7 +314,7 @@ def _perform(operation: dict[str, Json], number: int, scope: Scope, budget: int)
     path = split_pointer(operation["path"], number)
     if op == "test":
         if not _equal(_find(scope, path, number), operation["value"]):
-            raise _bad(f"the test of {operation['path']!r} failed", number)
+            raise _bad_patch_error(f"the test of {operation['path']!r} failed", number)
         return 0
     if op == "remove":
         _remove(scope, path, number)
@@ -335,7 +337,7 @@ def _perform(operation: dict[str, Json], number: int, scope: Scope, budget: int)
         if source == path:
             return 0
         if path[: len(source)] == source:
-            raise _bad("a value cannot be moved into itself", number)
+            raise _bad_patch_error("a value cannot be moved into itself", number)
         _remove(scope, source, number)
     _put(scope, path, value, number)
     return size
@@ -350,14 +352,14 @@ def _find(scope: Scope, path: list[str], number: int) -> Json:
         elif isinstance(value, list) and _INDEX.fullmatch(step) and int(step) < len(value):
             value = value[int(step)]
         else:
-            raise _missing(path, number)
+            raise _missing_path_error(path, number)
     return value
 
 
 def _parent(scope: Scope, path: list[str], number: int) -> DraftDict | DraftList:
     """The draft of the container that holds, or is to hold, the value at a path."""
     if not isinstance(scope.recorder.root, dict | list):
-        raise _missing(path, number)
+        raise _missing_path_error(path, number)
     draft: Any = scope.root()
     for step in path[:-1]:
         if isinstance(draft, DraftDict) and step in draft:
@@ -365,9 +367,9 @@ def _parent(scope: Scope, path: list[str], number: int) -> DraftDict | DraftList
         elif isinstance(draft, DraftList) and _INDEX.fullmatch(step) and int(step) < len(draft):
             draft = draft[int(step)]
         else:
-            raise _missing(path, number)
+            raise _missing_path_error(path, number)
     if not isinstance(draft, DraftDict | DraftList):
-        raise _missing(path, number)
+        raise _missing_path_error(path, number)
     return draft
 
 
@@ -385,12 +387,12 @@ def _put(scope: Scope, path: list[str], value: Json, number: int, *, replace: bo
     elif _INDEX.fullmatch(step) and int(step) <= len(parent):
         parent.insert(int(step), value)
     else:
-        raise _missing(path, number)
+        raise _missing_path_error(path, number)
 
 
 def _remove(scope: Scope, path: list[str], number: int) -> None:
     if not path:
-        raise _bad("the whole state cannot be removed; replace it", number)
+        raise _bad_patch_error("the whole state cannot be removed; replace it", number)
     _find(scope, path, number)
     parent, step = _parent(scope, path, number), path[-1]
     if isinstance(parent, DraftDict):
@@ -410,10 +412,10 @@ def _equal(a: Json, b: Json) -> bool:
     return bool(a == b)
 
 
-def _missing(path: list[str], number: int) -> FtwebError:
-    return _bad(f"there is nothing at {path!r}", number)
+def _missing_path_error(path: list[str], number: int) -> FtwebError:
+    return _bad_patch_error(f"there is nothing at {path!r}", number)
 
 
-def _bad(reason: str, number: int | None = None) -> FtwebError:
+def _bad_patch_error(reason: str, number: int | None = None) -> FtwebError:
     where = "The patch" if number is None else f"Operation {number} of the patch"
     return FtwebError(f"{where} cannot be carried out: {reason}.", code="bad_change")

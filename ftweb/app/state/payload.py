@@ -213,7 +213,7 @@ def _copy_object(value: Mapping[Any, Any], depth: int) -> dict[str, Json]:
             else:
                 result[key] = _copy(item, depth + 1)
     except _Bad as bad:
-        bad.path.append(_shown(key))
+        bad.path.append(_format_key(key))
         raise
     return result
 
@@ -282,6 +282,6 @@ def _text(value: str) -> str:
     return value
 
 
-def _shown(key: Any) -> str:
+def _format_key(key: Any) -> str:
     text = str(key) if isinstance(key, str | int | float | tuple) else type(key).__name__
     return text.encode(errors="replace").decode()[:40]

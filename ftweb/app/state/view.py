@@ -167,7 +167,7 @@ def translate(
         if (key := next(steps, None)) is None:
             own = _own({step: operation.get("value")}, device_id, groups)
             return told + _all_parts(operation, seen, own)
-        if step == SHARES and _unescaped(key) in groups:
+        if step == SHARES and _unescape_step(key) in groups:
             seen += f"/{key}"
         elif step == SHARES or key != device_id:
             return told
@@ -192,7 +192,7 @@ def owners(operation: Operation, members: Members = lambda _: ()) -> set[str]:
             key = next(steps, None)
             if step == PARTS:
                 return {key} if key is not None else _keys(operation.get("value"))
-            return set(members(key and _unescaped(key))) if step == SHARES else set()
+            return set(members(key and _unescape_step(key))) if step == SHARES else set()
     found: set[str] = set()
     _find_owners(operation.get("value"), members, found)
     return found
@@ -215,5 +215,5 @@ def _keys(parts: Json) -> set[str]:
     return set(parts) if type(parts) is dict else set()
 
 
-def _unescaped(step: str) -> str:
+def _unescape_step(step: str) -> str:
     return step.replace("~1", "/").replace("~0", "~")
