@@ -1,4 +1,4 @@
-"""The commands in log entries.
+"""Defines the *commands*: what the app layer stores in log entries.
 
 ====================  ======================================================================
 kind                  when
@@ -76,6 +76,8 @@ class Open(_Command, frozen=True, kw_only=True, tag="open"):
 
 
 class Outgoing(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """A message that a handler has sent. ``to`` is None if it is for everybody."""
+
     to: list[Id] | None
     payload: Any
 
@@ -83,11 +85,11 @@ class Outgoing(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=
 class Job(
     msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True
 ):
-    """A call that is scheduled."""
+    """A scheduled call of one of the app's functions."""
 
     id: Id
     name: Id
-    """The function's."""
+    """The name of the function."""
     due: Count
     arguments: dict[str, Any] = {}
     every: Count = 0
@@ -95,6 +97,8 @@ class Job(
 
 
 class Request(_Command, frozen=True, kw_only=True, tag="request"):
+    """A client's request, together with its result: the change, messages, jobs and reply."""
+
     client_id: Id
     session: Count
     serial: Count
@@ -123,7 +127,7 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     replay: bool = False
     """It was handled before, in an epoch that has been given up."""
     accepted: Count = 0
-    """When that was, if it is known."""
+    """When it was first handled, in milliseconds since 1970; 0 if that is unknown."""
     outcome: bool = False
     """That epoch gave the client a different answer, so send it the new one."""
     early: bool = False
@@ -133,8 +137,8 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
 class Run(
     msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True
 ):
-    """A call that no client asked for, with its result as in a request
-    (:mod:`ftweb.app.machine.agenda`)."""
+    """A call that no client asked for (of a job, ``on_join`` or ``on_leave``), with its result. See
+    :mod:`ftweb.app.machine.agenda`."""
 
     kind: Literal["job", "join", "leave"]
     key: Id
@@ -154,7 +158,7 @@ class Run(
 
     @property
     def id(self) -> str:
-        """Its name for the watchdog, and for those who give it up."""
+        """The run's name for the watchdog, and for a host that gives the run up."""
         return f"{self.kind}-{self.key}"[:ID_CHARS]
 
 
@@ -163,7 +167,10 @@ class Runs(_Command, frozen=True, kw_only=True, tag="runs"):
 
 
 class Piece(_Command, frozen=True, kw_only=True, tag="piece"):
-    """Has no effect by itself, so a host may be lost between two."""
+    """A part of writes that are too long for one log entry.
+
+    It has no effect by itself, so no harm is done if the host is lost between two pieces.
+    """
 
     offset: Count
     text: str
@@ -175,7 +182,7 @@ class Setup(_Command, frozen=True, kw_only=True, tag="setup"):
     leave_after: Count = 0
     """In milliseconds; 0 for an app without presence."""
     topics: Topics = {}
-    """Those of ``server.live``."""
+    """The topics that the app has declared with ``server.live``."""
 
 
 class Bridges(_Command, frozen=True, kw_only=True, tag="bridges"):
@@ -186,7 +193,8 @@ class Bridges(_Command, frozen=True, kw_only=True, tag="bridges"):
     left: list[FinalPosition] = []
     """Voters that have left an earlier epoch for good."""
     settled: Count = 0
-    """Whoever went missing when this epoch was left, or an earlier one, is awaited no more."""
+    """An epoch's number. Nobody who went missing when that epoch or an earlier one was left is
+    awaited any more."""
 
 
 class SetClock(_Command, frozen=True, kw_only=True, tag="clock"):
@@ -274,7 +282,7 @@ def check(command: Command) -> Command:
 
 
 def results(command: Command) -> Sequence[Request | Run]:
-    """The parts of a command that may change the state and send messages."""
+    """Return the parts of a command that may change the state and send messages."""
     if type(command) is Request:
         return (command,)
     return command.runs if type(command) is Runs else ()
@@ -316,7 +324,10 @@ def check_size[C: Command | Run](command: C) -> C:
 
 
 def in_pieces(command: Command) -> Sequence[Command]:
-    """The log entries for a host's command. A run with long writes is alone in its command."""
+    """Split a host's command into log entries. Long writes go ahead of it, as pieces.
+
+    A run with long writes is always alone in its command.
+    """
     found = results(command)
     if len(found) != 1 or not (text := found[0].writes) or payload.size(command) <= PIECE_CHARS:
         return (command,)

@@ -1,4 +1,4 @@
-"""Ends the logins of a history that was given up, in an app with a database or a folder.
+"""Ends the logins from a history that was given up, in an app with a database or a folder.
 
 A session cookie says "user 7", and in another history that is somebody else. So each cookie that
 the app sets gets a companion with the same lifetime and scope, which names the database's last

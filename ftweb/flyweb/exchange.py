@@ -1,4 +1,4 @@
-"""One HTTP request in the tab: ASGI's ``receive`` and ``send`` over a stream of frames.
+"""Serves one HTTP request in the tab: provides ASGI's ``receive`` and ``send`` over frames.
 
 It behaves like uvicorn, down to the error messages when an app breaks the rules of ASGI, so that an
 app cannot tell where it runs:
@@ -115,7 +115,7 @@ class HttpExchange:
                 self.cancel()
 
     def cancel(self) -> None:
-        """The client is gone."""
+        """End the exchange, because the client is gone."""
         self._gone = True
         self._over.set()
         self._body.put(b"")

@@ -1,4 +1,4 @@
-"""Runs an app's import and start-up against a disk, and keeps what they do to it.
+"""Runs an app's import and start-up against a disk, and returns the disk that they leave.
 
 A bridge runs this module in a process of its own (:mod:`ftweb.bridge.data.migrate`).
 """
@@ -48,8 +48,10 @@ async def prepared(server: Server, saved: Disk | None = None) -> Disk:
 
 
 def main(app_dir: str, exchange: str) -> None:
-    """Replace the disk in the file ``exchange`` with the result. If it is null, only find out what
-    the app declares."""
+    """Prepare the disk in the file ``exchange``, and replace the file's content with the result.
+
+    If the file holds null, only find out which databases and folders the app declares.
+    """
     given, result = payload.decode(Path(exchange).read_bytes()), dict[str, Any]()
     try:
         saved = None if given is None else Disk.load(given)

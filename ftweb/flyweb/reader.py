@@ -1,7 +1,10 @@
-"""WebSockets and the lifespan of an app with a database or a folder.
+"""Runs the WebSockets and the lifespan of an app with a database or a folder, as readers.
 
-They last too long for a turn, so they only read, and only between requests. A start-up may write,
-as the import may: that has counted on the laptop (:mod:`ftweb.flyweb.prepare`), and is undone here.
+A route that writes takes a *turn*, during which all other requests wait. WebSockets and the
+lifespan last too long for that. So they may only read, and only between requests.
+
+A start-up may write, as the import may. But those writes have already taken effect on the laptop
+(:mod:`ftweb.flyweb.prepare`), so here they are undone.
 """
 
 from __future__ import annotations
@@ -20,7 +23,7 @@ from ftweb.flyweb.submitter import HostingEndedError, Submitter
 
 
 class Reader:
-    """Supervises one of them."""
+    """Supervises the tasks of one WebSocket or lifespan (:mod:`ftweb.flyweb.steps`)."""
 
     def __init__(self, server: Server, submitter: Submitter) -> None:
         self._directory = server.directory
@@ -28,7 +31,7 @@ class Reader:
         self._is_starting = self._over = False
         self._permits: set[StepPermit] = set()
         self._refusal = ""
-        """Why a write was undone. The next ``send`` raises it, lest it confirm the write."""
+        """Why a write was undone. The next ``send`` raises it, so as not to confirm the write."""
 
     async def run(self, app: App, scope: Scope, receive: Receive, send: Send) -> None:
         self._is_starting = scope["type"] == "lifespan"
@@ -53,7 +56,7 @@ class Reader:
         task = supervise(work(), self)
         try:
             await asyncio.shield(task)
-        finally:  # a task that waits for its place cannot be cancelled
+        finally:  # a task that waits for its permit cannot be cancelled
             self._is_starting, self._over = False, True
             task.cancel()
             for permit in self._permits:

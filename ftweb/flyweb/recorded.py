@@ -1,4 +1,4 @@
-"""HTTP requests and responses as the log keeps them.
+"""Converts HTTP requests and responses to the form in which the log stores them, and back.
 
 All replicas hold the log, on other people's phones too. So it keeps a request, to run it again when
 two epochs meet, only if that changed something and no credentials were in the request or its
@@ -79,7 +79,7 @@ def digest(data: bytes) -> str:
 
 
 def is_reply_to(reply: Any, request: Request) -> bool:
-    """Whether the reply that the log has for a key is for this body."""
+    """Return whether the reply that the log has for an idempotency key was for this body."""
     return bool(reply["request"] == digest(request["body"].encode()))
 
 
@@ -94,12 +94,12 @@ class Response:
 
     @classmethod
     def plain(cls, status: int, text: str) -> Self:
-        """A response of ftweb's own."""
+        """Return a response of ftweb's own, with a plain text."""
         return cls()._set_text(status, text)
 
     @classmethod
     def from_reply(cls, reply: Any, request: Request) -> Self:
-        """The response to a request with a key, from the reply in the log."""
+        """Rebuild the response to a request with an idempotency key from its reply in the log."""
         if not is_reply_to(reply, request):
             return cls.plain(422, "This Idempotency-Key was used with another body.")
         response, saved = cls(), reply["response"]
@@ -108,7 +108,7 @@ class Response:
         return response
 
     def take(self, message: Message, *, buffer: bool = True) -> None:
-        """Take what the app sends. Without ``keep`` the body is dropped."""
+        """Record an ASGI message that the app sends. Without ``buffer`` its body is dropped."""
         if message["type"] == "http.response.start" and not self.status:
             self.status = int(message["status"])
             self.headers = _decode_headers(message.get("headers", ()))
@@ -122,7 +122,11 @@ class Response:
     def prepare_log_entry(
         self, transaction: Transaction, request: Request | None, *, keyed: bool
     ) -> Json:
-        """Decide what the log keeps of a transaction, and return the reply for it."""
+        """Decide what the log stores of a transaction, and return the reply to log.
+
+        A status of 400 or more undoes the transaction. ``keyed`` says that the request has an
+        idempotency key; only then is the response stored.
+        """
         if not self.complete:
             self._set_text(500, "Internal Server Error")
         elif keyed and payload.size(self._as_json()) > HTTP_REPLY_BYTES:
@@ -143,7 +147,7 @@ class Response:
         return {"request": digest(request["body"].encode()), "response": self._as_json()}
 
     async def send(self, send: Send, *, started: bool = False) -> None:
-        """Send it. ``started``: its head has been sent."""
+        """Send the response. With ``started``, its status and headers have been sent already."""
         if not started:
             headers = _encode_headers(self.headers)
             await send({"type": "http.response.start", "status": self.status, "headers": headers})

@@ -1,7 +1,8 @@
-"""Runs a request again when the password hash that it wants is ready.
+"""Runs an HTTP request again once the password hash that it has asked for is ready.
 
-:mod:`ftweb.app.api.hashing` has the reasons. A client gets nothing from a void attempt. Once it has
-got something, or has sent more than can be kept, the attempt is the last.
+:mod:`ftweb.app.api.hashing` has the reasons. The client gets nothing from an attempt that lacks its
+hash. An attempt is the last once the client has got something, or has sent more than can be
+buffered.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from ftweb.limits import HTTP_WSGI_BYTES
 
 
 async def repeating(app: App, hasher: Hasher, scope: Scope, receive: Receive, send: Send) -> None:
-    """An ASGI middleware, once it has its first two arguments."""
+    """Call an ASGI app, and again after each hash that it asks for has been computed."""
     attempts = Attempts(hasher, (scope.get("client") or [""])[0])
     client = _ReplayableClient(attempts, receive, send)
     while True:
@@ -39,7 +40,10 @@ async def repeating(app: App, hasher: Hasher, scope: Scope, receive: Receive, se
 
 
 class _ReplayableClient:
-    """Keeps what a client has sent. ``position`` is how much of it the attempt has read."""
+    """Buffers what a client has sent, so that each attempt can read it from the start.
+
+    ``position`` is the number of messages that the current attempt has read.
+    """
 
     def __init__(self, attempts: Attempts, receive: Receive, send: Send) -> None:
         self.position = 0
@@ -64,7 +68,10 @@ class _ReplayableClient:
             await self._send(message)
 
     async def fetch_hash_unless_gone(self) -> bool:
-        """Fetch the hash, unless the client leaves first: nobody should queue behind that."""
+        """Wait for the hash. Return False if the client leaves first.
+
+        The hash is then cancelled, so that nobody has to queue behind it.
+        """
         fetching = asyncio.ensure_future(self._attempts.fetch())
         leaving = asyncio.ensure_future(self._wait_for_disconnect())
         try:

@@ -1,4 +1,4 @@
-"""HTTP requests that may change the replicated state.
+"""Runs the HTTP requests that may change the replicated state through the log.
 
 An ASGI middleware around the app. Rules:
 
@@ -160,7 +160,7 @@ class Replicated:
     # --- in the host --------------------------------------------------------------------------
 
     async def route(self, request: Any, source: Source) -> Json:
-        """The handler of HTTP requests."""
+        """Handle an HTTP request for the host: await the route whose turn it is, or replay one."""
         if not source.replayed and self._in_turn is not None:
             route, self._in_turn = self._in_turn, None
             return await route.hold()
@@ -179,7 +179,10 @@ class Replicated:
 
 
 async def _journal_repeat(replied: Replied, request: Request, send: Send) -> None:
-    """The host that ran a request with a key may have died before its bridge heard of that."""
+    """Give the bridge's journal a request that is answered from the log, by its key.
+
+    The host that ran the first request with this key may have died before its bridge heard of it.
+    """
     if replied.payload is not None and is_reply_to(replied.payload, request):
         request_id = RequestId(
             client_id=replied.client_id, session=replied.session, serial=replied.serial
@@ -190,7 +193,7 @@ async def _journal_repeat(replied: Replied, request: Request, send: Send) -> Non
 
 
 async def _respond(route: Route, replied: Replied, request: Request | None, send: Send) -> None:
-    """Send what a route's turn has come to."""
+    """Send the response, or the error, that a route's committed turn has produced."""
     response = route.response
     if (failure := replied.error) is not None:
         status, message = FAILURES.get(failure.ftweb_code, 500), failure.message

@@ -1,4 +1,4 @@
-"""One HTTP request that may change the state, while the app runs it.
+"""Runs one HTTP request that may change the state, and decides when others must wait for it.
 
 - It runs beside all others and without a time limit, until it first uses the state. Then it takes a
   *turn*: it becomes the host's current request, until its response is complete.
@@ -102,7 +102,7 @@ class Route:
         self._attempts = hashing.current()
         self._turn: Transaction | None = None
         self._reply: asyncio.Future[Replied] | None = None
-        """Of the turn that the response waits for."""
+        """The reply to the turn that the response waits for."""
         self._permits: set[StepPermit] = set()
         self._stepped = asyncio.Event()
         self._answered = asyncio.Event()
@@ -135,7 +135,7 @@ class Route:
             raise
 
     def mark_answered(self) -> None:
-        """The client has its response: let the app go on."""
+        """Record that the client has its response, which lets the app go on."""
         self._answered.set()
 
     def end(self) -> None:
@@ -149,8 +149,7 @@ class Route:
                 permit.set_result(None)
 
     async def hold(self) -> Json:
-        """As the host's handler: keep the turn until the route is done with it. Returns the
-        reply."""
+        """Wait, as the host's handler, until the route is done with its turn. Return the reply."""
         turn = self._turn
         assert turn is not None
         try:
@@ -226,6 +225,7 @@ class Route:
 
     @contextmanager
     def _use_files(self, disk: Head) -> Iterator[None]:
+        """Give the route the files for one step, and free them unless it has taken a turn."""
         if disk.owner is None:
             disk.enter(self)
         self._use_count = disk.workspace.use_count
@@ -281,6 +281,7 @@ class Route:
             self._returned = True
 
     def _provide_transaction(self, writes: bool) -> Transaction | None:
+        """Return the route's transaction when it uses the state, taking a turn if it needs one."""
         if self._over or self._returned:
             return None
         if self._turn is not None:
@@ -309,7 +310,7 @@ class Route:
         return self._turn
 
     def _log_background_failure(self, reply: asyncio.Future[Replied]) -> None:
-        """Nobody waits for the turn of a background task."""
+        """Log the error of a background task's turn, since nobody waits for its reply."""
         if reply.exception() is not None:
             _log.error("The host has changed during a background task of %s.", self.name)
         elif (failure := reply.result().error) is None:

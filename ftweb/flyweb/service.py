@@ -200,7 +200,7 @@ class Streams:
                 exchange.take(frame)
 
     def closed(self) -> None:
-        """The socket is gone, and with it every client behind it."""
+        """Cancel all streams, because the socket is gone, and with it every client behind it."""
         for exchange in list(self._open.values()):
             exchange.cancel()
         self._open.clear()

@@ -1,4 +1,4 @@
-"""One WebSocket in the tab: ASGI's ``receive`` and ``send`` over a stream of frames.
+"""Serves one WebSocket in the tab: provides ASGI's ``receive`` and ``send`` over frames.
 
 Like :mod:`ftweb.flyweb.exchange` it behaves like uvicorn. The app accepts a connection, with a
 subprotocol if it likes, or refuses it with 403 or its own response. Messages have back-pressure in
@@ -85,7 +85,7 @@ class WebSocketExchange:
                 self.cancel()
 
     def cancel(self) -> None:
-        """The client is gone without a close frame."""
+        """End the exchange, because the client is gone without a close frame."""
         self._end(1006, "")
 
     def _message(self, *, text: bool) -> None:

@@ -15,18 +15,23 @@ from typing import Any, Final, Protocol
 
 
 class StepPermit(asyncio.Future[None]):
-    """What a task waits for before a step. If it is cancelled, it learns so in that step."""
+    """A future that a task awaits before it may take its next step.
+
+    It cannot be cancelled. A task that is cancelled meanwhile learns of that in its next step.
+    """
 
     def cancel(self, msg: Any = None) -> bool:
         return False
 
 
 class Supervisor(Protocol):
+    """Decides when a group of tasks may take a step, and wraps each step."""
+
     def delay(self, *, waited: bool) -> StepPermit | None:
-        """What the next step must wait for, if anything. It is asked again after that."""
+        """Return what the next step must wait for, if anything. It is called again after that."""
 
     def step(self) -> AbstractContextManager[None]:
-        """Entered around each step."""
+        """Return the context manager that is entered around each step."""
 
 
 _SUPERVISOR: Final[ContextVar[Supervisor | None]] = ContextVar("supervisor", default=None)
@@ -55,7 +60,7 @@ class _CreateTask:
 
 
 class _Supervised(Coroutine[Any, Any, Any]):
-    """Stands between a task and its coroutine."""
+    """Wraps a task's coroutine, and consults the supervisor before each step."""
 
     def __init__(self, inner: Coroutine[Any, Any, Any], supervisor: Supervisor) -> None:
         self._inner = inner

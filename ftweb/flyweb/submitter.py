@@ -199,7 +199,7 @@ class Submitter:
         return named, transaction, reply
 
     def give_back(self, turn: RequestId, reason: BaseException) -> None:
-        """The turn that is open will not be logged. Its reply raises ``reason``."""
+        """Withdraw the open turn, which will not be logged. Its reply raises ``reason``."""
         for reply in self._requests.pop((turn.client_id, turn.serial), ()):
             if reply.remove_done_callback(self._on_reply):
                 self._serial -= 1
@@ -207,7 +207,7 @@ class Submitter:
                 reply.set_exception(reason)
 
     def wait_in_line(self, permit: asyncio.Future[None], *, queued: bool) -> bool:
-        """Queue ``place``, unless a turn could be taken now. Returns whether it was queued."""
+        """Queue ``permit``, unless a turn could be taken now. Return whether it was queued."""
         if waits := self._replica.runner.is_in_the_way(queued=queued):
             self._replica.runner.queue(permit)
         return waits

@@ -34,7 +34,7 @@ SLICE_SECONDS: Final = 0.005
 
 
 def kind_of(app: Any) -> str | None:
-    """``asgi`` or ``wsgi``, by an application's signature. None if that could be either's."""
+    """Return ``asgi`` or ``wsgi``, judging by an app's signature. None if it could be either."""
     for follow in (True, False):  # a decorator may change the signature that it claims to keep
         if (two := _takes_arguments(app, 2, follow)) != _takes_arguments(app, 3, follow):
             return "wsgi" if two else "asgi"

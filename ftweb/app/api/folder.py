@@ -1,4 +1,4 @@
-"""An app's folder is the working directory of its code.
+"""Makes an app's folder the working directory while the app's code runs.
 
 A tab changes to it for good. Any other process has business of its own, such as a user's tests or
 the bridge, so it changes only while the app's code runs.

@@ -1,4 +1,4 @@
-"""``hashlib.scrypt`` and ``hashlib.pbkdf2_hmac`` for tabs, without holding up the host.
+"""Gives tabs ``hashlib.scrypt`` and ``hashlib.pbkdf2_hmac`` in a way that does not block the host.
 
 A password's hash takes seconds on a phone, and the function that asks for it cannot wait. So:
 
@@ -33,7 +33,7 @@ from ftweb.errors import FtwebError
 from ftweb.limits import HASHES_WAITING, HASHES_WAITING_PER_SENDER
 
 WANTED: Final = re.compile(r"pbkdf2_hmac|scrypt")
-"""An app gets a :class:`Hasher` if its source has this, or if it has packages."""
+"""An app gets a :class:`Hasher` if its source matches this, or if it has packages."""
 
 DIGESTS: Final = ("md5", "sha1", "sha224", "sha256", "sha384", "sha512")
 
@@ -44,16 +44,16 @@ SCRYPT_BYTES: Final = 32 * 2**20
 """OpenSSL's default for ``maxmem``."""
 
 WASTED_HASHES: Final = 3
-"""A request that has not asked again for so many of its hashes would never end."""
+"""A request fails once it ignores so many of the hashes it asked for: it would never end."""
 
 CALLERS: Final = 12
-"""So many frames make a place in the code."""
+"""So many stack frames identify the place in the code that calls ``os.urandom``."""
 
 _URANDOM: Final = os.urandom
 
 
 class Job(msgspec.Struct, frozen=True, kw_only=True):
-    """One hash: ``scrypt``, or PBKDF2 with ``n`` rounds of a digest. Bytes are in hex."""
+    """A hash to compute: ``scrypt``, or PBKDF2 with ``n`` rounds of a digest. Bytes are in hex."""
 
     name: str
     password: str
@@ -65,11 +65,11 @@ class Job(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class HashWanted(BaseException):
-    """Ends an attempt. Not an ``Exception``, so that frameworks let it pass."""
+    """Ends an attempt that lacks a hash. It is no ``Exception``, so that frameworks let it pass."""
 
 
 class Hasher:
-    """Computes hashes ``here`` in this thread, or ``apart`` from it."""
+    """Provides the hash functions. ``here`` computes in this thread, ``apart`` in another."""
 
     def __init__(
         self, here: Callable[[Job], bytes], apart: Callable[[Job], Awaitable[bytes]]
@@ -83,7 +83,7 @@ class Hasher:
 
     @contextmanager
     def blocking(self) -> Iterator[None]:
-        """Compute in this thread, while nobody waits for it: as the app is imported."""
+        """Compute hashes in this thread during the block: for the import, when nobody waits."""
         self._may_block = True
         try:
             yield
@@ -160,10 +160,13 @@ class Hasher:
 
 
 class Attempts:
-    """The runs of one request.
+    """Tracks the attempts to run one request, with the hashes and random bytes that they share.
+
+    An attempt is *void* if it has asked for a hash that is not computed yet. It must have no
+    effect.
 
     Attributes:
-        wanted: the hash for lack of which the present attempt is void.
+        wanted: the hash that the current attempt lacks, if it is void.
         is_last: the request cannot run again.
     """
 
@@ -212,6 +215,7 @@ class Attempts:
         self.wanted = None
 
     def result(self, job: Job) -> bytes:
+        """Return a hash if it has been computed. Otherwise end the attempt, so that it can be."""
         known = self._results.get(job)
         if isinstance(known, Exception):
             raise known
@@ -227,6 +231,7 @@ class Attempts:
         raise HashWanted
 
     def random(self, place: Hashable, size: int) -> bytes:
+        """Return random bytes that are the same for this place in the code in every attempt."""
         self._draws[place] += 1
         return self._random.setdefault((place, self._draws[place], size), _URANDOM(size))
 

@@ -29,7 +29,7 @@ _EXAMPLE_SOURCE: Final = Source(client_id="", device_id="")
 
 
 class Hooks:
-    """One server's functions.
+    """The jobs, timers, presence functions, upgrades and topics that one server has registered.
 
     Attributes:
         jobs: by name, those of ``every`` included.
@@ -57,7 +57,7 @@ class Hooks:
         return self._leave_after or (int(1000 * LEAVE_AFTER_SECONDS) if self.presence else 0)
 
     def setup(self, at: int) -> Setup:
-        """What the replicas must know of these functions."""
+        """Return the ``setup`` command, which tells replicas of the timers, presence and topics."""
         return Setup(
             at=at, timers=dict(self._timers), leave_after=self.leave_after, topics=dict(self.topics)
         )
@@ -71,7 +71,7 @@ class Hooks:
         self.topics[name] = topic
 
     def add_job(self, function: Handler) -> str:
-        """Returns the name under which the job is saved."""
+        """Register a job, and return the name under which it is saved."""
         name = getattr(function, "__name__", None)
         if not isinstance(name, str):
             raise TypeError(f"A job is a function, not {function!r}.")
@@ -140,7 +140,7 @@ def every_milliseconds(seconds: Any) -> int:
 
 
 def milliseconds(seconds: Any, what: str, *, least: float = -math.inf) -> int:
-    """Check a number of seconds. The result is at least 1."""
+    """Validate a number of seconds, and return it in milliseconds: at least 1."""
     if isinstance(seconds, bool) or not isinstance(seconds, int | float):
         raise TypeError(f"{what} is a number of seconds, not {seconds!r}.")
     if not seconds <= WAIT_SECONDS:

@@ -1,6 +1,7 @@
-"""Does in place what libraries hand to a thread: in a tab, and where an app is checked for one.
+"""Makes libraries run in the calling thread what they would hand to another thread.
 
-What is replaced stays so.
+This is for tabs, which have no threads, and for checking whether an app would work in one. The
+replacements are never undone.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The changes, messages and jobs of one request or run, while its function runs.
+"""Collects the changes, messages and jobs of one request or run, while its function runs.
 
 They take effect together, in one log entry, or not at all. Changes are made in the host's head
 state at once, so later ``change()`` blocks of the same handler see them. They are undone if the
@@ -296,7 +296,7 @@ class Transaction:
 
     @property
     def jobs(self) -> dict[str, Any]:
-        """The members of the command that tell of jobs."""
+        """The command's ``scheduled`` and ``cancelled`` fields; empty if there are no such jobs."""
         if not (self._scheduled or self._cancelled):
             return {}
         return {"scheduled": list(self._scheduled.values()), "cancelled": list(self._cancelled)}
@@ -314,7 +314,7 @@ class Transaction:
         return self.recorder.finish()
 
     def writes(self) -> str:
-        """What the handler has done to databases and files, for the log.
+        """Return the handler's changes to databases and files, encoded for the log.
 
         Raises:
             FtwebError: it is too much, or cannot be replicated.
@@ -328,14 +328,14 @@ class Transaction:
         return self._writes[1]
 
     def close(self) -> None:
-        """Keep the changes, and block further access through this transaction."""
+        """Accept the changes, and block further access through this transaction."""
         self.recorder.alive = False
         if self.disk is not None:
             self.disk.accept_changes()
             self.disk = None
 
     def undo(self) -> None:
-        """Drop all changes, messages and jobs, and go on."""
+        """Drop all changes, messages and jobs. The transaction stays open."""
         if self.disk is not None:
             self.disk.undo()
         self.recorder.rollback()

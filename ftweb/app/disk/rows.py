@@ -63,8 +63,7 @@ def list_row_changes(
 
 
 def has_same_targets(disk: Disk, rows: list[RowChange]) -> bool:
-    """Return whether the rows that these rows refer to are on a disk, and are still the same
-    rows."""
+    """Return whether the targets of these rows are on a disk, and are still the same rows."""
     databases: dict[str, tuple[DatabaseFile, _Tables]] = {}
     try:
         for table, key, checksum in {target for row in rows for target in row.targets}:
@@ -213,8 +212,7 @@ class _RowDescriber:
     def describe_change(
         self, key: Key, old: list[Value] | None, new: list[Value] | None
     ) -> RowChange:
-        """Describe an insert, update or delete. ``old`` or ``new`` is None if there is no such
-        row."""
+        """Describe one row's change. ``old`` is None for an insert, ``new`` for a delete."""
         table = self._qualify(self.name)
         if new is None:
             return RowChange(

@@ -25,8 +25,7 @@ class TableSchema:
     reuses_keys: bool = True
     """Whether SQLite may give a deleted row's id to a new row."""
     unique: frozenset[int] = frozenset()
-    """The columns that are part of a ``UNIQUE`` constraint, or of a primary key other than the
-    rowid."""
+    """The columns in a ``UNIQUE`` constraint, or in a primary key other than the rowid."""
     foreign_keys: Mapping[int, str] = field(default_factory=dict)
     """The table that each column is declared to refer to, in lower case."""
 

@@ -288,8 +288,7 @@ class Workspace:
                 self._parked.unpark(name)
 
     def _unpark_written_files(self) -> None:
-        """Move back parked files that the app has written to. If a path is taken, that is a
-        loss."""
+        """Move back parked files that were written to. If a path is taken, that is a loss."""
         with self._suspend_audit():
             for name in self._parked.unpark_written():
                 self._loss = _ORPHANED_ERROR % name
@@ -619,8 +618,7 @@ class Workspace:
 
     @contextmanager
     def _suspend_audit(self) -> Iterator[None]:
-        """Let ftweb itself use the files in this block, without the checks that apply to the
-        app."""
+        """Let ftweb itself use the files in this block, without the checks for the app."""
         was_suspended, self._is_audit_suspended = self._is_audit_suspended, True
         try:
             yield
@@ -645,8 +643,7 @@ def write_file(root: Path, name: str, file: image.File) -> None:
 
 
 def locate(path: Any) -> tuple[Workspace, str] | None:
-    """Return the workspace that contains a path, and the path's name in it. None if there is
-    none."""
+    """Return the workspace that contains a path, if any, and the path's name in it."""
     try:
         absolute = os.path.abspath(os.fsdecode(path))  # noqa: PTH100 (resolve() would ask the disk)
     except (TypeError, OSError):  # a file descriptor, or no working directory

@@ -1,12 +1,13 @@
-"""Running an app's functions, at the leader or to check a log.
+"""Runs an app's functions: on the leader, or again to check a log.
 
-- ``host``: which of them the leader runs, and when
-- ``executor``: running one handler or job
-- ``calls``: calling an app's function, and what can go wrong
-- ``arrivals``: who has come and gone, until it is logged
-- ``results``: the commands for what they did
-- ``stamping``: naming writes to databases, and judging those of other histories
-- ``provenance``: verifying the senders of logged requests
-- ``rerun``: running handlers and jobs again, to check a log
-- ``time_limit``: ending a handler that runs for too long
+- ``host``: decides which of them the leader runs, and when
+- ``executor``: runs one handler or job
+- ``calls``: calls an app's function, and turns its exceptions into errors
+- ``arrivals``: who has come and gone, until that is logged
+- ``postponed``: requests that wait for a password's hash
+- ``results``: builds the commands for what the functions did
+- ``stamping``: names writes to databases, and checks those that come from other histories
+- ``provenance``: verifies the senders of logged requests
+- ``rerun``: runs handlers and jobs again, to check a log
+- ``time_limit``: ends a handler that runs for too long
 """

@@ -1,4 +1,4 @@
-"""Who has come and gone, from the relays' reports until the host has logged it.
+"""Queues the relays' reports of devices that come and go, until the host logs them.
 
 - Presence is logged in batches, PRESENCE_SECONDS apart at least.
 - A request from a device that has not joined waits for the next batch. So ``on_join`` always runs
@@ -15,7 +15,7 @@ from ftweb.protocol.frames import Forward, Presence, Source
 
 
 class Arrivals:
-    """One host's queue. ``agenda`` is its head's."""
+    """One host's pending ``on_join`` and ``on_leave`` runs. ``agenda`` is that of its head."""
 
     def __init__(self, agenda: Agenda) -> None:
         self._agenda = agenda
@@ -37,7 +37,7 @@ class Arrivals:
             self._arrive(source)
 
     def hold_until_joined(self, forward: Forward) -> bool:
-        """Keep a request if its device has yet to join."""
+        """Hold a request back if its device has yet to join. Return whether it must wait."""
         if not self._arrive(forward.source):
             return False
         if len(self._held) < REQUESTS_TRACKED:  # or its client will retry

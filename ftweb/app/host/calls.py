@@ -1,4 +1,4 @@
-"""Calls one of the app's functions in a transaction, and words what can go wrong."""
+"""Calls one of the app's functions in a transaction, and turns its exceptions into errors."""
 
 from __future__ import annotations
 
@@ -33,8 +33,8 @@ FOR_PRESENTERS: Final = _OWN_CODES | {"handler_failed"}
 """Codes whose message may quote hidden state. Everybody but presenters gets a generic message."""
 
 SIGNS_OF_LIFE: Final = 4
-"""How often within its time limit a function that waits is reported. The watchdog then ends it only
-if it blocks, and never before the limit."""
+"""How often, within its time limit, the watchdog is told that a function is only waiting. The
+watchdog then ends the function only if it blocks, and never before the limit."""
 
 
 class CallError(Exception):

@@ -1,6 +1,6 @@
-"""Runs one handler or job on a host's head state, and keeps or undoes what it did.
+"""Runs one handler or job on a host's head state, and accepts or undoes what it did.
 
-When it runs, and whether it may, is for :mod:`ftweb.app.host.host` to say.
+:mod:`ftweb.app.host.host` decides when a function runs, and whether it may.
 """
 
 from __future__ import annotations
@@ -31,13 +31,16 @@ from ftweb.raft.types import Json
 
 
 class Executor:
-    """The arguments are those of :class:`ftweb.app.host.host.Host`, and the time ``at`` its start.
+    """Runs the app's functions for one host, and holds its head state.
+
+    ``at`` is the time at which the host begins. The other arguments are those of
+    :class:`ftweb.app.host.host.Host`.
 
     Attributes:
         state: the head state.
         disk: the head of the databases and files, if the app has any.
         stamper: stamps the writes to them.
-        bytes: an upper bound on its size; measured again when it reaches the limit.
+        bytes: an upper bound on the state's size; measured again when it reaches the limit.
     """
 
     def __init__(
@@ -98,7 +101,7 @@ class Executor:
         self.state = transaction.recorder.root
 
     def archive(self, saved: frames.ArchiveFile) -> bool:
-        """Put a file in the place of the value that it holds. False if no such value is waiting."""
+        """Replace a waiting value by its saved file. Return False if that value is not waiting."""
         if not archive.is_current(self.state, saved):
             return False
         self.state = patch.apply(self.state, archive.change(self.state, saved))
@@ -145,10 +148,12 @@ class Executor:
         )
 
     def _repeat_writes(self, forward: Forward, at: int) -> commands.Request | None:
-        """Return the result of an HTTP request of another history, if its route need not run.
+        """Merge an HTTP request of another history by repeating its writes.
+
+        Returns its command, or None if its route has to run.
 
         Raises:
-            CallError: it must not run either.
+            CallError: the route must not run either.
         """
         is_http = forward.source.client_id.startswith(HTTP_CLIENT)
         if self.disk is None or forward.replay is None or not is_http:
@@ -199,7 +204,10 @@ class Executor:
     async def _call_with_hashes(
         self, watched: Forward, transaction: Transaction, name: str, function: partial[Any]
     ) -> None:
-        """A run cannot be put off, so everybody waits for its hashes."""
+        """Call a run's function again and again, until it has all its password hashes.
+
+        Unlike a request, a run cannot be postponed, so everybody waits meanwhile.
+        """
         assert self.server.hasher is not None
         attempts = hashing.Attempts(self.server.hasher, watched.source.client_id)
         while True:
@@ -295,7 +303,7 @@ class Executor:
         return f"Handler {name_of(handler)}", partial(handler, source)
 
     def _redact_failure(self, failure: Failure, *, presenter: bool) -> Failure:
-        """The failure, without the details that its sender may not see."""
+        """Return a failure without the details that the request's sender may not see."""
         details = presenter or self.server.shows_errors
         # Other replicas could not confirm the details: they vary with the version of Python.
         generic = not details or self.server.replication == "active"

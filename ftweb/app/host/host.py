@@ -304,7 +304,7 @@ class Host:
         return command
 
     def clock_moved(self, by: int) -> None:
-        """``clock`` was corrected. The time goes on evenly, unless that has overtaken it."""
+        """Allow for a correction of ``clock``. Time goes on evenly, unless that overtakes it."""
         self._ahead = max(min(0, self._ahead), self._ahead - by)
 
     def now(self) -> int:
@@ -369,7 +369,7 @@ class Host:
         return is_device and self._arrivals.hold_until_joined(forward)
 
     def _find_predecessor(self, forward: Forward) -> tuple[str, int] | None:
-        """Client id and serial of the request that has yet to run before this one."""
+        """Return the client id and serial of a request that has yet to run before this one."""
         client_id, serial, after = forward.source.client_id, forward.serial, forward.after
         if forward.replay is None:
             follows = self._sessions.follows(client_id, serial, forward.acknowledged)
@@ -423,7 +423,7 @@ class Host:
         return min(job.due, batch)
 
     async def run_due(self, until: int, give_up: Mapping[str, Failure]) -> list[Command]:
-        """Run the first of the jobs, arrivals and departures that were due by this time.
+        """Run the first jobs, arrivals and departures that were due by the time ``until``.
 
         Args:
             give_up: by the run's id, the errors to log instead of calling the function.
@@ -487,7 +487,7 @@ class Host:
 def _begin_transaction(
     cause: Forward | Run, state: Json, agenda: Agenda, at: int, chance: Callable[[], float] | int
 ) -> Transaction:
-    """``chance`` may be the seed that was logged."""
+    """Return a transaction for a request or a run. ``chance`` may be a logged seed."""
     draw = partial(operator.truediv, chance, SEEDS) if isinstance(chance, int) else chance
     origin: tuple[object, ...]
     if isinstance(cause, Forward):
@@ -502,7 +502,9 @@ def _begin_transaction(
 
 
 def _first_accepted_at(forward: Forward, at: int) -> int:
-    """When a replayed request was first accepted; else 0. The other side's clock may have been
-    ahead, and cutting that off would spoil the time between two requests. But a phone may name any
-    time, so it is bounded."""
+    """Return when a replayed request was first accepted; 0 for any other request.
+
+    The other side's clock may have been ahead. Cutting that off would spoil the time between two
+    requests, so a time in the future is allowed. But a phone may name any time, so it is bounded.
+    """
     return 0 if forward.replay is None else min(forward.replay.at, at + 1000 * SESSION_SECONDS)

@@ -1,4 +1,7 @@
-"""Requests that wait for a password's hash while others run (:mod:`ftweb.app.api.hashing`)."""
+"""Postpones requests that wait for a password's hash, so that others can run meanwhile.
+
+See :mod:`ftweb.app.api.hashing`.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,7 @@ from ftweb.protocol.frames import Failure, Forward
 
 
 class Postponed:
-    """``again`` is called with a request that can now run."""
+    """The requests that wait for a hash. ``on_ready`` is called with each that can run again."""
 
     def __init__(self, executor: Executor, on_ready: Callable[[Forward], None]) -> None:
         self._executor = executor
@@ -28,7 +31,7 @@ class Postponed:
     async def request(
         self, forward: Forward, at: int, transaction: Transaction
     ) -> commands.Request | None:
-        """As :meth:`Executor.request`. None if it has changed nothing, and will come again."""
+        """Run a request as :meth:`Executor.request` does, or postpone it and return None."""
         hasher = self._executor.server.hasher
         assert hasher is not None
         key = forward.source.client_id, forward.session, forward.serial

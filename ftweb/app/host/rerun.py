@@ -196,7 +196,10 @@ class Rerun:
     def _describe_difference[R: (commands.Request, commands.Run)](
         self, own: R, logged: R, earlier: patch.Patch
     ) -> str | None:
-        """What differs, if anything. ``earlier`` is what the same entry has changed before."""
+        """Return how a result differs from the logged one; None if it does not.
+
+        ``earlier`` has the changes of the runs before it in the same entry.
+        """
         if self._comparable_error(
             None if own.error == _FULL else own.error
         ) != self._comparable_error(logged.error):
@@ -228,13 +231,16 @@ class Rerun:
 
 
 def _was_too_large(error: Failure) -> bool:
-    """1.0 sent replaced values whole, so it refused changes that fit now."""
+    """Return whether an error says that a change was too large.
+
+    ftweb 1.0 sent replaced values whole, so it refused changes that later releases accept.
+    """
     return not error.refusal and any(text in error.message for text in _TOO_LARGE)
 
 
 def _may_mislead_pages(operation: dict[str, Json], own: str, parts: str) -> bool:
-    """Whether it could leave the right state, but a wrong ``mine`` or ``ours``
-    (:mod:`ftweb.app.state.view`)."""
+    """Return whether an operation could leave the right state, but a wrong ``mine`` or ``ours`` on
+    pages (:mod:`ftweb.app.state.view`)."""
     steps = operation["path"].split("/")
     return own in steps or (operation["op"] == "add" and steps[-1] == parts)
 

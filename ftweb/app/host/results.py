@@ -54,7 +54,7 @@ def describe_missing_handler(message: Json) -> str:
 
 
 def answer(forward: Forward, **result: Any) -> commands.Request:
-    """A request with its result.
+    """Build the command for a request and its result.
 
     Raises:
         LimitError: ``too_large``: the command does not fit in a log entry.
@@ -72,13 +72,14 @@ def answer(forward: Forward, **result: Any) -> commands.Request:
 
 
 def identify(command: Command) -> tuple[object, ...]:
-    """What tells a command from the other pending ones."""
+    """Return a key that distinguishes a command from the other pending ones."""
     if type(command) is commands.Request:
         return commands.Request, command.client_id, command.session, command.serial
     return type(command), getattr(command, "client_id", None)
 
 
 def differs(forward: Forward, cached: CachedReply) -> bool:
+    """Return whether a replayed request had another reply in the epoch that it comes from."""
     earlier = forward.replay
     return earlier is not None and (earlier.payload, earlier.error) != (
         cached.payload,

@@ -1,5 +1,8 @@
 """Stamps a host's writes to databases and folders, and keeps two histories of them from mixing.
 
+A *stamp* gives a request's writes an id. While the epoch is provisional it also has a *footprint*:
+the rows that the request has changed (:mod:`ftweb.protocol.stamps`).
+
 When a history is given up, its HTTP requests come to the surviving host in order:
 
 1. A request whose predecessor was not merged is set aside. So from the first doubt on, all are.
@@ -173,7 +176,7 @@ class Stamper:
         return stamp if stamp.ids or stamp.footprint else None
 
     def store_piece(self, forward: Forward) -> bool:
-        """Keep a piece of long writes for the request that follows. False if this is none."""
+        """Store a piece of long writes for the request that follows. Return False if it is none."""
         client_id = forward.source.client_id
         if forward.replay is None or not client_id.startswith(UPLOAD_CLIENT):
             return False
@@ -182,8 +185,10 @@ class Stamper:
         return True
 
     def repeat_writes(self, forward: Forward, head: Head) -> tuple[str, Stamp] | None:
-        """Give the disk the bytes that an HTTP request wrote in another history, if it is as the
-        request found it. Returns them with their stamp, or None if the route has to run again.
+        """Apply the very bytes that an HTTP request wrote in another history, if possible.
+
+        That needs the disk to be exactly as the request found it. Returns the writes with their
+        stamp, or None if the route has to run again.
 
         Raises:
             CallError: the request comes after one that was not merged.

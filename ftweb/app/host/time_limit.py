@@ -36,7 +36,7 @@ _running: Final[set[TimeLimit]] = set()
 
 
 class TooLong(BaseException):
-    """Not an ``Exception``, so that handlers do not catch it."""
+    """Interrupts a handler. It is no ``Exception``, so that handlers do not catch it."""
 
 
 class TimeLimit:
@@ -72,7 +72,7 @@ class TimeLimit:
         sys.monitoring.set_events(_tool(), events.PY_START | events.JUMP)
 
     def end(self) -> None:
-        """Raises TooLong if the run was interrupted, even if the handler has caught that."""
+        """Stop timing. Raise TooLong if the run was interrupted, even if that was caught."""
         _LIMIT.set(None)
         if _running == {self}:
             sys.monitoring.set_events(_tool(), 0)

@@ -33,12 +33,12 @@ _DUE: Final = attrgetter("due")
 
 
 def job_id(origin: object) -> str:
-    """An id that depends only on what has scheduled the job."""
+    """Return a job's id, which depends only on the request or run that has scheduled it."""
     return hashlib.sha256(repr(origin).encode()).hexdigest()[:20]
 
 
 def weight(job: Job) -> int:
-    """A job's length as JSON."""
+    """Return a job's length as JSON."""
     return payload.weight(msgspec.to_builtins(job))
 
 
@@ -51,7 +51,7 @@ class _SavedAgenda(msgspec.Struct, kw_only=True, omit_defaults=True):
 
 
 class Agenda:
-    """Methods that change it must be called in log order.
+    """The scheduled jobs, the present devices and the groups. Change it only in log order.
 
     Attributes:
         present: by device id, in order of arrival, each with the page that came first.
@@ -89,7 +89,7 @@ class Agenda:
         return key in self._jobs and not self._jobs[key].every
 
     def has_room(self, count: int, chars: int) -> bool:
-        """Whether so many more jobs fit, of this total weight."""
+        """Return whether ``count`` more jobs fit, with a total :func:`weight` of ``chars``."""
         return len(self._jobs) + count <= JOBS and self._chars + chars <= JOBS_CHARS
 
     def admits(self, device_id: str) -> bool:
@@ -114,7 +114,7 @@ class Agenda:
     # --- in log order -------------------------------------------------------------------------
 
     def set_up(self, setup: Setup) -> None:
-        """Take an app's timers, presence and topics. An unchanged timer keeps its time."""
+        """Adopt an app's timers, presence and topics. An unchanged timer keeps its due time."""
         for job in list(self._order):
             if job.every and job.every != setup.timers.get(job.name):
                 self._remove(job)
@@ -134,7 +134,7 @@ class Agenda:
                 self._add(job)
 
     def begin(self, run: Run, at: int) -> Job | Source:
-        """Make the change that a run stands for, which its function sees.
+        """Update the tables for a run, before its function is called, which sees the result.
 
         Returns:
             The job, or who comes or goes.
@@ -152,7 +152,10 @@ class Agenda:
         return job
 
     def end(self, run: Run, at: int) -> None:
-        """Apply a run's result. A timer that was given up pauses, or it would end host on host."""
+        """Apply a run's result.
+
+        A timer whose run was given up gets a pause. Otherwise it would end one host after another.
+        """
         self.schedule(run.scheduled, run.cancelled)
         self.groups.apply(run.regrouped)
         timer = self._jobs.get(run.key)
@@ -162,7 +165,7 @@ class Agenda:
             self._add(msgspec.structs.replace(timer, due=due))
 
     def put_back(self, milliseconds: int) -> None:
-        """The clock was put back: let each job keep the time that it had left."""
+        """Move all jobs earlier after the clock was put back, so each has the same time left."""
         self._replace_jobs(
             [
                 msgspec.structs.replace(job, due=max(0, job.due - milliseconds))

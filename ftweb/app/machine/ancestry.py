@@ -26,7 +26,10 @@ def name_writer(at: int, index: int) -> str:
 
 
 class Ancestry(msgspec.Struct, kw_only=True):
-    """Part of the replicated state. Methods that change it must be called in log order."""
+    """The version vector of the app's databases.
+
+    It is part of the replicated state. Methods that change it must be called in log order.
+    """
 
     latest: WriteId = FIRST_CONTENT
     """This history's last write."""
@@ -71,8 +74,11 @@ class Ancestry(msgspec.Struct, kw_only=True):
         return known is None or (self.contains(known) and not self.contains(seen))
 
     def add_tokens(self, tokens: Mapping[str, str]) -> None:
-        """Note when tokens were first seen. If both sides of a split have seen one, nobody knows
-        which has issued it, so the note of the side that was given up counts."""
+        """Record when tokens were first seen.
+
+        If both sides of a split have seen a token, nobody knows which side has issued it. So the
+        note of the side that was given up counts.
+        """
         for token, seen in tokens.items():
             if self.lacks_note(token, seen):
                 self.tokens[token] = seen

@@ -1,4 +1,4 @@
-"""The archive as the replicated state has it: the member ``_archive``, with an item for each key.
+"""Reads and changes the state's member ``_archive``, which has an item for each archived value.
 
 1. ``server.archive`` moves a value there: ``{"about": …, "waiting": VALUE}``.
 2. A bridge seals the value for presenters, saves it as a shared file, and then tells the host
@@ -36,13 +36,14 @@ def items(state: Json) -> dict[str, dict[str, Json]]:
 
 
 def waiting(state: Json) -> dict[str, Json]:
-    """The values that no bridge has saved yet, by key, as their files will have them."""
+    """Return the values that no bridge has saved yet, by key, as their files will have them."""
     return {
         key: aliases.expand(item[WAITING]) for key, item in items(state).items() if WAITING in item
     }
 
 
 def path_of(key: str, member: str) -> str:
+    """Return the JSON Pointer to a member of an archive's item."""
     return f"{_ROOT}/{escape(key)}/{member}"
 
 
@@ -65,7 +66,7 @@ def is_current(state: Json, saved: ArchiveFile) -> bool:
 
 
 def change(state: Json, saved: ArchiveFile) -> list[dict[str, Json]]:
-    """The patch that puts a file in its value's place; empty if no value is waiting for it."""
+    """Return the patch that replaces a waiting value by its file; empty if none is waiting."""
     if saved.key not in waiting(state):
         return []
     return [

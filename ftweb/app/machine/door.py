@@ -1,4 +1,4 @@
-"""The door: what presenters have ordered about who gets in.
+"""Tracks the *door*: what presenters have ordered about who may join and stay.
 
 - An *order* is a built-in request, which bypasses the app. The door holds nothing but the orders
   that still count, so it does not grow with the class, and joining writes nothing.
@@ -27,8 +27,11 @@ _ABOUT_DEVICES: Final = ("remove", "readmit")
 
 
 class Order(msgspec.Struct, frozen=True, tag_field="ftweb", tag="door", forbid_unknown_fields=True):
-    """``code`` replaces the join code, and ``end`` also ends the class. ``call`` has all phones
-    show their numbers."""
+    """A presenter's order to the door.
+
+    ``code`` replaces the join code, and ``end`` also ends the class. ``call`` makes all phones show
+    their numbers.
+    """
 
     order: Literal["code", "end", "lock", "unlock", "remove", "readmit", "call"]
     at: commands.Positive
@@ -41,6 +44,7 @@ class Order(msgspec.Struct, frozen=True, tag_field="ftweb", tag="door", forbid_u
 
     @property
     def subject(self) -> str:
+        """What the order is about. It replaces earlier orders with the same subject."""
         if self.order in _ABOUT_DEVICES:
             return self.device_id[:DEVICE_CHARS]
         return self.order.removeprefix("un")
@@ -74,7 +78,9 @@ def is_refused(payload: Any, source: Source) -> bool:
 
 
 class Door:
-    """Immutable. ``Door()`` is open, and has the join code of the data directory.
+    """The orders that still count, and what follows from them. It is immutable.
+
+    Without any orders the door is open, and has the join code of the data directory.
 
     Attributes:
         began: when the present class began; 0 for the first.
@@ -101,17 +107,21 @@ class Door:
         return [signed for _, signed in sorted(self._orders.values(), key=lambda one: one[0].rank)]
 
     def refusal(self, device_id: str, began: int | None) -> str | None:
-        """Why a device that was let into the class of ``began`` may not stay, as an error code."""
+        """Return the error code for a device that may not stay; None if it may.
+
+        ``began`` names the class that the device was let into, if any.
+        """
         if device_id[:DEVICE_CHARS] in self.removed:
             return "device_removed"
         return "class_ended" if began is not None and began < self.began else None
 
     def is_news(self, order: Order) -> bool:
+        """Return whether an order belongs to this class, and is the latest on its subject."""
         before = self._orders.get(order.subject)
         return order.at >= self.began and (before is None or before[0].rank < order.rank)
 
     def including(self, requests: Iterable[Replayable]) -> Door:
-        """The door with these requests' orders too; the same object if they change nothing."""
+        """Return the door with these requests' orders added; this object if nothing changes."""
         orders = dict(self._orders)
         for signed in requests:
             order = read(signed.request)
@@ -127,7 +137,7 @@ class Door:
         return self if orders == self._orders else Door(orders)
 
     def after(self, command: commands.Request) -> Door:
-        """The door once a request has been answered."""
+        """Return the door as it is after a logged request."""
         if read(command.request) is None or command.error is not None:
             return self
         return self.including([msgspec.structs.replace(Replayable.of(command), reply=None, at=0)])

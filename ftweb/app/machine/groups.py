@@ -9,7 +9,10 @@ from ftweb.limits import MEMBERSHIPS
 
 
 class Groups:
-    """``saved`` is from :meth:`to_json`. Its length is the number of all memberships."""
+    """The members of each group. Its length is the number of all memberships.
+
+    ``saved`` is the output of :meth:`to_json`.
+    """
 
     def __init__(self, saved: Mapping[str, Iterable[str]] | None = None) -> None:
         self._members: dict[str, dict[str, None]] = {}
@@ -33,7 +36,7 @@ class Groups:
         return self._of.get(device_id, ())
 
     def apply(self, changes: Iterable[Regrouping]) -> None:
-        """Call this in log order. What does not fit is left out."""
+        """Add and remove members, in log order. Additions beyond the limit are left out."""
         for name, device_id, joins in changes:
             if joins == self.has(name, device_id) or (joins and self._count >= MEMBERSHIPS):
                 continue

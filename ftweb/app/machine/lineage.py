@@ -161,7 +161,7 @@ class OpenEpoch(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Lineage:
-    """Methods that change the lineage must be called in log order.
+    """This history's ancestors, its missing members and its journal. Change it only in log order.
 
     Args:
         most, chars: the journal's limits; tests pass small ones.
@@ -185,7 +185,7 @@ class Lineage:
         """The epoch and requests of a saved log, while that log is being applied."""
 
     def empty(self) -> Lineage:
-        """A new one with the same limits."""
+        """Return a new lineage with the same limits."""
         return Lineage(most=self._most, chars=self._most_chars)
 
     def copy(self) -> Lineage:
@@ -202,8 +202,10 @@ class Lineage:
         return bool(self.unheard or self.open_epochs)
 
     def overdue(self, now: float) -> int:
-        """The last epoch whose members have been awaited long enough; 0 if there is none. A clock
-        that was put back must not keep them awaited, so the future counts like the past."""
+        """Return the last epoch whose members have been awaited long enough; 0 if there is none.
+
+        A clock that was put back must not prolong the wait, so the future counts like the past.
+        """
         forks = (fork for fork in self.forks if fork.epoch >= self.since and self.provisional)
         late = (fork.epoch for fork in forks if abs(now - fork.at) > 1000 * SETTLE_SECONDS)
         return max(late, default=0)
@@ -216,8 +218,11 @@ class Lineage:
         )
 
     def is_foreign(self, number: Index, applied: Index) -> bool:
-        """Whether another branch issued a session number: it lies in a gap between epochs, or far
-        ahead of the log. A number slightly ahead may just mean that this replica lags."""
+        """Return whether another branch has issued a session number.
+
+        Such a number lies in a gap between epochs, or far ahead of the log. A number that is
+        slightly ahead may just mean that this replica lags.
+        """
         if number > applied + GAP:
             return True
         return any(fork.index < number <= fork.base for fork in self.forks)
@@ -225,8 +230,10 @@ class Lineage:
     # --- in log order -------------------------------------------------------------------------
 
     def start_journal(self, epoch: int, earlier: Sequence[Replayable] = ()) -> None:
-        """``epoch`` is about to be left. What is applied from here on may be missing elsewhere, and
-        so may these ``earlier`` requests."""
+        """Start collecting requests for the journal, because ``epoch`` is about to be left.
+
+        What is applied from here on may be missing elsewhere, and so may the ``earlier`` requests.
+        """
         self._tail = epoch, list(earlier)
 
     def fork(self, fork: Fork, bridge: str, old: OpenEpoch | None = None) -> None:
@@ -255,7 +262,7 @@ class Lineage:
             self._drop_journal_if_full()
 
     def apply(self, command: commands.Command, position: Position) -> None:
-        """Follow a command that has taken effect."""
+        """Update the lineage for a command that has taken effect."""
         work, replace = self.work, msgspec.structs.replace
         match command:
             case commands.Request():
@@ -290,7 +297,7 @@ class Lineage:
             self._drop_journal_if_full()
 
     def settle(self, through: int) -> None:
-        """Stop awaiting whoever went missing when this epoch was left, or an earlier one."""
+        """Stop awaiting whoever went missing when epoch ``through`` was left, or before."""
         if not through:
             return
         gone = {one for one in self.unheard if self._missing_since.get(one, 0) <= through}
@@ -311,7 +318,7 @@ class Lineage:
     def heard(
         self, joined: list[str], heard: list[str], left: Sequence[FinalPosition] = ()
     ) -> None:
-        """Apply a ``bridges`` command."""
+        """Apply a ``bridges`` command: record who has joined, has returned or has left for good."""
         for bridge in joined:
             self._join(bridge)
         if not (self.unheard or self.open_epochs):
@@ -342,7 +349,7 @@ class Lineage:
     # --- snapshots ----------------------------------------------------------------------------
 
     def to_json(self) -> dict[str, Json]:
-        """As JSON, for snapshots and digests."""
+        """Return the lineage as JSON, for snapshots and digests."""
         content: dict[str, Json] = msgspec.to_builtins(
             {
                 "forks": self.forks,

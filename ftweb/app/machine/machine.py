@@ -49,10 +49,13 @@ _BAD_CHANGE: Final = Failure(code="bad_change", message=CODES["bad_change"])
 _BASE64: Final = f"{string.ascii_letters}{string.digits}+/=".encode()
 
 _READABLE_VERSIONS = (1, 2, 3, 4, 5)
-"""Version 1 had no lineage, and sessions with one number and no holes. Before version 3 no request
-in the journal had a proof, so those are not replayed. Version 4 adds the agenda, the door and
-the app's version, and is written only if there are any: ftweb 1.0 then refuses what it would
-lose. Version 5 does the same for the disk and for groups."""
+"""The versions of snapshots that can be restored.
+
+Version 1 had no lineage, and sessions with one number and no holes. Before version 3 no request in
+the journal had a proof, so those are not replayed. Version 4 adds the agenda, the door and the
+app's version, and is written only if there are any: ftweb 1.0 then refuses what it would lose.
+Version 5 does the same for the disk and for groups.
+"""
 
 
 class Machine:
@@ -279,7 +282,10 @@ class Machine:
     # --- reading ------------------------------------------------------------------------------
 
     def to_archive(self) -> dict[str, Json]:
-        """The values for a bridge to save, by key. None wait if ``_archive`` is the app's own."""
+        """Return the values that a bridge has yet to save, by key.
+
+        There are none if the app has never archived anything, since ``_archive`` is then its own.
+        """
         return archive.waiting(self.state) if self._archives else {}
 
     def status_of(self, command: commands.Request) -> RequestStatus:
@@ -313,9 +319,9 @@ class Machine:
         return _make_replied(client_id, session, serial, cached)
 
     def settled(self, client_id: str, session: Index, serial: int) -> CachedReply | None:
-        """The result here of another epoch's request; None if it has yet to run.
+        """Return the reply that this history has for another epoch's request.
 
-        A request that can never run counts as settled too.
+        None means that the request has yet to run here. One that can never run gets an error.
         """
         foreign = self.lineage.is_foreign(session, self.applied_index)
         status = self.sessions.classify(client_id, session, serial, adopt=foreign, replay=True)
@@ -390,7 +396,7 @@ class Machine:
         self._archives = bool(content.get("archives", unfinished))
 
     def empty(self) -> Machine:
-        """Return a new one with the same limits."""
+        """Return a new machine with the same limits."""
         return Machine(sessions=self.sessions.empty(), lineage=self.lineage.empty())
 
     def copy(self) -> Machine:
@@ -424,7 +430,7 @@ class Machine:
 
 
 def _unrecorded_work(sessions: Sessions, lineage: Lineage, index: Index) -> Work:
-    """What a snapshot of ftweb 1.1 or earlier shows of its work."""
+    """Estimate a history's work from a snapshot of ftweb 1.1 or earlier, which lacks it."""
     own = (number for number in sessions.with_requests() if not lineage.is_foreign(number, index))
     return Work(last=Mark(at=sessions.clock), unrecorded=index, last_session=max(own, default=0))
 
@@ -436,7 +442,7 @@ def _make_changed(
 
 
 def sent(index: Index, result: commands.Request | commands.Run, first: int = 0) -> list[Sent]:
-    """A result's messages. ``first`` is the position of the first within its entry."""
+    """Return the effects for a result's messages. ``first`` is their position in the entry."""
     return [
         Sent(
             index=index,

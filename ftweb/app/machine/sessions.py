@@ -96,7 +96,7 @@ class _Session:
     owner: object = None
     """Copies of a table share their sessions. Only the table with this token may change one."""
     saved: list[Json] | None = None
-    """As a snapshot has it, while it is unchanged."""
+    """The session's form in a snapshot, cached until it changes."""
 
 
 type _SavedSession = tuple[
@@ -299,7 +299,7 @@ class Sessions:
         return Sessions(most=self._most, seconds=self._age / 1000, chars=self._chars)
 
     def copy(self) -> Sessions:
-        """Return an independent copy. A takeover waits for it, so sessions are copied later."""
+        """Return an independent copy. A takeover waits for it, so it is copy-on-write."""
         other = self.empty()
         other.clock, other.time, other._weight = self.clock, self.time, self._weight
         other._adopted, other._sessions = self._adopted.copy(), self._sessions.copy()
@@ -364,6 +364,7 @@ class Sessions:
         return found
 
     def _get_writable(self, client_id: str) -> _Session:
+        """Return a session that may be changed. One that another table shares is copied first."""
         session = self._sessions[client_id]
         if session.owner is not self._token:
             session = self._sessions[client_id] = _Session(

@@ -31,11 +31,11 @@ class _Payload(
 
 
 class Offer(_Payload, frozen=True, tag="offer"):
-    """The sender's device can help host."""
+    """A built-in request which says that the sender's device can help host."""
 
 
 class Decision(_Payload, frozen=True, kw_only=True, tag="trust"):
-    """A presenter lets a device in, or removes it."""
+    """A built-in request with which a presenter lets a device host, or removes it."""
 
     trusted: bool
 
@@ -51,7 +51,7 @@ def read(payload: Any) -> Offer | Decision | None:
 
 
 def refusal(request: Offer | Decision, helpers: Helpers, source: Source) -> str | None:
-    """Why a request is refused, as an error code; None if it is not."""
+    """Return the error code with which a request is refused; None if it is allowed."""
     own = type(request) is Offer and request.device_id == source.device_id
     if not own and not source.presenter:
         return "presenters_only"
@@ -61,7 +61,7 @@ def refusal(request: Offer | Decision, helpers: Helpers, source: Source) -> str 
 
 
 def after(helpers: Helpers, command: commands.Request) -> Helpers:
-    """The helpers once a request has been answered."""
+    """Return the helpers as they are after a logged request."""
     request = read(command.request)
     if request is None or command.error is not None:
         return helpers

@@ -1,4 +1,4 @@
-"""Aliases: presenters see a hidden member in the place of a public one.
+"""Expands *aliases*, by which presenters see a hidden member in the place of a public one.
 
 An object with ``"_ftweb_alias": ["counts", "_all"]`` has the value of its ``_all`` under
 ``counts`` too, in a presenter's view and in the archive's files. The state holds that value once,

@@ -1,4 +1,5 @@
-"""``cut``: the one operation in the log that RFC 6902 lacks. It removes many items from a list.
+"""Implements ``cut``, which removes many items from a list: the one logged operation beyond RFC
+6902.
 
 ``{"op": "cut", "path": "/xs", "runs": [0, 10000, 7, 1]}`` keeps no item, removes 10,000, keeps 7,
 removes 1, and keeps the rest. As ``remove`` operations that would be 300 kB, and each would shift
@@ -78,7 +79,7 @@ def expanded_bytes(patch: list[Operation]) -> int:
 
 
 def expanded(patch: list[Operation]) -> list[Operation]:
-    """The same patch in RFC 6902."""
+    """Return the same patch in plain RFC 6902, with ``remove`` operations in place of each cut."""
     plain: list[Operation] = []
     for operation in patch:
         if operation["op"] == "cut":

@@ -53,12 +53,18 @@ def diff(old: Json, new: Json, path: str) -> list[Operation]:
 
 
 def _shadows(value: dict[str, Json]) -> bool:
-    """Pages may lack this object's own ``mine`` or ``ours``, and could not change it."""
+    """Return whether pages may lack this object's own ``mine`` or ``ours``.
+
+    They could then not apply a change to it.
+    """
     return (MINE in value and PARTS in value) or (OURS in value and SHARES in value)
 
 
 def _of_objects(old: dict[str, Json], new: dict[str, Json], path: str) -> list[Operation]:
-    """``add`` puts a key last. So from the first key that is new or out of order, all are added."""
+    """Compare two objects.
+
+    ``add`` puts a key last. So from the first key that is new or out of order, all keys are added.
+    """
     keys = list(new)
     kept = dict.fromkeys(keys[: len(_in_order(list(old), keys))])
     patch: list[Operation] = [
@@ -73,7 +79,7 @@ def _of_objects(old: dict[str, Json], new: dict[str, Json], path: str) -> list[O
 
 
 def _of_lists(old: list[Json], new: list[Json], path: str) -> list[Operation] | None:
-    """All removals come first, so the other operations name positions in the new list."""
+    """Compare two lists. Removals come first, so the rest name positions in the new list."""
     before, after = list(map(payload.encode, old)), list(map(payload.encode, new))
     head, tail = _equal_ends(before, after)
     before, after = before[head : len(old) - tail], after[head : len(new) - tail]
@@ -148,7 +154,7 @@ def _in_order(old: Sequence[Hashable], new: Sequence[Hashable]) -> _Pairs:
 
 
 def _anchors(old: list[bytes], new: list[bytes], width: int) -> _Pairs | None:
-    """The most rows that occur once in each list and have kept their order.
+    """Return the longest series of rows that occur once in each list, and have kept their order.
 
     None if it is not worth looking further.
     """

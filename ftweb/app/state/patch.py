@@ -146,7 +146,10 @@ def _replaces_container(operation: dict[str, Json]) -> bool:
 
 
 def _with_cuts(operations: Patch) -> Patch:
-    """Join what ``pop(0)`` in a loop records. Only a list can lose the same place twice."""
+    """Join repeated removals at one path, as ``pop(0)`` in a loop records them, into cuts.
+
+    Only a list can lose the same place twice.
+    """
     joined: Patch = []
     for (op, path), group in groupby(operations, lambda one: (one["op"], one["path"])):
         row = list(group)
@@ -168,7 +171,10 @@ def _at(value: Json, path: str) -> Json:
 
 
 def _apply(recorder: Recorder, operation: dict[str, Json]) -> None:
-    """Raises KeyError, IndexError, TypeError or ValueError if the operation does not fit."""
+    """Apply one operation from the log.
+
+    Raises KeyError, IndexError, TypeError or ValueError if the operation does not fit.
+    """
     op, path = operation["op"], operation["path"]
     if op == "cut":
         recorder.cut(_at(recorder.root, path), operation["runs"])

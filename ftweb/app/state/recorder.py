@@ -72,7 +72,8 @@ class Recorder:
 
     @property
     def has_fresh(self) -> bool:
-        """Lets drafts skip :meth:`is_fresh`, since most requests add no container."""
+        """Whether any container is fresh. Most requests add none, so drafts skip
+        :meth:`is_fresh`."""
         return bool(self._fresh)
 
     def note(self, op: str, path: str, value: Json = None) -> None:
@@ -91,19 +92,19 @@ class Recorder:
         operations.append({"op": op, "path": path, "value": value})
 
     def will_set(self, container: Container, key: Any) -> None:
-        """Before ``container[key] = …`` on a key or index that exists."""
+        """Prepare to undo ``container[key] = …`` on a key or index that exists."""
         self._undo.append((_undo_set, container, key, container[key]))
 
     def will_add(self, container: dict[str, Json], key: str) -> None:
-        """Before ``container[key] = …`` on a key that does not exist."""
+        """Prepare to undo ``container[key] = …`` on a key that does not exist."""
         self._undo.append((_undo_add, container, key))
 
     def will_insert(self, container: list[Json], position: int) -> None:
-        """Before ``container.insert(position, …)``."""
+        """Prepare to undo ``container.insert(position, …)``."""
         self._undo.append((_undo_add, container, position))
 
     def will_delete(self, container: Container, key: Any) -> None:
-        """Before ``del container[key]``."""
+        """Prepare to undo ``del container[key]``."""
         if isinstance(container, list):
             self._undo.append((_undo_list_delete, container, key, container[key]))
             return
@@ -114,7 +115,7 @@ class Recorder:
         self._undo.append((_undo_set, container, key, container[key]))
 
     def will_rewrite(self, container: Container) -> None:
-        """Before the whole content is replaced."""
+        """Prepare to undo the replacement of a container's whole content."""
         self._undo.append((_undo_rewrite, container, container.copy()))
 
     def cut(self, container: list[Json], runs: list[int]) -> None:
@@ -170,7 +171,7 @@ class Recorder:
         return Recorded(operations=payload.decode(data), size=len(data))
 
     def check_alive(self) -> None:
-        """Drafts call this before they read.
+        """Raise an error if the request has ended. Drafts call this before they read.
 
         Raises:
             FtwebError: the request is done.

@@ -1,4 +1,4 @@
-"""What each viewer sees of the state.
+"""Filters the state and its changes, so that each viewer sees only what it may.
 
 - A member whose name begins with an underscore is hidden: only presenters see it.
 - A device also sees its own entry in ``_of``, as a member ``mine`` next to ``_of``. Hidden members
