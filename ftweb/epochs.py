@@ -1,16 +1,20 @@
-"""Epochs: their numbers, their lineage, and the work that was done in them.
+"""Defines how epochs are numbered, and the records by which two histories are compared.
 
-A history is a tree. Every epoch except the first was begun by one bridge from its own replica,
-after a restart or because the quorum was lost for good. The *lineage* of an epoch lists its
-ancestors, each with the last entry (term, index) that this branch has of it.
+An *epoch* is one unbroken run of a Raft group. Every epoch except the first was begun from a single
+replica, after a restart or because the quorum was lost for good. Two can begin from the same
+ancestor, so the epochs form a tree, and a *branch* or *history* is one path through it. The
+*lineage* of an epoch lists its ancestors, each with the last entry (term, index) that this branch
+has of it.
 
-- **Numbers.** An epoch's number is ``generation * 2**20 + salt``: a higher number usually means a
-  later epoch, and two that begin independently at the same time still differ.
-- **Indexes jump.** A new epoch's log skips a salted number of indexes (:func:`first_index`). A
-  session number is an index, so it shows which branch issued it: one in a gap, or beyond the end of
-  the log, comes from another branch.
-- **Work** is a request that has changed something. Elections, presence and jobs are none, since any
-  branch has them by itself. It decides which history survives (:mod:`ftweb.rejoin.verdict`).
+- **Numbers.** An epoch's number is ``generation * 2**20 + salt``, with a random salt. A higher
+  number usually means a later epoch, and two that begin independently at the same time still
+  differ.
+- **Indexes jump.** A new epoch's log skips a number of indexes that depends on its salt
+  (:func:`first_index`). A session's number is a log index, so it shows which branch issued it: a
+  number in a gap, or beyond the end of the log, comes from another branch.
+- **Work** is a request that has changed something. Elections, presence and jobs are not work, since
+  any branch has them by itself. Work decides which history survives when two meet
+  (:mod:`ftweb.rejoin.verdict`).
 """
 
 from __future__ import annotations
@@ -38,31 +42,32 @@ ENTRIES: Final = LEAST_GAPS * GAP
 """Upper bound on the entries in one epoch."""
 
 LEAP: Final = 2**16
-"""Generations that others may be ahead: a bridge that begins an epoch a minute for six weeks."""
+"""How many generations ahead another history can plausibly be. A bridge that began an epoch every
+minute would need six weeks to get that far."""
 
 TERMS: Final = 8
-"""Earlier terms of an epoch whose last work is remembered."""
+"""For how many earlier terms of an epoch the last work is remembered."""
 
 Count = Annotated[int, msgspec.Meta(ge=0, le=2**53 - 1)]
 
 
 def generation_of(epoch: int) -> int:
-    """The epoch's ordinal number, as shown to users."""
+    """Return the epoch's ordinal number, as shown to users."""
     return epoch // SALTS
 
 
 def next_epoch(after: int, salt: int) -> int:
-    """The number of an epoch that begins after another one (0: the first).
+    """Return a number for a new epoch.
 
     Args:
-        after: the highest number known.
+        after: the highest epoch number known, or 0 for the first epoch.
         salt: random, so that epochs begun independently differ.
     """
     return (generation_of(after) + 1) * SALTS + salt % SALTS
 
 
 def first_index(last: int, epoch: int) -> int:
-    """The index of an epoch's initial snapshot, if the previous log ended at ``last``."""
+    """Return the index of an epoch's first snapshot, if the previous log ended at ``last``."""
     return last + (LEAST_GAPS + epoch % SALTS) * GAP
 
 
@@ -74,18 +79,19 @@ _TermEnd = tuple[Count, Count, Count, Count]
 
 
 class Mark(msgspec.Struct, frozen=True, array_like=True):
-    """One piece of work in a history."""
+    """Records where in a history a piece of work was logged, and when."""
 
     position: tuple[Count, Count, Count] = (0, 0, 0)
     at: Count = 0
-    """In milliseconds since 1970. A replay counts as first accepted, but never turns it back."""
+    """Milliseconds since 1970. A replayed request counts with the time at which it was first
+    accepted, but never moves this time backwards."""
     count: Count = 0
-    """How much work there was up to here."""
+    """How many pieces of work the history has, up to and including this one."""
     earlier: Annotated[tuple[_TermEnd, ...], msgspec.Meta(max_length=TERMS)] = ()
     """The (term, index, at, count) of the last work in each earlier term of its epoch."""
 
     def followed_by(self, position: Position, at: int) -> Mark:
-        """The mark of the next work."""
+        """Return the mark of the next piece of work, which is logged at ``position``."""
         epoch, term, index = self.position
         earlier = self.earlier if epoch == position[0] else ()
         if epoch == position[0] and term != position[1]:
@@ -93,17 +99,18 @@ class Mark(msgspec.Struct, frozen=True, array_like=True):
         return Mark(position, at, one_more(self.count), earlier)
 
     def ends(self) -> list[Mark]:
-        """The last work in each remembered term of its epoch."""
+        """Return the marks of the last work in each remembered term of this epoch."""
         epoch = self.position[0]
         return [*(Mark((epoch, t, index), at, count) for t, index, at, count in self.earlier), self]
 
     def includes(self, position: Position) -> bool:
-        """Whether some work of the same epoch is known to have led up to this."""
+        """Whether the work at ``position``, in this epoch, is known to have led up to this mark."""
         ends = dict(end.position[1:] for end in self.ends())
         return self.position[0] == position[0] and ends.get(position[1], 0) >= position[2]
 
 
 def one_more(count: int) -> int:
+    """Add one to a count, without exceeding JavaScript's safe integers."""
     return min(count + 1, 2**53 - 1)  # a host that lied may have gone right up to it
 
 
@@ -152,7 +159,7 @@ class Summary(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     )
     """The ancestors, oldest first."""
     since: Count = field(default_factory=int)
-    """The journal holds every request since that epoch was left; 0: there is none."""
+    """The journal holds every request since the branch left this epoch. 0 means no journal."""
     term: Count = field(default_factory=int)
     index: Count = field(default_factory=int)
     """The last entry of its log."""
@@ -174,14 +181,14 @@ class Summary(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 
     @property
     def path(self) -> list[int]:
-        """Its epochs, oldest first."""
+        """The history's epochs, oldest first."""
         return [*(fork.epoch for fork in self.lineage), self.epoch]
 
     def fork_from(self, epoch: int) -> Fork | None:
-        """Where it left an epoch; None unless that is an ancestor."""
+        """Return where the history left an epoch, or None if that is not an ancestor."""
         return next((fork for fork in reversed(self.lineage) if fork.epoch == epoch), None)
 
 
 def common_ancestor(one: Summary, other: Summary) -> int:
-    """The last epoch that both share; 0 if there is none."""
+    """Return the last epoch that both histories share, or 0 if there is none."""
     return max(set(one.path).intersection(other.path), default=0)

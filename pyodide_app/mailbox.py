@@ -15,7 +15,7 @@ from ftweb.tab import messages
 
 
 class Mailbox:
-    """``post`` posts text to the net worker, and ``clock`` tells seconds.
+    """Collects messages for the net worker. ``post`` posts text, and ``clock`` tells seconds.
 
     Attributes:
         holding: whether messages wait for :meth:`flush`.

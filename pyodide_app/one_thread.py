@@ -50,7 +50,7 @@ def limit_sleep(blocked: Callable[[], float]) -> None:
 
 
 def _wait(_: threading.Condition, timeout: float | None = None) -> bool:
-    """Events, queues and futures all wait here."""
+    """Stand in for the wait on which events, queues and futures all rely."""
     if timeout is None:
         raise RuntimeError(
             "Tabs have no threads, so nothing could end this wait. Use asyncio's queues and "

@@ -14,7 +14,10 @@ from ftweb.app.api import hashing
 
 
 async def install() -> hashing.Hasher:
-    """Call this before the app is imported, since it may import the functions by name."""
+    """Add the hashes to ``hashlib``.
+
+    Call this before the app is imported, since it may import the functions by name.
+    """
     known: hashing.Hasher | None = getattr(getattr(hashlib, "scrypt", None), "__self__", None)
     if known is not None:
         return known  # `ftweb dev` loads another version

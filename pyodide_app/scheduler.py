@@ -110,7 +110,7 @@ class Scheduler:
             self.run()
 
     def ring(self) -> None:
-        """The browser's timer has fired, perhaps a little early."""
+        """Handle the browser's timer, which may have fired a little early."""
         self._alarm = math.inf
         self.run()
 

@@ -1,4 +1,4 @@
-"""Python's part in the memory snapshot (``static/src/tab/snapshot.ts``).
+"""Prepares Python for the memory snapshot that tabs boot from (``static/src/tab/snapshot.ts``).
 
 Every module that :mod:`pyodide_app.boot` imports is imported once, at build time, and not in a tab.
 So no module may keep a random value, a time or a JavaScript object from its import.

@@ -1,4 +1,4 @@
-"""What has changed in the tab's file system (``static/src/tab/writes.ts``)."""
+"""Records what changes in the tab's file system (``static/src/tab/writes.ts``)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The configurations in log entries, and which one may follow another (section 4.1).
+"""Encodes and checks the configurations in log entries (section 4.1).
 
 - Consecutive configurations differ by at most one voter. Their majorities then always overlap, and
   no joint consensus is needed. Learners and the order of successors do not affect majorities, so
@@ -19,7 +19,7 @@ EMPTY = Configuration(voters=())
 
 
 def to_data(configuration: Configuration) -> Json:
-    """The ``data`` of a CONFIGURATION entry."""
+    """Encode a configuration as the ``data`` of a CONFIGURATION entry."""
     return {
         "voters": list(configuration.voters),
         "learners": list(configuration.learners),
@@ -29,7 +29,7 @@ def to_data(configuration: Configuration) -> Json:
 
 
 def from_data(data: Json) -> Configuration:
-    """The configuration in a CONFIGURATION entry.
+    """Decode the configuration in a CONFIGURATION entry.
 
     Raises:
         FrameError: the data is malformed or contradicts itself.

@@ -44,7 +44,7 @@ from ftweb.raft.types import Milliseconds, NodeId, Role, Term
 
 @dataclass(kw_only=True, slots=True)
 class Campaign:
-    """One attempt. In a pre-vote, ``term`` is the term that the node would enter."""
+    """One attempt to be elected. In a pre-vote, ``term`` is the term that the node would enter."""
 
     term: Term
     pre_vote: bool

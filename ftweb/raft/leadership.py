@@ -34,7 +34,7 @@ from ftweb.raft.upkeep import Situation, next_configuration
 
 
 class Leadership:
-    """Exists as long as this node leads in this term."""
+    """The duties of a leader, for as long as this node leads in this term."""
 
     __slots__ = (
         "_presence",
@@ -89,7 +89,7 @@ class Leadership:
             self._probe_shunned()
 
     def answered(self, node: NodeId) -> None:
-        """Called after a response from ``node`` has been processed."""
+        """Act on a response from ``node``, after replication has processed it."""
         self._continue_transfer(node)
         if self._roll_call is not None and node not in self._present:
             progress = self.replication.peers.get(node)
@@ -135,8 +135,10 @@ class Leadership:
     # --- hand-over ------------------------------------------------------------------------
 
     def begin_transfer(self, to: NodeId, *, slow: bool = False) -> bool:
-        """Returns False if a hand-over is in progress or ``to`` is not another member. ``slow``
-        says that this node gives way because it is."""
+        """Start a hand-over. Return False if one is in progress or ``to`` is not another member.
+
+        ``slow`` says that this node gives way because it is slow.
+        """
         if self.transfer is not None or to not in self.replication.peers:
             return False
         state = self._state

@@ -45,6 +45,8 @@ def _index_of(item: tuple[Index, Configuration]) -> Index:
 
 
 class Log:
+    """A node's entries since its last compaction, in memory."""
+
     __slots__ = (
         "_configurations",
         "_entries",

@@ -23,6 +23,8 @@ from ftweb.raft.types import NodeId, Role
 
 
 class Membership:
+    """Checks the sender and the term of each incoming message."""
+
     __slots__ = ("_election", "_state")
 
     def __init__(self, state: RaftState, election: Election) -> None:

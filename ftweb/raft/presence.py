@@ -31,9 +31,10 @@ REMEMBERED_LOSSES = 64
 
 
 def rank_class(info: PeerInfo, first_host: str = "") -> int:
-    """A bridge runs no handlers, so it comes last; a hidden phone is about to be frozen.
+    """Return how fit a node is to host, as a class of rank. Lower is better.
 
-    Any leader can write ``first_host``, so it counts only for a device that a bridge vouches for.
+    A bridge runs no handlers, so it comes last, and a hidden phone is about to be frozen. Any
+    leader can write ``first_host``, so it counts only for a device that a bridge vouches for.
     """
     if info.kind is NodeKind.BRIDGE:
         return BRIDGE
@@ -51,6 +52,8 @@ def _sign_of_life(info: PeerInfo) -> tuple[Milliseconds, bool]:
 
 
 class Presence:
+    """One node's view of which others are listed, lost, dead or shunned."""
+
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         self.infos: dict[NodeId, PeerInfo] = {}
@@ -92,7 +95,7 @@ class Presence:
         self._class_since.pop(node, None)
 
     def heard(self, node: NodeId, now: Milliseconds) -> None:
-        """A message shows that a node is alive, unless it was in flight when the hint arrived."""
+        """Record that a node is alive, unless its message was in flight when the hint arrived."""
         lost_at = self.lost_at.get(node)
         if lost_at is not None and now - lost_at >= self._settings.lost_grace / 2:
             self._mark_alive(node, now)

@@ -35,6 +35,8 @@ class Mode(enum.Enum):
 
 
 class Progress:
+    """The leader's record of one peer."""
+
     __slots__ = (
         "_inflight",
         "_inflight_bytes",
@@ -81,7 +83,7 @@ class Progress:
     # --- sending --------------------------------------------------------------------------
 
     def sent(self, last: Index, size: int) -> None:
-        """Entries up to ``last`` went out."""
+        """Record that the entries up to ``last`` went out."""
         if self.mode is Mode.REPLICATE:
             self.next_index = last + 1
             self._inflight.append((last, size))
@@ -110,8 +112,10 @@ class Progress:
         self.rtt += (sample - self.rtt) / 8
 
     def accepted(self, match_index: Index, offset: Index) -> bool:
-        """The peer's log agrees up to ``match_index``; the leader's is compacted up to ``offset``.
-        Returns whether the match index advanced."""
+        """Record that the peer's log agrees up to ``match_index``. Return whether that is new.
+
+        ``offset`` says how far the leader's log is compacted.
+        """
         news = match_index > self.match_index
         if news:
             self.match_index = match_index

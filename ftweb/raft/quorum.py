@@ -1,4 +1,4 @@
-"""Majorities: of votes, of acknowledged indexes, of times (sections 3.4, 3.6, 6.2).
+"""Computes majorities: of votes, of acknowledged indexes, of times (sections 3.4, 3.6, 6.2).
 
 Every function takes only the voters' values, so that learners cannot be counted by mistake.
 """
@@ -24,7 +24,7 @@ def majority(voters: int) -> int:
 
 
 def reached[Number: (int, float)](values: Iterable[Number]) -> Number:
-    """The greatest value that a majority has reached.
+    """Return the greatest value that a majority has reached.
 
     For match indexes, that is the last index that a majority has. For times, a majority has been
     heard since then.

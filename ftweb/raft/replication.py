@@ -34,7 +34,7 @@ from ftweb.raft.types import Entry, EntryKind, Index, Json, Milliseconds, NodeId
 
 
 class Replication:
-    """Exists as long as this node leads in this term."""
+    """Sends the log to the peers and commits it, for as long as this node leads in this term."""
 
     __slots__ = ("_leaving", "_quorum_deadline", "_state", "heartbeat_at", "peers", "term_start")
 

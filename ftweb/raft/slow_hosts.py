@@ -20,7 +20,7 @@ FORGOTTEN_AFTER: Final = 600_000.0
 
 
 class SlowHosts:
-    """Outlives terms."""
+    """The nodes that are held back from leading. Unlike a leader's state, this outlives terms."""
 
     __slots__ = ("_holds",)
 
@@ -42,10 +42,13 @@ class SlowHosts:
                 holds[node] = relapses, now + HOLDS[relapses]
 
     def held(self, now: Milliseconds) -> list[NodeId]:
+        """Return the nodes that are held back now."""
         return [node for node, (_, until) in self._holds.items() if now < until]
 
     def recovered(self, node: NodeId, now: Milliseconds) -> None:
-        """Its link was to blame, and is well again. That ends a first hold only, or the lead would
-        follow a link that comes and goes."""
+        """End the hold of a node whose link was to blame, and is well again.
+
+        Only a first hold ends early, or the lead would follow a link that comes and goes.
+        """
         if self._holds[node][0] == 0:
             self._holds[node] = 0, now

@@ -72,7 +72,7 @@ class Sending:
         )
 
     def answered(self, offset: int) -> bool:
-        """The peer wants ``offset`` next. Returns whether it has everything."""
+        """Record that the peer wants ``offset`` next. Return whether it has everything."""
         if offset >= len(self.snapshot.data):
             # Even an empty snapshot is complete only once the peer has answered.
             return True

@@ -62,7 +62,7 @@ class _Trips:
 
 
 class Speed:
-    """Exists as long as this node leads in this term."""
+    """Compares the round trips to the peers, for as long as this node leads in this term."""
 
     __slots__ = ("_bridges", "_presence", "_seen_slow", "_state", "_trips", "_was_quick")
 

@@ -23,8 +23,11 @@ from ftweb.raft.types import (
 
 
 class RaftState:
-    """Invariants: ``applied_index <= commit_index <= log.last_index``; ``term``, ``commit_index``
-    and ``now`` never decrease; at most one vote per term."""
+    """One node's Raft state and its outbox.
+
+    Invariants: ``applied_index <= commit_index <= log.last_index``; ``term``, ``commit_index``
+    and ``now`` never decrease; at most one vote per term.
+    """
 
     __slots__ = (
         "applied_index",

@@ -17,6 +17,8 @@ from ftweb.raft.types import Index, NodeId
 
 
 class Tally:
+    """Advances a follower's commit index by the acknowledgements that it counts."""
+
     __slots__ = ("_matches", "_state", "_term")
 
     def __init__(self, state: RaftState) -> None:

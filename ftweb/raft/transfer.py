@@ -79,5 +79,5 @@ def better_host(
 
 
 def _reachable_from(node: PeerInfo, presence: Presence) -> list[NodeId]:
-    """Guests reach the other guests, and nodes at a bridge reach one another."""
+    """Return the nodes that a node can reach: the other guests, or the other nodes at bridges."""
     return [info.node_id for info in presence.infos.values() if info.guest is node.guest]

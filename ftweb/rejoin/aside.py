@@ -1,4 +1,8 @@
-"""What a merge leaves out, and who keeps it for the presenter."""
+"""Defines the interface for saving what a merge leaves out, and the records that describe it.
+
+Data that cannot be merged is *set aside*: it is saved apart from the results, and the presenter is
+told. :mod:`ftweb.bridge.data.set_aside` implements this on a bridge's disk.
+"""
 
 from __future__ import annotations
 
@@ -11,13 +15,14 @@ from ftweb.app.machine.lineage import Replayable
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class OwnWork:
-    """What one history has and another lacks. Times are milliseconds since 1970.
+    """Describes the work that one history has and another lacks, in figures for the presenter.
 
-    Data of ftweb 1.1 did not record its work, so each figure may be 0 for unknown.
+    Times are milliseconds since 1970. Data of ftweb 1.1 did not record its work, so each figure may
+    be 0 for unknown.
     """
 
     changes: int
-    """Requests that had an effect."""
+    """How many requests had an effect."""
     after: int
     """The time of the last change that both have."""
     last: int
@@ -26,7 +31,7 @@ class OwnWork:
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Conflict:
-    """This bridge and another both have settled work. They stay apart until a person decides."""
+    """Two bridges' histories that stay apart until a person chooses, since both would lose work."""
 
     bridge: str
     epoch: int
@@ -36,31 +41,49 @@ class Conflict:
 
 
 type Reason = Literal["changed", "late", "incomplete", "doubt"]
-"""Why requests are kept: their replay gave another answer; they came too late to be replayed; this
-bridge lacks something that their replay needs; they might have hit other rows of a database."""
+"""Why a request is set aside:
+
+- ``changed``: its replay gave another answer.
+- ``late``: it came too late to be replayed.
+- ``incomplete``: this bridge lacks something that its replay needs.
+- ``doubt``: it might have hit other rows of a database than the first time.
+"""
 
 
 class RequestKeeper(Protocol):
+    """Saves the single requests that a replay could not merge unchanged."""
+
     def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
-        """Keep acknowledged requests with their first answers, and tell the presenter. After a
-        crash the same requests may come again."""
+        """Save acknowledged requests with their first answers, and tell the presenter.
+
+        After a crash, the same requests may be passed again.
+        """
 
     def release_database(self) -> None:
-        """The replay is over. Delete what :meth:`Keeper.hold_database` has saved, unless a request
-        that wrote to it was kept."""
+        """Delete what :meth:`Keeper.hold_database` has saved, as the replay is over.
+
+        It stays if a request that wrote to it was set aside.
+        """
         return
 
 
 class Keeper(RequestKeeper, Protocol):
-    """Each method raises ``StorageError`` if it cannot save. Nothing is given up then."""
+    """Also saves the bridge's replica before a merge replaces it.
+
+    Each method raises ``StorageError`` if it cannot save, and the replica is then not replaced.
+    """
 
     def keep_copy(self) -> None:
-        """Copy the saved replica, which is about to be replaced by one that gets all its work."""
+        """Back up the saved replica, which is about to be replaced by one that gets its work."""
 
     def hold_database(self) -> None:
         """Save the databases and folders of that replica, in case its replay leaves a write out."""
         return
 
     def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
-        """Keep the saved replica for good, and tell the presenter: it is about to be replaced by
-        one that lacks this work. ``replayed``: what the log has of it will run again there."""
+        """Save the replica permanently and tell the presenter, since its replacement lacks work.
+
+        Args:
+            work: what the replacement lacks.
+            replayed: the part of that work that is still in the log will be replayed.
+        """

@@ -72,5 +72,5 @@ class Backlog:
 
 
 def _id_of(item: Replayable) -> tuple[str, int, str]:
-    """Includes the proof, to tell a request from a forgery with the same serial."""
+    """Identify a request. The proof is included, to tell it from a forgery with the same serial."""
     return item.client_id, item.serial, item.proof

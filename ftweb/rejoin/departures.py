@@ -24,24 +24,27 @@ from ftweb.replica.replica import Replica
 
 
 class Departures:
-    """The reports that one relay has received."""
+    """Stores the reports that one relay has received from nodes that left an epoch."""
 
     def __init__(self, replica: Replica) -> None:
         self._replica = replica
         self._reports: dict[tuple[str, int], FinalPosition] = {}
         self._unproven: set[tuple[str, int]] = set()
-        """Reports that anybody may have made."""
+        """The reports that cannot be tied to their node's device. Anybody may have made them."""
         self._devices: dict[str, str] = {}
-        """Where each of the latest nodes has run."""
+        """The device on which each of the latest nodes has run."""
 
     def claim_node(self, node_id: str, device_id: str, *, members: Collection[str]) -> bool:
-        """Record a node's device; False if it is known to be another. Members are not forgotten."""
+        """Record on which device a node runs. Return False if it is known to run on another.
+
+        Old records are dropped to make room, but never those of the ``members``.
+        """
         if len(self._devices) > DEPARTURES + len(members):
             del self._devices[next(node for node in self._devices if node not in members)]
         return self._devices.setdefault(node_id, device_id) == device_id
 
     def note(self, node_id: str, left: Iterable[FinalPosition]) -> bool:
-        """Store a node's reports about itself. Returns whether any is needed now."""
+        """Store a node's reports about itself. Return whether the present epoch needs any."""
         own = [one for one in left if one.node == node_id]
         for one in own:
             self._keep(one)
@@ -50,7 +53,7 @@ class Departures:
     def note_for_gone_node(
         self, device_id: str, node_id: str, left: Iterable[FinalPosition]
     ) -> bool:
-        """The same for a device's reports about a node that has gone."""
+        """Store a device's reports about a node that has gone. Return whether any is needed."""
         known = self._devices.get(node_id)
         if known not in (None, device_id):
             return False
@@ -71,7 +74,7 @@ class Departures:
             self._unproven.discard(oldest)
 
     def resigned(self, epoch: int) -> list[FinalPosition]:
-        """The resignations from an epoch."""
+        """Return the reports about an epoch that are known to come from the node's own device."""
         reports = self._reports.items()
         return [left for key, left in reports if left.epoch == epoch and key not in self._unproven]
 
@@ -88,9 +91,9 @@ class Departures:
             self._keep(left)
 
     def all(self, others: Iterable[LinkState]) -> list[FinalPosition]:
-        """The local reports, oldest first, then those from these other bridges."""
+        """Return this relay's reports, oldest first, followed by those of the other bridges."""
         return [*self._reports.values(), *(left for other in others for left in other.left)]
 
     def wanted(self, others: Iterable[LinkState]) -> list[FinalPosition]:
-        """Those among them that the present epoch still needs."""
+        """Return the reports, local or from other bridges, that the present epoch still needs."""
         return list(filter(self._replica.machine.lineage.wants, self.all(others)))

@@ -1,21 +1,20 @@
-"""The first entries of a new history, and of an epoch that continues a saved one. Uses no disk.
+"""Builds the replica with which an epoch starts. Nothing here touches the disk.
 
-1. With nothing saved a new history begins: entry 1 is the genesis (which app, which initial
-   state), entry 2 the configuration in which this bridge is the only voter.
-2. With something saved a new *epoch* begins from it: the saved log is applied to its end, and
-   the result is the snapshot in which this bridge is the only voter.
+1. If nothing was saved, a new history begins. Entry 1 is the *genesis*, which names the app and its
+   initial state. Entry 2 is the configuration in which this bridge is the only voter.
+2. If a replica was saved, the new epoch continues it. The saved log is applied to its end, and the
+   result becomes a snapshot in which this bridge is the only voter.
 3. Log indexes continue after a gap. They number client sessions, and another epoch that begins from
-   the same replica must not use the same numbers (:mod:`ftweb.epochs`). If others may be continuing
-   the old epoch, all requests in the saved log go into the new epoch's journal
-   (:mod:`ftweb.app.machine.lineage`).
+   the same replica must not use the same numbers (:mod:`ftweb.epochs`).
 4. Other bridges may continue the old epoch. So may tabs, over data channels, if enough voters are
-   neither this bridge nor known to have left (:class:`ftweb.app.machine.lineage.OpenEpoch`). Count
-   who has left to know whether the old epoch can still commit. After SETTLE_SECONDS without an
-   entry it is presumed dead, and a bridge that starts then awaits no other bridge either.
-5. The first host stays preferred in the new epoch, unless the old one is dead: the next lesson may
-   be given from another device.
-6. The shared clock is put back if it is far ahead of this bridge's. Hosts only move it forward,
-   so one with a wrong date would otherwise set the time for good.
+   neither this bridge nor known to have left (:class:`ftweb.app.machine.lineage.OpenEpoch`). In
+   that case all requests in the saved log go into the new epoch's journal, so that a merge can
+   replay them (:mod:`ftweb.app.machine.lineage`). After SETTLE_SECONDS without an entry the old
+   epoch is presumed dead, and a bridge that starts then awaits no other bridge either.
+5. The first host stays preferred in the new epoch, unless the old epoch is dead: the next lesson
+   may be given from another device.
+6. The shared clock is put back if it is far ahead of this bridge's. Hosts only move it forward, so
+   one with a wrong date would otherwise set the time for good.
 
 :mod:`ftweb.bridge.replica.bootstrap` uses this, and explains why nothing is lost.
 """
@@ -46,7 +45,7 @@ _FIRST_TERM = 1
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class AppIdentity:
-    """What a history begins with."""
+    """The app's identity and initial state, with which a history begins."""
 
     guid: str
     name: str
@@ -133,7 +132,7 @@ def build_epoch(
 def _leave(
     machine: Machine, fork: Fork, bridge: str, old: OpenEpoch | None, *, running: bool
 ) -> None:
-    """Record the fork, and forget what has had its time."""
+    """Record the fork in the lineage, and drop the journal and replies that have expired."""
     lineage = machine.lineage
     # A running bridge was not away, even if its clock is far ahead of the host's.
     away = 0 if running else (fork.at - machine.clock) / 1000
@@ -148,6 +147,7 @@ def _leave(
 
 
 def _first(genesis: AppIdentity, configuration: Configuration, at: float) -> tuple[Entry, Entry]:
+    """Build the first two entries of a new history."""
     command = commands.genesis(
         guid=genesis.guid,
         name=genesis.name,
@@ -169,7 +169,7 @@ def _first(genesis: AppIdentity, configuration: Configuration, at: float) -> tup
 
 
 def replayed(saved: Saved, machine: Machine, earlier: Sequence[Replayable] = ()) -> Machine:
-    """Apply the whole saved log to an empty machine, and journal its requests.
+    """Apply the whole saved log to an empty machine, journal its requests, and return it.
 
     Raises:
         StorageError: the saved replica cannot be trusted.
@@ -189,8 +189,10 @@ def replayed(saved: Saved, machine: Machine, earlier: Sequence[Replayable] = ())
 
 
 def unsent_messages(replica: Replica) -> list[Sent]:
-    """The messages in entries that are not applied yet. A new epoch counts those entries as
-    committed, but applies them in silence."""
+    """Return the app's messages in the entries that are not applied yet.
+
+    A new epoch counts those entries as committed, but applies them without sending anything.
+    """
     unsent: list[Sent] = []
     for entry in replica.node.entries_after(replica.node.applied_index):
         if entry.kind is EntryKind.COMMAND:
@@ -201,7 +203,7 @@ def unsent_messages(replica: Replica) -> list[Sent]:
 
 
 def last_configurations(saved: Saved) -> list[Configuration]:
-    """The last two configurations, since the newest may never be committed."""
+    """Return the last two configurations, since the newest may never be committed."""
     found = [saved.snapshot.configuration] if saved.snapshot is not None else []
     found += [
         from_data(entry.data) for entry in saved.entries if entry.kind is EntryKind.CONFIGURATION
@@ -227,7 +229,7 @@ def open_epoch_of(
 
 
 def end_of(saved: Saved) -> tuple[int, int]:
-    """Term and index of the last entry."""
+    """Return the term and index of the last saved entry, or (0, 0) if there is none."""
     if saved.entries:
         return saved.entries[-1].term, saved.entries[-1].index
     if saved.snapshot is not None:

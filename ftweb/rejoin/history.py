@@ -27,14 +27,19 @@ def summary_of(replica: Replica, *, bridge: str, quorum: bool) -> Summary:
 
 
 class History:
-    """A bridge's history up to the end of its log. After a restart none of that log is applied."""
+    """Describes a bridge's history up to the end of its log.
+
+    Entries that are not applied yet count too, since after a restart none of the log is applied.
+    """
 
     def __init__(self, replica: Replica, bridge: str) -> None:
         self._replica = replica
         self._bridge = bridge
         self._known: tuple[tuple[int, ...], Lineage] = ((), Lineage())
+        """The replica's position when the lineage was last computed, and that lineage."""
 
     def summary(self, *, quorum: bool) -> Summary:
+        """Summarize the history with its work, for other bridges."""
         replica, lineage = self._replica, self._lineage()
         return msgspec.structs.replace(
             summary_of(replica, bridge=self._bridge, quorum=quorum),
@@ -45,11 +50,11 @@ class History:
         )
 
     def journal(self) -> list[Replayable]:
-        """The requests that have not settled."""
+        """Return the requests that have not settled, and that a merge would replay."""
         return self._lineage().journal
 
     def logged_since(self, other: Summary) -> list[Replayable]:
-        """The requests that the log still has from after the other branch parted."""
+        """Return the requests that the log still has from after the other branch split off."""
         replica = self._replica
         parted = other.fork_from(replica.epoch)
         log = replica.node.entries_after(0)
@@ -58,6 +63,7 @@ class History:
         )
 
     def _lineage(self) -> Lineage:
+        """Return the lineage as it would be with the whole log applied."""
         replica, node, overdue = self._replica, self._replica.node, self._replica.overdue()
         moment = (replica.epoch, node.applied_index, node.last_term, node.last_index, overdue)
         if moment != self._known[0]:

@@ -1,4 +1,8 @@
-"""The life of an epoch at a bridge: one state machine, with clock and storage passed in.
+"""Decides when a bridge begins a new epoch, and when it gives its own up to join another.
+
+:class:`EpochLife` is a state machine, with clock and storage passed in. After each event it
+*reviews* its phase: it compares its history with those that others report, and may move on. A
+report from a tab is a *claim*, and is trusted less than one from a bridge.
 
 =============  ===================================================================================
 phase          what it waits for
@@ -91,57 +95,65 @@ FIRM_SECONDS: Final = 2.0
 can be reached report within a few round trips."""
 
 WITHHOLD_SECONDS: Final = 10.0
-"""How long requests that tabs recall may keep the state from newcomers. Without a limit, one phone
-could keep them out by recalling its own requests without end."""
+"""How long newcomers may have to wait for the state while recalled requests are replayed. Without a
+limit, one phone could keep them out by recalling its own requests without end."""
 
 OVERRULED: Final = 8
 """How many claims a bridge answers in one epoch. Any phone can make them up, and each answer goes
 to all pages. Other tabs follow the bridge after a few seconds."""
 
 WATCH_SECONDS: Final = 1.0
-"""How often a running bridge looks for who is overdue, and for work to report to other epochs."""
+"""How often a running bridge checks whether it has waited long enough for missing nodes, and
+whether it has new work to report to other epochs."""
 
 
 @dataclass(frozen=True, slots=True)
 class Listening:
+    """The bridge has restarted, and looks for a group that went on without it."""
+
     since: float
 
 
 @dataclass(frozen=True, slots=True)
 class Running:
-    pass
+    """The bridge waits for nothing, and has nothing left to replay."""
 
 
 @dataclass(frozen=True, slots=True)
 class NoQuorum:
+    """The bridge's epoch has no leader that reaches a majority of the voters."""
+
     since: float
 
 
 @dataclass(frozen=True, slots=True)
 class Joining:
+    """A new replica is catching up with the history ``goal``, which survives this bridge's."""
+
     goal: Summary
     claimed: bool
-    """Only a tab has reported that history."""
+    """Only a tab has reported that history, and no bridge."""
     since: float
     seen: float
     """When the goal was last reachable."""
     copies: bool = False
     """The old replica has yet to be copied."""
     aside: OwnWork | None = None
-    """Its work, if no journal has all of that."""
+    """The old replica's work, if it must be set aside because no journal has all of it."""
     replays: bool = True
+    """The old replica's requests are to be replayed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Replaying:
-    pass
+    """The bridge is running the requests in its backlog again."""
 
 
 type Phase = Listening | Running | NoQuorum | Joining | Replaying
 
 
 class Voters(Protocol):
-    """What a relay knows of the nodes (:class:`ftweb.relay.reach.Reach`)."""
+    """What the state machine asks about the nodes (:class:`ftweb.relay.reach.Reach`)."""
 
     def host(self) -> str | None: ...
     def has_quorum(self) -> bool: ...
@@ -163,10 +175,10 @@ class Relaying(Protocol):
     def departures(self) -> Departures: ...
 
     def others(self) -> Sequence[frames.LinkState]:
-        """The reports of the other reachable bridges, nearest first."""
+        """Return the reports of the other reachable bridges, nearest first."""
 
     def claims(self) -> Sequence[Summary]:
-        """The histories claimed by connected tabs that lead."""
+        """Return the histories that connected tabs claim to lead."""
 
     def forget_claims(self) -> None:
         """Ignore the present claims from now on. A leader notices late that its quorum is gone."""
@@ -191,7 +203,7 @@ class Relaying(Protocol):
 
 
 class EpochLife:
-    """Runs from :meth:`start` on.
+    """Moves one bridge from epoch to epoch, from the call of :meth:`start` on.
 
     Args:
         bridge: this bridge's own id.
@@ -223,13 +235,15 @@ class EpochLife:
         self._keeper = startup.keeper
         self._history = History(replica, bridge)
         self.conflicts: list[Conflict] = []
+        """The other bridges' histories that stay apart from this one until a person decides."""
         self._decision = (0, 0)
-        """The epochs of the history that a person keeps, and of the one to set aside."""
+        """A person's choice: an epoch of the history to keep, and one of that to set aside."""
         self._reported: tuple[object, int] = (None, 0)
-        """The work that bridges in other epochs know of."""
+        """The work that bridges in other epochs were last told of, and what was overdue then."""
         self.recovery = RequestRecovery(replica, startup.records)
         self.phase: Phase = Listening(loop.time()) if startup.listens else Running()
         self._overruled: set[int] = set()
+        """The epochs whose leaders this bridge does not believe."""
         self.overruled: list[int] = []
         """The epochs that tabs have claimed, and that give way to this bridge's."""
         self._forced = 0
@@ -237,6 +251,7 @@ class EpochLife:
         self._misled = False
         """A tab's claim led nowhere, so further claims are ignored."""
         self._firm_by: float | None = None
+        """Until when requests wait for the epoch to become firm; None if they do not."""
         self._withhold_until = math.inf
         self._told = (False, False)
         """Whether there is a quorum and a replay, as the other bridges know it."""
@@ -260,7 +275,7 @@ class EpochLife:
 
     @property
     def saves(self) -> bool:
-        """False while the replica is only in memory, and may yet be given up."""
+        """Whether the replica is saved to disk. During a join it is only in memory."""
         return type(self.phase) is not Joining
 
     @property
@@ -269,13 +284,13 @@ class EpochLife:
         return isinstance(self.phase, Joining) or bool(self.replay.backlog)
 
     def holds(self, client_id: str) -> bool:
-        """Whether a client's new requests have to wait."""
+        """Whether a client's new requests have to wait, for the epoch or for its older requests."""
         if self._firm_by is not None and self._replica.machine.lineage.provisional:
             return True
         return type(self.phase) is Joining or self.replay.backlog.has_some_of(client_id)
 
     def summary(self) -> Summary:
-        """This bridge's history, now."""
+        """Summarize this bridge's present history. The epoch is 0 while it has none to offer."""
         has_history = isinstance(self.phase, Listening) or self._replica.machine.guid
         if isinstance(self.phase, Joining) or not has_history:
             return Summary(bridge=self._bridge, epoch=0)
@@ -291,7 +306,7 @@ class EpochLife:
         self._wake(0.0)
 
     def applied(self, effects: Sequence[Effect]) -> None:
-        """The replica has applied an entry."""
+        """Tell the replay of the effects of an entry that the replica has applied."""
         if self.replaying:
             self.replay.applied(effects)
             if Replied in map(type, effects):
@@ -307,12 +322,17 @@ class EpochLife:
             self.recovery.finish(connection, frame, kept=self._queue(connection, items))
 
     def kept(self, connection: RecallSource, frame: frames.Kept) -> None:
-        """The same for what a browser has kept. It gets a receipt once that is on the disk."""
+        """Queue requests that a browser had stored. It gets a receipt once they are on disk.
+
+        Raises:
+            FrameError: they are malformed or too many.
+        """
         has_replica = self.saves and self._replica.node.last_index > 0
         if has_replica and self._queue(connection, self.recovery.read_kept(frame)):
             connection.send(frames.Pong(n=0, receipt=frame.receipt))
 
     def _queue(self, connection: RecallSource, items: Sequence[Replayable]) -> bool:
+        """Add a tab's requests to the backlog. Return whether they were saved."""
         if not self.replaying:
             self._withhold_until = self._loop.time() + WITHHOLD_SECONDS
         caught_up = not isinstance(self.phase, Joining)
@@ -327,13 +347,13 @@ class EpochLife:
         self.review_soon()
 
     def stop_waiting(self) -> None:
-        """A presenter wants to continue without the voters that cannot be reached."""
+        """Continue without the voters that cannot be reached, because a presenter says so."""
         if not self._relay.reach.has_quorum():
             self._forced = self._replica.epoch
             self.review_soon()
 
     def decide(self, *, keep: int, drop: int) -> None:
-        """A person has chosen between two histories, each named by an epoch that it was in."""
+        """Record a person's choice between two histories, each named by one of its epochs."""
         self._decision = keep, drop
         self.review_soon()
 
@@ -343,6 +363,7 @@ class EpochLife:
         self._alarm.set_by(self._loop.time() + seconds)
 
     def _review(self) -> None:
+        """Move to the next phase if one is due, and schedule the next review."""
         if self._replica.status.failed:
             return
         now = self._loop.time()
@@ -359,7 +380,10 @@ class EpochLife:
             self._wake(REVIEW_SECONDS)
 
     def _watch(self, mine: Summary) -> None:
-        """Follow what changes a verdict without any event: the time, and this bridge's work."""
+        """Announce this bridge's new work to other epochs, and update :attr:`conflicts`.
+
+        Time and work can change a verdict without any event, so this also schedules a review.
+        """
         rivals = [other for other in self._histories() if other.epoch not in (0, mine.epoch)]
         report = (mine.work, mine.since) if rivals else None
         before, self._reported = self._reported, (report, self._replica.overdue())
@@ -384,6 +408,7 @@ class EpochLife:
             self._relay.conflicts_changed()
 
     def _next(self, phase: Phase, now: float) -> Phase:
+        """Take the step that is due, and return the phase that follows. Earlier checks win."""
         if self._firm_by is not None and not isinstance(phase, Joining):
             self._review_hold(self._firm_by, now)
         if isinstance(phase, Joining):
@@ -415,6 +440,7 @@ class EpochLife:
         return Replaying() if self.replay.backlog else Running()
 
     def _enter(self, phase: Phase) -> None:
+        """Set the phase, and tell the relay and the other bridges what follows from it."""
         self.phase = phase
         if isinstance(phase, Joining) or not self.replaying:
             self._withhold_until = math.inf
@@ -432,10 +458,11 @@ class EpochLife:
         return self._relay.reach.has_quorum() and self._replica.status.quorum
 
     def _histories(self) -> list[Summary]:
+        """Return the histories of the other bridges."""
         return [other.history for other in self._relay.others() if other.history is not None]
 
     def _others(self, mine: Summary) -> list[Summary]:
-        """The histories of other bridges, and those of tabs that can be believed."""
+        """Return the histories of other bridges, and the tabs' claims that can be believed."""
         claims = [
             claim
             for claim in (() if self._misled else self._relay.claims())
@@ -445,7 +472,7 @@ class EpochLife:
         return [*self._histories(), *claims]
 
     def _answer_claims(self, mine: Summary, believed: list[Summary]) -> None:
-        """Tell tabs that they wait for this bridge in vain."""
+        """Announce which claims are overruled, so that their tabs stop waiting for this bridge."""
         lost = {
             claim.epoch
             for claim in (self._relay.claims() if mine.quorum else ())
@@ -461,6 +488,7 @@ class EpochLife:
                 self._relay.replay(forward)
 
     def _review_hold(self, deadline: float, now: float) -> None:
+        """Release the held requests once the epoch is firm, or the deadline has passed."""
         if now >= deadline or not self._replica.machine.lineage.provisional:
             self._firm_by = None
             self._relay.flush_held()
@@ -468,7 +496,10 @@ class EpochLife:
     # --- beginning an epoch -------------------------------------------------------------------
 
     def _proof(self, mine: Summary, others: list[Summary]) -> list[frames.FinalPosition] | None:
-        """The resignations on which an epoch may begin now. Asks for more if that would help."""
+        """Return the resignations that let an epoch begin now, or None if they are too few.
+
+        Asks the remaining voters to resign if that would complete the proof.
+        """
         reach, own = self._relay.reach, self._replica.position()
         resigned = self._relay.departures.resigned(own.epoch)
         if not any(left.node in own.voters for left in resigned):
@@ -521,8 +552,11 @@ class EpochLife:
         return True
 
     def _goes_first(self, mine: Summary, others: list[Summary]) -> bool:
-        """Whether no other bridge or group goes first. A member that still claims to lead with a
-        quorum does not count: it notices the loss later than this bridge."""
+        """Whether this bridge should begin the epoch, rather than another bridge or group.
+
+        A member that still claims to lead with a quorum does not count: it notices the loss later
+        than this bridge.
+        """
         members = self._replica.status.members
         rivals = [one for one in others if one.bridge not in members or one.epoch != mine.epoch]
         return begins(msgspec.structs.replace(mine, quorum=False), rivals)
@@ -556,15 +590,17 @@ class EpochLife:
     # --- joining another epoch ----------------------------------------------------------------
 
     def _chosen(self, mine: Summary) -> Summary | None:
-        """The history for which a person has given up this one, once it can be joined."""
+        """Return the history that a person has chosen over this one, once it can be joined."""
         keep, drop = self._decision
         kept = (other for other in self._histories() if keep in other.path and other.quorum)
         apart = (other for other in kept if judge(mine, other) is Verdict.APART)
         return next(apart, None) if drop in mine.path else None
 
     def _start_join(self, mine: Summary, goal: Summary, now: float) -> Joining:
-        """Start a new replica in the other epoch, with a new node id: the old node has voted
-        elsewhere."""
+        """Start a new replica in the other epoch, and queue this epoch's requests for replay.
+
+        The replica gets a new node id, since the old node has voted elsewhere.
+        """
         verdict, work = judge(mine, goal), own_work(mine, goal)
         is_recent = abs(self._replica.clock.wall() - work.last) <= 1000 * SETTLE_SECONDS
         phase = Joining(
@@ -596,6 +632,7 @@ class EpochLife:
         return phase
 
     def _continue_join(self, phase: Joining, now: float) -> Phase:
+        """Finish the join if the new replica has caught up, or abort it if it cannot."""
         replica, goal = self._replica, phase.goal
         if goal.epoch in self._overruled:
             return self._abort_join(phase)
@@ -611,6 +648,7 @@ class EpochLife:
         return phase
 
     def _finish_join(self, phase: Joining, now: float) -> Phase:
+        """Copy or set aside the old replica, then replace it on disk with the new one."""
         try:
             if phase.copies and phase.aside is not None:
                 self._keeper.set_aside(phase.aside, replayed=phase.replays)
@@ -635,8 +673,10 @@ class EpochLife:
         return self.phase
 
     def _abort_join(self, phase: Joining) -> Phase:
-        """Tabs that continued without this bridge follow it after a while, and hand in what they
-        have."""
+        """Discard the new replica, and begin an epoch from the old one.
+
+        Tabs that continued without this bridge follow it after a while, and hand in what they have.
+        """
         _log.warning("The others cannot be joined; continuing from this bridge's own data.")
         self._storage.give_up()
         self._misled |= phase.claimed
@@ -649,6 +689,6 @@ class EpochLife:
 
 
 def _branch(one: Summary, other: Summary) -> list[int]:
-    """The epochs in which ``one`` may have entries that the other lacks."""
+    """Return the epochs in which ``one`` may have entries that the other lacks."""
     ancestor = common_ancestor(one, other)
     return [epoch for epoch in one.path if epoch >= ancestor and epoch != other.epoch]

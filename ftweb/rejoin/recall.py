@@ -44,7 +44,7 @@ from ftweb.replica.replica import Replica
 
 
 class RecallSource(Protocol):
-    """A :class:`ftweb.relay.connection.Connection`."""
+    """The part of a tab's :class:`ftweb.relay.connection.Connection` that a recall uses."""
 
     def send(self, frame: frames.Frame) -> None: ...
 
@@ -67,9 +67,9 @@ class RequestRecovery:
         self._ignored = records.ignored_epochs()
         self._asked: WeakKeyDictionary[RecallSource, _PendingRecall] = WeakKeyDictionary()
         self._answered: WeakKeyDictionary[RecallSource, frames.FinalPosition] = WeakKeyDictionary()
-        """The last log that each has handed in to this branch. It has no more to give."""
+        """For each connection, the last log that it has sent in full. It is not asked again."""
         self._have: dict[int, tuple[int, int]] = {}
-        """Epoch → the (term, index) up to which it has been recovered."""
+        """For each epoch, the (term, index) up to which its requests have been recovered."""
 
     def ignore(self, epochs: Iterable[int]) -> None:
         """Recall nothing from these epochs. May raise ``StorageError``."""
@@ -101,8 +101,10 @@ class RequestRecovery:
         connection.send(frames.Recall(epoch=left.epoch, term=term, index=index))
 
     def _had(self, left: frames.FinalPosition) -> tuple[int, int] | None:
-        """This branch's last entry of that epoch; (0, 0) if it is not an ancestor. None means not
-        known yet."""
+        """Return the (term, index) of this branch's last entry of the epoch that a node has left.
+
+        That is (0, 0) if the epoch is not an ancestor, and None while the replica has no history.
+        """
         machine = self._replica.machine
         if not machine.guid:
             return None
@@ -121,8 +123,10 @@ class RequestRecovery:
         return left.epoch in self._ignored or (left.term, left.index) <= have
 
     def read(self, connection: RecallSource, frame: frames.Recalled) -> list[Replayable] | None:
-        """Return the requests in one piece of an answer; call :meth:`finish` next. None if the
-        piece is not needed, or unexpected: it may answer a question on an earlier socket.
+        """Return the requests in one piece of an answer. Call :meth:`finish` next.
+
+        Returns None if the piece is not needed, or unexpected: it may answer a question that was
+        asked on an earlier socket.
 
         Raises:
             FrameError: the piece is malformed or too large.
@@ -140,7 +144,11 @@ class RequestRecovery:
         return [msgspec.structs.replace(item, settles=settles) for item in read_items(frame.items)]
 
     def read_kept(self, frame: frames.Kept) -> list[Replayable]:
-        """The requests of a browser's storage that this branch may lack, or ``FrameError``."""
+        """Return the requests from a browser's storage that this branch may lack.
+
+        Raises:
+            FrameError: they are malformed or too many.
+        """
         left, replica = frame.left, self._replica
         had = self._had(left) or (0, 0)
         if left.epoch == replica.epoch:
@@ -155,7 +163,7 @@ class RequestRecovery:
         return new
 
     def finish(self, connection: RecallSource, frame: frames.Recalled, *, kept: bool) -> None:
-        """Record whether a piece's requests were ``kept``. If not, they are recalled again."""
+        """Record whether a piece's requests were saved. If not, they are recalled again."""
         asked = self._asked[connection]
         left = asked.left
         if kept and not frame.last:
@@ -172,7 +180,7 @@ class RequestRecovery:
 
 
 def read_items(items: Sequence[object]) -> list[Replayable]:
-    """The requests of a ``recalled`` frame. Raises ``FrameError``."""
+    """Parse the requests of a ``recalled`` or ``kept`` frame, or raise ``FrameError``."""
     try:
         requests = msgspec.convert(items, list[Replayable])
     except msgspec.ValidationError as error:

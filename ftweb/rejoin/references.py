@@ -1,12 +1,16 @@
-"""Prepares the footprints in a journal for a merge (:mod:`ftweb.app.host.stamping`).
+"""Works out which new database rows may get other keys when their requests are replayed.
 
-A host sees one replayed request at a time. Whether a new row may get another key depends on the
-requests after it, so the bridge works that out beforehand. A later request *refers* to the row if:
+Both branches of a split may have given the same key to different rows. An HTTP request in a journal
+has a *footprint*, which lists the rows that it wrote (:mod:`ftweb.app.host.stamping`). A new row
+may move to another key only if no later request refers to it. A host sees one replayed request at a
+time, so the bridge marks such rows beforehand.
 
-- it updates or deletes the row, or writes the row's key into a column or a file's name;
-- it may act for that row, as its account, and writes elsewhere than to the row's table. That is so
-  if its cookie or token dates from right after the row, or from any later time if the table looks
-  like one of accounts.
+A later request *refers* to a row in these cases:
+
+- It updates or deletes the row, or writes the row's key into a column or a file's name.
+- The row may be the account under which it acts, and it writes elsewhere than to the row's table.
+  That is assumed if its cookie or token dates from right after the row was added, or from any later
+  time if the table looks like one of accounts.
 """
 
 from __future__ import annotations
@@ -35,8 +39,11 @@ def prepare_footprints(journal: Sequence[Replayable]) -> list[Replayable]:
 
 
 def _fold_background_tasks(journal: Sequence[Replayable]) -> dict[int, Footprint]:
-    """Return the footprints by their places in the journal. A background task's rows count as its
-    request's, since it runs again as part of that."""
+    """Return the footprints by their places in the journal.
+
+    A background task's rows count as its request's, since the task runs again as part of that
+    request.
+    """
     footprints: dict[int, Footprint] = {}
     places: dict[str, int] = {}
     parents: dict[str, str] = {}
@@ -71,7 +78,7 @@ def _join_rows(
 
 
 class _LaterRequests:
-    """What the requests after some place in a journal may refer to."""
+    """Collects what requests refer to, while the journal is read from its end backwards."""
 
     def __init__(self) -> None:
         self._are_unknown = False
@@ -111,6 +118,7 @@ class _LaterRequests:
 def _mark_movable_rows(
     journal: Sequence[Replayable], footprints: dict[int, Footprint]
 ) -> dict[int, Footprint]:
+    """Set ``may_move`` on each inserted row that no later request refers to."""
     stamps = ((place, item.stamp) for place, item in enumerate(journal) if item.stamp)
     places = {write_id: place for place, stamp in stamps for write_id in stamp.ids}
     later, marked = _LaterRequests(), {}
@@ -125,8 +133,10 @@ def _mark_movable_rows(
 
 
 def _ignore_own_changes(footprints: dict[int, Footprint]) -> dict[int, Footprint]:
-    """Let columns match anything once this history has written them: a replay may write another
-    time or salt there, and the row is still the same."""
+    """Let a column match any value once this history has written it.
+
+    A replay may write another time or salt there, and the row is still the same.
+    """
     added: set[_RowId] = set()
     written: defaultdict[_RowId, set[int]] = defaultdict(set)
 

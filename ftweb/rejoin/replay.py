@@ -5,9 +5,9 @@
    client's new answer has been released.
 3. Only requests with a valid proof are replayed (:mod:`ftweb.app.host.provenance`).
 4. The backlog is saved, so a replay survives restarts and further merges.
-5. None leaves it in silence. The keeper first gets each request whose answer has changed, that came
-   too late, or that cannot be replayed. It gets no forgery, no refusal, and none that both
-   branches ran.
+5. No request is dropped silently. One whose answer has changed, that came too late, or that cannot
+   be replayed is set aside before it leaves the backlog (:mod:`ftweb.rejoin.aside`). Forgeries,
+   refused requests and those that both branches ran are not.
 6. A bridge that lacks an HTTP request (:mod:`ftweb.rejoin.withheld`) gives the other bridges time
    to replay it, which keeps the order.
 7. The host decides whether an HTTP request may touch a database (:mod:`ftweb.app.host.stamping`).
@@ -51,8 +51,9 @@ from ftweb.replica.storage import SavedBacklog
 _log = logging.getLogger(__name__)
 
 TOO_LATE_SECONDS: Final = 12 * 3600
-"""A request is not replayed on work that is this much newer: an old "next" must not hit today's
-class. A clock that is off by a few hours must not make requests late."""
+"""A request is not replayed if the surviving branch has work that is this much newer: an old "next
+question" must not hit today's class. The limit is generous, so that a clock that is off by a few
+hours does not make requests late."""
 
 OTHERS_SECONDS: Final = 5.0
 """How long to wait for another bridge to replay a request that this one lacks."""
@@ -62,7 +63,7 @@ type _Key = tuple[str, int]
 
 
 class Replay:
-    """One bridge's backlog, and how far it has come with it.
+    """Sends one bridge's backlog to the host, and tracks which requests are done.
 
     Attributes:
         http_journal: the HTTP requests that only this bridge has.
@@ -86,14 +87,16 @@ class Replay:
         self._released: set[_Key] = set()
         """Requests whose outcome has been released."""
         self._run = set(map(_key, self.backlog))
-        """Requests that this bridge has had run again, or may have before it restarted."""
+        """The requests that this bridge has sent for replay, or may have before it restarted."""
         self._shared: set[_Key] = set()
-        """Requests from before the branches parted. An expired session cannot show that."""
+        """The requests from before the split, which both branches ran. Once a session has expired,
+        the replica cannot show that."""
         self._awaited: tuple[_Key, float] | None = None
         """The request that another bridge may have, and until when to wait for it."""
         self._missed: dict[str, int] = {}
         """By client id, the first serial that no other bridge has replayed in time."""
         self._save_at = -math.inf
+        """After a storage error, the time at which to try again."""
 
     def start_over(self) -> None:
         """Forget what was sent and released: it happened in another epoch."""
@@ -103,7 +106,10 @@ class Replay:
         self._awaited = None
 
     def add_own(self, items: Sequence[Replayable], *, shared_until: int) -> None:
-        """Queue this bridge's journal, unsaved. Both branches have the work up to that time."""
+        """Queue this bridge's own journal, without saving it yet.
+
+        ``shared_until`` is the time of the last work that both branches have.
+        """
         self._shared = {_key(item) for item in items if 0 < item.at <= shared_until}
         self.backlog.add(prepare_footprints(items))
 
@@ -112,7 +118,7 @@ class Replay:
         self.backlog = Backlog(self._durable.replays())
 
     def as_json(self) -> list[str]:
-        """The backlog, for saving."""
+        """Encode the backlog for saving."""
         return _as_json(list(self.backlog))
 
     def has_forgery(self, items: Sequence[Replayable]) -> bool:
@@ -205,15 +211,18 @@ class Replay:
         return due
 
     def _is_due(self, key: _Key, host: str, now: float) -> bool:
-        """Whether to send a frame, for the first time or again. Notes that it is sent."""
+        """Return whether to send a frame now, for the first time or again. If so, record that."""
         before, at = self._sent.get(key, ("", 0.0))
         if is_due := before != host or now - at >= REPLAY_SECONDS:
             self._sent[key] = host, now
         return is_due
 
     def _next_piece(self, item: Replayable, pieces: list[str]) -> frames.Forward | None:
-        """Return the first piece of long writes that the host lacks, if it can use them. Each is a
-        request of its own, whose result shows that it has arrived. The last goes with ``item``."""
+        """Return the first piece of a request's long writes that the host lacks, if it can use it.
+
+        Each piece is a request of its own, whose result shows that it has arrived. The last piece
+        travels with ``item`` itself.
+        """
         assert item.stamp is not None
         assert item.stamp.footprint is not None
         machine, digest = self._replica.machine, item.stamp.footprint.digest
@@ -234,6 +243,7 @@ class Replay:
         )
 
     def _await_others(self, item: Replayable, now: float) -> None:
+        """Give the other bridges OTHERS_SECONDS to replay a request that this one lacks."""
         if self._awaited is None or self._awaited[0] != _key(item):
             self._awaited = _key(item), now + OTHERS_SECONDS
         if now >= self._awaited[1]:  # for all at once, since a phone can invent any number
@@ -242,6 +252,7 @@ class Replay:
                     self._missed.setdefault(one.client_id, one.serial)
 
     def _finish(self, done: int, now: float) -> None:
+        """Remove the first ``done`` requests, after setting aside those that need it."""
         if now < self._save_at:
             return
         kept: dict[Reason, list[Replayable]] = {}
@@ -265,7 +276,7 @@ class Replay:
             self._keeper.release_database()
 
     def _reason_to_keep(self, item: Replayable) -> Reason | None:
-        """Why the presenter must hear of a request that is done."""
+        """Return why a request that is done must be set aside, or None if it need not be."""
         if item.error is not None or withheld.is_needless(item):
             return None
         key, result = _key(item), self._result(item)
@@ -283,6 +294,7 @@ class Replay:
         return None if reason and item.proof and self.has_forgery([item]) else reason
 
     def _is_set_aside(self, item: Replayable, result: CachedReply) -> bool:
+        """Whether the host declined to run a request because it might hit other database rows."""
         code = None if result.error is None else result.error.ftweb_code
         if code == "serial_acknowledged" and withheld.is_withheld(item):
             # The reply is gone, but the database knows what it contains.
@@ -291,6 +303,7 @@ class Replay:
         return code == SET_ASIDE
 
     def _is_done(self, item: Replayable) -> bool:
+        """Whether a request may leave the backlog: it has been replayed, or never will be."""
         if self._is_settled(item) or self._is_late(item):
             return True
         if self._lacks(item):
@@ -301,7 +314,10 @@ class Replay:
         return too_far or self._frame(item) is None
 
     def _is_late(self, item: Replayable) -> bool:
-        """One that is on its way to the host is not: it may run whatever is decided here."""
+        """Whether a request is too old to be replayed.
+
+        One that is on its way to the host is never late: it may run whatever is decided here.
+        """
         now = self._replica.clock.wall()
         present = min(now, self._replica.machine.lineage.work.last.at)
         is_old = 0 < item.at < present - 1000 * TOO_LATE_SECONDS
@@ -312,7 +328,7 @@ class Replay:
         return (result := self._result(item)) is None or result.error == EXPIRED
 
     def _lacks(self, item: Replayable) -> bool:
-        """Whether another bridge may have answered it, and have what its replay needs."""
+        """Whether this bridge lacks an HTTP request's content, which another bridge may have."""
         known = (item.client_id, item.session, item.serial) in self.http_journal
         return withheld.is_withheld(item) and not known
 
@@ -320,7 +336,7 @@ class Replay:
         return self._replica.machine.settled(item.client_id, item.session, item.serial)
 
     def _is_settled(self, item: Replayable) -> bool:
-        """Whether the request has a result here, and its client has been told."""
+        """Whether the request has a result in this epoch, and its client has been told."""
         kept = self._result(item)
         if kept is None:
             return False
@@ -330,8 +346,11 @@ class Replay:
         return same or _key(item) in self._released
 
     def _frame(self, queued: Replayable) -> frames.Forward | None:
-        """Build the frame that replays a request, without epoch and term. Returns None if the
-        request is missing, forged, invalid or too large, since it may come from a hostile host."""
+        """Build the frame that replays a request, without epoch and term.
+
+        Returns None if the request is missing, forged, invalid or too large. All that is checked
+        because it may come from a hostile host.
+        """
         item = withheld.completed(queued, self.http_journal)
         if item is None or (source := verified_sender(item, self._verifier)) is None:
             return None

@@ -24,8 +24,10 @@ from ftweb.protocol.frames import FinalPosition, Resign
 
 
 def sufficient(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[FinalPosition] | None:
-    """The resignations that end the epoch for a bridge whose log ends at ``own``; None if they are
-    not enough."""
+    """Return the resignations that prove the epoch to be over, or None if they are not enough.
+
+    ``own`` is where the bridge's log ends.
+    """
     behind = _not_longer(own, resigned)
     if not _after(own, behind).may_commit:
         return behind
@@ -47,18 +49,23 @@ def would_prove(
 def request(
     own: FinalPosition, resigned: Sequence[FinalPosition], present: Collection[str]
 ) -> Resign:
-    """What to ask of the ``present`` voters. One with a longer log keeps its vote, since it may yet
-    win an election, unless no other voter is left to elect it."""
+    """Build the frame that asks the ``present`` voters to resign.
+
+    A voter with a longer log keeps its vote, since it may yet win an election, unless no other
+    voter is left to elect it.
+    """
     if {own.node, *present, *(left.node for left in resigned)}.issuperset(own.voters):
         return Resign(epoch=own.epoch, term=SAFE_INTEGER, index=SAFE_INTEGER)
     return Resign(epoch=own.epoch, term=own.term, index=own.index)
 
 
 def _not_longer(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[FinalPosition]:
+    """Return the resignations of the voters whose logs are no longer than the bridge's."""
     return [left for left in resigned if (left.term, left.index) <= (own.term, own.index)]
 
 
 def _after(own: FinalPosition, resigned: Sequence[FinalPosition]) -> OpenEpoch:
+    """Return what remains of the epoch without the bridge and these voters."""
     old = OpenEpoch(
         epoch=own.epoch, term=own.term, index=own.index, voters=own.voters, gone=[own.node]
     )

@@ -26,16 +26,19 @@ from ftweb.replica.storage import Durable, Saved, SwitchableStorage
 
 
 class Records(Protocol):
-    """What a bridge keeps beside its replica. Each method may raise ``StorageError``."""
+    """The bookkeeping that a bridge saves beside its replica: node ids and epoch numbers.
+
+    Each method may raise ``StorageError``.
+    """
 
     def new_node_id(self) -> NodeId:
         """Create and record a node id that was never used."""
 
     def own_nodes(self) -> list[str]:
-        """This bridge's most recent node ids."""
+        """Return this bridge's most recent node ids."""
 
     def ignored_epochs(self) -> set[int]:
-        """The epochs from which nothing is recalled (:mod:`ftweb.rejoin.recall`)."""
+        """Return the epochs from which nothing is recalled (:mod:`ftweb.rejoin.recall`)."""
 
     def save_ignored_epochs(self, epochs: set[int]) -> None: ...
 
@@ -57,19 +60,20 @@ class Records(Protocol):
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Startup:
-    """How a bridge starts."""
+    """The storage and identity with which a bridge starts, as :func:`prepare` returns them."""
 
     node_id: NodeId
     storage: SwitchableStorage
     records: Records
     keeper: Keeper
     listens: bool
+    """The bridge first looks for a group that went on without it."""
     before: OpenEpoch | None
     """Where the saved log ended; None if nothing was saved."""
 
 
 def prepare(storage: Durable, records: Records, keeper: Keeper, *, has_app: bool) -> Startup:
-    """Save what the replica starts from.
+    """Decide whether the bridge listens or begins an epoch, and save its initial replica.
 
     Raises:
         StorageError: the saved replica cannot be trusted, or nothing can be saved.

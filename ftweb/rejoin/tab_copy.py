@@ -1,10 +1,10 @@
-"""A copy of a tab's whole replica, for a laptop that lacks the lesson.
+"""Writes and checks a copy of a tab's whole replica, with which a new laptop rescues a lesson.
 
 The laptop saves it as its own, and starts as after any restart (:mod:`ftweb.rejoin.restart`). So it
 joins the tabs if they still have a host, and recalls what others have beyond the copy.
 
-The log's requests must be signed. The snapshot and all results are that tab's word, as they would
-be if it hosted.
+The log's requests must be signed. The snapshot and all results cannot be checked, so that tab is
+trusted for them, as it would be if it hosted.
 """
 
 from __future__ import annotations
@@ -27,9 +27,11 @@ from ftweb.replica.storage import Saved
 
 @dataclass(frozen=True, slots=True)
 class TabCopy:
+    """A tab's replica that has passed the checks of :func:`read_copy`."""
+
     saved: Saved
     machine: Machine
-    """With the whole log applied."""
+    """The state machine, with the whole log applied."""
 
     @property
     def summary(self) -> Summary:
@@ -46,17 +48,19 @@ class TabCopy:
 
     @property
     def progress(self) -> tuple[int, ...]:
-        """The copy with the most is the one to take."""
+        """A sort key by which the most advanced copy is the greatest."""
         return (self.machine.lineage.work.last.count, self.saved.epoch, *end_of(self.saved))
 
 
 def write_copy(saved: Saved | None) -> str:
-    """Empty if the node has no log."""
+    """Encode a replica as JSON. Return an empty string if the node has no log."""
     return msgspec.json.encode(saved).decode() if saved and end_of(saved)[1] else ""
 
 
 def read_copy(text: str, guid: str, verifier: ProofVerifier) -> TabCopy:
-    """Check a copy like anything from a leader. Its log ends before the first forged request.
+    """Decode a copy, and check it like anything from a leader.
+
+    The log is cut off before the first forged request.
 
     Raises:
         FrameError: it is malformed, or of another server.

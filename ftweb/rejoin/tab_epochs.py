@@ -41,6 +41,7 @@ KINDS: Final = (STRANDED, BEGUN)
 """The kinds of ``raft`` frames that are meant for this module. Relays drop them."""
 
 TELL_SECONDS: Final = 0.25
+"""How often a node sends its report to the other members."""
 
 HEAR_SECONDS: Final = 3 * TELL_SECONDS
 """How long a report counts, and how long a node gathers reports before it acts on them."""
@@ -53,18 +54,21 @@ UNNOTICED_ENTRIES: Final = 1_000
 
 
 class LogEnd(msgspec.Struct, frozen=True, kw_only=True):
-    """The body of both kinds of frames."""
+    """A node's report of where its log ends: the body of ``stranded`` and ``begun`` frames."""
 
     term: frames.Count
     index: frames.Count
     """The sender's last entry of the frame's epoch."""
     device_id: frames.Id
     next_epoch: frames.Count = 0
-    """``begun`` only."""
+    """In a ``begun`` frame, the epoch that the sender has begun."""
 
 
 class TabEpochs:
-    """One tab's part. ``build`` is :func:`ftweb.rejoin.genesis.build_epoch`, or a simulator's."""
+    """Exchanges reports with other tabs that lack a leader, and begins or follows a new epoch.
+
+    ``build`` is :func:`ftweb.rejoin.genesis.build_epoch`, or a simulator's replacement.
+    """
 
     def __init__(
         self,
@@ -83,21 +87,22 @@ class TabEpochs:
         self._alarm = Alarm(loop, self._tick)
         self._leaderless_since: float | None = None
         self._heard: dict[str, tuple[LogEnd, float]] = {}
+        """Each member's latest report, and when it arrived."""
         self._heard_since = 0.0
         self._unlinked_at: int | None = None
         """The commit index when the bridge was lost."""
         self._begun: tuple[int, tuple[str, ...], LogEnd] | None = None
-        """The epoch that this node has left for its own, the members there, and what to tell."""
+        """The epoch that this node has left for its own, its members, and the report for them."""
 
     def linked(self, bridge: bool) -> None:
-        """The page has found or lost its bridge."""
+        """Record that the page has found or lost its bridge."""
         if bridge:
             self._unlinked_at = None
         elif self._unlinked_at is None:
             self._unlinked_at = self._replica.node.commit_index
 
     def changed(self) -> None:
-        """The replica's status has changed."""
+        """Start or stop the reports, depending on whether the replica has a leader."""
         status = self._replica.status
         if status.quorum or status.role is Role.OBSERVER or status.failed:
             self._leaderless_since = None
@@ -152,9 +157,11 @@ class TabEpochs:
         return self._replica.node.election_timeout / 1000 + 2 * TELL_SECONDS
 
     def _present(self, now: float) -> dict[str, LogEnd]:
+        """Return the reports that are recent enough to count, by node."""
         return {node: one for node, (one, at) in self._heard.items() if now - at <= HEAR_SECONDS}
 
     def _goes_first(self, leaderless: float, now: float) -> bool:
+        """Whether this node should begin an epoch now, after so many seconds without a leader."""
         present, node = self._present(now), self._replica.node
         if all(report.device_id == self._device_id for report in present.values()):
             return False

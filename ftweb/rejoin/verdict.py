@@ -1,22 +1,28 @@
-"""Decides which of two histories survives when they meet (:mod:`ftweb.epochs`).
+"""Decides which of two histories survives when they meet.
 
-- **Work decides.** The branch with less at :class:`Stake` gives way. If both would lose settled
+Each bridge calls :func:`judge` with its own summary and the other's (:mod:`ftweb.epochs`). A
+branch's *stake* is what it would lose by giving way. Work is *firm* if no journal has it, so that
+it cannot simply be replayed.
+
+- **Work decides.** The branch with the lower :class:`Stake` gives way. If both would lose settled
   work, they stay apart until a person decides.
 - **Stakes only rise**, and each bridge knows its own better than the other's. So two bridges never
   both give way because of a late report.
 - **If neither would lose anything**, the one with more of the last common ancestor's log, by (term,
-  index), survives. An epoch that *is* the ancestor has the whole log. This also holds for an idle
-  group with several voters, whose tabs could give a final reply while its bridge is leaving.
-- **An upgrade is no work**, since a bridge with the newer app can repeat it. But the older version
-  gives way if that costs nothing, or if the upgrade has only just left it.
+  index), survives. An epoch that *is* the ancestor has the whole log. The logs also decide if the
+  side with the lower stake is an idle group with several voters, since its tabs could give a final
+  reply while its bridge is leaving.
+- **An upgrade is not work**, since a bridge with the newer app can repeat it. But the older version
+  gives way if that costs nothing, or if the upgrade has only just split off from it.
 - **Nothing to lose.** A bridge may simply join if it lacks a quorum and its log of an ancestor ends
   before the other branch left it.
-- A bridge moves to the other epoch only while that one has a quorum; otherwise both wait. If only
-  the side that would move has a quorum, the other's voters may have gone there for good. The other
-  side then begins a new epoch that can be joined (:func:`is_awaited`).
+- **Only an epoch with a quorum can be joined.** Until it has one, both wait. If only the side that
+  would move has a quorum, the other's voters may have gone there for good. The other side then
+  begins a new epoch that can be joined (:func:`is_awaited`).
 - **Claims by tabs.** A tab that continued without a bridge reports its history too, but anybody can
   open a tab. So what it says of its work does not count, and the rest only if an honest group could
-  have it (:func:`is_plausible`). A bridge follows a claim only with a journal of all its own work.
+  have it (:func:`is_plausible`). A bridge follows a claim only if its journal has all of its own
+  work.
 """
 
 from __future__ import annotations
@@ -32,7 +38,7 @@ from ftweb.rejoin.aside import OwnWork
 
 
 class Stake(enum.IntEnum):
-    """What a branch has that another lacks."""
+    """How much a branch has that another lacks, from least to most."""
 
     NOTHING = 0
     JOURNAL = 1
@@ -62,6 +68,7 @@ class Verdict(enum.Enum):
 
 
 LEAVES: Final = (Verdict.JOIN, Verdict.ASIDE)
+"""The verdicts by which a bridge leaves its epoch."""
 
 
 def judge(mine: Summary, theirs: Summary) -> Verdict:
@@ -80,12 +87,14 @@ def judge(mine: Summary, theirs: Summary) -> Verdict:
 
 
 def _by_journals(mine: Summary, theirs: Summary) -> Verdict:
+    """Judge by logs and journals alone, since one side reports no work."""
     if _rank(mine, theirs) > _rank(theirs, mine):
         return Verdict.STAY
     return Verdict.JOIN if _can_replay(mine, theirs) else Verdict.APART
 
 
 def _by_work(mine: Summary, theirs: Summary) -> Verdict:
+    """Judge two histories that both report their work."""
     my_stake, their_stake = stake(mine, theirs), stake(theirs, mine)
     gives_way = Verdict.JOIN if my_stake <= Stake.JOURNAL else Verdict.ASIDE
     if _follows_upgrade(mine, my_stake, theirs):
@@ -102,18 +111,22 @@ def _by_work(mine: Summary, theirs: Summary) -> Verdict:
 
 
 def _follows_upgrade(one: Summary, its_stake: Stake, other: Summary) -> bool:
-    """A busy bridge always has a remnant when it hears of an upgrade, however often that is
-    repeated."""
+    """Whether ``one`` gives way because the other has a newer version of the app.
+
+    It may even give up a remnant. A busy bridge always has one by the time it hears of an upgrade,
+    however often the upgrade is repeated.
+    """
     most = Stake.REMNANT if _can_replay(other, one) else Stake.JOURNAL
     return one.version < other.version and its_stake <= most
 
 
 def _may_go_on(one: Summary) -> bool:
+    """Whether a history's tabs could still commit while its bridge is leaving."""
     return one.quorum and one.voters > 1
 
 
 def _rank(one: Summary, other: Summary) -> tuple[float, ...]:
-    """The higher rank survives."""
+    """Return a sort key that decides between equal stakes. The higher rank survives."""
     firm = not _can_replay(one, other)
     runs = one.work.runs if firm and one.work is not None and other.work is not None else 0
     ancestor = common_ancestor(one, other)
@@ -143,7 +156,7 @@ def is_contained(one: Summary, other: Summary) -> bool:
 
 
 def stake(one: Summary, other: Summary) -> Stake:
-    """What ``one`` would lose by giving way."""
+    """Return what ``one`` would lose by giving way."""
     work = one.work or Work()
     return max(_recorded_stake(work, one, other), _unrecorded_stake(work, one, other))
 
@@ -165,7 +178,7 @@ def _recorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
 
 
 def _unrecorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
-    """Of a snapshot of ftweb 1.1, only the number of entries and the sessions are known."""
+    """Estimate the stake in a snapshot of ftweb 1.1, which records only entries and sessions."""
     if not work.unrecorded:
         return Stake.NOTHING
     if not (ancestor := common_ancestor(one, other)):
@@ -183,7 +196,7 @@ def _unrecorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
 
 
 def own_work(one: Summary, other: Summary) -> OwnWork:
-    """What ``one`` has and the other lacks, for people."""
+    """Describe the work that ``one`` has and the other lacks, in figures for the presenter."""
     last, shared = _last_work(one, one.epoch), _last_shared_work(one, other)
     counted = shared.at or not (one.work and one.work.unrecorded)
     recorded = _unrecorded_stake(one.work or Work(), one, other) is Stake.NOTHING
@@ -209,26 +222,32 @@ def _is_own(mark: Mark, one: Summary, other: Summary) -> bool:
 
 
 def _is_beyond(mark: Mark, one: Summary, other: Summary) -> bool:
-    """Whether this work comes after the other's log of the common ancestor. By Raft's argument that
-    log has all that a quorum had accepted before."""
+    """Whether this work comes after the end of the other's log of the common ancestor.
+
+    By Raft's log matching, that log has everything that a quorum had accepted before.
+    """
     ancestor = common_ancestor(one, other)
     return mark.count > 0 and mark.position > (ancestor, *_reach(other, ancestor))
 
 
 def _reach(one: Summary, ancestor: int) -> tuple[float, float]:
-    """How much a branch has of an ancestor. A group that still runs it has everything."""
+    """Return the (term, index) up to which a branch has an ancestor's log.
+
+    A group that still runs that epoch has everything.
+    """
     if (fork := one.fork_from(ancestor)) is not None:
         return _end(fork)
     return (math.inf, math.inf) if one.quorum else _end(one)
 
 
 def _last_work(one: Summary, epoch: int) -> Mark:
-    """The last work before a branch left an epoch; its very last if it has not."""
+    """Return the last work before a branch left an epoch, or its very last if it has not left."""
     fork = one.fork_from(epoch)
     return (one.work or Work()).last if fork is None else fork.work
 
 
 def _last_shared_work(one: Summary, other: Summary) -> Mark:
+    """Return the last work that both branches have."""
     if not (ancestor := common_ancestor(one, other)):
         return Mark()
     marks = _last_work(one, ancestor), _last_work(other, ancestor)
@@ -246,7 +265,7 @@ def _last_shared_work(one: Summary, other: Summary) -> Mark:
 
 
 def is_plausible(told: Summary, mine: Summary) -> bool:
-    """Whether a bridge with history ``mine`` can believe what a tab has ``told`` it."""
+    """Whether a bridge with history ``mine`` can believe a tab's claim."""
     if told.work is not None:
         return False
     if not mine.epoch or told.epoch == mine.epoch:
@@ -259,7 +278,7 @@ def is_plausible(told: Summary, mine: Summary) -> bool:
 
 
 def best_goal(mine: Summary, others: Iterable[Summary]) -> Summary | None:
-    """The history to join, if any. One that will itself be given up is the last choice."""
+    """Return the history to join, if any. One that will itself be given up is the last choice."""
     goals = [other for other in others if judge(mine, other) in LEAVES]
     best = [goal for goal in goals if not any(judge(goal, other) in LEAVES for other in goals)]
     return min(best or goals, key=lambda goal: judge(mine, goal) is Verdict.ASIDE, default=None)

@@ -1,5 +1,9 @@
-"""HTTP requests in a backlog. The log withholds some of them (:mod:`ftweb.flyweb.recorded`), and
-only the bridge that answered has those (:mod:`ftweb.bridge.http.journal`)."""
+"""Completes the HTTP requests in a backlog whose content was left out of the log.
+
+The log *withholds* HTTP requests that carry credentials or that changed nothing
+(:mod:`ftweb.flyweb.recorded`). Their entries are *blank*: the request is None. Only the bridge that
+answered such a request has its content, in its HTTP journal (:mod:`ftweb.bridge.http.journal`).
+"""
 
 from __future__ import annotations
 
@@ -13,25 +17,35 @@ from ftweb.app.host.provenance import HTTP_CONTINUED
 from ftweb.app.machine.lineage import Replayable
 
 type Journal = Mapping[tuple[str, int, int], dict[str, Any]]
-"""Requests by client id, session and serial. Of some it has only the method and the path."""
+"""The HTTP journal: requests by client id, session and serial. Of some it has only the method and
+the path."""
 
 PIECES: Final = "pieces"
-"""The member of a request in the journal that lists the pieces of its writes."""
+"""The key under which a request in the journal lists the pieces of the bytes that it wrote."""
 
 
 def is_withheld(item: Replayable) -> bool:
-    """ftweb 1.1 did not note whether a request had an effect, so any of its requests may have."""
+    """Whether this is a blank request that had an effect, and so needs the journal for its replay.
+
+    ftweb 1.1 did not record whether a request had an effect, so any of its requests may have.
+    """
     had_effect = item.error is None and (item.withheld or not item.at)
     return _is_blank(item) and had_effect and item.reply != HTTP_CONTINUED
 
 
 def is_needless(item: Replayable) -> bool:
-    """Whether it had no effect, or one that the replay of an earlier request repeats."""
+    """Whether this is a blank request that needs no replay.
+
+    Either it had no effect, or the replay of an earlier request repeats that effect.
+    """
     return _is_blank(item) and not is_withheld(item)
 
 
 def completed(item: Replayable, journal: Journal) -> Replayable | None:
-    """The request as a host needs it. None if it is not here: a blank would use up its serial."""
+    """Return the request with its content from the journal, ready to be sent to a host.
+
+    Returns None if the journal lacks it. It must not be sent blank, which would use up its serial.
+    """
     if not _is_blank(item):
         return item
     request = journal.get((item.client_id, item.session, item.serial), {})
@@ -50,7 +64,11 @@ def list_pieces(item: Replayable, journal: Journal) -> list[str]:
 
 
 def without_credentials(item: Replayable, journal: Journal) -> Replayable:
-    """The request as it may be set aside. Query, body and response may hold credentials too."""
+    """Return the request in a form that is safe to set aside.
+
+    Of an HTTP request only the method and the path remain, since query, body and response may hold
+    credentials too.
+    """
     if _is_blank(item):
         request = journal.get((item.client_id, item.session, item.serial), {})
     elif _is_http(item) and isinstance(item.request, dict) and item.request.get("client"):
@@ -62,6 +80,7 @@ def without_credentials(item: Replayable, journal: Journal) -> Replayable:
 
 
 def name_of(request: Mapping[str, Any]) -> dict[str, Any]:
+    """Return only the method and the path of an HTTP request."""
     return {part: request[part] for part in ("method", "path") if part in request}
 
 

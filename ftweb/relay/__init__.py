@@ -9,6 +9,8 @@ In dependency order::
     news         the kinds of changes that a relay passes on
     bucket       rate limits
     connection   a client that has joined, and the registry of all clients
+    door         shuts out the clients that the presenter has excluded
+    notices      the interface for notices to presenters
     inflight     requests that a host is handling, and those that kill hosts
     stream       sends clients what the replica has applied
     identity     what a relay tells clients about itself and the host
@@ -21,6 +23,8 @@ In dependency order::
     requests     passes requests from clients to the host
     early        answers them before they are replicated, if the app wants that
     losses       tells nodes which others have just gone, the host among them
+    host_watch   pings a quiet host, and reports it if it is frozen
+    presence     tells the host who has come and gone
     directory    tells the leader which nodes can be reached
     trust        decides who may run a node
     proof_filter checks the proofs of requests, and stops forgeries

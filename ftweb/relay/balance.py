@@ -68,7 +68,7 @@ class Balance:
 def movers(
     registry: Registry, *, own: str, others: Mapping[str, int], members: Collection[str]
 ) -> list[Connection]:
-    """The clients to ask now. ``others`` has the client count of each other reachable bridge."""
+    """Choose the clients to ask now. ``others`` has each other reachable bridge's client count."""
     if not 0 < len(others) < LINKED_BRIDGES:
         return []
     mine = len(registry)

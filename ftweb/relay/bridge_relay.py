@@ -1,5 +1,7 @@
-"""What only a bridge's relay does: it checks proofs, links with other bridges, invites standbys,
-and runs the life of the epoch (:mod:`ftweb.rejoin.life`).
+"""Extends the relay with what only a bridge does.
+
+It checks proofs, links with other bridges, invites standbys, and runs the state machine that begins
+and joins epochs (:mod:`ftweb.rejoin.life`).
 
 - A leader that sends a forged request is disconnected and overruled
   (:mod:`ftweb.relay.proof_filter`).
@@ -55,7 +57,10 @@ and always with many bridges, it is done STATUS_PER_SECOND times a second. Losse
 
 
 class BridgeRelay(Relay, LinkListener):
-    """``on_news`` is called when the host, the door or the other bridges have changed."""
+    """A bridge's relay.
+
+    ``on_news`` is called when the host, the door or the other bridges have changed.
+    """
 
     def __init__(
         self,
@@ -218,8 +223,11 @@ class BridgeRelay(Relay, LinkListener):
             super()._pass_on(connection, frame, text)
 
     def _stop_forgery(self, connection: Connection, signed: frames.Raft) -> None:
-        """Refuse entries with a forged request. Their sender may only have inherited it, so it gets
-        no error: that would fail its page's own requests."""
+        """Refuse entries that contain a forged request.
+
+        Their sender may only have inherited it, so it gets no error: that would fail its page's own
+        requests.
+        """
         _log.warning("Node %a sent a request that was never made.", signed.sender[:8])
         if self._may_lead(signed.sender):
             self._to_own_node(signed)
@@ -313,7 +321,7 @@ class BridgeRelay(Relay, LinkListener):
     # --- for the life of the epoch ------------------------------------------------------------
 
     def others(self) -> list[frames.LinkState]:
-        """The latest reports of the other reachable bridges, nearest first."""
+        """Return the latest reports of the other reachable bridges, nearest first."""
         return self.links.routes.bridges
 
     def claims(self) -> list[Summary]:
@@ -364,12 +372,15 @@ class BridgeRelay(Relay, LinkListener):
         self._requests.replay(forward)
 
     def _recall_from_all(self) -> None:
-        """The replica may now know what to ask these nodes for."""
+        """Ask all nodes for missing requests, since the replica may now know what it lacks."""
         for connection in self._registry.nodes():
             self._recall_from(connection)
 
     def _recall_from(self, connection: Connection) -> None:
-        """What the present epoch lacks is known only once the bridge has left it too."""
+        """Ask a node for the requests that it has from an epoch that it has left.
+
+        What the present epoch lacks is known only once the bridge has left it too.
+        """
         logs = [left for left in connection.node.left if left.index] if connection.node else []
         if logs and logs[-1].epoch != self._replica.epoch:
             self.life.recovery.ask(connection, logs[-1])
@@ -446,8 +457,11 @@ class BridgeRelay(Relay, LinkListener):
                 _log.debug("A %s frame came over a link.", type(frame).__name__)
 
     def moved(self, node_id: str) -> None:
-        """After a partition the other bridge's claim may be the older one. So the socket is closed:
-        a page that is still here comes back, and announces its node again."""
+        """Close the socket of a node that another bridge claims.
+
+        After a partition that claim may be the older one. A page that is still here then comes
+        back, and announces its node again.
+        """
         connection = self._registry.with_node(node_id)
         super().moved(node_id)
         if connection is not None and connection.node is None:

@@ -1,4 +1,4 @@
-"""Token buckets: they limit a rate, but allow short bursts."""
+"""Provides token buckets, which limit a rate but allow short bursts."""
 
 from __future__ import annotations
 
@@ -47,8 +47,10 @@ class FrameRate:
         self._live: TokenBucket | None = None
 
     def admits_live(self, now: float) -> bool:
-        """Count a ``live`` frame instead. ftweb's own clients always pass, even with a whole window
-        at once after a stall."""
+        """Count a ``live`` frame, which has its own limit, and return whether it may pass.
+
+        ftweb's own clients always pass, even with a whole window at once after a stall.
+        """
         if self._live is None:
             burst = 2 * LIVE_WINDOW_BYTES / LIVE_OVERHEAD_BYTES
             self._live = TokenBucket(rate=2 * LIVE_PER_SECOND, burst=burst, now=now)
@@ -80,7 +82,7 @@ class TokenBuckets:
         """Every cost is multiplied by this."""
 
     def take(self, address: str, now: float, *, cost: int = 1) -> bool:
-        """The same as :meth:`TokenBucket.take`, for an address."""
+        """Take tokens from an address's bucket, as :meth:`TokenBucket.take` does."""
         bucket = self._buckets.pop(address, None)
         if bucket is None:
             bucket = TokenBucket(rate=self._rate, burst=self._burst, now=now)

@@ -1,4 +1,4 @@
-"""One client's socket once it has joined, and the registry of all of them.
+"""Represents the clients that have joined a relay: one connection each, and their registry.
 
 - A connection never waits. Data that cannot be written yet stays in the transport's buffer. Beyond
   SLOW_READER_BYTES the socket is closed, since the peer reads too slowly (1013). An empty buffer
@@ -99,7 +99,7 @@ class LocalNode:
 
 @dataclass(kw_only=True, slots=True, eq=False, weakref_slot=True)
 class Connection:
-    """A client that has joined."""
+    """A client that has joined, with its socket and perhaps its node."""
 
     wire: Wire
     client_id: str
@@ -227,7 +227,7 @@ class Registry:
         return True
 
     def release(self, address: str) -> None:
-        """A socket that was admitted has ended."""
+        """Stop counting an admitted socket, which has ended."""
         self._open[address] -= 1
         if not self._open[address]:
             del self._open[address]
@@ -307,7 +307,7 @@ class Registry:
         return True
 
     def remove_node(self, connection: Connection) -> None:
-        """The replica behind a connection has ended."""
+        """Unregister a connection's node, whose replica has ended."""
         self._release_node(connection)
         connection.node = None
 

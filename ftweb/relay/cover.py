@@ -1,4 +1,4 @@
-"""Who could take over now: from the hosting tab, and from this bridge's laptop.
+"""Works out whether the class could go on if the hosting tab or this bridge's laptop failed now.
 
 A hidden phone counts for neither, since it may stop at any moment.
 """
@@ -12,7 +12,7 @@ from ftweb.replica.interface import NodeStatus
 
 
 def awake_standbys(status: NodeStatus, reach: Reach) -> int:
-    """How many tabs could take over from the host at once."""
+    """Count the tabs that could take over from the host at once."""
     return len(reach.awake_tabs().keys() - {status.leader_id})
 
 

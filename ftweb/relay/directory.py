@@ -72,7 +72,7 @@ class NodeDirectory:
         return len(self._banned_until) < len(before)
 
     def wait(self) -> float:
-        """The seconds until the next directory may be sent."""
+        """Return the seconds until the next directory may be sent."""
         return self._sent_at + DIRECTORY_SECONDS - self._loop.time()
 
     def send(
@@ -120,7 +120,7 @@ class NodeDirectory:
         return sorted(pages, key=rank)[:count]
 
     def best(self, own: frames.NodeInfo, members: Collection[str]) -> list[frames.NodeInfo]:
-        """The local nodes to report to other bridges, the bridge's own first."""
+        """Choose the local nodes to report to other bridges, the bridge's own first."""
         tabs = self._tabs()
         tabs.sort(
             key=lambda info: (
@@ -135,7 +135,7 @@ class NodeDirectory:
         return [own, *tabs][: min(LINK_NODES, share)]
 
     def now(self) -> float:
-        """The clock of ``since``, in milliseconds."""
+        """Return the time in milliseconds, on the clock to which a node's ``since`` refers."""
         return SINCE_BASE + (self._loop.time() - self._started_at) * 1000
 
     def _tabs(self) -> list[frames.NodeInfo]:

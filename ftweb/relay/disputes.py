@@ -1,4 +1,4 @@
-"""Active replication: what the bridge does when replicas disagree (:mod:`ftweb.replica.checker`).
+"""Settles the disputes of active replication at a bridge (:mod:`ftweb.replica.checker`).
 
 Pages get only what the bridge's replica has applied, and that takes only entries that it has run
 itself. So its log is the truth, whatever the tabs say: one phone can pose as a majority of them.
@@ -77,7 +77,8 @@ class Disputes(Arbiter):
         self._plan(0.0, node_id, error)  # not in the middle of the replica's turn
 
     def objection(self, node_id: str) -> None:
-        """A tab has refused an entry, so it cannot continue in this epoch."""
+        """Handle the objection of a tab that has refused an entry, and so cannot stay in this
+        epoch."""
         if node_id in self._replica.node.configuration.members:
             self._plan(OBJECTION_SECONDS, node_id, DisputeError("it refuses the host's entries"))
 

@@ -1,4 +1,7 @@
-"""Keeps a relay's own copy of the door (:mod:`ftweb.app.machine.door`), and shuts out whom it must.
+"""Shuts out the clients that the presenter has excluded.
+
+The *door* says who may take part, and a presenter changes it with *orders* such as "lock"
+(:mod:`ftweb.app.machine.door`). A relay has its own copy of it.
 
 - The copy only gains orders. So it holds while the replica is empty or in another epoch, and
   whatever a host leaves out of a snapshot.
@@ -25,7 +28,7 @@ from ftweb.replica.replica import Replica
 
 
 class DoorWatch:
-    """Holds ``door``, the latest that this relay knows.
+    """Tracks the latest ``door`` that this relay knows of, and enforces it.
 
     Args:
         known: orders that another bridge has passed on.
@@ -107,7 +110,7 @@ class DoorWatch:
                 client.fail(client.out, REFUSALS[client.out])
 
     def describe(self, client: Connection, routes: Routes) -> frames.Door | None:
-        """What a client is told; None if no order was ever given."""
+        """Build the ``door`` frame for a client; None if no order was ever given."""
         door, devices = self.door, set[str]()
         if not door.latest:
             return None

@@ -94,7 +94,7 @@ class EarlyReplies:
             del self._open[key]
 
     def report(self) -> dict[str, float] | None:
-        """For ``/healthz``; None if nothing was answered early."""
+        """Return the figures for ``/healthz``; None if nothing was answered early."""
         if not self._answered:
             return None
         self.review()

@@ -1,4 +1,6 @@
-"""A bridge watches the host: on its own machine, and for tabs that rest (:mod:`ftweb.raft.rest`).
+"""Lets a bridge notice a frozen host sooner than the tabs' election timers would.
+
+It watches a host on its own machine, and any host while the group rests (:mod:`ftweb.raft.rest`).
 
 - A host on the bridge's machine that falls quiet is pinged. Its net worker answers without Python,
   even while a handler runs, and no Wi-Fi is in the way. So if no answer comes, its browser is
@@ -42,7 +44,10 @@ class _Pinged:
 
 
 class HostWatch:
-    """:meth:`check` is to be called every CHECK_SECONDS."""
+    """Pings quiet members, and finds those that do not answer.
+
+    :meth:`check` is to be called every CHECK_SECONDS.
+    """
 
     def __init__(self, *, replica: Replica, registry: Registry, reach: Reach) -> None:
         self._replica = replica

@@ -1,4 +1,4 @@
-"""What a relay tells clients about itself and the host."""
+"""Builds what a relay tells clients about itself, the host and the other bridges."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def welcome(
     may_host: bool = False,
     topics: frames.Topics | None = None,
 ) -> frames.Welcome:
-    """The answer to a client's hello. ``node_id`` is the relay's current node id."""
+    """Build the answer to a client's hello. ``node_id`` is the relay's current node id."""
     return frames.Welcome(
         version=frames.PROTOCOL_VERSION,
         client_id=connection.client_id,
@@ -127,7 +127,7 @@ def welcome(
 
 
 def participants(registry: Registry, others: Sequence[frames.LinkState]) -> int:
-    """Devices online, at this and all other bridges together, each counted once."""
+    """Count the devices that are online at this or any other bridge, each once."""
     if not others:
         return registry.participants
     devices = {device[:DEVICE_CHARS] for device in registry.devices}
@@ -140,7 +140,7 @@ def participants(registry: Registry, others: Sequence[frames.LinkState]) -> int:
 def bridges(
     info: RelayInfo, node_id: str, registry: Registry, others: Sequence[frames.LinkState]
 ) -> list[frames.BridgeAddress]:
-    """The reachable bridges to list for clients, this one first.
+    """Choose the reachable bridges to list for clients, this one first.
 
     If there are more than LINKED_BRIDGES, it lists those whose ids follow its own in a ring. So
     every bridge is the fallback for the same number of others.

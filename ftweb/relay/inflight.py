@@ -81,7 +81,7 @@ class InFlight:
         return list(self._tracked)
 
     def pending(self, client_id: str) -> int:
-        """How many requests of a client are unanswered."""
+        """Count a client's unanswered requests."""
         return len(self._by_client.get(client_id, ()))
 
     def knows(self, key: Key) -> bool:
@@ -89,12 +89,12 @@ class InFlight:
         return key in self._tracked
 
     def refusal(self, key: Key) -> Failure | None:
-        """What hosts are told to answer, if the request is poisonous."""
+        """Return the error that hosts must answer with, if the request is poisonous."""
         tracked = self._tracked.get(key)
         return None if tracked is None else tracked.refusal
 
     def forward(self, key: Key, host: str, frame: Forward) -> Forward | None:
-        """A client sent, or repeated, a request while ``host`` leads.
+        """Record that a client has sent, or repeated, a request while ``host`` leads.
 
         Returns:
             What to send to the host; None for a suspect that has to wait.
@@ -119,7 +119,7 @@ class InFlight:
         return frame
 
     def replied(self, key: Key) -> Forward | None:
-        """The reply was applied: the request is over.
+        """Forget a request whose reply was applied.
 
         Returns:
             A suspect whose turn it is now, to be sent to its host.
@@ -148,7 +148,7 @@ class InFlight:
                 self._forget(key)
 
     def stuck(self, key: Key, host: str) -> None:
-        """The watchdog of ``host`` had to end the worker that ran this request."""
+        """Poison a request, because the watchdog of ``host`` had to end the worker that ran it."""
         tracked = self._tracked.get(key)
         if tracked is not None and tracked.host == host:
             self.poison(key, POISONOUS)
@@ -162,7 +162,7 @@ class InFlight:
             self._suspects.pop(key, None)
 
     def died(self, host: str) -> None:
-        """A node's socket ended unexpectedly."""
+        """Count a death against the requests at a node whose socket ended unexpectedly."""
         suspects = []
         for key, tracked in self._tracked.items():
             if tracked.host == host:

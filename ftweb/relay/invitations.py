@@ -86,7 +86,7 @@ class Invitations:
         self._reviewed_at = -math.inf
 
     def volunteer(self, connection: Connection, frame: frames.Volunteer) -> None:
-        """A page offers to stand by, or updates its offer."""
+        """Record that a page offers to stand by, or update its offer."""
         if frame.invited:
             self._waiting.pop(connection, None)
             self._invited.setdefault(connection, self._loop.time())
@@ -97,7 +97,7 @@ class Invitations:
             self.changed()
 
     def leave(self, connection: Connection) -> None:
-        """A connection has ended."""
+        """Forget a connection that has ended."""
         self._waiting.pop(connection, None)
         if self._invited.pop(connection, None) is not None:
             if self._waiting and connection.nodes_up:
@@ -105,7 +105,7 @@ class Invitations:
             self.changed()
 
     def changed(self) -> None:
-        """A place may be free."""
+        """Schedule a review of the invitations, since a place may be free."""
         self._review_at(self._reviewed_at + SOONEST_SECONDS)
 
     def close(self) -> None:
@@ -147,7 +147,7 @@ class Invitations:
         return len({info.device_id for info in self._reach.elsewhere() if info.kind == "tab"})
 
     def _next(self, now: float) -> list[Connection]:
-        """The pages to invite next; none if the places are taken."""
+        """Choose the pages to invite next; none if the places are taken."""
         devices: dict[str, _Readiness] = {}
         addresses: Counter[str] = Counter()
         for page in {*self._invited, *self._registry.nodes()}:
@@ -192,7 +192,7 @@ class Invitations:
 
 
 def _device(page: Connection) -> str:
-    """All browsers of the bridge's laptop are one device."""
+    """Identify a page's device. All browsers of the bridge's laptop count as one."""
     return "here" if page.local else page.device_id
 
 

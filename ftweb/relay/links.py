@@ -1,4 +1,4 @@
-"""Links to other bridges: their frames, and when a link is given up.
+"""Manages a bridge's links to other bridges: sends frames over them, and notices their loss.
 
 A link begins when both bridges have proved themselves, over any :class:`~ftweb.relay.wire.Wire`. It
 carries four kinds of frames: ``link_state``, ``routed``, ``ping`` and ``pong``.
@@ -122,22 +122,22 @@ class LinkListener(Protocol):
     """Receives the events of all links (:mod:`ftweb.relay.bridge_relay`)."""
 
     def describe(self) -> frames.LinkState:
-        """This bridge's current report. :class:`Links` fills in ``seq`` and ``neighbours``."""
+        """Build this bridge's report. :class:`Links` fills in ``seq`` and ``neighbours``."""
 
     def clock(self) -> float:
-        """The clock to which ``since`` refers, in milliseconds."""
+        """Return the time in milliseconds, on the clock to which ``since`` refers."""
 
     def arrived(self, to: str, frame: frames.Frame, text: str) -> None:
-        """A routed frame for this bridge, or for a node behind it, has come."""
+        """Handle a routed frame for this bridge, or for a node behind it."""
 
     def lost(self, nodes: Mapping[str, bool]) -> None:
-        """Remote nodes are gone. Each value says whether the node died."""
+        """Handle the loss of remote nodes. Each value says whether the node died."""
 
     def moved(self, node_id: str) -> None:
-        """A node has appeared at another bridge, so any socket that it has here is stale."""
+        """Handle a node's move to another bridge. Any socket that it has here is stale."""
 
     def changed(self) -> None:
-        """Something about the other bridges has changed."""
+        """Handle a change in what is known about the other bridges."""
 
 
 class Links:
@@ -204,7 +204,7 @@ class Links:
         return link
 
     def down(self, link: Link) -> None:
-        """A link's wire has ended."""
+        """Remove a link whose wire has ended."""
         if self._links.get(link.peer.bridge) is link:
             if len(self._links) == LINKED_BRIDGES:
                 self._doubt(self._links)  # idle links stop taking turns, and were silent for long
@@ -296,7 +296,7 @@ class Links:
     # --- in ---------------------------------------------------------------------------------
 
     def received(self, link: Link, frame: frames.Frame, text: str) -> None:
-        """A frame has come over a link.
+        """Handle a frame that has come over a link.
 
         Raises:
             FrameError: links do not carry this kind of frame.
@@ -368,7 +368,7 @@ class Links:
         self._listener.changed()
 
     def left(self, node_id: str) -> None:
-        """A remote node has announced that it is leaving, so it will not count as dead."""
+        """Record that a remote node has said that it is leaving, so it will not count as dead."""
         self._left[node_id] = None
         if len(self._left) > _DEPARTURES_KEPT:
             self._left.popitem(last=False)
@@ -380,7 +380,7 @@ class Links:
         self._tell_after(0.0 if at_once else 1 / LINK_STATES_PER_SECOND)
 
     def tell_head_count(self) -> None:
-        """A client has come or gone."""
+        """Report to the other bridges that a client has come or gone."""
         self._tell_after((self.routes.size if self.many else 1) / LINK_STATES_PER_SECOND)
 
     def _tell_after(self, pause: float) -> None:

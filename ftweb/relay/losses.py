@@ -55,7 +55,7 @@ class Losses:
             reminder.cancel()
 
     def tell(self, node_id: str) -> None:
-        """A node has just gone: tell the members."""
+        """Tell the members that a node has just gone."""
         lost = frames.Lost(node_id=node_id)
         self._lost.pop(node_id, None)
         self._lost[node_id] = self._loop.time()
@@ -69,7 +69,7 @@ class Losses:
         self._replica.receive(lost)
 
     def came(self, connection: Connection) -> None:
-        """A node runs behind this connection now: tell it what it missed."""
+        """Tell a node that has just arrived at this connection of the losses that it missed."""
         now = self._loop.time()
         self._lost = {one: at for one, at in self._lost.items() if now - at < LOST_KEPT_SECONDS}
         if not self._lost:

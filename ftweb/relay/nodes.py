@@ -1,4 +1,4 @@
-"""The nodes at this relay's sockets: their arrival, changes, loss and replacement.
+"""Tracks the nodes at this relay's sockets: their arrival, changes, loss and replacement.
 
 - A node is announced once per socket. If another node appears at the same socket, the first has
   died.
@@ -89,7 +89,7 @@ class Nodes:
         return news
 
     def report(self, connection: Connection, frame: frames.NodeUp | frames.NodeUpdate) -> None:
-        """A client says that a node runs behind it, or that its node has changed.
+        """Handle a client's report that a node runs behind it, or that its node has changed.
 
         Raises:
             FrameError: the id is malformed, taken or unknown, or this socket has announced too many
@@ -148,8 +148,10 @@ class Nodes:
         node.epoch, node.left = frame.epoch, frame.left
 
     def down(self, connection: Connection, frame: frames.NodeDown) -> bool:
-        """A client reports that its node has ended, or an earlier node of its tab. Returns whether
-        that node was here until now."""
+        """Handle a client's report that its node has ended, or an earlier node of its tab.
+
+        Returns whether that node was here until now.
+        """
         holder = self._registry.with_node(frame.node_id)
         if holder is not connection:
             if self._routes.is_of_another(frame.node_id, connection.client_id):

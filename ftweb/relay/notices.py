@@ -17,6 +17,8 @@ NOTICES: Final = 16
 
 @dataclass(slots=True)
 class Board:
+    """The notices that a relay shows to presenters and shares with other bridges."""
+
     own: list[frames.Notice] = field(default_factory=list)
     """What the other bridges are told."""
     shown: list[frames.Notice] = field(default_factory=list)

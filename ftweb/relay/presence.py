@@ -44,7 +44,7 @@ _RELAY: Final = frames.Source(client_id="relay", device_id="relay")
 
 
 class PresenceWatch:
-    """Does nothing while the table says that the app has no presence.
+    """Reports arrivals and absences to the host. It is idle unless the app uses presence.
 
     Attributes:
         sees_all: whether a device that is missing here is missing everywhere.
@@ -77,7 +77,7 @@ class PresenceWatch:
         self._alarm.cancel()
 
     def restored(self) -> None:
-        """The table was replaced as a whole."""
+        """Start over with a presence table that was replaced as a whole."""
         replica, machine = self._replica, self._replica.machine
         if self._starting and replica.node.last_index <= machine.applied_index:
             idle = (replica.clock.wall() - machine.clock - machine.agenda.leave_after) / 1000
@@ -86,12 +86,12 @@ class PresenceWatch:
         self.review_soon()
 
     def review_soon(self) -> None:
-        """A client or the table may have changed."""
+        """Schedule a review, since a client or the table may have changed."""
         if self._replica.machine.agenda.leave_after:
             self._alarm.set_by(self._loop.time() + SOON_SECONDS)
 
     def keep_running(self) -> None:
-        """The app may have just asked for presence."""
+        """Schedule a review unless one is due, since the app may have just asked for presence."""
         if not self._alarm.is_set:
             self.review_soon()
 
@@ -132,7 +132,10 @@ class PresenceWatch:
         return here
 
     def _elsewhere(self) -> Callable[[str], bool]:
-        """Whether a device may be at another bridge. A full list says nothing beyond its end."""
+        """Return a test of whether a device may be at another bridge.
+
+        A bridge's list of devices is cut off when it is full, and says nothing beyond its end.
+        """
         lists = [state.devices for state in self._reach.routes.partners]
         named = {device for devices in lists for device in devices}
         end = min((devices[-1] for devices in lists if len(devices) == LINK_DEVICES), default=None)

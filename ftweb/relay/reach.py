@@ -42,7 +42,7 @@ class Reach:
         return receiver is not None
 
     def host(self) -> str | None:
-        """The node that hosts: the leader, if it is a tab that can be reached."""
+        """Return the node that hosts: the leader, if it is a tab that can be reached."""
         leader = self._replica.status.leader_id
         if self._registry.with_node(leader) is not None:
             return leader
@@ -50,8 +50,12 @@ class Reach:
         return leader if remote is not None and remote.info.kind == "tab" else None
 
     def way_to_host(self) -> tuple[str, int, bool] | None:
-        """The host's bridge (empty for this one), its count of socket changes, and whether the link
-        is direct. When any of these changes, frames in transit may have been lost."""
+        """Describe the path to the host. When it changes, frames in transit may have been lost.
+
+        Returns:
+            The host's bridge (empty for this one), its count of socket changes, and whether the
+                link is direct.
+        """
         host = self.host()
         connection, remote = self._registry.with_node(host), self._remote(host)
         if connection is not None and connection.node is not None:
@@ -61,7 +65,7 @@ class Reach:
         return remote.bridge, remote.info.sockets, self._links.linked(remote.bridge)
 
     def host_elsewhere(self) -> str | None:
-        """The origin of the host's bridge; None if that is this bridge, or unknown."""
+        """Return the origin of the host's bridge; None if that is this bridge, or unknown."""
         host = self.host()
         if host is None or self._registry.with_node(host) is not None:
             return None
@@ -73,17 +77,17 @@ class Reach:
         return urls[0] if urls else None
 
     def standbys(self) -> int:
-        """How many tabs could take over from the host."""
+        """Count the tabs that could take over from the host."""
         tabs = {page.node.node_id for page in self._registry.nodes() if page.node is not None}
         tabs.update(info.node_id for info in self.elsewhere() if info.kind == "tab")
         return len(tabs - {self._replica.status.leader_id})
 
     def elsewhere(self) -> Sequence[frames.NodeInfo]:
-        """The nodes at other bridges."""
+        """Return the nodes at other bridges."""
         return self.routes.known_in(self._replica.epoch)
 
     def awake_tabs(self) -> dict[str, str]:
-        """The tabs that are in view or on a bridge's laptop, with their devices."""
+        """Return the tabs that are in view or on a bridge's laptop, with their devices."""
         there = (info for info in self.elsewhere() if info.kind == "tab")
         tabs = {info.node_id: info.device_id for info in there if info.visible or info.local}
         for page in self._registry.nodes():
@@ -93,7 +97,7 @@ class Reach:
         return tabs
 
     def awake_devices(self) -> int:
-        """How many devices have a tab that is fit to be a voter."""
+        """Count the devices that have a tab that is fit to be a voter."""
         return len(set(self.awake_tabs().values()))
 
     def _remote(self, node_id: str | None) -> Remote | None:
@@ -106,7 +110,7 @@ class Reach:
         return not self._replica.status.failed and self.spare() >= 0
 
     def spare(self) -> int:
-        """How many voters can fail at once without losing the quorum; negative if it is lost."""
+        """Count the voters that can fail without losing the quorum; negative if it is lost."""
         voters = self._replica.status.voters
         return sum(map(self._is_here, voters)) - (len(voters) // 2 + 1)
 
@@ -170,7 +174,7 @@ class Reach:
         return 2 * len(silent.intersection(voters)) >= len(voters) > 0
 
     def answering(self) -> list[str]:
-        """The voters that were heard a moment ago."""
+        """Return the voters that were heard a moment ago."""
         voters, quiet = self._replica.status.voters, self.silence.quiet
         return [voter for voter in voters if self._is_connected(voter) and voter not in quiet]
 

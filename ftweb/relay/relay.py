@@ -166,7 +166,7 @@ class Relay(Listener):
         )
 
     def leave(self, connection: Connection) -> None:
-        """A client's connection has ended."""
+        """Remove a client whose connection has ended."""
         self._live.leave(connection)
         if not self._registry.remove(connection):
             return  # another one has taken its place
@@ -180,7 +180,7 @@ class Relay(Listener):
         self.announce(News.CLIENTS | News.STATUS)
 
     def received(self, connection: Connection, frame: frames.Frame, text: str) -> None:
-        """A client that has joined sent a frame.
+        """Handle a frame from a client that has joined.
 
         Raises:
             FrameError: it may not send that.
@@ -240,7 +240,7 @@ class Relay(Listener):
             self.announce(News.DOOR)
 
     def moved(self, node_id: str) -> None:
-        """A node has appeared at another relay, so any socket that it has here is stale."""
+        """Drop a node that has appeared at another relay, since its socket here is stale."""
         self._nodes.moved(node_id)
         self.announce()
 
@@ -269,7 +269,7 @@ class Relay(Listener):
         self._replica.receive(frame)
 
     def _may_lead(self, node_id: str) -> bool:
-        """A stopped replica's membership is out of date, so it lets any node lead."""
+        """Whether a node may lead. Any may if the replica has stopped, and so is out of date."""
         replica = self._replica
         return replica.status.failed or replica.node.membership.may_lead(NodeId(node_id))
 
@@ -305,7 +305,10 @@ class Relay(Listener):
             self._welcome_again()
 
     def _pass_on_departures(self) -> None:
-        """A longer log names other voters, whose reports may have come before they were wanted."""
+        """Send the directory if the epoch needs reports of departures that this relay has.
+
+        A longer log names other voters, whose reports may have come before they were needed.
+        """
         if self.departures.wanted(self.reach.routes.bridges):
             self.announce(News.NODES)
 

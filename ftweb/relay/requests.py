@@ -9,7 +9,7 @@
 4. :mod:`ftweb.relay.inflight` finds requests that kill hosts. This includes replayed ones, since a
    request may hang on another epoch's state.
 5. An invalid payload (:mod:`ftweb.app.state.payload`) is refused here. A host could neither run it
-nor log it.
+   nor log it.
 6. A client without a session gets one only if its address may open another
    (:mod:`ftweb.relay.connection`). It is counted once, however often it asks or comes back. If it
    may not, it is told so, and stays connected.
@@ -42,7 +42,7 @@ class HeldRequests:
         self._chars = 0
 
     def add(self, connection: Connection, request: frames.Request, text: str) -> None:
-        """Keep a request. Over the limit, drop it: its client repeats it."""
+        """Queue a request. Over the limit, drop it: its client repeats it."""
         held = self._held.setdefault(connection.client_id, {})
         before = held.get(request.serial)
         chars = self._chars + len(text) - (0 if before is None else len(before[2]))
@@ -68,7 +68,7 @@ class Requests:
         self.inflight = InFlight()
 
     def open_session(self, connection: Connection) -> None:
-        """A client asks for a session."""
+        """Handle a client's request for a session."""
         opened = self._replica.machine.session_of(connection.client_id)
         if opened is not None:
             self._stream.session(opened.client_id, opened.session)
@@ -107,7 +107,7 @@ class Requests:
         return True
 
     def forward(self, connection: Connection, request: frames.Request) -> None:
-        """A client sends, or repeats, a request."""
+        """Pass on a request that a client has sent or repeated, unless its reply is known."""
         key: Key = (connection.client_id, request.session, request.serial)
         replied = self._replica.machine.reply_for(*key)
         if replied is not None:
@@ -153,14 +153,14 @@ class Requests:
             self._send(host, released)
 
     def answered(self, replied: Replied) -> None:
-        """A reply was applied."""
+        """Stop tracking a request whose reply was applied."""
         released = self.inflight.replied((replied.client_id, replied.session, replied.serial))
         host = self._reach.host()
         if released is not None and host is not None:
             self._send(host, released)
 
     def answered_in_snapshot(self) -> list[Replied]:
-        """The replies that came in a snapshot. Their clients would take seconds to retry."""
+        """Return the replies that came in a snapshot. Their clients would take seconds to retry."""
         replies = (self._replica.machine.reply_for(*key) for key in self.inflight.unanswered)
         return [replied for replied in replies if replied is not None]
 

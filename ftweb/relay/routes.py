@@ -48,7 +48,7 @@ class _Known:
 
 
 class Routes:
-    """What the bridge with the id ``bridge`` knows about the others."""
+    """The paths from the bridge with the id ``bridge`` to the others, and their reports."""
 
     def __init__(self, bridge: str) -> None:
         self._bridge = bridge
@@ -91,12 +91,12 @@ class Routes:
         return True
 
     def links(self, direct: Mapping[str, float]) -> None:
-        """The direct links that are up: bridge → round trip."""
+        """Set the direct links that are up, as a round trip for each bridge."""
         self._direct = dict(direct)
         self._reroute()
 
     def claimed_here(self, node_id: str) -> None:
-        """A node is behind our own bridge from now on."""
+        """Record that a node is behind this bridge from now on."""
         self.released_here(node_id)
         self._claims.setdefault(node_id, []).append(self._bridge)
         self._recompute()
@@ -113,7 +113,7 @@ class Routes:
     # --- out --------------------------------------------------------------------------------
 
     def next_hop(self, to: str) -> str | None:
-        """The neighbour on the path to a node or a bridge; None if there is no path."""
+        """Return the neighbour on the path to a node or a bridge; None if there is no path."""
         remote = self._nodes.get(to)
         return self._next.get(to if remote is None else remote.bridge)
 
@@ -166,7 +166,7 @@ class Routes:
 
     @property
     def partners(self) -> list[frames.LinkState]:
-        """Those of them that serve the same class."""
+        """The reports in :attr:`bridges` of those that serve the same class."""
         return [state for state in self.bridges if state.bridge not in self.apart]
 
     @property
@@ -260,5 +260,5 @@ class Routes:
 
 
 def _order(state: frames.LinkState) -> tuple[int, int, bool]:
-    """Of two copies of one report, the one that still has its history counts."""
+    """Return a sort key for reports. Of two copies, the one that still has its history wins."""
     return state.start, state.seq, state.history is not None

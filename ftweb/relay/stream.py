@@ -212,7 +212,7 @@ class Stream:
     # --- from the replica -------------------------------------------------------------------
 
     def restored(self, epoch: int, machine: Machine) -> None:
-        """The replica's state was replaced as a whole."""
+        """Start over with a replica whose state was replaced as a whole."""
         forks = machine.lineage.forks[-1:]
         continues = any(fork.epoch == self._epoch and fork.index >= self._head for fork in forks)
         if epoch != self._epoch and not continues:
@@ -318,7 +318,7 @@ class Stream:
         return 0 < hello.epoch < message.epoch
 
     def set_visible(self, connection: Connection, visible: bool) -> None:
-        """A page has been hidden or shown."""
+        """Record that a page has been hidden or shown."""
         was_hidden = connection.hidden
         connection.hidden = not (visible or connection.presenter or connection.local)
         if was_hidden and visible:
@@ -587,17 +587,17 @@ class Stream:
 
 
 def _size(prepared: Prepared) -> int:
-    """In bytes, as wires count them."""
+    """Return a frame's size in bytes, as wires count them."""
     return len(prepared.text.encode())
 
 
 def _route(status: frames.Status) -> tuple[int, int, str | None]:
-    """Clients repeat their requests when this changes."""
+    """Return the part of a status whose change makes clients repeat their requests."""
     return status.epoch, status.term, status.host
 
 
 def _pause(told: frames.Status, status: frames.Status) -> float:
-    """The seconds between non-urgent statuses. Many bridges make a status long."""
+    """Return the seconds between non-urgent statuses. Many bridges make a status long."""
     if (status.successors, status.presenters) != (told.successors, told.presenters) or (
         status.awake > 0,
         status.covered,

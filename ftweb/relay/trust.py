@@ -24,7 +24,10 @@ from ftweb.replica.replica import Replica
 
 
 class Trust:
-    """``helpers`` lists the devices that may run a node at the start; None lets any."""
+    """Tracks which devices may run a node.
+
+    ``helpers`` lists the devices that may run a node at the start; None lets any.
+    """
 
     def __init__(self, helpers: Sequence[Helper] | None, replica: Replica) -> None:
         self._helpers = helpers

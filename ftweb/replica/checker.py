@@ -1,4 +1,6 @@
-"""Active replication: a replica runs each request itself before it accepts the entry.
+"""Checks a leader's results by running each request again before its entry is accepted.
+
+This is *active replication*, which an app can turn on.
 
 - The check (:mod:`ftweb.app.host.rerun`) comes before the entry is in the log. So it does not
   matter what the leader calls committed, or whom it calls voters.
@@ -44,7 +46,7 @@ class DisputeError(FrameError):
 
 
 class Arbiter(Protocol):
-    """A :class:`ftweb.relay.disputes.Disputes`."""
+    """Settles a bridge's disputes with a leader. See :class:`ftweb.relay.disputes.Disputes`."""
 
     def ordered(self, command: commands.Request | commands.Run) -> bool:
         """Whether the host was told to end this request or run with this error."""
@@ -75,7 +77,7 @@ class Checker:
         self._refused.clear()
 
     def dispute(self, sender: str, error: DisputeError) -> bool:
-        """Take note of a disagreement. True in a tab, which must object and stop following."""
+        """Record a disagreement. Return True in a tab, which must object and stop following."""
         if self.arbiter is not None:
             self.arbiter.dispute(sender, error)
             return False
@@ -84,12 +86,12 @@ class Checker:
         return True
 
     def ignores(self, frame: frames.Raft) -> bool:
-        """Whether to keep a frame from the core. A refused node may still follow and vote."""
+        """Whether to hide a frame from the core. A refused node may still follow and vote."""
         refused = frame.sender in self._refused and not frame.kind.endswith("_response")
         return refused or frame.kind == OBJECTION
 
     def check_snapshot(self) -> None:
-        """A snapshot cannot be checked. Tabs need one to join; a bridge never takes any.
+        """Refuse a snapshot at a bridge, since it cannot be checked. Tabs need one to join.
 
         Raises:
             DisputeError: at a bridge.
@@ -134,7 +136,7 @@ class Checker:
 
 
 def objection(refused: frames.Raft, own: str) -> frames.Raft:
-    """The answer to a frame from a node whose entries were refused."""
+    """Build the answer to a frame from a node whose entries were refused."""
     body = msgspec.Raw(b"{}")
     return frames.Raft(
         epoch=refused.epoch, sender=own, to=refused.sender, kind=OBJECTION, body=body

@@ -1,4 +1,7 @@
-"""What a replica is given by its owner, and what it tells that owner."""
+"""Defines what a replica needs from its owner, and what it reports to that owner.
+
+The owner is a bridge, a tab's node or the simulator.
+"""
 
 from __future__ import annotations
 
@@ -51,21 +54,21 @@ class Listener(Protocol):
         """Release the effects of an applied entry. Called exactly once per index."""
 
     def restored(self) -> None:
-        """The state machine was replaced as a whole, by a snapshot or a new epoch."""
+        """Take note that a snapshot or a new epoch has replaced the whole state machine."""
 
     def status(self, status: NodeStatus) -> None:
-        """The node's view changed."""
+        """Take note of a change in the node's view of itself and its group."""
 
     def refused(self, sender: str, error: FrameError) -> None:
-        """A node sent something that no honest node would. A relay should disconnect it."""
+        """Report a node that sent what no honest node would. A relay should disconnect it."""
         _log.warning("Refused a message of node %s: %s", sender, error)
 
     def handler_begins(self, forward: frames.Forward) -> None:
-        """A handler is about to run. A watchdog must end it if it does not return."""
+        """Start a watchdog for a handler that is about to run, in case it does not return."""
         return
 
     def handler_ended(self) -> None:
-        """The handler has returned."""
+        """Stop the watchdog, since the handler has returned."""
         return
 
 
@@ -77,11 +80,11 @@ class Wakeups:
         self.requests = asyncio.Event()
 
     def need_turn(self) -> None:
-        """Consensus has work."""
+        """Ask for a turn, since consensus has work."""
         self.turn.set()
 
     def need_serving(self) -> None:
-        """There may be a request to run."""
+        """Ask for the runner to be called, since there may be a request to run."""
         self.requests.set()
 
 

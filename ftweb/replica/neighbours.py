@@ -28,7 +28,7 @@ class Neighbours:
         self.guests: frozenset[str] = frozenset()
         """The nodes that only the relay in this tab lists."""
         self.laptops_time = 0
-        """From the last directory; 0 once the host has compared it."""
+        """The laptop's time in the last directory; 0 once the host has compared it with its own."""
         self._proposed: tuple[int, int, commands.Bridges] | None = None
 
     def directory(self, frame: frames.Directory, *, epoch: int) -> None:
@@ -49,13 +49,13 @@ class Neighbours:
         self._bridges = {}
 
     def peers(self, lineage: Lineage) -> list[PeerInfo]:
-        """The nodes that may become members."""
+        """Return the nodes that may become members."""
         known = lineage.bridges
         nodes = [info for info in self._nodes if not info.bridge or info.bridge in known]
         return [_peer(info, guest=info.node_id in self.guests) for info in nodes]
 
     def changes(self, lineage: Lineage, *, epoch: int, term: int) -> commands.Bridges | None:
-        """The command that the leader has yet to propose, if any, without its time."""
+        """Return the command that the leader has yet to propose, if any, without its time."""
         here = self._bridges
         if not here:
             return None

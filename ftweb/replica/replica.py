@@ -46,15 +46,16 @@ COMPACT_ENTRIES = 1_000
 of a class of 500 (100 kB) takes about a millisecond."""
 
 COMPACT_BYTES = 4 * 1024 * 1024
-"""A snapshot holds the app's whole disk, so each so many bytes of it make snapshots rarer. Large
-writes bring one forward, once they exceed this and the disk."""
+"""A snapshot holds the app's whole disk, so the interval grows by COMPACT_ENTRIES for every this
+many bytes of disk. A snapshot comes early once the writes since the last one exceed the disk's size
+by this much."""
 
 BUSY_MS = 5_000
 """A replica that takes snapshots at shorter intervals is busy."""
 
 
 class Replica:
-    """Its listener hears nothing before the first turn.
+    """One member's copy of the log and the state. It calls no listener before its first turn.
 
     Args:
         node_id: minted for this replica, never used before.
@@ -139,7 +140,7 @@ class Replica:
             self.wakeups.need_turn()
 
     def overhear(self, frame: frames.Raft) -> None:
-        """Look at a frame of this epoch that another node is being sent."""
+        """Count an acknowledgement, of this epoch, that is on its way to another node."""
         awaited = self.counts_answers and self.node.commit_index < self.node.last_index
         if awaited and frame.kind == "append_entries_response":
             answer = codec.decode_message(frame)
@@ -223,8 +224,8 @@ class Replica:
     def restart(self, node_id: NodeId) -> None:
         """Begin again after :meth:`end`, as a new node.
 
-        One that has only passed through its epoch still answers for the log before. It may have the
-        only copy, and no bridge has had the time to ask for it.
+        A node that got no entry in its last epoch still retains the log of the epoch before. It may
+        have the only copy, and no bridge has had the time to ask for it.
         """
         self._failed = False
         if self.node.last_index or not any(left.index for left in self.retained.positions):
@@ -237,13 +238,13 @@ class Replica:
         self.runner.stop()
 
     def compacted_requests(self, after: int) -> list[Replayable]:
-        """The requests after an index that are in the snapshot, and so not in the saved log."""
+        """Return the requests after an index that are in the snapshot, but not the saved log."""
         log = self.node.entries_after(0)
         after = max(after, self._archivist_had)
         return self.retained.requests(log, after=after, upto=self._compacted)
 
     def overdue(self) -> int:
-        """:meth:`ftweb.app.machine.lineage.Lineage.overdue`, by this machine's clock."""
+        """Call :meth:`ftweb.app.machine.lineage.Lineage.overdue` with this device's time."""
         return self.machine.lineage.overdue(self.clock.wall())
 
     def forget_log(self) -> None:
@@ -380,7 +381,7 @@ class Replica:
         self.retained.leave(self.position(), self.node, self.machine.lineage, retain=retain)
 
     def position(self) -> frames.FinalPosition:
-        """Where this node would leave its epoch now."""
+        """Return where this node's log would end if it left its epoch now."""
         node = self.node
         return frames.FinalPosition(
             node=self.node_id,
@@ -391,6 +392,7 @@ class Replica:
         )
 
     def _drain(self) -> None:
+        """Carry out all that the core has ready: save, then send, then apply."""
         while (ready := self.node.ready()) is not None:
             state, snapshot, entries = ready.hard_state, ready.snapshot, ready.entries
             if state is not None or snapshot is not None or entries:
@@ -413,7 +415,7 @@ class Replica:
         self._consider_compacting()
 
     def _counted(self, message: Message) -> Message:
-        """Count this node's own acknowledgement, and add to it what has come of that."""
+        """Count this node's own acknowledgement, and add the resulting commit index to it."""
         if not self.counts_answers or type(message) is not AppendEntriesResponse:
             return message
         self.node.tally.count(message)

@@ -85,7 +85,7 @@ class RetainedLog:
             encoded.clear()
 
     def left(self, epoch: int, entries: Sequence[Entry], own: Branch = NO_BRANCH) -> None:
-        """Retain the log of the epoch just left, and start over for the next one."""
+        """Start over for the next epoch. Retain the log of ``epoch``, unless that is 0."""
         before = self._entries()
         self._compressed.clear()
         self._encoded.clear()
@@ -98,8 +98,10 @@ class RetainedLog:
         return [entry for text in texts for entry in msgspec.json.decode(text, type=list[Entry])]
 
     def requests(self, log: Sequence[Entry], *, after: int, upto: int) -> list[Replayable]:
-        """The requests between two indexes, from the retained entries and the present ``log``. If
-        they would fill more than half a journal, only the latest."""
+        """Return the requests between two indexes, from the retained entries and ``log``.
+
+        If they would fill more than half a journal, only the latest are returned.
+        """
         between = [entry for entry in (*self._entries(), *log) if after < entry.index <= upto]
         items = list(requests_in(between))[-(JOURNAL_REQUESTS // 2) :]
         weights = accumulate(item.weight for item in reversed(items))
@@ -107,7 +109,7 @@ class RetainedLog:
         return items[len(items) - fitting :]
 
     def hand_in_past(self) -> Iterator[frames.Recalled]:
-        """:func:`hand_in` for the last epoch in which the node had a log."""
+        """Yield the frames of :func:`hand_in` for the last epoch in which the node had a log."""
         epoch, _, own = self._past
         for position in self.positions:
             if position.epoch == epoch:
@@ -171,7 +173,10 @@ def _is_whole(entries: Sequence[Entry], asked: frames.Recall) -> bool:
 
 
 def requests_in(entries: Iterable[Entry]) -> Iterator[Replayable]:
-    """Without those that settled when a bridge archived a value. That bridge has them."""
+    """Yield the requests in these entries.
+
+    Those that settled when a bridge archived a value are left out, since that bridge has them.
+    """
     logged = {
         entry.index: commands.parse(entry.data)
         for entry in entries
@@ -187,7 +192,7 @@ def requests_in(entries: Iterable[Entry]) -> Iterator[Replayable]:
 def in_pieces(
     epoch: int, requests: Iterable[Replayable], *, whole: bool
 ) -> Iterator[frames.Recalled]:
-    """Requests in pieces that fit into frames."""
+    """Split requests into ``recalled`` frames of about RECALL_CHARS each."""
     items: list[Replayable] = []
     chars = 0
     for item in requests:

@@ -37,14 +37,16 @@ BUSY_REQUESTS: Final = 8
 """With so many requests waiting, a host is busy until it has caught up."""
 
 NEW_HOST_MS: Final = 5_000
-"""Clients repeat the previous host's requests within this time. One of them may have cost it."""
+"""How long a host counts as new. In this time clients repeat the previous host's requests, one of
+which may have brought that host down."""
 
 GATHER_SECONDS: Final = 0.02
 """While further routes of an app with a database are in line, an entry waits this long for theirs.
 Routes give way between steps, so each would otherwise cost a message and a save of its own."""
 
 RECHECK_MS: Final = 1000
-"""A job's time is on the wall clock, which goes on while a sleeping device's timers stand still."""
+"""The longest wait before the runner looks for due jobs again. A job's time is on the wall clock,
+which goes on while a sleeping device's timers stand still."""
 
 
 @dataclass(slots=True)
@@ -64,11 +66,14 @@ class _Term:
 
 
 class RequestRunner:
-    """``server`` is the app; None on a bridge, which never hosts.
+    """Queues requests, and runs them and the due jobs while this node hosts.
+
+    ``server`` is the app. It is None on a bridge, which never hosts.
 
     Attributes:
         time: the shared clock.
-        given_up: by a run's id, the error that hosts log in its place, since it has cost a host.
+        given_up: the runs of jobs or presence that have brought a host down, by id, each with the
+            error that hosts log instead of running it again.
         is_busy: requests have queued up at a host that is not new.
     """
 
@@ -99,12 +104,13 @@ class RequestRunner:
 
     @property
     def leads(self) -> bool:
-        """Unlike :attr:`hosting`, this is false before a deposed host applies anything."""
+        """Whether this node hosts and still leads. Unlike :attr:`hosting`, this turns false before
+        a deposed host applies anything."""
         return self._term is not None and self._term.node.role is Role.LEADER
 
     @property
     def disk(self) -> Head | None:
-        """The host's, if the app has a database or a folder."""
+        """The host's disk, if the app has a database or a folder."""
         return None if self._term is None else self._term.host.disk
 
     @property
@@ -114,8 +120,10 @@ class RequestRunner:
         return term.host if term and not (term.computed or term.node.transferring) else None
 
     def is_in_the_way(self, *, queued: bool) -> bool:
-        """Whether a route must wait before it may cut in. ``queued``: its place has just come
-        up."""
+        """Whether other work must run before a route may cut in.
+
+        ``queued`` means that the route's place in the queue has just come up.
+        """
         if (term := self._term) is None:
             return False
         if self.idle_host is None or term.host.busy:
@@ -124,8 +132,10 @@ class RequestRunner:
         return not queued and (bool(self._requests) or (due is not None and due <= term.host.now()))
 
     def queue(self, place: asyncio.Future[None] | frames.Forward) -> None:
-        """Complete this future in its turn, and let its waiter run. Or when hosting stops.
-        A request is run instead."""
+        """Append a request to the queue, or a future that holds a place in it.
+
+        The future is completed when its turn comes or hosting stops, and its waiter then runs.
+        """
         self._requests.append(place)
         self._wakeups.need_serving()
 
@@ -145,7 +155,7 @@ class RequestRunner:
             self._wakeups.need_serving()
 
     def clock_measured(self, ahead: int) -> None:
-        """The page has found the shared clock to be this far ahead of the device's."""
+        """Record how far the page has found the shared clock to be ahead of the device's."""
         before = self.time.for_host()
         self.time.measured(ahead)
         if self._term is not None:
@@ -154,7 +164,7 @@ class RequestRunner:
                 self._wakeups.need_serving()
 
     def give_up(self, runs: Mapping[str, frames.Failure]) -> None:
-        """Add to :attr:`given_up`."""
+        """Add runs to :attr:`given_up`, so that they fail without being run."""
         self.given_up = dict([*self.given_up.items(), *runs.items()][-RUNS_GIVEN_UP:])
 
     def review(self, node: Node, machine: Machine, epoch: int) -> None:
@@ -188,7 +198,7 @@ class RequestRunner:
         self._wakeups.need_serving()
 
     def applied(self, entry: Entry) -> None:
-        """The state machine has applied a command."""
+        """Tell the host of an applied command, and requeue the requests that waited for it."""
         if self._term is not None and (waited := self._term.host.applied(entry.index, entry.data)):
             self._requests.extendleft(reversed(waited))
             self._wakeups.need_serving()
@@ -250,7 +260,7 @@ class RequestRunner:
         return more
 
     def _due_until(self, term: _Term) -> int | None:
-        """The time up to which runs go first, if any is due by then."""
+        """Return the time up to which due jobs run before the next request; None if none is due."""
         if (due := term.host.due) is None:
             return None
         now = term.host.now()

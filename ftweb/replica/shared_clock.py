@@ -1,9 +1,9 @@
-"""What one replica takes the shared time for.
+"""Estimates the time that all devices of a class share, at one replica.
 
 - A bridge goes by its laptop's clock. A tab goes by its device's, plus what its page has measured
   against the relay's.
-- If a tab's wall clock leaps, the device has slept or its clock was set. Only the page's next
-  measurement tells which. Until then the leap is left out: jobs may run late, but not early.
+- If a tab's wall clock jumps, the device has slept or its clock was set. Only the page's next
+  measurement tells which. Until then the jump is ignored: jobs may run late, but not early.
 - Clients are told a later time if the log has one, as when two laptops disagree.
 """
 
@@ -19,7 +19,7 @@ LEAP_MS: Final = 2_000
 
 
 class SharedClock:
-    """All times are milliseconds since 1970."""
+    """The device's clock with its corrections. All times are milliseconds since 1970."""
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
@@ -29,15 +29,16 @@ class SharedClock:
         self._log_ahead = 0
 
     def measured(self, ahead: int) -> None:
-        """The page has found the shared clock to be this far ahead of the device's."""
+        """Record how far the page has found the shared clock to be ahead of the device's."""
         self._ahead = ahead
         self._measured_gap = self._clock.wall() - self._clock.monotonic()
 
     def logged(self, at: int) -> None:
-        """The state machine's clock, just after it has applied an entry."""
+        """Record the state machine's time, just after it has applied an entry."""
         self._log_ahead = at - int(self._clock.wall())
 
     def for_host(self) -> float:
+        """Return the time by which a host stamps entries and runs jobs."""
         wall = self._clock.wall()
         if self._measured_gap is not None:
             steady = self._clock.monotonic() + self._measured_gap
@@ -45,5 +46,6 @@ class SharedClock:
         return wall + self._ahead
 
     def for_clients(self) -> int:
+        """Return the time to tell clients, which is never behind the log's."""
         now = max(self.for_host(), self._clock.wall() + self._log_ahead)
         return min(max(0, int(now)), SAFE_INTEGER)

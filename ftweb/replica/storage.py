@@ -34,7 +34,7 @@ class Storage(Protocol):
     """Saves a replica. Synchronous: when a call returns, the data is safe."""
 
     def load(self) -> Saved | None:
-        """What was saved, or None if nothing was.
+        """Return what was saved, or None if nothing was.
 
         Raises:
             StorageError: ``storage_untrusted``: it fails its checks.
@@ -61,6 +61,8 @@ class Storage(Protocol):
 
 
 class MemoryStorage(Storage):
+    """Holds a replica in memory, for a tab or for a bridge that is joining another epoch."""
+
     def __init__(self) -> None:
         self._saved: Saved | None = None
         self._entries: list[Entry] = []
@@ -94,7 +96,7 @@ class MemoryStorage(Storage):
 
 
 class SavedBacklog(Protocol):
-    """The requests that have yet to be replayed."""
+    """Stores the requests that have yet to be replayed (:mod:`ftweb.rejoin.backlog`)."""
 
     def remember(self, replays: Sequence[str]) -> None:
         """Append to the backlog.
@@ -137,7 +139,7 @@ class SwitchableStorage(Storage):
         self._held = MemoryStorage()
 
     def arrive(self, replays: Sequence[str]) -> None:
-        """The new replica has caught up: it replaces the old one.
+        """Replace the durable replica and backlog with the new ones, and save to disk again.
 
         Raises:
             StorageError: ``storage_failed``: the old one is unchanged.

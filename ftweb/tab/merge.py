@@ -42,6 +42,8 @@ class _Unsaved(RequestKeeper):
 
 
 class TabMerge:
+    """Queues the requests that other nodes hand in, and replays them while this tab hosts."""
+
     def __init__(
         self,
         replica: Replica,

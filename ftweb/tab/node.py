@@ -1,4 +1,4 @@
-"""A tab's node: the replica with the app's handlers, wired to the net worker's messages.
+"""Runs a tab's node: the replica with the app's handlers, wired to the net worker's messages.
 
 - It gets a new id here, after randomness was seeded. A reloaded tab gets another one.
 - Its replica is in memory. A reloaded tab is a new node and catches up from the others.

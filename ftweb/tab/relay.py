@@ -182,7 +182,7 @@ class TabRelay(Relay):
 
     @property
     def empty(self) -> bool:
-        """The relay has no clients."""
+        """Whether the relay has no clients."""
         return not self._opened
 
     def close(self) -> None:
@@ -210,12 +210,12 @@ class TabRelay(Relay):
     # --- the net worker's messages ------------------------------------------------------------
 
     def opened(self, message: messages.WireOpen) -> None:
-        """A tab wants to join over its channel."""
+        """Admit a tab that wants to join over its channel."""
         self.closed(message.link, lost=False)
         self._opened[message.link] = message
 
     def heard(self, link: str, text: str) -> None:
-        """A frame came over a channel."""
+        """Handle a frame that came over a channel."""
         opened = self._opened.get(link)
         if opened is None:
             return
@@ -240,7 +240,7 @@ class TabRelay(Relay):
             wire.close(CLOSE_CODES.get(error.code, 4400), error.code)
 
     def closed(self, link: str, *, lost: bool) -> None:
-        """A client has left, or its channel has died.
+        """Remove a client that has left, or whose channel has died.
 
         Args:
             link: names the channel.

@@ -1,7 +1,7 @@
-"""A tab's storage is its memory. Without a bridge, the browser is asked to keep the requests too.
+"""Stores a tab's replica in memory, and its requests in the browser while there is no bridge.
 
-That happens when they are logged, and so before they are answered. The page hands them to the next
-bridge, even after it was closed (``static/src/tab/kept-requests.ts``).
+The browser gets these *kept requests* when they are logged, and so before they are answered. The
+page hands them to the next bridge, even after it was closed (``static/src/tab/kept-requests.ts``).
 """
 
 from __future__ import annotations
@@ -20,6 +20,8 @@ UNNOTICED_MS: Final = 15_000
 
 
 class TabStorage(MemoryStorage):
+    """Memory storage that can also send each saved request to the page, through ``tell``."""
+
     def __init__(self, tell: Callable[[messages.Outgoing], None]) -> None:
         super().__init__()
         self._tell = tell
@@ -27,7 +29,10 @@ class TabStorage(MemoryStorage):
         self._earlier: tuple[int, Sequence[Entry]] = (0, ())
 
     def start_keeping(self, epoch: int, log: Sequence[Entry]) -> None:
-        """The end of this log is kept with the next save. Usually the bridge is back before."""
+        """Have the browser store requests from the next save on, with the end of this log.
+
+        Usually the bridge is back before that save.
+        """
         if not self._keeps:
             self._keeps, self._earlier = True, (epoch, log)
 

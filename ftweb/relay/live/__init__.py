@@ -1,4 +1,6 @@
-"""Live values: a relay passes them on by itself, without the host, the log or the disk.
+"""Passes live values on between clients, without the host, the log or the disk.
+
+A *live value* matters only now, like the position of a pointer.
 
 In dependency order::
 

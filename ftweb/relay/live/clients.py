@@ -105,7 +105,11 @@ class LiveClients:
     # --- clients ------------------------------------------------------------------------------
 
     def received(self, connection: Connection, frame: Live) -> None:
-        """Raises ``FrameError`` if the client holds more values than any of ftweb's would."""
+        """Handle a client's ``live`` frame.
+
+        Raises:
+            FrameError: the client holds more values than any of ftweb's would.
+        """
         client = self._clients.get(connection)
         if client is None:
             client = self._clients[connection] = _Client(connection, self._table)
@@ -239,7 +243,7 @@ class LiveClients:
         self._review(clients)
 
     def follow_replica(self) -> bool:
-        """Topics and groups may all be different. Returns whether the topics are."""
+        """Take topics and groups from the replica anew. Return whether the topics have changed."""
         before, self.topics = self.topics, self._replica.machine.agenda.topics
         self._review(list(self._clients.values()))
         self._admit()

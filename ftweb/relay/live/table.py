@@ -1,4 +1,4 @@
-"""The current live values, and who may see them.
+"""Stores the current live values, and decides who may see them.
 
 A device may have several pages, or be at two bridges while it moves. Its newest value counts, and
 when that one's origin withdraws it, the next newest.
@@ -14,6 +14,8 @@ from ftweb.protocol.live import Channel, Current
 
 
 class Table:
+    """The current live values, by channel and device."""
+
     def __init__(self) -> None:
         self.channels: dict[Channel, dict[str, Current]] = {}
         self._offers: dict[tuple[Channel, str], dict[str, Current]] = {}
@@ -62,7 +64,7 @@ class Table:
 def visible(
     agenda: Agenda, watched: Iterable[str], device_id: str, *, presenter: bool
 ) -> dict[Channel, None]:
-    """The channels of these topics that a client gets."""
+    """Return the channels of these topics that a client may see."""
     topics, groups = agenda.topics, ["", *sorted(agenda.groups.of(device_id))]
     return {
         (name, group): None

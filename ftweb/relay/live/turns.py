@@ -58,14 +58,14 @@ class Turns:
         self._running = False
 
     def add(self, waiting: Receiver | Channel) -> None:
-        """A channel has changed, or a receiver may be due."""
+        """Queue a channel that has changed, or a receiver that may be due."""
         self._waiting[waiting] = None
         if not self._running:
             self._running = True
             self._loop.call_soon(self._serve)
 
     def pass_on(self, channel: Channel, value: Current | None) -> None:
-        """A channel has changed: by this new value, or in another way."""
+        """Tell the receivers of a channel that has changed, by this new value or in another way."""
         audience, now = self._audience(channel), self._loop.time()
         if value is None or self._running or len(audience) > _AT_ONCE:
             self.add(channel)
