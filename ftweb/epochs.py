@@ -98,14 +98,14 @@ class Mark(msgspec.Struct, frozen=True, array_like=True):
             earlier = (*earlier, (term, index, self.at, self.count))[-TERMS:]
         return Mark(position, at, one_more(self.count), earlier)
 
-    def ends(self) -> list[Mark]:
+    def list_term_ends(self) -> list[Mark]:
         """Return the marks of the last work in each remembered term of this epoch."""
         epoch = self.position[0]
         return [*(Mark((epoch, t, index), at, count) for t, index, at, count in self.earlier), self]
 
     def includes(self, position: Position) -> bool:
         """Whether the work at ``position``, in this epoch, is known to have led up to this mark."""
-        ends = dict(end.position[1:] for end in self.ends())
+        ends = dict(end.position[1:] for end in self.list_term_ends())
         return self.position[0] == position[0] and ends.get(position[1], 0) >= position[2]
 
 

@@ -90,13 +90,13 @@ class Speed:
             for node, trips in self._trips.items()
             if node in presence.infos and node not in presence.tabs
         ]
-        if self._bridges and (held := self._held()):
+        if self._bridges and (held := self._list_held_members()):
             own = self._own()
             self._was_quick |= len(own) >= SAMPLES and own.quantile(0.5) < MARGIN
             for node in held:
                 self._watch_recovery(node)
 
-    def _held(self) -> list[NodeId]:
+    def _list_held_members(self) -> list[NodeId]:
         held = self._presence.slow_hosts.held(self._state.now)
         return [node for node in held if node in self._state.configuration.members]
 
@@ -107,12 +107,14 @@ class Speed:
         trips = self._trips.get(node)
         if trips is None:
             return
-        if len(trips) >= SAMPLES and not self._keeps_up(trips.quantile(0.25)):
+        if len(trips) >= SAMPLES and not self._is_about_as_quick(trips.quantile(0.25)):
             self._seen_slow.add(node)
-        elif node in self._seen_slow and trips.full and self._keeps_up(trips.quantile(0.9)):
+        elif (
+            node in self._seen_slow and trips.full and self._is_about_as_quick(trips.quantile(0.9))
+        ):
             self._presence.slow_hosts.recovered(node, self._state.now)
 
-    def _keeps_up(self, trip: Milliseconds) -> bool:
+    def _is_about_as_quick(self, trip: Milliseconds) -> bool:
         """Whether a tab with this round trip is about as quick. It may be at the farthest
         bridge."""
         bridges = [trips.quantile(0.5) for trips in self._bridges]
@@ -122,13 +124,17 @@ class Speed:
         """Whether the lead may go back to this tab of a better rank."""
         if self._presence.infos[node].local:
             return True
-        if node in self._held():
+        if node in self._list_held_members():
             return False
         infos, tabs = self._presence.infos, self._presence.tabs
         if all(member in tabs for member in self._state.configuration.members if member in infos):
             return True
         trips = self._trips.get(node)
-        return trips is not None and bool(self._bridges) and self._keeps_up(trips.quantile(0.75))
+        return (
+            trips is not None
+            and bool(self._bridges)
+            and self._is_about_as_quick(trips.quantile(0.75))
+        )
 
     def clearly_quicker(self) -> list[NodeId]:
         """The tabs beside which this leader is slow."""
@@ -139,7 +145,7 @@ class Speed:
         least, usual = own.quantile(0), own.quantile(0.5)
         if least <= MARGIN or not own.full or len(own) < SAMPLES:
             return []
-        held = self._held()
+        held = self._list_held_members()
         if held and not self._was_quick:
             return []
         return [

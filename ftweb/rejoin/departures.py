@@ -47,7 +47,7 @@ class Departures:
         """Store a node's reports about itself. Return whether the present epoch needs any."""
         own = [one for one in left if one.node == node_id]
         for one in own:
-            self._keep(one)
+            self._store_report(one)
         return any(map(self._replica.machine.lineage.wants, own))
 
     def note_for_gone_node(
@@ -63,7 +63,7 @@ class Departures:
             self._unproven.update((one.node, one.epoch) for one in new if one.node == node_id)
         return wanted
 
-    def _keep(self, left: FinalPosition) -> None:
+    def _store_report(self, left: FinalPosition) -> None:
         key = (left.node, left.epoch)
         self._reports.pop(key, None)
         self._unproven.discard(key)
@@ -88,12 +88,12 @@ class Departures:
                 index=known.index,
                 voters=known.voters,
             )
-            self._keep(left)
+            self._store_report(left)
 
-    def all(self, others: Iterable[LinkState]) -> list[FinalPosition]:
+    def list_reports(self, others: Iterable[LinkState]) -> list[FinalPosition]:
         """Return this relay's reports, oldest first, followed by those of the other bridges."""
         return [*self._reports.values(), *(left for other in others for left in other.left)]
 
     def wanted(self, others: Iterable[LinkState]) -> list[FinalPosition]:
         """Return the reports, local or from other bridges, that the present epoch still needs."""
-        return list(filter(self._replica.machine.lineage.wants, self.all(others)))
+        return list(filter(self._replica.machine.lineage.wants, self.list_reports(others)))

@@ -112,7 +112,7 @@ def build_epoch(
             configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
         fork = Fork(epoch=saved.epoch, term=term, index=index, base=base, at=int(at))
         old = None if is_dead else open_epoch_of(saved, own=own, left=left)
-        _leave(machine, fork, genesis.bridge, old, running=running)
+        _record_fork(machine, fork, genesis.bridge, old, running=running)
         snapshot = build(
             last_index=base,
             last_term=_FIRST_TERM,
@@ -120,7 +120,7 @@ def build_epoch(
             data=machine.snapshot(),
         )
     else:
-        entries = _first(genesis, configuration, at)
+        entries = _build_first_entries(genesis, configuration, at)
     return Saved(
         epoch=epoch,
         hard_state=HardState(term=_FIRST_TERM, vote=None),
@@ -129,7 +129,7 @@ def build_epoch(
     )
 
 
-def _leave(
+def _record_fork(
     machine: Machine, fork: Fork, bridge: str, old: OpenEpoch | None, *, running: bool
 ) -> None:
     """Record the fork in the lineage, and drop the journal and replies that have expired."""
@@ -146,7 +146,9 @@ def _leave(
         machine.sessions.forget_replies(before=lineage.work.last.at)
 
 
-def _first(genesis: AppIdentity, configuration: Configuration, at: float) -> tuple[Entry, Entry]:
+def _build_first_entries(
+    genesis: AppIdentity, configuration: Configuration, at: float
+) -> tuple[Entry, Entry]:
     """Build the first two entries of a new history."""
     command = commands.genesis(
         guid=genesis.guid,

@@ -26,7 +26,7 @@ def summary_of(replica: Replica, *, bridge: str, quorum: bool) -> Summary:
     )
 
 
-class History:
+class ReplicaHistory:
     """Describes a bridge's history up to the end of its log.
 
     Entries that are not applied yet count too, since after a restart none of the log is applied.
@@ -35,12 +35,12 @@ class History:
     def __init__(self, replica: Replica, bridge: str) -> None:
         self._replica = replica
         self._bridge = bridge
-        self._known: tuple[tuple[int, ...], Lineage] = ((), Lineage())
+        self._cache: tuple[tuple[int, ...], Lineage] = ((), Lineage())
         """The replica's position when the lineage was last computed, and that lineage."""
 
     def summary(self, *, quorum: bool) -> Summary:
         """Summarize the history with its work, for other bridges."""
-        replica, lineage = self._replica, self._lineage()
+        replica, lineage = self._replica, self._compute_lineage()
         return msgspec.structs.replace(
             summary_of(replica, bridge=self._bridge, quorum=quorum),
             since=lineage.since,
@@ -51,9 +51,9 @@ class History:
 
     def journal(self) -> list[Replayable]:
         """Return the requests that have not settled, and that a merge would replay."""
-        return self._lineage().journal
+        return self._compute_lineage().journal
 
-    def logged_since(self, other: Summary) -> list[Replayable]:
+    def list_requests_since_split(self, other: Summary) -> list[Replayable]:
         """Return the requests that the log still has from after the other branch split off."""
         replica = self._replica
         parted = other.fork_from(replica.epoch)
@@ -62,16 +62,16 @@ class History:
             log, after=parted.index if parted else 0, upto=replica.node.last_index
         )
 
-    def _lineage(self) -> Lineage:
+    def _compute_lineage(self) -> Lineage:
         """Return the lineage as it would be with the whole log applied."""
         replica, node, overdue = self._replica, self._replica.node, self._replica.overdue()
         moment = (replica.epoch, node.applied_index, node.last_term, node.last_index, overdue)
-        if moment != self._known[0]:
+        if moment != self._cache[0]:
             lineage = replica.machine.lineage.copy()
             lineage.settle(overdue)
             for entry in node.entries_after(node.applied_index):
                 if entry.kind is EntryKind.COMMAND:
                     position = replica.epoch, entry.term, entry.index
                     lineage.apply(commands.parse(entry.data), position)
-            self._known = moment, lineage
-        return self._known[1]
+            self._cache = moment, lineage
+        return self._cache[1]

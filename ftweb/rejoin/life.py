@@ -67,14 +67,14 @@ from ftweb.rejoin import resignation
 from ftweb.rejoin.aside import Conflict, OwnWork
 from ftweb.rejoin.departures import Departures
 from ftweb.rejoin.genesis import unsent_messages
-from ftweb.rejoin.history import History
+from ftweb.rejoin.history import ReplicaHistory
 from ftweb.rejoin.recall import RecallSource, RequestRecovery
 from ftweb.rejoin.replay import Replay
 from ftweb.rejoin.restart import Startup
 from ftweb.rejoin.verdict import (
     Verdict,
     begins,
-    best_goal,
+    choose_goal,
     is_awaited,
     is_behind,
     is_contained,
@@ -152,24 +152,24 @@ class Replaying:
 type Phase = Listening | Running | NoQuorum | Joining | Replaying
 
 
-class Voters(Protocol):
+class VoterView(Protocol):
     """What the state machine asks about the nodes (:class:`ftweb.relay.reach.Reach`)."""
 
     def host(self) -> str | None: ...
     def has_quorum(self) -> bool: ...
     def tabs_reach_majority(self) -> bool: ...
     def majority_is_silent(self, now: float) -> bool: ...
-    def answering(self) -> list[str]: ...
+    def list_answering_voters(self) -> list[str]: ...
     def awake_devices(self) -> int: ...
-    def voters_in_words(self) -> str: ...
+    def describe_voters(self) -> str: ...
     def ask_to_resign(self, node_id: str, request: frames.Resign) -> None: ...
 
 
-class Relaying(Protocol):
+class EpochRelay(Protocol):
     """What a bridge's relay does for the state machine."""
 
     @property
-    def reach(self) -> Voters: ...
+    def reach(self) -> VoterView: ...
 
     @property
     def departures(self) -> Departures: ...
@@ -198,7 +198,7 @@ class Relaying(Protocol):
     def withhold_state(self, behind: bool) -> None:
         """Set whether the replica's state is known to lack acknowledged requests."""
 
-    def conflicts_changed(self) -> None:
+    def on_conflicts_changed(self) -> None:
         """Tell the presenters of :attr:`EpochLife.conflicts`."""
 
 
@@ -219,7 +219,7 @@ class EpochLife:
         bridge: str,
         startup: Startup,
         replica: Replica,
-        relay: Relaying,
+        relay: EpochRelay,
         verifier: ProofVerifier,
         loop: asyncio.AbstractEventLoop,
         continues: bool,
@@ -233,27 +233,27 @@ class EpochLife:
         self._continues = continues
         self.replay = Replay(self._storage.durable, replica, verifier, startup.keeper)
         self._keeper = startup.keeper
-        self._history = History(replica, bridge)
+        self._history = ReplicaHistory(replica, bridge)
         self.conflicts: list[Conflict] = []
         """The other bridges' histories that stay apart from this one until a person decides."""
         self._decision = (0, 0)
         """A person's choice: an epoch of the history to keep, and one of that to set aside."""
-        self._reported: tuple[object, int] = (None, 0)
+        self._announced_work: tuple[object, int] = (None, 0)
         """The work that bridges in other epochs were last told of, and what was overdue then."""
         self.recovery = RequestRecovery(replica, startup.records)
         self.phase: Phase = Listening(loop.time()) if startup.listens else Running()
-        self._overruled: set[int] = set()
+        self._distrusted_epochs: set[int] = set()
         """The epochs whose leaders this bridge does not believe."""
         self.overruled: list[int] = []
         """The epochs that tabs have claimed, and that give way to this bridge's."""
-        self._forced = 0
+        self._forced_epoch = 0
         """The epoch in which a presenter has ended the wait."""
-        self._misled = False
+        self._ignores_claims = False
         """A tab's claim led nowhere, so further claims are ignored."""
         self._firm_by: float | None = None
         """Until when requests wait for the epoch to become firm; None if they do not."""
         self._withhold_until = math.inf
-        self._told = (False, False)
+        self._announced_status = (False, False)
         """Whether there is a quorum and a replay, as the other bridges know it."""
         self._alarm = Alarm(loop, self._review)
         if startup.before is not None:
@@ -264,7 +264,7 @@ class EpochLife:
         """Schedule the first review."""
         if not self.replay.backlog:
             self._keeper.release_database()  # the bridge may have stopped just before that
-        self._enter(self.phase)
+        self._set_phase(self.phase)
         self.review_soon()
 
     def close(self) -> None:
@@ -303,7 +303,7 @@ class EpochLife:
 
         A review may restart the replica, so it must not run during the replica's turn.
         """
-        self._wake(0.0)
+        self._review_within(0.0)
 
     def applied(self, effects: Sequence[Effect]) -> None:
         """Tell the replay of the effects of an entry that the replica has applied."""
@@ -319,7 +319,7 @@ class EpochLife:
             FrameError: they are malformed or too many.
         """
         if (items := self.recovery.read(connection, frame)) is not None:
-            self.recovery.finish(connection, frame, kept=self._queue(connection, items))
+            self.recovery.finish(connection, frame, kept=self._queue_requests(connection, items))
 
     def kept(self, connection: RecallSource, frame: frames.Kept) -> None:
         """Queue requests that a browser had stored. It gets a receipt once they are on disk.
@@ -328,28 +328,28 @@ class EpochLife:
             FrameError: they are malformed or too many.
         """
         has_replica = self.saves and self._replica.node.last_index > 0
-        if has_replica and self._queue(connection, self.recovery.read_kept(frame)):
+        if has_replica and self._queue_requests(connection, self.recovery.read_kept(frame)):
             connection.send(frames.Pong(n=0, receipt=frame.receipt))
 
-    def _queue(self, connection: RecallSource, items: Sequence[Replayable]) -> bool:
+    def _queue_requests(self, connection: RecallSource, items: Sequence[Replayable]) -> bool:
         """Add a tab's requests to the backlog. Return whether they were saved."""
         if not self.replaying:
             self._withhold_until = self._loop.time() + WITHHOLD_SECONDS
         caught_up = not isinstance(self.phase, Joining)
         saved = self.replay.add_recalled(connection, items, caught_up=caught_up)
-        self._enter(self.phase)
+        self._set_phase(self.phase)
         self.review_soon()
         return saved
 
     def overrule(self) -> None:
         """Leave the present epoch, whose leader cannot be believed."""
-        self._overruled.add(self._replica.epoch)
+        self._distrusted_epochs.add(self._replica.epoch)
         self.review_soon()
 
     def stop_waiting(self) -> None:
         """Continue without the voters that cannot be reached, because a presenter says so."""
         if not self._relay.reach.has_quorum():
-            self._forced = self._replica.epoch
+            self._forced_epoch = self._replica.epoch
             self.review_soon()
 
     def decide(self, *, keep: int, drop: int) -> None:
@@ -359,7 +359,7 @@ class EpochLife:
 
     # --- transitions --------------------------------------------------------------------------
 
-    def _wake(self, seconds: float) -> None:
+    def _review_within(self, seconds: float) -> None:
         self._alarm.set_by(self._loop.time() + seconds)
 
     def _review(self) -> None:
@@ -371,29 +371,29 @@ class EpochLife:
             # This process has stalled, so the others' frames are still unread.
             self.phase = replace(self.phase, since=now)
         try:
-            self._enter(self._next(self.phase, now))
+            self._set_phase(self._advance_phase(self.phase, now))
         except FtwebError as error:
             _log.error("Could not change the epoch: %s", error)
             self._alarm.set(QUORUM_LOSS_SECONDS)
             return
         if not isinstance(self.phase, Running) or self._firm_by is not None:
-            self._wake(REVIEW_SECONDS)
+            self._review_within(REVIEW_SECONDS)
 
-    def _watch(self, mine: Summary) -> None:
+    def _watch_rivals(self, mine: Summary) -> None:
         """Announce this bridge's new work to other epochs, and update :attr:`conflicts`.
 
         Time and work can change a verdict without any event, so this also schedules a review.
         """
-        rivals = [other for other in self._histories() if other.epoch not in (0, mine.epoch)]
+        rivals = [other for other in self._bridge_histories() if other.epoch not in (0, mine.epoch)]
         report = (mine.work, mine.since) if rivals else None
-        before, self._reported = self._reported, (report, self._replica.overdue())
-        if before != self._reported and any(self._reported):
+        before, self._announced_work = self._announced_work, (report, self._replica.overdue())
+        if before != self._announced_work and any(self._announced_work):
             self._relay.announce_history()
         if rivals or self._replica.machine.lineage.provisional:
-            self._wake(WATCH_SECONDS)
+            self._review_within(WATCH_SECONDS)
         apart = [other for other in rivals if judge(mine, other) is Verdict.APART]
         for other in apart:
-            self.recovery.ignore(_branch(other, mine))
+            self.recovery.ignore(_list_own_epochs(other, mine))
         conflicts = [
             Conflict(
                 bridge=other.bridge,
@@ -405,9 +405,9 @@ class EpochLife:
         ]
         if conflicts != self.conflicts:
             self.conflicts = conflicts
-            self._relay.conflicts_changed()
+            self._relay.on_conflicts_changed()
 
-    def _next(self, phase: Phase, now: float) -> Phase:
+    def _advance_phase(self, phase: Phase, now: float) -> Phase:
         """Take the step that is due, and return the phase that follows. Earlier checks win."""
         if self._firm_by is not None and not isinstance(phase, Joining):
             self._review_hold(self._firm_by, now)
@@ -416,19 +416,19 @@ class EpochLife:
         mine = self.summary()
         if not mine.epoch:
             return Running()  # a newcomer joins the first leader that contacts it
-        if mine.epoch in self._overruled:
+        if mine.epoch in self._distrusted_epochs:
             self._replica.turn()  # it takes the entries that came before the refused one
             return self._begin_epoch(hold=True)
-        others = self._others(mine)
-        self._watch(mine)
-        if (goal := best_goal(mine, others) or self._chosen(mine)) is not None:
+        others = self._credible_histories(mine)
+        self._watch_rivals(mine)
+        if (goal := choose_goal(mine, others) or self._find_chosen_history(mine)) is not None:
             return self._start_join(mine, goal, now)
         if self._replica.machine.guid and self._records.is_outdated(self._replica.machine):
             return self._begin_epoch()
-        if (resigned := self._proof(mine, others)) is not None:
+        if (resigned := self._gather_resignations(mine, others)) is not None:
             _log.info("Enough voters have resigned; continuing in a new epoch.")
             return self._begin_epoch(resigned, hold=True)
-        if self._gives_up_on_voters(phase, mine, others, now):
+        if self._should_give_up_on_voters(phase, mine, others, now):
             return self._begin_epoch()
         self._continue_replay(now)
         self._answer_claims(mine, others)
@@ -436,18 +436,21 @@ class EpochLife:
             return phase
         if not mine.quorum:
             return phase if isinstance(phase, NoQuorum) else NoQuorum(now)
-        self._forced = 0
+        self._forced_epoch = 0
         return Replaying() if self.replay.backlog else Running()
 
-    def _enter(self, phase: Phase) -> None:
+    def _set_phase(self, phase: Phase) -> None:
         """Set the phase, and tell the relay and the other bridges what follows from it."""
         self.phase = phase
         if isinstance(phase, Joining) or not self.replaying:
             self._withhold_until = math.inf
         replays = self.replaying and self._loop.time() < self._withhold_until
         self._relay.withhold_state(isinstance(phase, Listening) or replays)
-        before, self._told = self._told, (self._has_quorum(), self.replaying)
-        if before != self._told:
+        before, self._announced_status = (
+            self._announced_status,
+            (self._has_quorum(), self.replaying),
+        )
+        if before != self._announced_status:
             self._relay.announce_history()  # others may be waiting for this change
         if before[1] and not self.replaying:
             self._relay.flush_held()
@@ -457,28 +460,32 @@ class EpochLife:
         bridge that missed membership changes may be counting former voters."""
         return self._relay.reach.has_quorum() and self._replica.status.quorum
 
-    def _histories(self) -> list[Summary]:
+    def _bridge_histories(self) -> list[Summary]:
         """Return the histories of the other bridges."""
         return [other.history for other in self._relay.others() if other.history is not None]
 
-    def _others(self, mine: Summary) -> list[Summary]:
+    def _credible_histories(self, mine: Summary) -> list[Summary]:
         """Return the histories of other bridges, and the tabs' claims that can be believed."""
         claims = [
             claim
-            for claim in (() if self._misled else self._relay.claims())
+            for claim in (() if self._ignores_claims else self._relay.claims())
             if is_plausible(claim, mine)
-            and (claim.epoch == mine.epoch or common_ancestor(mine, claim) not in self._overruled)
+            and (
+                claim.epoch == mine.epoch
+                or common_ancestor(mine, claim) not in self._distrusted_epochs
+            )
         ]
-        return [*self._histories(), *claims]
+        return [*self._bridge_histories(), *claims]
 
     def _answer_claims(self, mine: Summary, believed: list[Summary]) -> None:
         """Announce which claims are overruled, so that their tabs stop waiting for this bridge."""
-        lost = {
+        overruled = {
             claim.epoch
             for claim in (self._relay.claims() if mine.quorum else ())
             if claim not in believed or judge(mine, claim) is Verdict.STAY
         }
-        if new := sorted(lost - {mine.epoch, *self.overruled})[: OVERRULED - len(self.overruled)]:
+        room = OVERRULED - len(self.overruled)
+        if new := sorted(overruled - {mine.epoch, *self.overruled})[:room]:
             self.overruled = [*self.overruled, *new]
             self._relay.announce_history()
 
@@ -495,7 +502,9 @@ class EpochLife:
 
     # --- beginning an epoch -------------------------------------------------------------------
 
-    def _proof(self, mine: Summary, others: list[Summary]) -> list[frames.FinalPosition] | None:
+    def _gather_resignations(
+        self, mine: Summary, others: list[Summary]
+    ) -> list[frames.FinalPosition] | None:
         """Return the resignations that let an epoch begin now, or None if they are too few.
 
         Asks the remaining voters to resign if that would complete the proof.
@@ -504,24 +513,24 @@ class EpochLife:
         resigned = self._relay.departures.resigned(own.epoch)
         if not any(left.node in own.voters for left in resigned):
             return None
-        present = reach.answering()
+        present = reach.list_answering_voters()
         if 2 * len(present) > len(own.voters):
             shrinks = len(own.voters) == 3 and reach.awake_devices() < 2
             alone = self._replica.machine.lineage.bridges == [self._bridge]
             return resignation.sufficient(own, resigned) if shrinks and alone else None
-        known = {self._bridge, *(other.bridge for other in self._histories())}
+        known = {self._bridge, *(other.bridge for other in self._bridge_histories())}
         firm = known.issuperset(self._replica.machine.lineage.bridges)
-        if not (firm or self._continues) or not self._goes_first(mine, others):
+        if not (firm or self._continues) or not self._should_begin_epoch(mine, others):
             return None
-        found = resignation.sufficient(own, resigned)
-        if found is None and resignation.would_prove(own, resigned, present):
+        proof = resignation.sufficient(own, resigned)
+        if proof is None and resignation.would_prove(own, resigned, present):
             request = resignation.request(own, resigned, present)
             for node_id in present:
                 reach.ask_to_resign(node_id, request)
-            self._wake(REVIEW_SECONDS)
-        return found
+            self._review_within(REVIEW_SECONDS)
+        return proof
 
-    def _gives_up_on_voters(
+    def _should_give_up_on_voters(
         self, phase: Phase, mine: Summary, others: list[Summary], now: float
     ) -> bool:
         """Whether to begin an epoch although the voters may be continuing elsewhere."""
@@ -529,29 +538,29 @@ class EpochLife:
         if mine.quorum:
             return False
         if isinstance(phase, Listening):
-            worth_it = reach.tabs_reach_majority() or is_behind(mine, self._histories())
-            patience = LISTEN_LONGER_SECONDS if worth_it else LISTEN_SECONDS
+            waits_longer = reach.tabs_reach_majority() or is_behind(mine, self._bridge_histories())
+            patience = LISTEN_LONGER_SECONDS if waits_longer else LISTEN_SECONDS
             late = now - phase.since >= patience and not self._replica.status.quorum
             # Tabs that have begun an epoch which does not survive will never make it a member.
             stays = (Verdict.STAY, Verdict.APART)
-            found = any(judge(mine, one) in stays and one.quorum for one in others)
-            found &= not any(one.epoch == mine.epoch and one.quorum for one in others)
-            return late or found or mine.epoch == self._forced
-        if mine.epoch != self._forced:
+            has_rival = any(judge(mine, one) in stays and one.quorum for one in others)
+            has_rival &= not any(one.epoch == mine.epoch and one.quorum for one in others)
+            return late or has_rival or mine.epoch == self._forced_epoch
+        if mine.epoch != self._forced_epoch:
             leaderless = isinstance(phase, NoQuorum) and now - phase.since >= QUORUM_LOSS_SECONDS
             if not (leaderless or reach.majority_is_silent(now)):
                 return False
-            if not (self._continues or is_awaited(mine, self._histories())):
+            if not (self._continues or is_awaited(mine, self._bridge_histories())):
                 return False
-            if not self._goes_first(mine, others):
+            if not self._should_begin_epoch(mine, others):
                 return False
         _log.warning(
             "Most voters have gone; continuing without them, in a new epoch. %s",
-            reach.voters_in_words(),
+            reach.describe_voters(),
         )
         return True
 
-    def _goes_first(self, mine: Summary, others: list[Summary]) -> bool:
+    def _should_begin_epoch(self, mine: Summary, others: list[Summary]) -> bool:
         """Whether this bridge should begin the epoch, rather than another bridge or group.
 
         A member that still claims to lead with a quorum does not count: it notices the loss later
@@ -572,7 +581,7 @@ class EpochLife:
         """
         replica, restarted = self._replica, isinstance(self.phase, Listening | Joining)
         node_id = self._records.new_node_id() if restarted else replica.node_id
-        epoch, departed = replica.epoch, self._relay.departures.all(self._relay.others())
+        epoch, departed = replica.epoch, self._relay.departures.list_reports(self._relay.others())
         earlier = [one for one in departed if left is None or one.epoch != epoch]
         first = self._records.build_next_epoch(
             node_id, [*earlier, *(left or ())], running=not restarted
@@ -580,7 +589,7 @@ class EpochLife:
         messages = [] if restarted else unsent_messages(replica)
         if hold and not self._continues and not replica.machine.lineage.provisional:
             self._firm_by = self._loop.time() + FIRM_SECONDS
-        self.phase, self.overruled = Running(), sorted(self._overruled & {epoch})
+        self.phase, self.overruled = Running(), sorted(self._distrusted_epochs & {epoch})
         replica.begin(first, node_id=node_id)
         if not restarted:
             self._relay.forget_claims()
@@ -589,11 +598,13 @@ class EpochLife:
 
     # --- joining another epoch ----------------------------------------------------------------
 
-    def _chosen(self, mine: Summary) -> Summary | None:
+    def _find_chosen_history(self, mine: Summary) -> Summary | None:
         """Return the history that a person has chosen over this one, once it can be joined."""
         keep, drop = self._decision
-        kept = (other for other in self._histories() if keep in other.path and other.quorum)
-        apart = (other for other in kept if judge(mine, other) is Verdict.APART)
+        chosen = (
+            other for other in self._bridge_histories() if keep in other.path and other.quorum
+        )
+        apart = (other for other in chosen if judge(mine, other) is Verdict.APART)
         return next(apart, None) if drop in mine.path else None
 
     def _start_join(self, mine: Summary, goal: Summary, now: float) -> Joining:
@@ -605,7 +616,7 @@ class EpochLife:
         is_recent = abs(self._replica.clock.wall() - work.last) <= 1000 * SETTLE_SECONDS
         phase = Joining(
             goal,
-            claimed=goal not in self._histories(),
+            claimed=goal not in self._bridge_histories(),
             since=now,
             seen=now,
             copies=not is_contained(mine, goal),
@@ -614,16 +625,16 @@ class EpochLife:
         )
         node_id, backlog = self._records.new_node_id(), self.replay.backlog
         if verdict is Verdict.APART:
-            self.recovery.ignore(_branch(mine, goal))
-        self.recovery.heed(goal.epoch)
+            self.recovery.ignore(_list_own_epochs(mine, goal))
+        self.recovery.stop_ignoring(goal.epoch)
         if phase.replays:
-            logged = self._history.logged_since(goal) if phase.aside else []
+            logged = self._history.list_requests_since_split(goal) if phase.aside else []
             self.replay.add_own(self._history.journal() or logged, shared_until=work.after)
         _log.info("Joining the epoch of %s; %d requests to replay.", goal.bridge, len(backlog))
         self.replay.start_over()
-        self._overruled.discard(goal.epoch)  # another bridge vouches for it
+        self._distrusted_epochs.discard(goal.epoch)  # another bridge vouches for it
         self.overruled = []
-        self._enter(phase)
+        self._set_phase(phase)
         self._storage.leave()
         self._replica.begin(Saved(epoch=goal.epoch), node_id=node_id)
         if goal.epoch <= mine.epoch:
@@ -634,13 +645,13 @@ class EpochLife:
     def _continue_join(self, phase: Joining, now: float) -> Phase:
         """Finish the join if the new replica has caught up, or abort it if it cannot."""
         replica, goal = self._replica, phase.goal
-        if goal.epoch in self._overruled:
+        if goal.epoch in self._distrusted_epochs:
             return self._abort_join(phase)
         if replica.machine.guid and replica.epoch == goal.epoch and replica.node.is_current:
             if phase.claimed and self.replay.has_forgery(replica.machine.lineage.journal):
                 return self._abort_join(phase)  # it came in a snapshot, past the relay's check
             return self._finish_join(phase, now)
-        if any(other.epoch == goal.epoch for other in self._others(self.summary())):
+        if any(other.epoch == goal.epoch for other in self._credible_histories(self.summary())):
             phase = replace(phase, seen=now)
         patience = ARRIVE_SECONDS * (1 if phase.claimed else 4)
         if now - phase.since > patience or now - phase.seen > ARRIVE_SECONDS:
@@ -679,7 +690,7 @@ class EpochLife:
         """
         _log.warning("The others cannot be joined; continuing from this bridge's own data.")
         self._storage.give_up()
-        self._misled |= phase.claimed
+        self._ignores_claims |= phase.claimed
         self.replay.reload()  # the restored machine has the requests of its own journal
         following = self._begin_epoch()
         # Tabs that went on by themselves have the only logs, and keep them if they follow.
@@ -688,7 +699,7 @@ class EpochLife:
         return following
 
 
-def _branch(one: Summary, other: Summary) -> list[int]:
+def _list_own_epochs(one: Summary, other: Summary) -> list[int]:
     """Return the epochs in which ``one`` may have entries that the other lacks."""
     ancestor = common_ancestor(one, other)
     return [epoch for epoch in one.path if epoch >= ancestor and epoch != other.epoch]

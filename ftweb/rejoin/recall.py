@@ -68,17 +68,17 @@ class RequestRecovery:
         self._asked: WeakKeyDictionary[RecallSource, _PendingRecall] = WeakKeyDictionary()
         self._answered: WeakKeyDictionary[RecallSource, frames.FinalPosition] = WeakKeyDictionary()
         """For each connection, the last log that it has sent in full. It is not asked again."""
-        self._have: dict[int, tuple[int, int]] = {}
+        self._recovered: dict[int, tuple[int, int]] = {}
         """For each epoch, the (term, index) up to which its requests have been recovered."""
 
     def ignore(self, epochs: Iterable[int]) -> None:
         """Recall nothing from these epochs. May raise ``StorageError``."""
         self._save_ignored(self._ignored.union(epochs))
 
-    def heed(self, epoch: int) -> None:
+    def stop_ignoring(self, epoch: int) -> None:
         """Undo :meth:`ignore` for the epoch that the bridge joins."""
         self._save_ignored(self._ignored - {epoch})
-        self._have.pop(epoch, None)
+        self._recovered.pop(epoch, None)
         self._answered.clear()
 
     def _save_ignored(self, epochs: set[int]) -> None:
@@ -88,19 +88,19 @@ class RequestRecovery:
 
     def ask(self, connection: RecallSource, left: frames.FinalPosition) -> None:
         """Ask a node for its requests, if its log of the epoch that it last left has new ones."""
-        had = self._had(left)
-        if had is None or (left.term, left.index) <= had or self._is_known(left):
+        shared = self._find_last_shared_entry(left)
+        if shared is None or (left.term, left.index) <= shared or self._is_known(left):
             return
         if self._answered.get(connection) == left:
             return
-        term, index = had
+        term, index = shared
         asked = self._asked.get(connection)
         if asked is not None and (asked.left == left or asked.unasked):
             return  # already asked, or in the middle of handing in
         self._asked[connection] = _PendingRecall(left)
         connection.send(frames.Recall(epoch=left.epoch, term=term, index=index))
 
-    def _had(self, left: frames.FinalPosition) -> tuple[int, int] | None:
+    def _find_last_shared_entry(self, left: frames.FinalPosition) -> tuple[int, int] | None:
         """Return the (term, index) of this branch's last entry of the epoch that a node has left.
 
         That is (0, 0) if the epoch is not an ancestor, and None while the replica has no history.
@@ -119,8 +119,8 @@ class RequestRecovery:
 
     def _is_known(self, left: frames.FinalPosition) -> bool:
         """Whether a log that is at least as long has been recovered, or none is wanted."""
-        have = self._have.get(left.epoch, (0, 0))
-        return left.epoch in self._ignored or (left.term, left.index) <= have
+        recovered = self._recovered.get(left.epoch, (0, 0))
+        return left.epoch in self._ignored or (left.term, left.index) <= recovered
 
     def read(self, connection: RecallSource, frame: frames.Recalled) -> list[Replayable] | None:
         """Return the requests in one piece of an answer. Call :meth:`finish` next.
@@ -137,7 +137,9 @@ class RequestRecovery:
         if asked is None or asked.left.epoch != frame.epoch:
             return None
         left = asked.left
-        if self._is_known(left) or (left.term, left.index) <= (self._had(left) or (0, 0)):
+        if self._is_known(left) or (left.term, left.index) <= (
+            self._find_last_shared_entry(left) or (0, 0)
+        ):
             del self._asked[connection]  # another node has supplied it meanwhile
             return None
         settles = self._may_have_bridge(frame.epoch)
@@ -150,10 +152,10 @@ class RequestRecovery:
             FrameError: they are malformed or too many.
         """
         left, replica = frame.left, self._replica
-        had = self._had(left) or (0, 0)
+        shared = self._find_last_shared_entry(left) or (0, 0)
         if left.epoch == replica.epoch:
-            had = replica.node.last_term, replica.node.last_index
-        if left.epoch in self._ignored or (left.term, left.index) <= had:
+            shared = replica.node.last_term, replica.node.last_index
+        if left.epoch in self._ignored or (left.term, left.index) <= shared:
             return []
         settles, new = self._may_have_bridge(left.epoch), []
         for item in read_items(frame.items):
@@ -173,8 +175,8 @@ class RequestRecovery:
         if kept and frame.whole and not asked.unasked:
             # An unasked piece can claim any epoch, so it must not stop us from asking other nodes.
             # Duplicate requests run only once.
-            self._have[frame.epoch] = max(
-                (left.term, left.index), self._have.get(frame.epoch, (0, 0))
+            self._recovered[frame.epoch] = max(
+                (left.term, left.index), self._recovered.get(frame.epoch, (0, 0))
             )
         del self._asked[connection]
 

@@ -86,7 +86,7 @@ class Replay:
         """To which host each request went, and when."""
         self._released: set[_Key] = set()
         """Requests whose outcome has been released."""
-        self._run = set(map(_key, self.backlog))
+        self._rerun = set(map(_key, self.backlog))
         """The requests that this bridge has sent for replay, or may have before it restarted."""
         self._shared: set[_Key] = set()
         """The requests from before the split, which both branches ran. Once a session has expired,
@@ -160,7 +160,7 @@ class Replay:
         if not connection.may_open(0):
             _log.warning("One address reports too many new clients: their requests are not run.")
             return False
-        proven = [item for item in new if withheld.is_withheld(item) or self._frame(item)]
+        proven = [item for item in new if withheld.is_withheld(item) or self._build_frame(item)]
         sessions = self._replica.machine.sessions
         clients = {item.client_id for item in proven}
         unknown = [one for one in clients if not (one in sessions or backlog.has_some_of(one))]
@@ -185,14 +185,14 @@ class Replay:
             return []  # it cannot tell what has run here, or what is late
         done = sum(1 for _ in takewhile(self._is_done, self.backlog))
         if done and (done >= REPLAY_WINDOW or done == len(self.backlog)):
-            self._finish(done, now)
+            self._remove_done(done, now)
             done = 0
         due: list[frames.Forward] = []
         chain: list[frames.RequestId] = []
         for item in islice(self.backlog, done, done + REPLAY_WINDOW):
             if host is None or item.id in chain or self._is_done(item):
                 continue
-            if self._lacks(item):
+            if self._lacks_content(item):
                 if not chain:
                     self._await_others(item, now)
                 break
@@ -201,16 +201,18 @@ class Replay:
                 if chain:
                     break  # whether the pieces fit shows only when the earlier requests have run
                 if (piece := self._next_piece(item, pieces)) is not None:
-                    due += [piece] if self._is_due(_key_of_piece(piece), host, now) else []
+                    due += (
+                        [piece] if self._take_turn_to_send(_key_of_piece(piece), host, now) else []
+                    )
                     break
-            if forward := self._is_due(key, host, now) and self._frame(item):
+            if forward := self._take_turn_to_send(key, host, now) and self._build_frame(item):
                 due.append(msgspec.structs.replace(forward, after=chain[-1] if chain else None))
-            if self._result(item) is None:
-                self._run.add(key)
+            if self._find_result(item) is None:
+                self._rerun.add(key)
                 chain.append(item.id)
         return due
 
-    def _is_due(self, key: _Key, host: str, now: float) -> bool:
+    def _take_turn_to_send(self, key: _Key, host: str, now: float) -> bool:
         """Return whether to send a frame now, for the first time or again. If so, record that."""
         before, at = self._sent.get(key, ("", 0.0))
         if is_due := before != host or now - at >= REPLAY_SECONDS:
@@ -229,7 +231,7 @@ class Replay:
         client_id, session = UPLOAD_CLIENT + digest, payload.SAFE_INTEGER  # foreign in any epoch
         serials = range(1, len(pieces))
         serial = next((n for n in serials if machine.settled(client_id, session, n) is None), None)
-        if serial is None or self._result(item) is not None:
+        if serial is None or self._find_result(item) is not None:
             return None
         if serial == 1 and digest_writes(machine.disk, "".join(pieces)) != digest:
             return None
@@ -248,20 +250,20 @@ class Replay:
             self._awaited = _key(item), now + OTHERS_SECONDS
         if now >= self._awaited[1]:  # for all at once, since a phone can invent any number
             for one in self.backlog:
-                if self._lacks(one) and self._result(one) is None:
+                if self._lacks_content(one) and self._find_result(one) is None:
                     self._missed.setdefault(one.client_id, one.serial)
 
-    def _finish(self, done: int, now: float) -> None:
+    def _remove_done(self, done: int, now: float) -> None:
         """Remove the first ``done`` requests, after setting aside those that need it."""
         if now < self._save_at:
             return
-        kept: dict[Reason, list[Replayable]] = {}
+        set_aside: dict[Reason, list[Replayable]] = {}
         for item in islice(self.backlog, done):
-            if (reason := self._reason_to_keep(item)) is not None:
-                shown = withheld.without_credentials(item, self.http_journal)
-                kept.setdefault(reason, []).append(shown)
+            if (reason := self._find_reason_to_set_aside(item)) is not None:
+                redacted = withheld.without_credentials(item, self.http_journal)
+                set_aside.setdefault(reason, []).append(redacted)
         try:
-            for reason, items in kept.items():
+            for reason, items in set_aside.items():
                 self._keeper.keep_requests(reason, items)
             self._durable.replayed(done)
         except StorageError as error:
@@ -270,16 +272,16 @@ class Replay:
             return
         for item in self.backlog.remove(done):
             self._sent.pop(_key(item), None)
-            self._run.discard(_key(item))
+            self._rerun.discard(_key(item))
         if not self.backlog:
             self.start_over()
             self._keeper.release_database()
 
-    def _reason_to_keep(self, item: Replayable) -> Reason | None:
+    def _find_reason_to_set_aside(self, item: Replayable) -> Reason | None:
         """Return why a request that is done must be set aside, or None if it need not be."""
         if item.error is not None or withheld.is_needless(item):
             return None
-        key, result = _key(item), self._result(item)
+        key, result = _key(item), self._find_result(item)
         reason: Reason | None
         if result is None:
             reason = "late" if self._is_late(item) else "incomplete"
@@ -290,7 +292,7 @@ class Replay:
         elif result.error == EXPIRED:
             reason = None if key in self._shared else "late"
         else:
-            reason = "changed" if key in self._run and key in self._released else None
+            reason = "changed" if key in self._rerun and key in self._released else None
         return None if reason and item.proof and self.has_forgery([item]) else reason
 
     def _is_set_aside(self, item: Replayable, result: CachedReply) -> bool:
@@ -306,12 +308,12 @@ class Replay:
         """Whether a request may leave the backlog: it has been replayed, or never will be."""
         if self._is_settled(item) or self._is_late(item):
             return True
-        if self._lacks(item):
+        if self._lacks_content(item):
             alone = len(self._replica.machine.lineage.bridges) < 2
-            return alone or item.client_id in self._missed or self._result(item) is not None
+            return alone or item.client_id in self._missed or self._find_result(item) is not None
         # Further on, the session would forget that the missed request has yet to run.
         too_far = item.serial > self._missed.get(item.client_id, math.inf) + 2 * SESSION_HOLES
-        return too_far or self._frame(item) is None
+        return too_far or self._build_frame(item) is None
 
     def _is_late(self, item: Replayable) -> bool:
         """Whether a request is too old to be replayed.
@@ -325,33 +327,33 @@ class Replay:
             is_old |= item.archives or 0 < item.at < now - 1000 * SETTLE_SECONDS
         if not is_old or _key(item) in self._sent:
             return False
-        return (result := self._result(item)) is None or result.error == EXPIRED
+        return (result := self._find_result(item)) is None or result.error == EXPIRED
 
-    def _lacks(self, item: Replayable) -> bool:
+    def _lacks_content(self, item: Replayable) -> bool:
         """Whether this bridge lacks an HTTP request's content, which another bridge may have."""
         known = (item.client_id, item.session, item.serial) in self.http_journal
         return withheld.is_withheld(item) and not known
 
-    def _result(self, item: Replayable) -> CachedReply | None:
+    def _find_result(self, item: Replayable) -> CachedReply | None:
         return self._replica.machine.settled(item.client_id, item.session, item.serial)
 
     def _is_settled(self, item: Replayable) -> bool:
         """Whether the request has a result in this epoch, and its client has been told."""
-        kept = self._result(item)
-        if kept is None:
+        result = self._find_result(item)
+        if result is None:
             return False
-        if kept.error is not None and kept.error.ftweb_code == "serial_acknowledged":
+        if result.error is not None and result.error.ftweb_code == "serial_acknowledged":
             return True  # its client has an answer from this epoch
-        same = (kept.payload, kept.error) == (item.reply, item.error)
+        same = (result.payload, result.error) == (item.reply, item.error)
         return same or _key(item) in self._released
 
-    def _frame(self, queued: Replayable) -> frames.Forward | None:
+    def _build_frame(self, queued: Replayable) -> frames.Forward | None:
         """Build the frame that replays a request, without epoch and term.
 
         Returns None if the request is missing, forged, invalid or too large. All that is checked
         because it may come from a hostile host.
         """
-        item = withheld.completed(queued, self.http_journal)
+        item = withheld.fill_in_request(queued, self.http_journal)
         if item is None or (source := verified_sender(item, self._verifier)) is None:
             return None
         forward = frames.Forward(

@@ -29,10 +29,10 @@ def sufficient(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[Fi
     ``own`` is where the bridge's log ends.
     """
     behind = _not_longer(own, resigned)
-    if not _after(own, behind).may_commit:
+    if not _subtract_voters(own, behind).may_commit:
         return behind
     everybody = {own.node, *(left.node for left in resigned)}.issuperset(own.voters)
-    return list(resigned) if everybody and not _after(own, resigned).may_commit else None
+    return list(resigned) if everybody and not _subtract_voters(own, resigned).may_commit else None
 
 
 def would_prove(
@@ -64,7 +64,7 @@ def _not_longer(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[F
     return [left for left in resigned if (left.term, left.index) <= (own.term, own.index)]
 
 
-def _after(own: FinalPosition, resigned: Sequence[FinalPosition]) -> OpenEpoch:
+def _subtract_voters(own: FinalPosition, resigned: Sequence[FinalPosition]) -> OpenEpoch:
     """Return what remains of the epoch without the bridge and these voters."""
     old = OpenEpoch(
         epoch=own.epoch, term=own.term, index=own.index, voters=own.voters, gone=[own.node]

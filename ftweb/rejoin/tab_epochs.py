@@ -40,10 +40,10 @@ BEGUN: Final = "begun"
 KINDS: Final = (STRANDED, BEGUN)
 """The kinds of ``raft`` frames that are meant for this module. Relays drop them."""
 
-TELL_SECONDS: Final = 0.25
+REPORT_SECONDS: Final = 0.25
 """How often a node sends its report to the other members."""
 
-HEAR_SECONDS: Final = 3 * TELL_SECONDS
+HEAR_SECONDS: Final = 3 * REPORT_SECONDS
 """How long a report counts, and how long a node gathers reports before it acts on them."""
 
 LEADERLESS_SECONDS: Final = 1.0
@@ -86,32 +86,32 @@ class TabEpochs:
         self._build = build
         self._alarm = Alarm(loop, self._tick)
         self._leaderless_since: float | None = None
-        self._heard: dict[str, tuple[LogEnd, float]] = {}
+        self._reports: dict[str, tuple[LogEnd, float]] = {}
         """Each member's latest report, and when it arrived."""
-        self._heard_since = 0.0
+        self._first_report_at = 0.0
         self._unlinked_at: int | None = None
         """The commit index when the bridge was lost."""
         self._begun: tuple[int, tuple[str, ...], LogEnd] | None = None
         """The epoch that this node has left for its own, its members, and the report for them."""
 
-    def linked(self, bridge: bool) -> None:
+    def set_linked(self, bridge: bool) -> None:
         """Record that the page has found or lost its bridge."""
         if bridge:
             self._unlinked_at = None
         elif self._unlinked_at is None:
             self._unlinked_at = self._replica.node.commit_index
 
-    def changed(self) -> None:
+    def on_status_changed(self) -> None:
         """Start or stop the reports, depending on whether the replica has a leader."""
         status = self._replica.status
         if status.quorum or status.role is Role.OBSERVER or status.failed:
             self._leaderless_since = None
-            self._heard.clear()
+            self._reports.clear()
         elif self._leaderless_since is None:
             self._leaderless_since = self._loop.time()
-            self._alarm.set_if_idle(TELL_SECONDS)
+            self._alarm.set_if_idle(REPORT_SECONDS)
 
-    def hear(self, frame: frames.Raft) -> None:
+    def receive_report(self, frame: frames.Raft) -> None:
         """Handle a frame of one of the :data:`KINDS`."""
         replica, now = self._replica, self._loop.time()
         if self._leaderless_since is None or frame.epoch != replica.epoch:
@@ -124,9 +124,9 @@ class TabEpochs:
             _log.warning("Dropped a frame: %s", error)
             return
         if frame.kind == STRANDED:
-            if not self._present(now):
-                self._heard_since = now
-            self._heard[frame.sender] = report, now
+            if not self._recent_reports(now):
+                self._first_report_at = now
+            self._reports[frame.sender] = report, now
             return
         has_it_all = (report.term, report.index) >= (
             replica.node.last_term,
@@ -138,35 +138,37 @@ class TabEpochs:
     def _tick(self) -> None:
         replica, now = self._replica, self._loop.time()
         if self._leaderless_since is not None:
-            if self._goes_first(now - self._leaderless_since, now):
+            if self._should_begin_epoch(now - self._leaderless_since, now):
                 self._begin_epoch()
             else:
-                self._tell(STRANDED, replica.epoch, replica.status.members, self._report())
+                self._send_report(
+                    STRANDED, replica.epoch, replica.status.members, self._build_report()
+                )
         if self._begun is not None:
             epoch, members, report = self._begun
             if report.next_epoch == replica.epoch and replica.machine.lineage.unheard:
-                self._tell(BEGUN, epoch, members, report)
+                self._send_report(BEGUN, epoch, members, report)
             else:
                 self._begun = None
         if self._leaderless_since is not None or self._begun is not None:
-            self._alarm.set_if_idle(TELL_SECONDS)
+            self._alarm.set_if_idle(REPORT_SECONDS)
 
     @property
     def _answer_seconds(self) -> float:
         """How long a voter that is only busy may take to miss its leader, and to say so."""
-        return self._replica.node.election_timeout / 1000 + 2 * TELL_SECONDS
+        return self._replica.node.election_timeout / 1000 + 2 * REPORT_SECONDS
 
-    def _present(self, now: float) -> dict[str, LogEnd]:
+    def _recent_reports(self, now: float) -> dict[str, LogEnd]:
         """Return the reports that are recent enough to count, by node."""
-        return {node: one for node, (one, at) in self._heard.items() if now - at <= HEAR_SECONDS}
+        return {node: one for node, (one, at) in self._reports.items() if now - at <= HEAR_SECONDS}
 
-    def _goes_first(self, leaderless: float, now: float) -> bool:
+    def _should_begin_epoch(self, leaderless: float, now: float) -> bool:
         """Whether this node should begin an epoch now, after so many seconds without a leader."""
-        present, node = self._present(now), self._replica.node
+        present, node = self._recent_reports(now), self._replica.node
         if all(report.device_id == self._device_id for report in present.values()):
             return False
         voters = node.configuration.voters
-        lately = (one for one, (_, at) in self._heard.items() if now - at <= self._answer_seconds)
+        lately = (one for one, (_, at) in self._reports.items() if now - at <= self._answer_seconds)
         could_elect = quorum.holds(voters, {node.id, *lately})
         # Until something is committed without it, the lost bridge is one of the voters.
         tabs = len(voters) - (self._unlinked_at == node.commit_index)
@@ -174,7 +176,7 @@ class TabEpochs:
         if leaderless < (max(QUORUM_LOSS_SECONDS, patience) if could_elect else patience):
             return False
         best = max((report.term, report.index, other) for other, report in present.items())
-        gathered = now - self._heard_since >= HEAR_SECONDS
+        gathered = now - self._first_report_at >= HEAR_SECONDS
         return gathered and (node.last_term, node.last_index, node.id) > best
 
     def _begin_epoch(self) -> None:
@@ -183,7 +185,7 @@ class TabEpochs:
             return
         _log.warning("No bridge is left, and most voters have gone; continuing in a new epoch.")
         epoch = next_epoch(replica.epoch, int(replica.clock.jitter() * SALTS))
-        self._begun = replica.epoch, replica.status.members, self._report(epoch)
+        self._begun = replica.epoch, replica.status.members, self._build_report(epoch)
         genesis = AppIdentity(
             guid=machine.guid, name=machine.name, bundle=machine.bundle, initial_state=None
         )
@@ -199,10 +201,10 @@ class TabEpochs:
             earlier=replica.compacted_requests(after=lost_at - UNNOTICED_ENTRIES),
         )
         self._leaderless_since = None
-        self._heard.clear()
+        self._reports.clear()
         replica.begin(first, retain=True)
 
-    def _report(self, following: int = 0) -> LogEnd:
+    def _build_report(self, following: int = 0) -> LogEnd:
         node = self._replica.node
         return LogEnd(
             term=node.last_term,
@@ -211,7 +213,7 @@ class TabEpochs:
             next_epoch=following,
         )
 
-    def _tell(self, kind: str, epoch: int, members: tuple[str, ...], report: LogEnd) -> None:
+    def _send_report(self, kind: str, epoch: int, members: tuple[str, ...], report: LogEnd) -> None:
         own, body = self._replica.node_id, msgspec.Raw(msgspec.json.encode(report))
         for member in dict.fromkeys(members):
             if member != own:

@@ -80,13 +80,13 @@ def judge(mine: Summary, theirs: Summary) -> Verdict:
     if not mine.epoch or is_contained(mine, theirs):
         verdict = Verdict.JOIN
     elif mine.work is None or theirs.work is None:
-        verdict = _by_journals(mine, theirs)
+        verdict = _judge_by_journals(mine, theirs)
     else:
         verdict = _by_work(mine, theirs)
     return Verdict.WAIT if verdict in LEAVES and not theirs.quorum else verdict
 
 
-def _by_journals(mine: Summary, theirs: Summary) -> Verdict:
+def _judge_by_journals(mine: Summary, theirs: Summary) -> Verdict:
     """Judge by logs and journals alone, since one side reports no work."""
     if _rank(mine, theirs) > _rank(theirs, mine):
         return Verdict.STAY
@@ -186,7 +186,7 @@ def _unrecorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
     forks = [fork for fork in one.lineage if fork.epoch >= ancestor]
     ends = [*(fork.index for fork in forks), one.index]
     shared: float = ends[0]
-    if _end(one.fork_from(ancestor) or one) > (theirs := _reach(other, ancestor)):
+    if _end(one.fork_from(ancestor) or one) > (theirs := _shared_log_end(other, ancestor)):
         shared = min(theirs[1], shared - 1)  # a later term may have the shorter log
     spans = zip([shared, *(fork.base for fork in forks)], ends, strict=True)
     entries = sum(max(0, min(end, work.unrecorded) - start) for start, end in spans)
@@ -227,10 +227,10 @@ def _is_beyond(mark: Mark, one: Summary, other: Summary) -> bool:
     By Raft's log matching, that log has everything that a quorum had accepted before.
     """
     ancestor = common_ancestor(one, other)
-    return mark.count > 0 and mark.position > (ancestor, *_reach(other, ancestor))
+    return mark.count > 0 and mark.position > (ancestor, *_shared_log_end(other, ancestor))
 
 
-def _reach(one: Summary, ancestor: int) -> tuple[float, float]:
+def _shared_log_end(one: Summary, ancestor: int) -> tuple[float, float]:
     """Return the (term, index) up to which a branch has an ancestor's log.
 
     A group that still runs that epoch has everything.
@@ -255,7 +255,7 @@ def _last_shared_work(one: Summary, other: Summary) -> Mark:
     if not (_is_own(first, one, other) or _is_own(first, other, one)):
         return first
     # It was never committed, and the other branch went on without it.
-    ends = [end for mark in marks for end in mark.ends()]
+    ends = [end for mark in marks for end in mark.list_term_ends()]
     shared = [end for end in ends if all(mark.includes(end.position) for mark in marks)]
     before = [fork.work for fork in one.lineage if fork.epoch < ancestor]
     return max([*before, *shared], key=lambda mark: mark.position, default=Mark())
@@ -264,20 +264,20 @@ def _last_shared_work(one: Summary, other: Summary) -> Mark:
 # --- among several ----------------------------------------------------------------------------
 
 
-def is_plausible(told: Summary, mine: Summary) -> bool:
+def is_plausible(claim: Summary, mine: Summary) -> bool:
     """Whether a bridge with history ``mine`` can believe a tab's claim."""
-    if told.work is not None:
+    if claim.work is not None:
         return False
-    if not mine.epoch or told.epoch == mine.epoch:
+    if not mine.epoch or claim.epoch == mine.epoch:
         return True
     return (
-        common_ancestor(mine, told) != 0
-        and generation_of(told.epoch) <= generation_of(mine.epoch) + LEAP
-        and judge(mine, told) is not Verdict.APART
+        common_ancestor(mine, claim) != 0
+        and generation_of(claim.epoch) <= generation_of(mine.epoch) + LEAP
+        and judge(mine, claim) is not Verdict.APART
     )
 
 
-def best_goal(mine: Summary, others: Iterable[Summary]) -> Summary | None:
+def choose_goal(mine: Summary, others: Iterable[Summary]) -> Summary | None:
     """Return the history to join, if any. One that will itself be given up is the last choice."""
     goals = [other for other in others if judge(mine, other) in LEAVES]
     best = [goal for goal in goals if not any(judge(goal, other) in LEAVES for other in goals)]

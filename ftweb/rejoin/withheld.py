@@ -41,7 +41,7 @@ def is_needless(item: Replayable) -> bool:
     return _is_blank(item) and not is_withheld(item)
 
 
-def completed(item: Replayable, journal: Journal) -> Replayable | None:
+def fill_in_request(item: Replayable, journal: Journal) -> Replayable | None:
     """Return the request with its content from the journal, ready to be sent to a host.
 
     Returns None if the journal lacks it. It must not be sent blank, which would use up its serial.

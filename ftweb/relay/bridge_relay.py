@@ -340,7 +340,7 @@ class BridgeRelay(Relay, LinkListener):
         self.announce(News.NODES | News.URGENT | News.STATUS)
         self._recall_from_all()
 
-    def conflicts_changed(self) -> None:
+    def on_conflicts_changed(self) -> None:
         apart = frozenset(conflict.bridge for conflict in self.life.conflicts)
         if apart != self.links.routes.apart:
             self.links.routes.apart = apart

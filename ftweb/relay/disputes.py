@@ -68,7 +68,7 @@ class Disputes(Arbiter):
         """Stop the timer."""
         self._alarm.cancel()
 
-    def ordered(self, command: commands.Request | commands.Run) -> bool:
+    def has_ordered(self, command: commands.Request | commands.Run) -> bool:
         if isinstance(command, commands.Run):
             return command.error == self._replica.runner.given_up.get(command.id)
         return command.error == self._inflight.refusal(_key(command))

@@ -305,7 +305,7 @@ class Links:
         match frame:
             case frames.Routed():
                 link.used_at = link.heard_at
-                self._routed(frame)
+                self._handle_routed(frame)
             case frames.Ping():
                 link.write(Prepared(codec.encode(frames.Pong(n=frame.n))))
             case frames.Pong():
@@ -442,7 +442,7 @@ class Links:
         for state in self.routes.bridges:
             self.send(state.bridge, text)
 
-    def _routed(self, routed: frames.Routed) -> None:
+    def _handle_routed(self, routed: frames.Routed) -> None:
         if routed.to != self.bridge and self.routes.next_hop(routed.to) is not None:
             if routed.hops < LINK_HOPS:
                 self._pass_on(msgspec.structs.replace(routed, hops=routed.hops + 1))

@@ -90,7 +90,7 @@ class PresenceWatch:
         if self._replica.machine.agenda.leave_after:
             self._alarm.set_by(self._loop.time() + SOON_SECONDS)
 
-    def keep_running(self) -> None:
+    def ensure_running(self) -> None:
         """Schedule a review unless one is due, since the app may have just asked for presence."""
         if not self._alarm.is_set:
             self.review_soon()

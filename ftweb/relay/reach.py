@@ -173,7 +173,7 @@ class Reach:
             )
         return 2 * len(silent.intersection(voters)) >= len(voters) > 0
 
-    def answering(self) -> list[str]:
+    def list_answering_voters(self) -> list[str]:
         """Return the voters that were heard a moment ago."""
         voters, quiet = self._replica.status.voters, self.silence.quiet
         return [voter for voter in voters if self._is_connected(voter) and voter not in quiet]
@@ -184,7 +184,7 @@ class Reach:
         if page is not None:
             page.send(request)
 
-    def voters_in_words(self) -> str:
+    def describe_voters(self) -> str:
         """Describe the voters and the leader, for the log."""
         status = self._replica.status
         away = [voter[:8] for voter in status.voters if not self._is_here(voter)]

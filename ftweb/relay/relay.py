@@ -284,7 +284,7 @@ class Relay(Listener):
         for effect in effects:
             if type(effect) is Replied:
                 self._requests.answered(effect)
-        self._presence.keep_running()
+        self._presence.ensure_running()
         if self._door.follow_replica():
             self.announce(News.DOOR)
         machine = self._replica.machine

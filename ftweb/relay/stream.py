@@ -239,9 +239,9 @@ class Stream:
         for effect in effects:
             match effect:
                 case Changed():
-                    self._changed(effect)
+                    self._on_state_changed(effect)
                 case Sent():
-                    self._sent(effect)
+                    self._on_message_sent(effect)
                 case Replied():
                     self.release_reply(effect)
                 case SessionOpened():
@@ -252,7 +252,7 @@ class Stream:
     def send_late(self, messages: Sequence[Sent]) -> None:
         """Send the messages of entries that only the start of this epoch has committed."""
         for message in messages:
-            self._sent(message)
+            self._on_message_sent(message)
 
     def withhold(self, behind: bool) -> None:
         """Set whether the state is known to be behind."""
@@ -369,7 +369,7 @@ class Stream:
         connection.state_epoch = -1
         self._catch_up(connection, {})
 
-    def _changed(self, effect: Changed) -> None:
+    def _on_state_changed(self, effect: Changed) -> None:
         patch = effect.patch
         removals = cut.expanded_bytes(patch)
         # Too long to keep, or it may move what is hidden: everybody gets the whole state.
@@ -505,12 +505,12 @@ class Stream:
 
     # --- messages ---------------------------------------------------------------------------
 
-    def _sent(self, effect: Sent) -> None:
+    def _on_message_sent(self, effect: Sent) -> None:
         message = frames.Message(
             index=effect.index, position=effect.position, payload=effect.payload
         )
         prepared = Prepared(codec.encode(message))
-        self._keep_message(effect.index, effect.to, prepared, anyway=False)
+        self._store_message(effect.index, effect.to, prepared, anyway=False)
         self._deliver(prepared, effect.to)
 
     def _deliver(self, prepared: Prepared, to: tuple[str, ...] | None) -> None:
@@ -534,10 +534,10 @@ class Stream:
             provisional=self._is_provisional,
         )
         prepared = Prepared(codec.encode(outcome))
-        self._keep_message(effect.index, (effect.client_id,), prepared, anyway=True)
+        self._store_message(effect.index, (effect.client_id,), prepared, anyway=True)
         self._deliver(prepared, (effect.client_id,))
 
-    def _keep_message(
+    def _store_message(
         self, index: int, to: tuple[str, ...] | None, prepared: Prepared, *, anyway: bool
     ) -> None:
         self._messages.append(_Message(self._epoch, index, to, prepared, anyway))

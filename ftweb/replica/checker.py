@@ -48,7 +48,7 @@ class DisputeError(FrameError):
 class Arbiter(Protocol):
     """Settles a bridge's disputes with a leader. See :class:`ftweb.relay.disputes.Disputes`."""
 
-    def ordered(self, command: commands.Request | commands.Run) -> bool:
+    def has_ordered(self, command: commands.Request | commands.Run) -> bool:
         """Whether the host was told to end this request or run with this error."""
 
     def dispute(self, node_id: str, error: DisputeError) -> None:
@@ -132,7 +132,7 @@ class Checker:
         if finding.wrong or command is None or command.error is None:
             return False
         given_up = command.error.ftweb_code in GIVEN_UP
-        return given_up and (self.arbiter is None or self.arbiter.ordered(command))
+        return given_up and (self.arbiter is None or self.arbiter.has_ordered(command))
 
 
 def objection(refused: frames.Raft, own: str) -> frames.Raft:

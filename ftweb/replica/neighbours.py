@@ -68,7 +68,7 @@ class Neighbours:
         command = commands.Bridges(joined=joined, heard=heard, left=left, settled=settled, at=0)
         return None if (epoch, term, command) == self._proposed else command
 
-    def proposed(self, command: commands.Bridges, *, epoch: int, term: int) -> None:
+    def record_proposal(self, command: commands.Bridges, *, epoch: int, term: int) -> None:
         """Remember this command, so that it is not proposed twice."""
         self._proposed = (epoch, term, command)
 

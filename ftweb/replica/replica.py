@@ -129,7 +129,7 @@ class Replica:
         if saved.snapshot:
             self.machine.restore(saved.snapshot.data)
             self._compacted = saved.snapshot.last_index
-        self.time.logged(self.machine.clock)
+        self.time.record_log_time(self.machine.clock)
 
     # --- input ----------------------------------------------------------------------------
 
@@ -267,7 +267,7 @@ class Replica:
         inbox, self._inbox = self._inbox, []
         try:
             for frame in inbox:
-                self._take(frame)
+                self._handle_frame(frame)
             now = self.clock.monotonic()
             if now >= self.node.next_deadline():
                 self.node.tick(now)
@@ -283,10 +283,10 @@ class Replica:
             self.wakeups.need_serving()
         self._tell_status()
 
-    def _take(self, frame: frames.Frame) -> None:
+    def _handle_frame(self, frame: frames.Frame) -> None:
         match frame:
             case frames.Raft():
-                self._take_message(frame)
+                self._handle_message(frame)
             case frames.Forward() | frames.Forwards():
                 requests = frame.requests if isinstance(frame, frames.Forwards) else (frame,)
                 sessions, bridges = len(self.machine.sessions), self._neighbours.bridges
@@ -336,11 +336,11 @@ class Replica:
             command = msgspec.structs.replace(changes, at=at)
         else:
             return False
-        self._neighbours.proposed(changes, epoch=self.epoch, term=node.term)
+        self._neighbours.record_proposal(changes, epoch=self.epoch, term=node.term)
         node.propose(command, self.clock.monotonic())
         return True
 
-    def _take_message(self, frame: frames.Raft) -> None:
+    def _handle_message(self, frame: frames.Raft) -> None:
         if frame.epoch != self.epoch:
             if frame.epoch < self.epoch:
                 return  # from a history that has been replaced
@@ -400,7 +400,9 @@ class Replica:
                     Saved(epoch=self.epoch, hard_state=state, snapshot=snapshot, entries=entries)
                 )
             for message in ready.messages:
-                self.listener.send(codec.encode_message(self._counted(message), epoch=self.epoch))
+                self.listener.send(
+                    codec.encode_message(self._count_own_answer(message), epoch=self.epoch)
+                )
             if snapshot is not None:
                 self.runner.stop()
                 self.machine.restore(snapshot.data)
@@ -410,11 +412,11 @@ class Replica:
             for entry in ready.committed:
                 self._apply(entry)
             if ready.committed or snapshot is not None:
-                self.time.logged(self.machine.clock)
+                self.time.record_log_time(self.machine.clock)
             self.runner.review(self.node, self.machine, self.epoch)
         self._consider_compacting()
 
-    def _counted(self, message: Message) -> Message:
+    def _count_own_answer(self, message: Message) -> Message:
         """Count this node's own acknowledgement, and add the resulting commit index to it."""
         if not self.counts_answers or type(message) is not AppendEntriesResponse:
             return message
@@ -447,10 +449,10 @@ class Replica:
         before = self.node.entries_after(0)
         data = self.machine.snapshot()
         self._storage.compact(self.node.compact(self._compacted, data, trailing=not forgets))
-        kept = len(self.node.entries_after(0))
+        remaining = len(self.node.entries_after(0))
         last, self._compacted_at = self._compacted_at, self.clock.monotonic()
         busy = self._compacted_at - last < BUSY_MS
-        self.retained.compacted(before[: len(before) - kept], busy=busy)
+        self.retained.compacted(before[: len(before) - remaining], busy=busy)
 
     # --- status ---------------------------------------------------------------------------
 

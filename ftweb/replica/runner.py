@@ -157,7 +157,7 @@ class RequestRunner:
     def clock_measured(self, ahead: int) -> None:
         """Record how far the page has found the shared clock to be ahead of the device's."""
         before = self.time.for_host()
-        self.time.measured(ahead)
+        self.time.set_offset(ahead)
         if self._term is not None:
             self._term.host.clock_moved(round(self.time.for_host() - before))
             if self._term.host.due is not None:
@@ -193,7 +193,7 @@ class RequestRunner:
             self.disk.close()
         self._term, self.is_busy = None, False
         for waiting in self._requests:
-            _let_pass(waiting)
+            _wake_waiter(waiting)
         self._requests.clear()
         self._wakeups.need_serving()
 
@@ -288,7 +288,7 @@ class RequestRunner:
     async def _run_request(self, term: _Term) -> None:
         forward, term.cutoff = self._requests.popleft(), None
         if not isinstance(forward, frames.Forward):
-            _let_pass(forward)
+            _wake_waiter(forward)
             await asyncio.sleep(0)
             return
         if (forward.epoch, forward.term) != (term.epoch, term.node.term):
@@ -319,7 +319,7 @@ class RequestRunner:
         self._wakeups.need_turn()
 
 
-def _let_pass(waiting: frames.Forward | asyncio.Future[None]) -> None:
+def _wake_waiter(waiting: frames.Forward | asyncio.Future[None]) -> None:
     if not isinstance(waiting, frames.Forward) and not waiting.done():
         waiting.set_result(None)
 

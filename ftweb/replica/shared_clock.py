@@ -28,12 +28,12 @@ class SharedClock:
         """The wall clock minus the monotonic one, at the last measurement."""
         self._log_ahead = 0
 
-    def measured(self, ahead: int) -> None:
+    def set_offset(self, ahead: int) -> None:
         """Record how far the page has found the shared clock to be ahead of the device's."""
         self._ahead = ahead
         self._measured_gap = self._clock.wall() - self._clock.monotonic()
 
-    def logged(self, at: int) -> None:
+    def record_log_time(self, at: int) -> None:
         """Record the state machine's time, just after it has applied an entry."""
         self._log_ahead = at - int(self._clock.wall())
 

@@ -132,11 +132,11 @@ class SwitchableStorage(Storage):
 
     def __init__(self, durable: Durable) -> None:
         self.durable = durable
-        self._held: MemoryStorage | None = None
+        self._in_memory: MemoryStorage | None = None
 
     def leave(self) -> None:
         """Save to memory from now on, and leave the durable replica untouched."""
-        self._held = MemoryStorage()
+        self._in_memory = MemoryStorage()
 
     def arrive(self, replays: Sequence[str]) -> None:
         """Replace the durable replica and backlog with the new ones, and save to disk again.
@@ -144,24 +144,24 @@ class SwitchableStorage(Storage):
         Raises:
             StorageError: ``storage_failed``: the old one is unchanged.
         """
-        saved = self._held.load() if self._held is not None else None
+        saved = self._in_memory.load() if self._in_memory is not None else None
         assert saved is not None
         self.durable.replace(saved, replays)
-        self._held = None
+        self._in_memory = None
 
     def give_up(self) -> None:
         """Discard the new replica and return to the old one."""
-        self._held = None
+        self._in_memory = None
 
     def load(self) -> Saved | None:
-        return self._present.load()
+        return self._active.load()
 
     def save(self, new: Saved) -> None:
-        self._present.save(new)
+        self._active.save(new)
 
     def compact(self, snapshot: Snapshot) -> None:
-        self._present.compact(snapshot)
+        self._active.compact(snapshot)
 
     @property
-    def _present(self) -> Storage:
-        return self._held or self.durable
+    def _active(self) -> Storage:
+        return self._in_memory or self.durable

@@ -67,7 +67,7 @@ class Linked(_WorkerMessage, frozen=True, tag="linked"):
     bridge: bool
 
 
-class Wake(_WorkerMessage, frozen=True, tag="wake"):
+class WakeNode(_WorkerMessage, frozen=True, tag="wake"):
     """A page waits for its bridge in vain, so this node must not rest."""
 
 
@@ -119,7 +119,7 @@ type Incoming = (
     | BridgeOpened
     | Access
     | Linked
-    | Wake
+    | WakeNode
     | ClockOffset
     | WireOpen
     | WireIn

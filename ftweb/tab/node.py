@@ -96,7 +96,7 @@ class TabNode(Listener):
         self._welcome = welcome
         self._trusted = server.hosting == "trusted"
         self._relay: TabRelay | None = None
-        self._settling = Alarm(loop, self._settled)
+        self._settling = Alarm(loop, self._end_settling)
         storage = self._storage = TabStorage(tell)
         self._replica = make_replica(
             node_id=node_id, storage=storage, clock=clock, listener=self, server=server
@@ -162,15 +162,15 @@ class TabNode(Listener):
                 self._set_linked(bridge)
             case messages.Copy():
                 self._tell(messages.Copied(text=write_copy(self._storage.load())))
-            case messages.Wake():
+            case messages.WakeNode():
                 self._replica.wake()
             case messages.ClockOffset(ahead=ahead):
                 self._replica.runner.clock_measured(ahead)
             case messages.WireOpen() as opened:
-                self._relay_for_guests().opened(opened)
+                self._relay_for_guests().on_channel_opened(opened)
             case messages.WireIn(link=link, text=text):
                 if self._relay is not None:
-                    self._relay.heard(link, text)
+                    self._relay.on_channel_frame(link, text)
             case messages.WireClosed(link=link, lost=lost):
                 self._wire_closed(link, lost=lost)
             case messages.BridgesFound(bridges=bridges):
@@ -199,7 +199,7 @@ class TabNode(Listener):
     def _set_linked(self, bridge: bool) -> None:
         self._linked = bridge
         if self._epochs is not None:
-            self._epochs.linked(bridge)
+            self._epochs.set_linked(bridge)
         if bridge:
             self._storage.stop_keeping()
             return
@@ -240,7 +240,7 @@ class TabNode(Listener):
             return  # it was for an earlier node of this worker, and could lead to that one's epoch
         if frame.kind in tab_epochs.KINDS:
             if self._epochs is not None:
-                self._epochs.hear(frame)
+                self._epochs.receive_report(frame)
         elif self._linked or not 0 < self._replica.epoch < frame.epoch:
             self._replica.receive(frame)
 
@@ -291,7 +291,7 @@ class TabNode(Listener):
             self._settling.set(SETTLE_SECONDS)
         return self._relay
 
-    def _settled(self) -> None:
+    def _end_settling(self) -> None:
         self._directory.settled = True
         self._directory.tell()
 
@@ -334,7 +334,7 @@ class TabNode(Listener):
         if self._relay is not None:
             self._relay.status(status)
         if self._epochs is not None:
-            self._epochs.changed()
+            self._epochs.on_status_changed()
         if status.failed:
             self._tell(messages.Failed(stage="node", message="The replica has stopped."))
             return

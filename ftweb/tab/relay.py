@@ -209,12 +209,12 @@ class TabRelay(Relay):
 
     # --- the net worker's messages ------------------------------------------------------------
 
-    def opened(self, message: messages.WireOpen) -> None:
+    def on_channel_opened(self, message: messages.WireOpen) -> None:
         """Admit a tab that wants to join over its channel."""
         self.closed(message.link, lost=False)
         self._opened[message.link] = message
 
-    def heard(self, link: str, text: str) -> None:
+    def on_channel_frame(self, link: str, text: str) -> None:
         """Handle a frame that came over a channel."""
         opened = self._opened.get(link)
         if opened is None:

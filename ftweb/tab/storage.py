@@ -25,7 +25,7 @@ class TabStorage(MemoryStorage):
     def __init__(self, tell: Callable[[messages.Outgoing], None]) -> None:
         super().__init__()
         self._tell = tell
-        self._keeps = False
+        self._is_persisting = False
         self._earlier: tuple[int, Sequence[Entry]] = (0, ())
 
     def start_keeping(self, epoch: int, log: Sequence[Entry]) -> None:
@@ -33,20 +33,22 @@ class TabStorage(MemoryStorage):
 
         Usually the bridge is back before that save.
         """
-        if not self._keeps:
-            self._keeps, self._earlier = True, (epoch, log)
+        if not self._is_persisting:
+            self._is_persisting, self._earlier = True, (epoch, log)
 
     def stop_keeping(self) -> None:
-        self._keeps, self._earlier = False, (0, ())
+        self._is_persisting, self._earlier = False, (0, ())
 
     def save(self, new: Saved) -> None:
         super().save(new)
-        if self._keeps:
+        if self._is_persisting:
             earlier, self._earlier = self._earlier, (0, ())
-            self._keep(*earlier, only_recent=True)
-            self._keep(new.epoch, new.entries)
+            self._send_to_browser(*earlier, only_recent=True)
+            self._send_to_browser(new.epoch, new.entries)
 
-    def _keep(self, epoch: int, entries: Sequence[Entry], *, only_recent: bool = False) -> None:
+    def _send_to_browser(
+        self, epoch: int, entries: Sequence[Entry], *, only_recent: bool = False
+    ) -> None:
         signed = [request for request in requests_in(entries) if request.proof]
         if not signed:
             return

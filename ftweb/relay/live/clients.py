@@ -39,7 +39,7 @@ from ftweb.replica.replica import Replica
 DOUBT_SECONDS: Final = 1.0
 
 
-class _Client:
+class _LiveClient:
     def __init__(self, connection: Connection, table: Table) -> None:
         self.connection = connection
         self._table = table
@@ -80,8 +80,8 @@ class LiveClients:
         self._loop = loop
         self.topics = replica.machine.agenda.topics
         self._table = Table()
-        self._clients: dict[Connection, _Client] = {}
-        self._audience: dict[Channel, dict[_Client, None]] = {}
+        self._clients: dict[Connection, _LiveClient] = {}
+        self._audience: dict[Channel, dict[_LiveClient, None]] = {}
         self._rate = LIVE_FRAMES_PER_SECOND if links else LIVE_TAB_FRAMES_PER_SECOND
         self._turns = Turns(loop, rate=self._rate, audience=lambda to: self._audience.get(to, ()))
         self.bridges = (
@@ -112,7 +112,7 @@ class LiveClients:
         """
         client = self._clients.get(connection)
         if client is None:
-            client = self._clients[connection] = _Client(connection, self._table)
+            client = self._clients[connection] = _LiveClient(connection, self._table)
             if self._is_ahead(connection):
                 self._ahead[connection] = 0
                 self._doubt_alarm.set_if_idle(DOUBT_SECONDS)
@@ -154,7 +154,7 @@ class LiveClients:
             for channel in list(client.values):
                 self._set(client, channel, None)
 
-    def _set(self, client: _Client, channel: Channel, value: object) -> None:
+    def _set(self, client: _LiveClient, channel: Channel, value: object) -> None:
         connection = client.connection
         item = client.values[channel] = LiveValue(*channel, value, connection.device_id)
         if value is None:
@@ -171,7 +171,7 @@ class LiveClients:
         if self.bridges:
             self.bridges.put(connection.client_id, item)
 
-    def _drop(self, client: _Client, channel: Channel, error: Failure | None) -> None:
+    def _drop(self, client: _LiveClient, channel: Channel, error: Failure | None) -> None:
         self._set(client, channel, None)
         client.refuse(channel, error)
 
@@ -180,7 +180,7 @@ class LiveClients:
         member = member and sender not in self._ahead
         return live.refusal(self.topics, channel, presenter=sender.presenter, member=member)
 
-    def _subscribe(self, client: _Client) -> None:
+    def _subscribe(self, client: _LiveClient) -> None:
         who, agenda, before = client.connection, self._replica.machine.agenda, client.channels
         member = "" if who in self._ahead else who.device_id
         client.channels = visible(agenda, client.watched, member, presenter=who.presenter)
@@ -254,7 +254,7 @@ class LiveClients:
         if self.bridges:
             self.bridges.review(wanted=bool(self.topics))
 
-    def _review(self, clients: Iterable[_Client]) -> None:
+    def _review(self, clients: Iterable[_LiveClient]) -> None:
         for client in clients:
             self._subscribe(client)
             for channel, item in list(client.values.items()):
