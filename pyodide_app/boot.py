@@ -95,7 +95,7 @@ async def start(
 
     scheduler: Scheduler | None = None
     # Before the app is imported, since it may import the function by its name.
-    one_thread.limit_sleep(lambda: -math.inf if scheduler is None else scheduler.blocked())
+    one_thread.limit_sleep(lambda: -math.inf if scheduler is None else scheduler.seconds_blocked())
     try:
         server = await load(chosen.bundle)
     except (OSError, ValueError, zipfile.BadZipFile) as error:

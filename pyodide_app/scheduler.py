@@ -90,7 +90,7 @@ class Scheduler:
             self._plan()
         return handle
 
-    def blocked(self) -> float:
+    def seconds_blocked(self) -> float:
         """For how many seconds Python has been running since the browser last called it."""
         return float(self._loop.time() - self._entered_at)
 

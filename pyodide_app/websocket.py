@@ -28,22 +28,22 @@ class BrowserSocket(HttpSocket):
         self._inbox: Inbox[bytes | None] = Inbox()
         self.opened: asyncio.Future[bool] = asyncio.get_running_loop().create_future()
         # Set all handlers now: a message may arrive before the task that awaits `opened` resumes.
-        handlers = self._opened, self._message, self._closed
+        handlers = self._on_open, self._on_message, self._on_close
         self._proxies = [create_proxy(handler) for handler in handlers]
         socket.onopen, socket.onmessage, socket.onclose = self._proxies
 
-    def _opened(self, _event: Any) -> None:
+    def _on_open(self, _event: Any) -> None:
         self._settle(True)
 
     def _settle(self, opened: bool) -> None:
         if not self.opened.done():
             self.opened.set_result(opened)
 
-    def _message(self, event: Any) -> None:
+    def _on_message(self, event: Any) -> None:
         data = event.data
         self._inbox.put(data.encode() if isinstance(data, str) else data.to_bytes())
 
-    def _closed(self, _event: Any) -> None:
+    def _on_close(self, _event: Any) -> None:
         self._settle(False)
         self._inbox.put(None)
 

@@ -60,7 +60,7 @@ class Records(Protocol):
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Startup:
-    """The storage and identity with which a bridge starts, as :func:`prepare` returns them."""
+    """The storage and identity with which a bridge starts, from :func:`prepare`."""
 
     node_id: NodeId
     storage: SwitchableStorage
