@@ -1,8 +1,8 @@
 """Holds the bytes of an app's databases and files, and encodes changes to them for the log.
 
-Every replica has a :class:`Disk` in memory. Files are compared in blocks of :data:`BLOCK` bytes. A
-:class:`Change` holds the blocks of one file that differ, and an :class:`Edit` is its compressed
-form in a log entry.
+Every replica has a :class:`Disk` in memory. Files are compared in blocks of
+:data:`BLOCK` bytes. A :class:`Change` holds the blocks of one file that differ, and an
+:class:`Edit` is its compressed form in a log entry.
 
 The new blocks are deflated with the old blocks as the dictionary. This has two effects. Data that
 SQLite only moves, within a page or when it splits one, costs just a few bytes. And zlib refuses an
