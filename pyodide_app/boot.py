@@ -148,7 +148,7 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
     # With "" on the path, the app's files could stand in for the standard library.
     sys.path[:] = filter(None, sys.path)
     os.chdir(APP_DIR)
-    with hasher.blocking() if hasher else contextlib.nullcontext():
+    with hasher.allow_blocking() if hasher else contextlib.nullcontext():
         server = load_app(APP_DIR, in_tab=True)
     if server.has_disk and server.workspace is not None:
         server.workspace.take_writes = writes.watch(APP_DIR)

@@ -27,10 +27,10 @@ async def install() -> hashing.Hasher:
         raise OSError(f"The password hashes could not be downloaded: {error}") from error
     in_worker = script.start()
 
-    def here(job: hashing.Job) -> bytes:
+    def here(job: hashing.HashJob) -> bytes:
         return bytes.fromhex(script.derive(msgspec.json.encode(job).decode()))
 
-    async def apart(job: hashing.Job) -> bytes:
+    async def apart(job: hashing.HashJob) -> bytes:
         return bytes.fromhex(await in_worker(msgspec.json.encode(job).decode()))
 
     hasher = hashing.Hasher(here, apart)

@@ -115,12 +115,12 @@ class HttpPort:
                 socket.send(wire.encode_hello(await self._greet(_nonce(first))))
             while (message := await socket.receive()) is not None:
                 used = True
-                streams.received(message)
+                streams.on_message(message)
         except FrameError as error:
             _log.warning("The bridge broke the protocol of HTTP: %s", error)
         finally:
             self._socket = None
-            streams.closed()
+            streams.on_close()
             socket.close()
         return used
 

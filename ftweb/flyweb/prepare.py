@@ -13,14 +13,14 @@ from typing import Any
 
 from ftweb.app import Server, load_app
 from ftweb.app.api.folder import working_in
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.app.state import payload
 from ftweb.errors import AppLoadError, FtwebError
 from ftweb.flyweb.service import Lifespan
 from ftweb.flyweb.wsgi import as_asgi
 
 
-async def prepared(server: Server, saved: Disk | None = None) -> Disk:
+async def prepare_disk(server: Server, saved: DiskImage | None = None) -> DiskImage:
     """Start an app that was just loaded, with these ``saved`` files, and return its disk.
 
     Raises:
@@ -30,7 +30,7 @@ async def prepared(server: Server, saved: Disk | None = None) -> Disk:
     from ftweb.app.disk import setup  # late: it imports sqlite3
 
     if (workspace := server.workspace) is None:
-        return Disk()
+        return DiskImage()
     workspace.importing, lifespan = True, Lifespan()
     try:
         if server.web is not None:
@@ -41,7 +41,7 @@ async def prepared(server: Server, saved: Disk | None = None) -> Disk:
             last = max((n for n, line in enumerate(lines) if line.startswith("  ")), default=-1)
             raise AppLoadError(f"The app's start-up has failed: {' '.join(lines[last + 1 :])}")
         setup.commit_open_transactions(workspace)
-        return setup.captured(workspace, saved or Disk())
+        return setup.capture_disk(workspace, saved or DiskImage())
     finally:
         workspace.importing = False
         lifespan.abandon()
@@ -54,11 +54,11 @@ def main(app_dir: str, exchange: str) -> None:
     """
     given, result = payload.decode(Path(exchange).read_bytes()), dict[str, Any]()
     try:
-        saved = None if given is None else Disk.load(given)
+        saved = None if given is None else DiskImage.load(given)
         server = load_app(app_dir, saved=saved, outlined=saved is None)
         result = {"databases": server.databases, "folders": server.folders}
         if saved is not None:
-            disk = asyncio.new_event_loop().run_until_complete(prepared(server, saved))
+            disk = asyncio.new_event_loop().run_until_complete(prepare_disk(server, saved))
             result["disk"] = disk.to_json()
     except FtwebError as error:
         result = {"error": error.message}

@@ -16,7 +16,9 @@ from ftweb.flyweb.recorded import Response
 from ftweb.limits import HTTP_WSGI_BYTES
 
 
-async def repeating(app: App, hasher: Hasher, scope: Scope, receive: Receive, send: Send) -> None:
+async def run_with_hashes(
+    app: App, hasher: Hasher, scope: Scope, receive: Receive, send: Send
+) -> None:
     """Call an ASGI app, and again after each hash that it asks for has been computed."""
     attempts = Attempts(hasher, (scope.get("client") or [""])[0])
     client = _ReplayableClient(attempts, receive, send)

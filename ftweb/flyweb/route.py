@@ -27,7 +27,7 @@ from ftweb.app import Replied
 from ftweb.app.api import hashing
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.transaction import ON_DEMAND, Transaction, Visit
-from ftweb.app.disk.head import Head
+from ftweb.app.disk.head import DiskHead
 from ftweb.app.disk.workspace import CALLER
 from ftweb.app.host.provenance import HTTP_CONTINUED
 from ftweb.errors import FtwebError
@@ -224,7 +224,7 @@ class Route:
             self._stepped.set()
 
     @contextmanager
-    def _use_files(self, disk: Head) -> Iterator[None]:
+    def _use_files(self, disk: DiskHead) -> Iterator[None]:
         """Give the route the files for one step, and free them unless it has taken a turn."""
         if disk.owner is None:
             disk.enter(self)
@@ -246,7 +246,7 @@ class Route:
         if disk.owner is self and disk.must_hold_files(for_reading=waits):
             self._take_turn()
 
-    async def _await_what_was_read(self, disk: Head) -> None:
+    async def _await_what_was_read(self, disk: DiskHead) -> None:
         # Nothing reports a look at a file's name or size, so the head always waits.
         seen, self._read_revision = (
             self._read_revision if self.started else disk.disk.revision,

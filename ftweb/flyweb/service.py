@@ -23,7 +23,7 @@ from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.exchange import App, HttpExchange, Message, Receive, Scope, Send
 from ftweb.flyweb.recorded import Response
-from ftweb.flyweb.repeat import repeating
+from ftweb.flyweb.repeat import run_with_hashes
 from ftweb.flyweb.replicated import Replicated
 from ftweb.flyweb.socket import WebSocketExchange
 from ftweb.flyweb.streams import Inbox, Sender
@@ -120,7 +120,7 @@ class Service:
     def _serve(self, scope: Scope, receive: Receive, send: Send) -> Awaitable[None]:
         if (hasher := self._server.hasher) is None:
             return self._app(scope, receive, send)
-        return repeating(self._app, hasher, scope, receive, send)
+        return run_with_hashes(self._app, hasher, scope, receive, send)
 
     def attach(self, post: Callable[[bytes], None]) -> Streams:
         """Serve one socket. ``post`` sends a message on it, and must not block."""
@@ -185,7 +185,7 @@ class Streams:
         self._sender = sender
         self._open: dict[int, HttpExchange | WebSocketExchange] = {}
 
-    def received(self, message: bytes) -> None:
+    def on_message(self, message: bytes) -> None:
         """Handle one message from the bridge.
 
         Raises:
@@ -199,7 +199,7 @@ class Streams:
             if exchange is not None:
                 exchange.take(frame)
 
-    def closed(self) -> None:
+    def on_close(self) -> None:
         """Cancel all streams, because the socket is gone, and with it every client behind it."""
         for exchange in list(self._open.values()):
             exchange.cancel()

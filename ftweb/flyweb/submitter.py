@@ -24,7 +24,7 @@ from typing import Any, Final
 from ftweb.app import Effect, Replied, SessionOpened
 from ftweb.app.api.server import HTTP_CLIENT, HTTP_ROUTE
 from ftweb.app.api.transaction import Transaction
-from ftweb.app.disk.head import Head
+from ftweb.app.disk.head import DiskHead
 from ftweb.app.host.provenance import HTTP_DEVICE
 from ftweb.app.machine.ancestry import Ancestry
 from ftweb.limits import HTTP_KEYS_PER_HOUR, ID_CHARS
@@ -84,11 +84,11 @@ class Submitter:
         return self._replica.machine.ancestry
 
     @property
-    def disk(self) -> Head | None:
+    def disk(self) -> DiskHead | None:
         """The host's databases and files, if the app has any."""
         return self._replica.runner.disk
 
-    async def wait_for_commit(self, head: Head, revision: int) -> None:
+    async def wait_for_commit(self, head: DiskHead, revision: int) -> None:
         """Wait until what was read from a head is committed.
 
         Raises:
@@ -102,7 +102,7 @@ class Submitter:
 
     # --- events from the replica --------------------------------------------------------------
 
-    def applied(self, effects: Iterable[Effect]) -> None:
+    def on_applied(self, effects: Iterable[Effect]) -> None:
         """Wake the tasks that wait for the effects of an applied entry."""
         if self._readers:
             self._wake_readers()
@@ -127,7 +127,7 @@ class Submitter:
                 done.set_result(None)
         self._readers = [one for one in self._readers if not one[1].done()]
 
-    def hosting(self, hosting: bool) -> None:
+    def on_hosting_changed(self, hosting: bool) -> None:
         """Fail all waiting requests if this node no longer hosts."""
         if hosting:
             return

@@ -29,7 +29,7 @@ import msgspec
 
 from ftweb.app import Machine, Sent, commands
 from ftweb.app.machine.lineage import OpenEpoch, Replayable
-from ftweb.app.machine.machine import sent
+from ftweb.app.machine.machine import make_sent_effects
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
 from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS
@@ -200,7 +200,7 @@ def unsent_messages(replica: Replica) -> list[Sent]:
         if entry.kind is EntryKind.COMMAND:
             before = len(unsent)
             for result in commands.results(commands.parse(entry.data)):
-                unsent += sent(entry.index, result, len(unsent) - before)
+                unsent += make_sent_effects(entry.index, result, len(unsent) - before)
     return unsent
 
 

@@ -159,7 +159,7 @@ class RequestRecovery:
             return []
         settles, new = self._may_have_bridge(left.epoch), []
         for item in read_items(frame.items):
-            result = replica.machine.settled(item.client_id, item.session, item.serial)
+            result = replica.machine.cached_reply(item.client_id, item.session, item.serial)
             if item.proof and (result is None or result.error == EXPIRED):
                 new.append(msgspec.structs.replace(item, settles=settles))
         return new

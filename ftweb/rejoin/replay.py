@@ -230,7 +230,9 @@ class Replay:
         machine, digest = self._replica.machine, item.stamp.footprint.digest
         client_id, session = UPLOAD_CLIENT + digest, payload.SAFE_INTEGER  # foreign in any epoch
         serials = range(1, len(pieces))
-        serial = next((n for n in serials if machine.settled(client_id, session, n) is None), None)
+        serial = next(
+            (n for n in serials if machine.cached_reply(client_id, session, n) is None), None
+        )
         if serial is None or self._find_result(item) is not None:
             return None
         if serial == 1 and digest_writes(machine.disk, "".join(pieces)) != digest:
@@ -335,7 +337,7 @@ class Replay:
         return withheld.is_withheld(item) and not known
 
     def _find_result(self, item: Replayable) -> CachedReply | None:
-        return self._replica.machine.settled(item.client_id, item.session, item.serial)
+        return self._replica.machine.cached_reply(item.client_id, item.session, item.serial)
 
     def _is_settled(self, item: Replayable) -> bool:
         """Whether the request has a result in this epoch, and its client has been told."""

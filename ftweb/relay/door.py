@@ -17,7 +17,7 @@ from collections.abc import Iterable
 
 from ftweb.app import commands
 from ftweb.app.host.provenance import ProofVerifier, verified_sender
-from ftweb.app.machine.door import REFUSALS, Door, read
+from ftweb.app.machine.door import REFUSALS, DoorState, read
 from ftweb.app.machine.lineage import Replayable
 from ftweb.limits import DEVICE_CHARS
 from ftweb.protocol import frames
@@ -41,7 +41,7 @@ class DoorWatch:
     def __init__(
         self,
         *,
-        known: Door,
+        known: DoorState,
         replica: Replica,
         registry: Registry,
         verifier: ProofVerifier | None,
@@ -50,7 +50,7 @@ class DoorWatch:
         self._registry = registry
         self._verifier = verifier
         self._applied = saved = replica.machine.door
-        self.door = Door()
+        self.door = DoorState()
         self.leaving: list[Connection] = []
         # A bridge that has just started may have applied little of its log.
         for entry in replica.node.entries_after(replica.node.applied_index):
@@ -79,7 +79,7 @@ class DoorWatch:
 
     def _take(self, requests: Iterable[Replayable]) -> bool:
         before = self.door
-        self.door = before.including(filter(self._is_new_and_genuine, requests))
+        self.door = before.with_orders(filter(self._is_new_and_genuine, requests))
         return self.door is not before
 
     def _is_new_and_genuine(self, signed: Replayable) -> bool:

@@ -82,7 +82,7 @@ class EarlyReplies:
         while self._open:
             machine, node = self._replica.machine, self._replica.node
             key, (index, term, since) = next(iter(self._open.items()))
-            if machine.settled(*key) is not None:
+            if machine.cached_reply(*key) is not None:
                 self._windows.append(self._replica.clock.monotonic() - since)
             elif index <= machine.applied_index or (
                 term < node.last_term and machine.applied_index == node.last_index

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.limits import (
     DEVICE_CHARS,
     FRAME_BYTES,
@@ -67,7 +67,7 @@ class RelayInfo:
     """It corrects a wrong shared clock after its start (:mod:`ftweb.relay.directory`)."""
     helpers: Sequence[frames.Helper] | None = None
     """Who was allowed to host at the start (:mod:`ftweb.relay.trust`); None means any device."""
-    door: Door = field(default_factory=Door)
+    door: DoorState = field(default_factory=DoorState)
     """The door of the bridge that this one has joined (:mod:`ftweb.relay.door`)."""
     ack: str = "quorum"
     """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""

@@ -26,7 +26,7 @@ from typing import Final
 from ftweb.alarm import Alarm
 from ftweb.app import Effect, Replied
 from ftweb.app.host.provenance import ProofVerifier
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.app.machine.lineage import OpenEpoch
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
@@ -122,7 +122,7 @@ class Relay(Listener):
         self._directory_alarm.set(0.0)
 
     @property
-    def door(self) -> Door:
+    def door(self) -> DoorState:
         """Who gets in, as far as this relay knows."""
         return self._door.door
 

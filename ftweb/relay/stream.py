@@ -341,7 +341,9 @@ class Stream:
         if machine is None or asked.epoch != self._epoch or seen != (self._epoch, self._head):
             return None
         session = connection.client_id, asked.session
-        serials = [serial for serial in asked.serials if machine.settled(*session, serial) is None]
+        serials = [
+            serial for serial in asked.serials if machine.cached_reply(*session, serial) is None
+        ]
         if serials and self._withheld:
             return None
         index = connection.state_index
@@ -376,7 +378,7 @@ class Stream:
         if removals > CHANGES_KEPT_BYTES or any(one["op"] == "move" for one in patch):
             patch = [{"op": "replace", "path": "", "value": None}]
         elif removals:
-            patch = cut.expanded(patch)
+            patch = cut.expand_cuts(patch)
         encoded = _encode(patch)
         expanded = self._expand_aliases(patch)
         if not (view.may_hide(encoded) or effect.regrouped or expanded is not None):

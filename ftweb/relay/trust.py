@@ -65,7 +65,7 @@ class Trust:
     def decides(self, payload: Any) -> bool:
         """Note a presenter's request. Returns whether it decides who may host."""
         asked = trust.read(payload)
-        if type(asked) is not trust.Decision:
+        if type(asked) is not trust.TrustDecision:
             return False
         if asked.trusted:
             self._removed.discard(asked.device_id)

@@ -22,7 +22,7 @@ import msgspec
 
 from ftweb.app import Machine, Server, commands
 from ftweb.app.host.provenance import ProofVerifier
-from ftweb.app.host.rerun import Finding, Rerun
+from ftweb.app.host.rerun import Rerun, UnconfirmedResult
 from ftweb.app.machine.agenda import GIVEN_UP
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
@@ -126,7 +126,7 @@ class Checker:
                 raise DisputeError(str(finding), finding.command)
         self._head, self._head_index = head, entries[-1].index
 
-    def _is_excused(self, finding: Finding) -> bool:
+    def _is_excused(self, finding: UnconfirmedResult) -> bool:
         """Whether the host gave the request up, and may be believed."""
         command = finding.command
         if finding.wrong or command is None or command.error is None:
@@ -143,11 +143,11 @@ def objection(refused: frames.Raft, own: str) -> frames.Raft:
     )
 
 
-def _run(head: Rerun, entry: Entry) -> Finding | None:
+def _run(head: Rerun, entry: Entry) -> UnconfirmedResult | None:
     """Run the check synchronously. Active replication has no asynchronous handlers."""
     try:
         head.apply(entry.index, entry.data).send(None)
     except StopIteration as done:
-        finding: Finding | None = done.value
+        finding: UnconfirmedResult | None = done.value
         return finding
     raise AssertionError("a handler was awaited")

@@ -436,7 +436,7 @@ class Replica:
         self.runner.applied(entry)
         self.listener.applied(entry.index, effects)
         if self.runner.server is not None:
-            self.runner.server.applied()
+            self.runner.server.notify_changed()
 
     def _consider_compacting(self) -> None:
         # A newcomer must not get the entries that made what has been archived.

@@ -21,7 +21,7 @@ from typing import Final
 
 from ftweb.app import Host, Machine, Server, commands
 from ftweb.app.api.transaction import Transaction
-from ftweb.app.disk.head import Head
+from ftweb.app.disk.head import DiskHead
 from ftweb.errors import NotLeaderError
 from ftweb.limits import CONNECTIONS, FEW_BRIDGES, ROUND_MS_PER_BRIDGE, RUNS_GIVEN_UP
 from ftweb.protocol import frames
@@ -109,7 +109,7 @@ class RequestRunner:
         return self._term is not None and self._term.node.role is Role.LEADER
 
     @property
-    def disk(self) -> Head | None:
+    def disk(self) -> DiskHead | None:
         """The host's disk, if the app has a database or a folder."""
         return None if self._term is None else self._term.host.disk
 
@@ -282,7 +282,7 @@ class RequestRunner:
     async def _run_due(self, term: _Term, until: int) -> None:
         term.computed = await term.host.run_due(until, self.given_up)
         if self._term is term:
-            self._requests.extendleft(reversed(term.host.released()))
+            self._requests.extendleft(reversed(term.host.release_held_requests()))
             self._look_again(0)
 
     async def _run_request(self, term: _Term) -> None:

@@ -321,7 +321,7 @@ class TabNode(Listener):
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         """Pass the effects to this tab's HTTP requests and to its guests."""
-        self._submitter.applied(effects)
+        self._submitter.on_applied(effects)
         if self._relay is not None:
             self._relay.applied(index, effects)
 
@@ -344,7 +344,7 @@ class TabNode(Listener):
             history = msgspec.to_builtins(told)
             forks = [(fork.epoch, fork.term, fork.index) for fork in told.lineage[-BRANCH_FORKS:]]
             branch = messages.Branch(told.since, forks)
-        self._submitter.hosting(status.hosting)
+        self._submitter.on_hosting_changed(status.hosting)
         if self._port is not None:
             self._port.want(status.role is not Role.OBSERVER)
         self._tell(

@@ -34,18 +34,21 @@ def forget_models() -> None:
 
 
 def hasher_for(folder: Path) -> hashing.Hasher | None:
-    """With one, a request that hashes a password runs twice, and the hash's time does not count."""
+    """Return a hasher if the app may hash passwords.
+
+    With one, a request that hashes a password runs twice, and the hash's time does not count.
+    """
     sources = (path.read_text("utf-8", "replace") for path in folder.glob("*.py"))
     if not (packages_of(folder) or any(map(hashing.WANTED.search, sources))):
         return None
 
-    async def apart(job: hashing.Job) -> bytes:
+    async def apart(job: hashing.HashJob) -> bytes:
         return _derive(job)
 
     return hashing.Hasher(_derive, apart)
 
 
-def _derive(job: hashing.Job) -> bytes:
+def _derive(job: hashing.HashJob) -> bytes:
     password, salt = bytes.fromhex(job.password), bytes.fromhex(job.salt)
     if job.name != "scrypt":
         return _PBKDF2(job.name, password, salt, job.n, job.length)

@@ -30,13 +30,13 @@ from ftweb.app import (
     SessionOpened,
     commands,
 )
-from ftweb.app.api.upgrade import upgraded
+from ftweb.app.api.upgrade import upgrade_state
 from ftweb.app.machine.agenda import GIVEN_UP
 from ftweb.app.state.payload import SAFE_INTEGER, check, clone, digest, encode
 from ftweb.app.state.view import view
 from ftweb.errors import LimitError, RequestError
 from ftweb.files import chunk_bytes_for, describe
-from ftweb.flyweb.prepare import prepared
+from ftweb.flyweb.prepare import prepare_disk
 from ftweb.limits import STATE_BYTES
 from ftweb.protocol.frames import ArchiveFile, EarlierReply, Forward, Presence, Source
 from ftweb.protocol.live import channel_of
@@ -183,9 +183,9 @@ class Room:
         self._machine.apply(1, genesis)
         if state is not None:
             saved = check(state, what="The saved state", limit=STATE_BYTES)
-            self._machine.state = upgraded(server, saved, version)
+            self._machine.state = upgrade_state(server, saved, version)
         if server.has_disk:
-            self._machine.disk = self._await(prepared(server))
+            self._machine.disk = self._await(prepare_disk(server))
             server = self._import()
         self._begin(server)
 

@@ -23,7 +23,7 @@ from ftweb.app.api.transaction import Transaction
 from ftweb.app.host.calls import CallError
 from ftweb.errors import AppLoadError, RequestError
 from ftweb.flyweb.exchange import App, Receive, Scope, Send
-from ftweb.flyweb.repeat import repeating
+from ftweb.flyweb.repeat import run_with_hashes
 from ftweb.flyweb.replicated import Replicated
 from ftweb.flyweb.service import Lifespan
 from ftweb.flyweb.submitter import Submitter
@@ -58,7 +58,9 @@ class Routes:
         self._replicated = replicated = Replicated(server, self._alone.submitter)
         server.http_handler = self._handle
         hasher = server.hasher
-        self._app: App = replicated if hasher is None else partial(repeating, replicated, hasher)
+        self._app: App = (
+            replicated if hasher is None else partial(run_with_hashes, replicated, hasher)
+        )
 
     def _handle(self, request: Any, source: Any, _: object) -> Any:
         return self._replicated.route(request, source)
@@ -127,7 +129,7 @@ class _Alone:
         finally:
             self._in_handler = False
         if command is not None:
-            self.submitter.applied(self._apply(command))
+            self.submitter.on_applied(self._apply(command))
 
     async def idle(self) -> None:
         if self._work is not None:

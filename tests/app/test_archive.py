@@ -112,7 +112,7 @@ async def test_a_value_leaves_only_for_a_file_that_holds_it():
     assert await report(LARGE | {"a vote": "that a merge has undone"}) is None
     await report(LARGE)
     rig.take_over(by_snapshot=True)  # that entry is lost
-    assert archive.waiting(rig.machine.state) == {"a/b": LARGE}
+    assert archive.list_waiting_values(rig.machine.state) == {"a/b": LARGE}
     assert await report(LARGE) is not None
     assert await report(LARGE) is None
     rig.commit()
@@ -123,7 +123,10 @@ async def test_a_value_leaves_only_for_a_file_that_holds_it():
 @pytest.mark.parametrize("own", [[1], {"k": 1}, {"k": {"waiting": 1}}])
 def test_an_apps_own_member_of_that_name_is_left_alone(own):
     assert (
-        archive.waiting(Rig(server_of(lambda message: None, {"_archive": own})).machine.state) == {}
+        archive.list_waiting_values(
+            Rig(server_of(lambda message: None, {"_archive": own})).machine.state
+        )
+        == {}
     )
 
 

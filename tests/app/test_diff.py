@@ -79,7 +79,7 @@ def test_replicas_and_every_viewer_get_the_new_value(seed: int) -> None:
     assert payload.size(operations) <= payload.size(
         [{"op": "replace", "path": "/it", "value": new}]
     )
-    plain = cut.expanded(operations)
+    plain = cut.expand_cuts(operations)
     assert {operation["op"] for operation in plain} <= patch.RECORDED
     assert json.dumps(jsonpatch.apply_patch(old, plain)) == json.dumps(new)
     for device, presenter in [(None, False), ("ada", False), ("bo", True)]:

@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from ftweb.app.machine.door import Door, read
+from ftweb.app.machine.door import DoorState, read
 from ftweb.app.machine.lineage import Replayable
 from ftweb.app.state import payload
 from ftweb.limits import PROOF_CHARS, REMOVED_DEVICES
@@ -19,10 +19,10 @@ def signed(order: str, at: int, device: int = 0) -> Replayable:
     )
 
 
-def one_by_one(orders: list[Replayable]) -> Door:
-    door = Door()
+def one_by_one(orders: list[Replayable]) -> DoorState:
+    door = DoorState()
     for order in orders:
-        door = door.including([order])
+        door = door.with_orders([order])
     return door
 
 
@@ -36,8 +36,8 @@ def test_the_order_of_arrival_and_repeats_do_not_matter(seed: int) -> None:
     ]
     door = one_by_one(orders)
     assert one_by_one(chance.sample(2 * orders, 24)).to_json() == door.to_json()
-    assert door.including(orders) is door
-    assert Door.load(door.to_json()).to_json() == door.to_json()
+    assert door.with_orders(orders) is door
+    assert DoorState.load(door.to_json()).to_json() == door.to_json()
 
 
 def test_a_semester_leaves_only_the_last_class() -> None:
@@ -51,7 +51,7 @@ def test_a_semester_leaves_only_the_last_class() -> None:
 
 
 def test_only_the_latest_removals_are_kept() -> None:
-    door = Door().including(signed("remove", n, n) for n in range(1, REMOVED_DEVICES + 2))
+    door = DoorState().with_orders(signed("remove", n, n) for n in range(1, REMOVED_DEVICES + 2))
     assert door.removed == {f"{n:012x}" for n in range(2, REMOVED_DEVICES + 2)}
     assert payload.size(door.to_json()) < 120_000
 

@@ -69,7 +69,7 @@ class Branch(Rig):
 
     async def replay(self, item: Replayable) -> None:
         """Replay a request, as a bridge of the losing branch does."""
-        if self.machine.settled(item.client_id, item.session, item.serial) is None:
+        if self.machine.cached_reply(item.client_id, item.session, item.serial) is None:
             await self.give(again(item))
             self.commit()
 
@@ -268,7 +268,7 @@ async def test_a_refused_request_stays_refused_in_a_replay() -> None:
 
 def test_a_full_journal_makes_the_epoch_firm() -> None:
     lineage = Lineage(most=2)
-    lineage.heard(["b1", "b2"], [])
+    lineage.apply_bridges(["b1", "b2"], [])
     lineage.start_journal(ROOT)
     lineage.fork(Fork(epoch=ROOT, term=1, index=5, base=100), "b1")
     request: dict[str, Any] = {"client_id": "ada", "session": 1, "acknowledged": 0, "at": START}
@@ -285,12 +285,12 @@ def test_lineage_and_adopted_sessions_are_bounded() -> None:
     for number in range(2 * LINEAGE):
         lineage.fork(Fork(epoch=number + 1, term=1, index=number, base=number), "b0")
     assert len(lineage.forks) == LINEAGE
-    lineage.heard([f"b{number}" for number in range(2 * KNOWN_BRIDGES)], [])
+    lineage.apply_bridges([f"b{number}" for number in range(2 * KNOWN_BRIDGES)], [])
     assert len(lineage.bridges) == KNOWN_BRIDGES
     sessions = Sessions()
     sessions.open("ada", 1)
     for number in range(100, 100 + 2 * SESSION_NUMBERS):
-        answer: dict[str, Any] = {"acknowledged": 0, "at": START, "kept": CachedReply()}
+        answer: dict[str, Any] = {"acknowledged": 0, "at": START, "cached": CachedReply()}
         sessions.answer(client_id="ada", session=number, serial=number, adopt=True, **answer)
     assert sessions.number_of("ada") == 1
     assert len(sessions.to_json()["sessions"][0][1]) == SESSION_NUMBERS
@@ -412,7 +412,7 @@ async def _meeting(before: Any, after: Any, draw: random.Random, root_stays: boo
 def test_the_model_catches_planted_bugs(planted: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Breaking either rule makes a merge go wrong."""
     if planted == "holes":
-        monkeypatch.setattr("ftweb.app.machine.sessions._dig", lambda *_: None)
+        monkeypatch.setattr("ftweb.app.machine.sessions._add_hole", lambda *_: None)
     else:
         monkeypatch.setattr(Lineage, "is_foreign", lambda *_: False)
     steps = [("fork", "bob", "ask"), ("fork", "bob", "ask"), ("root", "bob", "ask")]

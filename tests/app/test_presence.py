@@ -138,13 +138,13 @@ async def test_a_request_waits_for_its_devices_on_join(replay):
     await run_due(rig)
     session = await rig.open("ann")
     request = forward("ann", session=session, serial=1, payload={"type": "who"}, replay=replay)
-    assert [await rig.give(request), await rig.give(request), rig.host.released()] == [
+    assert [await rig.give(request), await rig.give(request), rig.host.release_held_requests()] == [
         None,
         None,
         [],
     ]
     await run_due(rig)
-    assert rig.host.released() == [request]
+    assert rig.host.release_held_requests() == [request]
     assert (await rig.give(request))["reply"] == ["device of ann"]
 
 

@@ -12,7 +12,7 @@ import pytest
 from ftweb import Refusal
 from ftweb.app import Machine, Server, commands, init_server
 from ftweb.app.host import rerun
-from ftweb.app.host.rerun import Finding, Rerun
+from ftweb.app.host.rerun import Rerun, UnconfirmedResult
 from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol.senders import Unverified
 from ftweb.simulation.actors.proofs import ChecksumProver, ChecksumVerifier
@@ -141,7 +141,7 @@ async def log_of(*kinds: str) -> dict[int, Any]:
     return rig.log
 
 
-async def findings(log: dict[int, Any], server: Server | None = None) -> list[Finding]:
+async def findings(log: dict[int, Any], server: Server | None = None) -> list[UnconfirmedResult]:
     again = Rerun(server or make_server(), Machine(), ChecksumVerifier(lies=True))
     return [found for index, data in log.items() if (found := await again.apply(index, data))]
 

@@ -29,7 +29,7 @@ def answer(
         serial=serial,
         acknowledged=acknowledged,
         at=at,
-        kept=CachedReply(payload=reply if reply is not None else f"reply {serial}"),
+        cached=CachedReply(payload=reply if reply is not None else f"reply {serial}"),
     )
 
 
@@ -160,8 +160,8 @@ def test_a_client_that_hoards_replies_loses_only_its_own_oldest() -> None:
     answer(sessions, "ada", 1, 1)
     for serial in range(1, 20):
         answer(sessions, "hoarder", 2, serial, reply="x" * 100)
-        kept = [session[4] for session in sessions.to_json()["sessions"]]
-        assert sum(len(json.dumps(reply)) for replies in kept for _, reply, _ in replies) <= 1_000
+        cached = [session[4] for session in sessions.to_json()["sessions"]]
+        assert sum(len(json.dumps(reply)) for replies in cached for _, reply, _ in replies) <= 1_000
     assert sessions.classify("ada", 1, 1) is RequestStatus.REPLIED
     assert sessions.classify("hoarder", 2, 1) is RequestStatus.ACKNOWLEDGED
     assert sessions.classify("hoarder", 2, 19) is RequestStatus.REPLIED
@@ -185,7 +185,7 @@ def test_sessions_survive_copying_and_a_json_round_trip() -> None:
         serial=1,
         acknowledged=0,
         at=START + 5,
-        kept=CachedReply(error=failure),
+        cached=CachedReply(error=failure),
     )
     for other in (sessions.copy(), sessions.empty()):
         if not len(other):
@@ -212,8 +212,8 @@ def test_a_placeholder_can_get_its_number() -> None:
 
 def test_a_copy_and_its_original_change_apart() -> None:
     def answer(table: Sessions, serial: int) -> None:
-        kept = CachedReply(payload=serial)
-        table.answer(client_id="a", session=1, serial=serial, acknowledged=0, at=1, kept=kept)
+        cached = CachedReply(payload=serial)
+        table.answer(client_id="a", session=1, serial=serial, acknowledged=0, at=1, cached=cached)
 
     def serials(table: Sessions) -> list[int]:
         return [reply[0] for reply in table.to_json()["sessions"][0][-1]]

@@ -73,14 +73,14 @@ class SessionsModel(RuleBasedStateMachine):
         session = self.model.get(client)
         number = session.number - old if session else max(1, self.index - 3)
         acknowledged = max(0, serial - 1 - behind)
-        kept = CachedReply(payload=f"{client} {number} {serial} run at {self.index}")
+        cached = CachedReply(payload=f"{client} {number} {serial} run at {self.index}")
         given = self.sessions.answer(
             client_id=client,
             session=number,
             serial=serial,
             acknowledged=acknowledged,
             at=self.at,
-            kept=kept,
+            cached=cached,
         )
         if session is None or session.number != number:
             assert given.error == EXPIRED
@@ -91,10 +91,10 @@ class SessionsModel(RuleBasedStateMachine):
         elif serial <= session.floor:
             assert given.error == ACKNOWLEDGED
         else:
-            assert given == kept
+            assert given == cached
             key = (client, number, serial)
             self.runs[key] = self.runs.get(key, 0) + 1
-            session.replies[serial] = kept
+            session.replies[serial] = cached
             session.floor = max(session.floor, serial - SESSION_REPLIES)
         session.floor = max(session.floor, min(acknowledged, serial - 1))
 

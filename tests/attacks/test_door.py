@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 import pytest
 
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.app.machine.lineage import Replayable
 from ftweb.protocol import codec, frames
 from ftweb.relay.door import DoorWatch
@@ -109,6 +109,6 @@ async def test_a_false_snapshot_neither_adds_an_order_nor_takes_one_back(
         proof=asked.proof,
     )
     [watch] = watches
-    watch._replica.machine.door = Door().including([forged])  # as restoring a snapshot would
+    watch._replica.machine.door = DoorState().with_orders([forged])  # as restoring a snapshot would
     await presenter.request({"add": 1})
     assert await Phone(ada.token).knock(bridge) == "door_locked"

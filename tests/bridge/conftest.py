@@ -325,13 +325,13 @@ class _Told(Listener):
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         self._tab.effects += effects
-        self._tab.submitter.applied(effects)
+        self._tab.submitter.on_applied(effects)
 
     def restored(self) -> None:
         pass
 
     def status(self, status: NodeStatus) -> None:
-        self._tab.submitter.hosting(status.hosting)
+        self._tab.submitter.on_hosting_changed(status.hosting)
         if self._tab.port is not None:
             self._tab.port.want(status.role is not Role.OBSERVER)
 

@@ -12,7 +12,7 @@ import pytest
 from websockets.asyncio.client import connect
 
 import ftweb
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.group.join import Presenter, ask
 from ftweb.errors import ConnectError, RequestError
@@ -181,7 +181,7 @@ async def test_a_new_bridge_knows_the_door_before_it_has_a_log(
 ) -> None:
     await order(teacher, "code")
     told = await ask(Presenter(origin=bridge.origin, token=bridge.config.identity.presenter_token))
-    second = bridge.another("second", links=(), door=Door.load(told.door))
+    second = bridge.another("second", links=(), door=DoorState.load(told.door))
     await second.start()
     try:
         assert second.started.join_token == token_of(teacher)

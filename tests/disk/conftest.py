@@ -12,7 +12,7 @@ import httpx
 import pytest
 
 from ftweb.app import load_app
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from tests.bridge.conftest import Bridge, Tab, bridge, config, eventually, runtime_dir
 
 __all__ = ["bridge", "config", "runtime_dir"]
@@ -24,7 +24,7 @@ def add(text: str) -> str:
     return f"INSERT INTO notes (text) VALUES ('{text}')"
 
 
-def rows(disk: Disk, sql: str = ALL) -> list[Any]:
+def rows(disk: DiskImage, sql: str = ALL) -> list[Any]:
     """What plain SQLite finds in a replica's bytes, which must be intact."""
     with closing(sqlite3.connect(":memory:")) as db:
         db.deserialize(disk.read("notes.db"))

@@ -16,7 +16,7 @@ from types import SimpleNamespace
 import httpx
 
 from ftweb.app import Host, Machine, commands, load_app
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.bridge.data.migrate import migrated
 from ftweb.bridge.data.set_aside import FolderKeeper, list_exports, read_cases
 from ftweb.bridge.http.journal import HttpJournal
@@ -50,7 +50,7 @@ def list_told_files(data_dir):
 def make_first_machine():
     machine = Machine()
     machine.apply(1, commands.genesis(guid="g", name="tests", bundle="b", state={}, at=0))
-    machine.disk = migrated(ACCOUNTS, Disk())
+    machine.disk = migrated(ACCOUNTS, DiskImage())
     return machine
 
 
@@ -184,7 +184,7 @@ class Sides:
 
     async def merge(self, loser=1):
         await self.all[loser].give_way(survivor := self.all[1 - loser])
-        survivor.machine.lineage.heard([], ["other"])
+        survivor.machine.lineage.apply_bridges([], ["other"])
         for side in self.all:
             side.journal.delete()
         self.all[0].start_host(survivor.machine)

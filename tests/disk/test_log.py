@@ -10,7 +10,7 @@ import msgspec
 import pytest
 
 from ftweb.app import Machine, commands
-from ftweb.app.disk.image import Change, Disk, Edit, changed_blocks
+from ftweb.app.disk.image import DiskImage, Edit, FileChange, changed_blocks
 from ftweb.limits import DISK_BYTES
 
 COUNT = [{"op": "replace", "path": "/n", "value": 1}]
@@ -32,8 +32,8 @@ def request(writes: str, change: Any = COUNT) -> commands.Request:
     )
 
 
-def writing(disk: Disk, data: bytes) -> str:
-    return disk.encode({"a": Change(len(data), 0, changed_blocks(disk.read("a"), data))})
+def writing(disk: DiskImage, data: bytes) -> str:
+    return disk.encode({"a": FileChange(len(data), 0, changed_blocks(disk.read("a"), data))})
 
 
 def test_pieces_count_only_with_their_request_and_outlast_a_snapshot(machine: Machine) -> None:
@@ -50,7 +50,7 @@ def test_pieces_count_only_with_their_request_and_outlast_a_snapshot(machine: Ma
 
 def test_a_faulty_entry_changes_neither_disk_nor_state(machine: Machine) -> None:
     edits = [Edit("../b", 0), Edit("/b", 0), Edit("b", DISK_BYTES), Edit("a", 3, 0, [0], [b""])]
-    (other := Disk()).put("a", b"odd")
+    (other := DiskImage()).put("a", b"odd")
     texts = [b64encode(msgspec.msgpack.encode([Edit("c", 0), one])).decode() for one in edits]
     texts += ["é", "AAAA", commands.IN_PIECES, writing(other, b"new")]
     misfit = request(writing(machine.disk, b"new"), [{"op": "remove", "path": "/none"}])

@@ -6,7 +6,7 @@ from contextlib import closing
 
 import pytest
 
-from ftweb.app.disk.image import Change, Disk, changed_blocks
+from ftweb.app.disk.image import DiskImage, FileChange, changed_blocks
 from ftweb.app.disk.rows import list_row_changes, make_key
 
 SCHEMA = """
@@ -43,11 +43,11 @@ def change_rows(db, draw):
 
 def compare(old, new):
     """The changed rows of a database, and the checksum that the disk has after the change."""
-    disk = Disk()
+    disk = DiskImage()
     disk.put("db", old)
     disk.databases = ["db"]
     disk.checksum()
-    changes = {"db": Change(len(new), 0, changed_blocks(old, new))}
+    changes = {"db": FileChange(len(new), 0, changed_blocks(old, new))}
     rows = list_row_changes(disk, changes)
     disk.apply(changes)
     assert disk.checksum() == disk.copy().checksum()

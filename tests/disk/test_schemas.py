@@ -10,7 +10,7 @@ import pytest
 
 from ftweb.app import Machine, init_server, load_app
 from ftweb.app.disk import schema
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.data.migrate import migrated
 from ftweb.bridge.data.upgrade import open_records
@@ -36,7 +36,7 @@ def make(path: Path, script: str) -> Path:
     return path
 
 
-def start(config: BridgeConfig, script: str) -> Disk:
+def start(config: BridgeConfig, script: str) -> DiskImage:
     (config.app_dir / "app.py").write_text(APP.format(script), encoding="utf-8")
     with SqliteStorage(config.data_dir / DATABASE_FILE) as storage:
         open_records(storage, config, f"bundle{len(script):04}")
@@ -66,7 +66,7 @@ def test_an_import_counts_once_after_a_copy_and_a_failing_one_not_at_all(
 
 
 def test_saved_files_that_the_app_does_not_declare_are_kept_and_never_run(app_dir: Path) -> None:
-    saved = Disk()
+    saved = DiskImage()
     saved.put("app.py", b"raise SystemExit")
     saved.databases = ["app.py"]
     assert list(migrated(app_dir, saved).files) == ["uploads/", "notes.db", "app.py"]
@@ -77,7 +77,7 @@ def test_an_outline_has_no_rows_but_those_of_migrations(tmp_path: Path) -> None:
         CREATE VIRTUAL TABLE found USING fts5(text); INSERT INTO found VALUES ('secret');
         CREATE TABLE django_migrations (name); INSERT INTO django_migrations VALUES ('it''s');
         VACUUM"""
-    text = schema.outline(make(tmp_path / "a.db", script))
+    text = schema.make_outline(make(tmp_path / "a.db", script))
     assert "secret" not in text
     schema.write_outline(tmp_path / "b.db", text)
     with closing(sqlite3.connect(tmp_path / "b.db")) as db:

@@ -155,7 +155,7 @@ async def test_senders_take_turns():
     worker = Worker()
 
     def compute(sender):
-        job = hashing.Job(name="sha1", password=sender.encode().hex(), salt="", length=1, n=1)
+        job = hashing.HashJob(name="sha1", password=sender.encode().hex(), salt="", length=1, n=1)
         return worker.hasher.compute(job, sender)
 
     await asyncio.gather(*map(compute, "xxxxab"))

@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from ftweb.app.disk import schema
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.bridge.data.migrate import migrated
 from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.pyodide
 __all__ = ["app_dir"]
 
 
-def bridge_with(disk: Disk, folder: Path) -> Bridge:
+def bridge_with(disk: DiskImage, folder: Path) -> Bridge:
     genesis = AppIdentity(guid="a" * 32, name="test", bundle="b", initial_state={"count": 0})
     with SqliteStorage(folder / "replica.sqlite") as storage:
         records = RecordFiles(storage, genesis, folder, lambda one: setattr(one, "disk", disk))
@@ -39,7 +39,7 @@ async def test_random_requests_beside_plain_sqlite(
     app_dir: Path, tmp_path: Path, boot_worker: BootWorker
 ) -> None:
     worker = await boot_worker({"app.py": (app_dir / "app.py").read_text(encoding="utf-8")})
-    bridge, serial = bridge_with(migrated(app_dir, Disk()), tmp_path), 0
+    bridge, serial = bridge_with(migrated(app_dir, DiskImage()), tmp_path), 0
     bridge.to_tab = lambda frame: worker.post({"kind": "frame", "text": codec.encode(frame)})
     node = (await worker.next())["nodeId"]
 
@@ -80,7 +80,7 @@ async def test_random_requests_beside_plain_sqlite(
 
         [version], *modules = await do("SELECT sqlite_version()", "PRAGMA module_list")
         assert version.startswith(schema.TABS_SQLITE)
-        assert {name for (name,) in modules} >= schema.MODULES
+        assert {name for (name,) in modules} >= schema.TABS_MODULES
     finally:
         for task in tasks:
             task.cancel()

@@ -52,7 +52,7 @@ CALLERS: Final = 12
 _URANDOM: Final = os.urandom
 
 
-class Job(msgspec.Struct, frozen=True, kw_only=True):
+class HashJob(msgspec.Struct, frozen=True, kw_only=True):
     """A hash to compute: ``scrypt``, or PBKDF2 with ``n`` rounds of a digest. Bytes are in hex."""
 
     name: str
@@ -72,7 +72,7 @@ class Hasher:
     """Provides the hash functions. ``here`` computes in this thread, ``apart`` in another."""
 
     def __init__(
-        self, here: Callable[[Job], bytes], apart: Callable[[Job], Awaitable[bytes]]
+        self, here: Callable[[HashJob], bytes], apart: Callable[[HashJob], Awaitable[bytes]]
     ) -> None:
         self._may_block = False
         self._here = here
@@ -82,7 +82,7 @@ class Hasher:
         self._waiting: list[str] = []
 
     @contextmanager
-    def blocking(self) -> Iterator[None]:
+    def allow_blocking(self) -> Iterator[None]:
         """Compute hashes in this thread during the block: for the import, when nobody waits."""
         self._may_block = True
         try:
@@ -127,7 +127,7 @@ class Hasher:
         if not all(0 < operator.index(number) < 2**31 for number in numbers.values()):
             raise ValueError("A hash's length and costs must be between 1 and 2**31 - 1.")
         secret, salted = memoryview(password).hex(), memoryview(salt).hex()
-        job = Job(name=name, password=secret, salt=salted, **numbers)
+        job = HashJob(name=name, password=secret, salt=salted, **numbers)
         if self._may_block or job.n * job.r * job.p <= QUICK_ROUNDS:
             return self._here(job)
         if (attempts := _ATTEMPTS.get()) is None or attempts.is_last:
@@ -137,7 +137,7 @@ class Hasher:
             )
         return attempts.result(job)
 
-    async def compute(self, job: Job, sender: str) -> bytes:
+    async def compute(self, job: HashJob, sender: str) -> bytes:
         """Compute a hash in its sender's turn.
 
         Raises:
@@ -171,12 +171,12 @@ class Attempts:
     """
 
     def __init__(self, hasher: Hasher, sender: str) -> None:
-        self.wanted: Job | None = None
+        self.wanted: HashJob | None = None
         self.is_last = False
         self._hasher = hasher
         self._sender = sender
-        self._results: dict[Job, bytes | Exception] = {}
-        self._used: set[Job] = set()
+        self._results: dict[HashJob, bytes | Exception] = {}
+        self._used: set[HashJob] = set()
         self._random: dict[Hashable, bytes] = {}
         self._draws: Counter[Hashable] = Counter()
 
@@ -214,7 +214,7 @@ class Attempts:
             self._results[self.wanted] = RuntimeError(f"A password was not hashed: {error}")
         self.wanted = None
 
-    def result(self, job: Job) -> bytes:
+    def result(self, job: HashJob) -> bytes:
         """Return a hash if it has been computed. Otherwise end the attempt, so that it can be."""
         known = self._results.get(job)
         if isinstance(known, Exception):

@@ -20,7 +20,7 @@ from typing import Final
 
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.server import Server
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.app.disk.workspace import IMPORTING, Workspace, watch_files
 from ftweb.errors import AppLoadError
 
@@ -45,7 +45,7 @@ _added: Final[set[str]] = set()
 def load_app(
     directory: Path | str,
     *,
-    saved: Disk | None = None,
+    saved: DiskImage | None = None,
     outlined: bool = False,
     in_tab: bool = False,
 ) -> Server:
@@ -79,7 +79,7 @@ def load_app(
         workspace = (
             setup.open_workspace_in_place(folder)
             if in_tab
-            else setup.in_copy(folder, saved, outlined=outlined)
+            else setup.open_workspace_in_copy(folder, saved, outlined=outlined)
         )
         server = _load_in(workspace, folder)
         setup.commit_open_transactions(workspace)

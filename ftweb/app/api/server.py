@@ -572,7 +572,7 @@ class Server:
         self._committed = committed
         self._clock = clock
 
-    def applied(self) -> None:
+    def notify_changed(self) -> None:
         """Wake the callers of :meth:`changed`."""
         if self._commit_event is not None:
             self._commit_event.set()

@@ -20,7 +20,7 @@ from functools import cached_property
 from typing import Any, Final
 
 from ftweb.app.commands import Job, Outgoing, Regrouping
-from ftweb.app.disk.head import Head
+from ftweb.app.disk.head import DiskHead
 from ftweb.app.disk.image import Changes
 from ftweb.app.machine import archive
 from ftweb.app.machine.agenda import Agenda, job_id, weight
@@ -88,7 +88,7 @@ class Transaction:
         self._added = 0
         self.recorder = Recorder(root)
         self.request = request
-        self.disk: Head | None = None
+        self.disk: DiskHead | None = None
         """The app's databases and files, while this transaction has them."""
         self.visit = Visit()
         self._writes: tuple[Changes, str] | None = None

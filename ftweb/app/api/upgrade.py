@@ -18,7 +18,7 @@ from ftweb.limits import STATE_BYTES
 from ftweb.raft.types import Json
 
 
-def upgraded(server: Server, state: Json, version: int) -> Json:
+def upgrade_state(server: Server, state: Json, version: int) -> Json:
     """Run the steps after ``version`` on a copy of the state.
 
     Raises:

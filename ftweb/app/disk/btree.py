@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from ftweb.app.disk.image import BLOCK, HEADER_BYTES, Change
+from ftweb.app.disk.image import BLOCK, HEADER_BYTES, FileChange
 
 type Value = int | str | bytes | Real | None
 type Record = tuple[int | None, bytes]
@@ -43,7 +43,7 @@ class DatabaseFile:
         overflow_pages: the overflow pages that :meth:`read_records` has visited.
     """
 
-    def __init__(self, data: bytes | bytearray, change: Change | None = None) -> None:
+    def __init__(self, data: bytes | bytearray, change: FileChange | None = None) -> None:
         self._data = data
         self._blocks = {} if change is None else change.blocks
         size = len(data) if change is None else change.size or 0

@@ -11,14 +11,14 @@ from __future__ import annotations
 import asyncio
 import logging
 
-from ftweb.app.disk.image import Changes, Disk
+from ftweb.app.disk.image import Changes, DiskImage
 from ftweb.app.disk.workspace import Workspace
 from ftweb.errors import FtwebError
 
 _log = logging.getLogger(__name__)
 
 
-class Head:
+class DiskHead:
     """The host's bytes, together with the real files that hold them.
 
     A request calls :meth:`enter` to become the files' *owner*. It ends with :meth:`accept_changes`,
@@ -30,7 +30,7 @@ class Head:
         disk: the bytes, without the changes of the current owner.
     """
 
-    def __init__(self, workspace: Workspace, committed: Disk) -> None:
+    def __init__(self, workspace: Workspace, committed: DiskImage) -> None:
         self.workspace = workspace
         self.disk = committed.copy()
         self._changes: Changes | None = None

@@ -1,7 +1,7 @@
 """Holds the bytes of an app's databases and files, and encodes changes to them for the log.
 
-Every replica has a :class:`Disk` in memory. Files are compared in blocks of
-:data:`BLOCK` bytes. A :class:`Change` holds the blocks of one file that differ, and an
+Every replica has a :class:`DiskImage` in memory. Files are compared in blocks of
+:data:`BLOCK` bytes. A :class:`FileChange` holds the blocks of one file that differ, and an
 :class:`Edit` is its compressed form in a log entry.
 
 The new blocks are deflated with the old blocks as the dictionary. This has two effects. Data that
@@ -64,7 +64,7 @@ class Edit(msgspec.Struct, frozen=True, array_like=True):
     """The new content of those blocks, deflated in groups."""
 
 
-class Change(msgspec.Struct, frozen=True):
+class FileChange(msgspec.Struct, frozen=True):
     """A change to one file, uncompressed."""
 
     size: int | None
@@ -74,7 +74,7 @@ class Change(msgspec.Struct, frozen=True):
     """The new content of each changed block, by the block's number."""
 
 
-type Changes = Mapping[str, Change]
+type Changes = Mapping[str, FileChange]
 """The changes of one request or job, by the name of the file."""
 
 _EDITS_DECODER: Final = msgspec.msgpack.Decoder(list[Edit])
@@ -88,7 +88,7 @@ class _SavedDisk(msgspec.Struct):
     prepared_for: str
 
 
-class Disk:
+class DiskImage:
     """One copy of an app's databases and files, in memory.
 
     Attributes:
@@ -108,8 +108,8 @@ class Disk:
         self.size = self.revision = 0
         self._checksums: dict[str, dict[int, bytes]] = {}
 
-    def copy(self) -> Disk:
-        other = Disk()
+    def copy(self) -> DiskImage:
+        other = DiskImage()
         vars(other).update(vars(self), databases=list(self.databases), _checksums={})
         other.files = {name: File(file.data[:], file.modified) for name, file in self.files.items()}
         return other
@@ -132,7 +132,7 @@ class Disk:
                 total.update(known[start])
         return total.digest()
 
-    def _forget_checksums(self, name: str, change: Change) -> None:
+    def _forget_checksums(self, name: str, change: FileChange) -> None:
         """Drop the cached checksums of the segments that a change will touch."""
         if (known := self._checksums.pop(name, None)) and change.size is not None:
             end = min(change.size, len(self.read(name)))
@@ -238,7 +238,7 @@ class Disk:
         return msgspec.to_builtins(_SavedDisk(self.files, self.databases, self.prepared_for))
 
     @classmethod
-    def load(cls, data: Any) -> Disk:
+    def load(cls, data: Any) -> DiskImage:
         """Load the output of :meth:`to_json`.
 
         Raises:
@@ -307,7 +307,7 @@ def _join_blocks(data: bytes | bytearray, numbers: Sequence[int]) -> bytes:
     return b"".join([data[number * BLOCK : (number + 1) * BLOCK] for number in numbers])
 
 
-def _inflate_edit(edit: Edit, old: bytes | bytearray) -> Change:
+def _inflate_edit(edit: Edit, old: bytes | bytearray) -> FileChange:
     """Decompress an edit, given the content of the file that it was made for."""
     blocks = {}
     for numbers, packed in zip(batched(edit.blocks, _BLOCKS_PER_GROUP), edit.groups, strict=True):
@@ -317,4 +317,4 @@ def _inflate_edit(edit: Edit, old: bytes | bytearray) -> Change:
             block = blocks[number] = new[place * BLOCK : (place + 1) * BLOCK]
             if not decompressor.eof or len(block) != min(BLOCK, (edit.size or 0) - number * BLOCK):
                 raise ValueError(f"block {number} has the wrong length")
-    return Change(edit.size, edit.modified, blocks)
+    return FileChange(edit.size, edit.modified, blocks)

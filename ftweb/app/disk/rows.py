@@ -20,7 +20,7 @@ import msgspec
 from msgspec.structs import replace
 
 from ftweb.app.disk.btree import DatabaseFile, Real, Record, Value
-from ftweb.app.disk.image import BLOCK, Change, Changes, Disk
+from ftweb.app.disk.image import BLOCK, Changes, DiskImage, FileChange
 from ftweb.app.disk.tables import TableSchema, find_target, may_hold_accounts, read_tables
 from ftweb.limits import FOOTPRINT_CHARS, FOOTPRINT_PAGES
 from ftweb.protocol.stamps import FILES, Key, RowChange
@@ -35,7 +35,7 @@ type _Tables = dict[str, tuple[int, TableSchema]]
 
 
 def list_row_changes(
-    disk: Disk, changes: Changes, mentioned: Collection[Key] = ()
+    disk: DiskImage, changes: Changes, mentioned: Collection[Key] = ()
 ) -> list[RowChange] | None:
     """Return the rows and files that these changes affect, on a disk that does not have them yet.
 
@@ -62,7 +62,7 @@ def list_row_changes(
     return rows
 
 
-def has_same_targets(disk: Disk, rows: list[RowChange]) -> bool:
+def has_same_targets(disk: DiskImage, rows: list[RowChange]) -> bool:
     """Return whether the targets of these rows are on a disk, and are still the same rows."""
     databases: dict[str, tuple[DatabaseFile, _Tables]] = {}
     try:
@@ -106,7 +106,7 @@ def make_key(value: object) -> Key:
     return hashlib.sha256(ascii(value).encode()).hexdigest()[:12]
 
 
-def _compare_file(name: str, disk: Disk, change: Change) -> Iterator[RowChange]:
+def _compare_file(name: str, disk: DiskImage, change: FileChange) -> Iterator[RowChange]:
     """Yield the change to a file in a folder, described as if the file were a row."""
     if name.endswith("/"):
         return
@@ -133,7 +133,7 @@ def _compare_file(name: str, disk: Disk, change: Change) -> Iterator[RowChange]:
 
 
 def _compare_database(
-    name: str, data: bytes | bytearray, change: Change, mentioned: Collection[Key]
+    name: str, data: bytes | bytearray, change: FileChange, mentioned: Collection[Key]
 ) -> Iterator[RowChange]:
     """Yield a database's changed rows. Raises ``ValueError`` if they cannot be determined."""
     old, new = DatabaseFile(data), DatabaseFile(data, change)

@@ -25,7 +25,7 @@ OUTLINE: Final = ".ftweb-outline"
 
 TABS_SQLITE: Final = "3.39"
 
-MODULES: Final = frozenset(
+TABS_MODULES: Final = frozenset(
     {
         "fts3",
         "fts3tokenize",
@@ -100,7 +100,7 @@ def _find_unsupported_features(db: sqlite3.Connection) -> Iterator[str]:
         if newer := _NEWER_FEATURE.search(bare):
             yield f"the {kind} {name} uses {newer[0]}"
         if module := re.match(r"(?is)create virtual table.*?\busing\s+(\w+)", bare):
-            if module[1].lower() not in MODULES:
+            if module[1].lower() not in TABS_MODULES:
                 yield f"the table {name} uses {module[1]}"
             elif module[1].lower() == "fts5":
                 config = _quote_name(f"{name}_config")
@@ -108,7 +108,7 @@ def _find_unsupported_features(db: sqlite3.Connection) -> Iterator[str]:
                     yield f"the table {name} uses secure-delete"
 
 
-def outline(path: Path) -> str:
+def make_outline(path: Path) -> str:
     """Return the SQL statements that create a database's outline, separated by NUL characters.
 
     Raises:
@@ -131,7 +131,7 @@ def outline(path: Path) -> str:
 
 
 def write_outline(path: Path, text: str) -> None:
-    """Create a database from the statements that :func:`outline` has returned."""
+    """Create a database from the statements that :func:`make_outline` has returned."""
     path.unlink(missing_ok=True)
     with closing(sqlite3.Connection(path, isolation_level=None)) as db:
         db.execute("PRAGMA synchronous=OFF")

@@ -14,7 +14,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ftweb.app.disk import connections, schema
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
 from ftweb.app.disk.workspace import Workspace, write_file
 from ftweb.app.disk.writes import SIDE_FILES, TOOL_FOLDERS
@@ -39,7 +39,9 @@ def open_workspace_in_place(directory: Path) -> Workspace:
     return workspace
 
 
-def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace:
+def open_workspace_in_copy(
+    directory: Path, saved: DiskImage | None, *, outlined: bool
+) -> Workspace:
     """Copy an app's directory to a temporary one, and return a workspace there.
 
     The copy is deleted together with the workspace.
@@ -66,7 +68,7 @@ def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace
             for path in (folder / name for name in files if name[0] != "."):
                 has_rows_for_tabs = is_listed(path.relative_to(directory).as_posix(), listed)
                 if outlined and not has_rows_for_tabs and schema.is_database(path):
-                    schema.write_outline(target / path.name, schema.outline(path))
+                    schema.write_outline(target / path.name, schema.make_outline(path))
                 elif path.is_file() and not (outlined and path.name.endswith(SIDE_FILES)):
                     shutil.copyfile(path, target / path.name)
         _expand_outlines(workspace.root)  # the app may have come from a tab
@@ -110,7 +112,7 @@ def _expand_outlines(root: Path) -> None:
                 (folder / name).unlink()
 
 
-def _restore_saved_files(saved: Disk, workspace: Workspace) -> None:
+def _restore_saved_files(saved: DiskImage, workspace: Workspace) -> None:
     """Write the saved databases and folders over those that come with the app."""
     root, folders = workspace.root, [name for name in saved.files if name.endswith("/")]
     for name in folders:
@@ -136,7 +138,7 @@ def commit_open_transactions(workspace: Workspace) -> None:
     workspace.end_transactions()
 
 
-def captured(workspace: Workspace, saved: Disk) -> Disk:
+def capture_disk(workspace: Workspace, saved: DiskImage) -> DiskImage:
     """Return a copy of the saved disk with the changes that the import has made.
 
     Saved files that the app no longer declares stay as they are.

@@ -37,7 +37,7 @@ from typing import Any, Final, Protocol
 from weakref import WeakValueDictionary
 
 from ftweb.app.disk import image
-from ftweb.app.disk.image import BLOCK, Change, Disk
+from ftweb.app.disk.image import BLOCK, DiskImage, FileChange
 from ftweb.app.disk.parking import ParkedFiles
 from ftweb.app.disk.undeclared import UndeclaredFiles, advise_folder, why_not_declarable
 from ftweb.app.disk.writes import SIDE_FILES as SIDE_FILES
@@ -146,8 +146,8 @@ class Workspace:
         self.folders: list[str] = []
         self.importing = True
         self.listed_paths: list[str] = []
-        self.baseline: Disk | None = None
-        self.restored = Disk()
+        self.baseline: DiskImage | None = None
+        self.restored = DiskImage()
         self.owner: object = None
         self.use_count = 0
         self.connections: WeakValueDictionary[int, ManagedConnection] = WeakValueDictionary()
@@ -384,7 +384,7 @@ class Workspace:
             raw_connections.reset_connections(self.root / database)
         self._collect_writes()
 
-    def collect_changes(self) -> dict[str, Change]:
+    def collect_changes(self) -> dict[str, FileChange]:
         """End all transactions, and return how the files differ from :attr:`baseline`."""
         self.end_transactions()
         self._collect_writes()
@@ -402,7 +402,7 @@ class Workspace:
             self.revert()
         return why
 
-    def _find_changes(self) -> dict[str, Change]:
+    def _find_changes(self) -> dict[str, FileChange]:
         """Compare the files that were reported as written with the baseline."""
         assert self.baseline is not None
         old, found = self.baseline, {}
@@ -413,12 +413,12 @@ class Workspace:
             for name in self._list_names_under(self._touched):
                 data, modified = self._read_file(name)
                 blocks = image.changed_blocks(old.read(name), data or b"")
-                found[name] = Change(None if data is None else len(data), modified, blocks)
+                found[name] = FileChange(None if data is None else len(data), modified, blocks)
         return {name: one for name, one in found.items() if _changes_file(one, old.files.get(name))}
 
     def _compare_database(
         self, name: str, spans: set[tuple[int, int]], old: bytes | bytearray
-    ) -> Change:
+    ) -> FileChange:
         """Compare the written ranges of a database with its old bytes."""
         blocks: dict[int, bytes] = {}
         with open(f"{self.root}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 (it is quicker)
@@ -429,7 +429,7 @@ class Workspace:
                 blocks |= image.changed_blocks(
                     old, new if start else image.with_counters(new), start
                 )
-        return Change(size, 0, dict(sorted(blocks.items())))
+        return FileChange(size, 0, dict(sorted(blocks.items())))
 
     def _list_names_under(self, tops: Iterable[str]) -> list[str]:
         """List the replicated files and folders that are, or were, at these paths or below them."""
@@ -458,9 +458,9 @@ class Workspace:
             return None, 0
         return path.read_bytes(), min(max(0, round(path.stat().st_mtime * 1000)), 2**42)
 
-    def read_folders(self) -> Disk:
+    def read_folders(self) -> DiskImage:
         """Return the content of all declared folders."""
-        disk = Disk()
+        disk = DiskImage()
         with self._suspend_audit():
             for name in self._list_names_under(self.folders):
                 if name.endswith("-wal") and self._is_beside_sqlite_file(name):
@@ -494,7 +494,7 @@ class Workspace:
 
     # --- restoring the files ------------------------------------------------------------------
 
-    def check_out(self, disk: Disk) -> None:
+    def check_out(self, disk: DiskImage) -> None:
         """Write a disk's content into the real files, and make it the baseline."""
         self.end_transactions()
         self.accept_undeclared_files()
@@ -527,7 +527,7 @@ class Workspace:
             self._restore_folders(self.baseline)
         self.forget_changes()
 
-    def _restore_folders(self, baseline: Disk) -> None:
+    def _restore_folders(self, baseline: DiskImage) -> None:
         """Undo the changes in the declared folders."""
 
         def is_intact(name: str) -> bool:
@@ -626,7 +626,7 @@ class Workspace:
             self._is_audit_suspended = was_suspended
 
 
-def _changes_file(change: Change, old: image.File | None) -> bool:
+def _changes_file(change: FileChange, old: image.File | None) -> bool:
     if old is None:
         return change.size is not None
     return bool(change.blocks) or (change.size, change.modified) != (len(old.data), old.modified)

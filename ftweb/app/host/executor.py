@@ -17,7 +17,7 @@ from ftweb.app.api.messages import Source
 from ftweb.app.api.server import HTTP_CLIENT, Server
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.commands import Job, Run
-from ftweb.app.disk.head import Head
+from ftweb.app.disk.head import DiskHead
 from ftweb.app.host import results
 from ftweb.app.host.calls import FOR_PRESENTERS, CallError, call
 from ftweb.app.host.stamping import Stamper
@@ -64,7 +64,7 @@ class Executor:
         self._state_bytes = state_bytes
         self.state: Json = payload.clone(machine.state)
         self.bytes = payload.size(self.state)
-        self.disk: Head | None = None
+        self.disk: DiskHead | None = None
         self.stamper = Stamper(machine, at)
 
     def use(self, server: Server) -> None:
@@ -81,7 +81,7 @@ class Executor:
                 "The app's database or folder has not been set up. Start it with `ftweb run`, or "
                 "give play() the app's directory."
             )
-        self.disk = Head(server.workspace, (self.disk or self._machine).disk)
+        self.disk = DiskHead(server.workspace, (self.disk or self._machine).disk)
 
     async def request(
         self, forward: Forward, at: int, transaction: Transaction

@@ -37,7 +37,7 @@ from ftweb.app import commands
 from ftweb.app.api.server import HTTP_CLIENT, Server
 from ftweb.app.api.transaction import SEEDS, Transaction
 from ftweb.app.commands import Command, Run
-from ftweb.app.disk.head import Head
+from ftweb.app.disk.head import DiskHead
 from ftweb.app.host import results
 from ftweb.app.host.arrivals import Arrivals
 from ftweb.app.host.executor import Executor
@@ -140,7 +140,7 @@ class Host:
         server.follow(self._machine, self.now)
 
     @property
-    def disk(self) -> Head | None:
+    def disk(self) -> DiskHead | None:
         """The head of the app's databases and files, if it has any."""
         return self._executor.disk
 
@@ -384,8 +384,8 @@ class Host:
 
     def _reply_has_changed(self, forward: Forward) -> bool:
         """Whether the cached reply differs from the one given in the other epoch."""
-        kept = self._sessions.cached_reply(forward.source.client_id, forward.serial)
-        return results.differs(forward, kept)
+        cached = self._sessions.cached_reply(forward.source.client_id, forward.serial)
+        return results.differs(forward, cached)
 
     def _record_pending(
         self, forward: Forward, command: commands.Request, *, adopt: bool, status: RequestStatus
@@ -401,7 +401,7 @@ class Host:
             serial=command.serial,
             acknowledged=command.acknowledged,
             at=command.at,
-            kept=CachedReply(payload=command.reply, error=command.error),
+            cached=CachedReply(payload=command.reply, error=command.error),
             adopt=adopt,
             replay=replay,
         )
@@ -452,7 +452,7 @@ class Host:
                 self._pending += new_commands
             return new_commands
 
-    def released(self) -> list[Forward]:
+    def release_held_requests(self) -> list[Forward]:
         """Remove and return the requests that were waiting for their device's ``on_join``."""
         return self._arrivals.release()
 

@@ -44,7 +44,7 @@ _TOO_LARGE: Final = (": The change has ", "LimitError: The new state has ")
 _FULL: Final = Failure(code="too_many_helpers", message=CODES["too_many_helpers"])
 
 
-class Finding(Record, frozen=True, kw_only=True):
+class UnconfirmedResult(Record, frozen=True, kw_only=True):
     """A logged request or run whose result was not confirmed."""
 
     index: Index
@@ -80,7 +80,7 @@ class Rerun:
         self._verifier = verifier
         self._host: Host | None = None
 
-    async def apply(self, index: Index, data: Json) -> Finding | None:
+    async def apply(self, index: Index, data: Json) -> UnconfirmedResult | None:
         """Check a command, then apply it. Suspends only where an asynchronous handler does.
 
         Raises:
@@ -91,12 +91,14 @@ class Rerun:
             raise FrameError(f"Entry {index} puts the clock back, which only the bridge may do.")
         finding = None
         if type(command) is commands.Request and (found := await self._check(command)):
-            finding = Finding(index=index, command=command, wrong=found[0], reason=found[1])
+            finding = UnconfirmedResult(
+                index=index, command=command, wrong=found[0], reason=found[1]
+            )
         elif type(command) is commands.Runs:
             finding = await self._check_runs(index, command)
         elif type(command) is commands.Setup and not self._is_apps_setup(command):
             reason = "its timers or its leave_after are not the app's"
-            finding = Finding(index=index, command=None, wrong=True, reason=reason)
+            finding = UnconfirmedResult(index=index, command=None, wrong=True, reason=reason)
         if finding is not None:
             self._host = None  # its estimate of the state's size is now stale
         self._machine.apply(index, command)
@@ -134,9 +136,11 @@ class Rerun:
             return False, "its change was too large for the ftweb that logged it"
         return None if reason is None else (True, reason)
 
-    async def _check_runs(self, index: Index, logged: commands.Runs) -> Finding | None:
-        def report(run: commands.Run | None, reason: str, *, wrong: bool = True) -> Finding:
-            return Finding(index=index, command=run, wrong=wrong, reason=reason)
+    async def _check_runs(self, index: Index, logged: commands.Runs) -> UnconfirmedResult | None:
+        def report(
+            run: commands.Run | None, reason: str, *, wrong: bool = True
+        ) -> UnconfirmedResult:
+            return UnconfirmedResult(index=index, command=run, wrong=wrong, reason=reason)
 
         if logged.at < self._machine.clock:
             return report(None, "its time goes back")

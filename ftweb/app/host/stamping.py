@@ -31,8 +31,8 @@ from msgspec.structs import replace
 
 from ftweb.app.api.server import HTTP_CLIENT
 from ftweb.app.api.transaction import Transaction
-from ftweb.app.disk.head import Head
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.head import DiskHead
+from ftweb.app.disk.image import DiskImage
 from ftweb.app.host.calls import CallError
 from ftweb.app.machine.ancestry import name_writer
 from ftweb.app.machine.machine import Machine
@@ -66,7 +66,7 @@ class Match(enum.Enum):
     """It may have hit another row, or a later request would."""
 
 
-def digest_writes(disk: Disk, writes: str) -> str:
+def digest_writes(disk: DiskImage, writes: str) -> str:
     """Return a footprint's ``digest``, for writes to a disk that does not have them yet."""
     return hashlib.sha256(disk.checksum() + writes.encode()).hexdigest()[:32]
 
@@ -132,7 +132,7 @@ class Stamper:
             return self._stamp_job(transaction.disk)
         return self._stamp_request(forward, transaction, transaction.disk)
 
-    def _stamp_job(self, head: Head) -> Stamp | None:
+    def _stamp_job(self, head: DiskHead) -> Stamp | None:
         if not head.finish():
             return None
         if self._machine.lineage.provisional:
@@ -142,7 +142,7 @@ class Stamper:
         return Stamp(id=self._next_id)
 
     def _stamp_request(
-        self, forward: Forward, transaction: Transaction, head: Head
+        self, forward: Forward, transaction: Transaction, head: DiskHead
     ) -> Stamp | None:
         is_http, has_written = forward.source.client_id.startswith(HTTP_CLIENT), bool(head.finish())
         stamp = Stamp(id=self._next_id if has_written else None)
@@ -184,7 +184,7 @@ class Stamper:
         self._uploads = dict(list(self._uploads.items())[-_UPLOADS:])
         return True
 
-    def repeat_writes(self, forward: Forward, head: Head) -> tuple[str, Stamp] | None:
+    def repeat_writes(self, forward: Forward, head: DiskHead) -> tuple[str, Stamp] | None:
         """Apply the very bytes that an HTTP request wrote in another history, if possible.
 
         That needs the disk to be exactly as the request found it. Returns the writes with their
@@ -228,7 +228,7 @@ def _set_aside() -> CallError:
     return CallError(SET_ASIDE, CODES[SET_ASIDE])
 
 
-def _list_rows(head: Head, request: Any) -> list[RowChange] | None:
+def _list_rows(head: DiskHead, request: Any) -> list[RowChange] | None:
     if not (changes := head.finish()):
         return []
     from ftweb.app.disk.rows import list_row_changes  # late, since most tabs have no sqlite3
@@ -236,7 +236,7 @@ def _list_rows(head: Head, request: Any) -> list[RowChange] | None:
     return list_row_changes(head.disk, changes, _find_numbers(request))
 
 
-def _has_same_targets(head: Head, rows: list[RowChange]) -> bool:
+def _has_same_targets(head: DiskHead, rows: list[RowChange]) -> bool:
     from ftweb.app.disk.rows import has_same_targets  # late, as above
 
     return has_same_targets(head.disk, rows)

@@ -35,7 +35,7 @@ def items(state: Json) -> dict[str, dict[str, Json]]:
     return {key: item for key, item in found.items() if type(item) is dict and "about" in item}
 
 
-def waiting(state: Json) -> dict[str, Json]:
+def list_waiting_values(state: Json) -> dict[str, Json]:
     """Return the values that no bridge has saved yet, by key, as their files will have them."""
     return {
         key: aliases.expand(item[WAITING]) for key, item in items(state).items() if WAITING in item
@@ -61,13 +61,13 @@ def is_used(patch: list[dict[str, Json]]) -> bool:
 
 def is_current(state: Json, saved: ArchiveFile) -> bool:
     """Whether a file holds the very value that is waiting. A merge may have changed that."""
-    values = waiting(state)
+    values = list_waiting_values(state)
     return saved.key in values and payload.digest(values[saved.key]) == saved.digest
 
 
 def change(state: Json, saved: ArchiveFile) -> list[dict[str, Json]]:
     """Return the patch that replaces a waiting value by its file; empty if none is waiting."""
-    if saved.key not in waiting(state):
+    if saved.key not in list_waiting_values(state):
         return []
     return [
         {"op": "remove", "path": path_of(saved.key, WAITING)},

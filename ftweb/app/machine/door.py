@@ -77,7 +77,7 @@ def is_refused(payload: Any, source: Source) -> bool:
     return not source.presenter and read(payload) is not None
 
 
-class Door:
+class DoorState:
     """The orders that still count, and what follows from them. It is immutable.
 
     Without any orders the door is open, and has the join code of the data directory.
@@ -120,7 +120,7 @@ class Door:
         before = self._orders.get(order.subject)
         return order.at >= self.began and (before is None or before[0].rank < order.rank)
 
-    def including(self, requests: Iterable[Replayable]) -> Door:
+    def with_orders(self, requests: Iterable[Replayable]) -> DoorState:
         """Return the door with these requests' orders added; this object if nothing changes."""
         orders = dict(self._orders)
         for signed in requests:
@@ -134,23 +134,23 @@ class Door:
         devices = sorted((o for o in valid if o.order in _ABOUT_DEVICES), key=lambda o: o.rank)
         general = [order for order in valid if order.order not in _ABOUT_DEVICES]
         orders = {o.subject: orders[o.subject] for o in general + devices[-REMOVED_DEVICES:]}
-        return self if orders == self._orders else Door(orders)
+        return self if orders == self._orders else DoorState(orders)
 
-    def after(self, command: commands.Request) -> Door:
+    def after(self, command: commands.Request) -> DoorState:
         """Return the door as it is after a logged request."""
         if read(command.request) is None or command.error is not None:
             return self
-        return self.including([msgspec.structs.replace(Replayable.of(command), reply=None, at=0)])
+        return self.with_orders([msgspec.structs.replace(Replayable.of(command), reply=None, at=0)])
 
     def to_json(self) -> list[Json]:
         content: list[Json] = msgspec.to_builtins(self.requests)
         return content
 
     @classmethod
-    def load(cls, content: Any) -> Door:
+    def load(cls, content: Any) -> DoorState:
         """Read the output of :meth:`to_json`.
 
         Raises:
             msgspec.ValidationError: it is malformed.
         """
-        return cls().including(msgspec.convert(content, list[Replayable]))
+        return cls().with_orders(msgspec.convert(content, list[Replayable]))

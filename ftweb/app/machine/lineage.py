@@ -113,7 +113,9 @@ def _is_work(command: commands.Request) -> bool:
         return True
     request = command.request
     is_built_in = type(request) is dict and "ftweb" in request
-    return is_built_in and command.error is None and type(trust.read(request)) is not trust.Offer
+    return (
+        is_built_in and command.error is None and type(trust.read(request)) is not trust.HelpOffer
+    )
 
 
 class OpenEpoch(msgspec.Struct, frozen=True, kw_only=True):
@@ -276,9 +278,9 @@ class Lineage:
                 self.work = replace(work, runs=one_more(work.runs))
             case commands.Genesis():
                 self.work = Work(last=Mark(position, command.at))
-                self.heard(command.bridges, [])
+                self.apply_bridges(command.bridges, [])
             case commands.Bridges():
-                self.heard(command.joined, command.heard, command.left)
+                self.apply_bridges(command.joined, command.heard, command.left)
                 self.settle(command.settled)
             case commands.Archived():
                 self.settle(position[0])
@@ -315,7 +317,7 @@ class Lineage:
         if len(self.journal) > self._most or self._chars > self._most_chars:
             self._become_firm()
 
-    def heard(
+    def apply_bridges(
         self, joined: list[str], heard: list[str], left: Sequence[FinalPosition] = ()
     ) -> None:
         """Apply a ``bridges`` command: record who has joined, has returned or has left for good."""

@@ -19,11 +19,11 @@ from typing import Any, Final
 import msgspec
 
 from ftweb.app import commands
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.app.machine import archive, trust
 from ftweb.app.machine.agenda import Agenda
 from ftweb.app.machine.ancestry import Ancestry
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.app.machine.effects import (
     Changed,
     ChangedReply,
@@ -82,7 +82,7 @@ class Machine:
 
     def __init__(self, *, sessions: Sessions | None = None, lineage: Lineage | None = None) -> None:
         self.state: Json = None
-        self.disk = Disk()
+        self.disk = DiskImage()
         self.ancestry = Ancestry()
         self.written = 0
         self._pieces = bytearray()
@@ -95,7 +95,7 @@ class Machine:
         self.sessions = Sessions() if sessions is None else sessions
         self.lineage = Lineage() if lineage is None else lineage
         self.helpers: trust.Helpers = {}
-        self.door = Door()
+        self.door = DoorState()
         self._archives = False
 
     @property
@@ -192,7 +192,7 @@ class Machine:
             elif command.change:
                 effects.append(Changed(index=index, patch=command.change))
             if command.outbox:
-                effects += sent(index, command)
+                effects += make_sent_effects(index, command)
             if command.scheduled or command.cancelled:
                 self.agenda.schedule(command.scheduled, command.cancelled)
         answer = self.sessions.answer(
@@ -201,7 +201,7 @@ class Machine:
             serial=command.serial,
             acknowledged=command.acknowledged,
             at=command.at,
-            kept=CachedReply(payload=command.reply, error=command.error),
+            cached=CachedReply(payload=command.reply, error=command.error),
             adopt=command.adopt,
             replay=command.replay,
         )
@@ -237,7 +237,7 @@ class Machine:
             self.agenda.end(run, command.at)
             change += run.change
             regrouped += run.regrouped
-            messages += sent(index, run, len(messages))
+            messages += make_sent_effects(index, run, len(messages))
             name = subject.name if isinstance(subject, commands.Job) else f"on_{run.kind}"
             ran.append(Ran(run_id=run.id, name=name, error=run.error))
         changed = [_make_changed(index, change, regrouped)] if change or regrouped else []
@@ -286,7 +286,7 @@ class Machine:
 
         There are none if the app has never archived anything, since ``_archive`` is then its own.
         """
-        return archive.waiting(self.state) if self._archives else {}
+        return archive.list_waiting_values(self.state) if self._archives else {}
 
     def status_of(self, command: commands.Request) -> RequestStatus:
         """Classify a logged request. Only a new one takes effect."""
@@ -318,7 +318,7 @@ class Machine:
             cached = self.sessions.cached_reply(client_id, serial)
         return _make_replied(client_id, session, serial, cached)
 
-    def settled(self, client_id: str, session: Index, serial: int) -> CachedReply | None:
+    def cached_reply(self, client_id: str, session: Index, serial: int) -> CachedReply | None:
         """Return the reply that this history has for another epoch's request.
 
         None means that the request has yet to run here. One that can never run gets an error.
@@ -343,7 +343,7 @@ class Machine:
         content = self._content()
         version = 5 if "disk" in content or self.agenda.groups else 4 if "agenda" in content else 3
         saved = {"version": version, "applied_index": self.applied_index, **content}
-        if self._archives or archive.waiting(self.state):
+        if self._archives or archive.list_waiting_values(self.state):
             # Not part of the digest: a log of ftweb 1.1 must still lead to its snapshots.
             saved["archives"] = self._archives
         return payload.encode(saved).decode()
@@ -370,9 +370,9 @@ class Machine:
                 agenda.load(content["agenda"])
                 version = msgspec.convert(content["app_version"], commands.Positive)
             helpers = msgspec.convert(content.get("helpers", []), list[Helper])
-            door = Door.load(content.get("door", []))
+            door = DoorState.load(content.get("door", []))
             state: Json = content["state"]
-            disk = Disk.load(content["disk"]) if "disk" in content else Disk()
+            disk = DiskImage.load(content["disk"]) if "disk" in content else DiskImage()
             ancestry = msgspec.convert(content.get("ancestry", {}), Ancestry)
             pieces = bytearray(content.get("pieces", ""), "ascii")
             index = int(content["applied_index"])
@@ -392,7 +392,7 @@ class Machine:
         self.helpers = {one.device_id: one for one in helpers}
         self.door, self.disk, self.ancestry, self._pieces = door, disk, ancestry, pieces
         # ftweb 1.1 did not say whether the app archives, but 1.0 never wrote version 4.
-        unfinished = content["version"] > 3 and archive.waiting(state)
+        unfinished = content["version"] > 3 and archive.list_waiting_values(state)
         self._archives = bool(content.get("archives", unfinished))
 
     def empty(self) -> Machine:
@@ -441,7 +441,9 @@ def _make_changed(
     return Changed(index=index, patch=change, regrouped=tuple(device for _, device, _ in regrouped))
 
 
-def sent(index: Index, result: commands.Request | commands.Run, first: int = 0) -> list[Sent]:
+def make_sent_effects(
+    index: Index, result: commands.Request | commands.Run, first: int = 0
+) -> list[Sent]:
     """Return the effects for a result's messages. ``first`` is their position in the entry."""
     return [
         Sent(

@@ -255,7 +255,7 @@ class Sessions:
         serial: int,
         acknowledged: int,
         at: int,
-        kept: CachedReply,
+        cached: CachedReply,
         adopt: bool = False,
         replay: bool = False,
     ) -> CachedReply:
@@ -282,14 +282,14 @@ class Sessions:
             found.numbers.append(session)
             if len(found.numbers) > SESSION_NUMBERS:
                 del found.numbers[1]
-        answer = kept
+        answer = cached
         if status is RequestStatus.REPLIED:
             answer = found.replies[serial]
         elif status is RequestStatus.ACKNOWLEDGED:
             answer = CachedReply(error=ACKNOWLEDGED)
         self._raise_floor(found, min(acknowledged, serial - 1))
         if status is RequestStatus.NEW:
-            self._cache_reply(found, serial, kept)
+            self._cache_reply(found, serial, cached)
         return answer
 
     # --- snapshots ----------------------------------------------------------------------------
@@ -327,18 +327,18 @@ class Sessions:
         sessions: dict[str, _Session] = {}
         saved = msgspec.convert([_upgrade(item) for item in data["sessions"]], list[_SavedSession])
         for client_id, numbers, used, floor, holes, replies in saved:
-            kept = {
+            cached = {
                 serial: CachedReply(payload=value, error=error) for serial, value, error in replies
             }
-            if kept and min(kept) <= floor:
+            if cached and min(cached) <= floor:
                 raise ValueError("a session keeps a reply that is acknowledged")
             sessions[client_id] = _Session(
                 numbers=numbers,
                 used=used,
                 floor=floor,
                 holes=holes,
-                replies=kept,
-                weight=sum(map(_weight, kept.values())),
+                replies=cached,
+                weight=sum(map(_weight, cached.values())),
             )
         clock, time = msgspec.convert((data["clock"], data["time"]), tuple[Index, Index])
         if time > clock:
@@ -379,13 +379,13 @@ class Sessions:
         session.saved = None
         return session
 
-    def _cache_reply(self, session: _Session, serial: int, kept: CachedReply) -> None:
+    def _cache_reply(self, session: _Session, serial: int, cached: CachedReply) -> None:
         self._raise_floor(session, serial - SESSION_REPLIES)
         if serial <= session.floor:
             _fill_hole(session, serial)
             return  # the client already has an answer
-        weight = _weight(kept)
-        session.replies[serial] = kept
+        weight = _weight(cached)
+        session.replies[serial] = cached
         session.weight += weight
         self._weight += weight
         while self._weight > self._chars:
@@ -411,7 +411,7 @@ class Sessions:
         first = session.floor + 1
         for serial in (*passed, floor + 1):
             if first < serial:
-                _dig(session, first, serial - 1)
+                _add_hole(session, first, serial - 1)
             first = serial + 1
         session.floor = floor
         for serial in passed:
@@ -431,8 +431,8 @@ class Sessions:
 
 def _serialize_session(client_id: str, session: _Session) -> list[Json]:
     replies = [
-        [serial, kept.payload, kept.error and _failure_json(kept.error)]
-        for serial, kept in sorted(session.replies.items())
+        [serial, cached.payload, cached.error and _failure_json(cached.error)]
+        for serial, cached in sorted(session.replies.items())
     ]
     holes = [list(hole) for hole in session.holes]
     session.saved = [client_id, list(session.numbers), session.used, session.floor, holes, replies]
@@ -454,7 +454,7 @@ def _find_hole(session: _Session, serial: int) -> int | None:
     return None
 
 
-def _dig(session: _Session, first: int, last: int) -> None:
+def _add_hole(session: _Session, first: int, last: int) -> None:
     """Add a hole above all existing ones."""
     if session.holes and session.holes[-1][1] == first - 1:
         first = session.holes.pop()[0]
@@ -472,10 +472,10 @@ def _fill_hole(session: _Session, serial: int) -> None:
     session.holes[place : place + 1] = [part for part in parts if part[0] <= part[1]]
 
 
-def _weight(kept: CachedReply) -> int:
+def _weight(cached: CachedReply) -> int:
     """The length of ``[payload, error]`` as JSON."""
-    error = len("null") if kept.error is None else payload.weight(_failure_json(kept.error))
-    return payload.weight(kept.payload) + error + len("[,]")
+    error = len("null") if cached.error is None else payload.weight(_failure_json(cached.error))
+    return payload.weight(cached.payload) + error + len("[,]")
 
 
 def _failure_json(failure: Failure) -> dict[str, Json]:

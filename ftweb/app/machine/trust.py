@@ -30,32 +30,32 @@ class _Payload(
     device_id: Id
 
 
-class Offer(_Payload, frozen=True, tag="offer"):
+class HelpOffer(_Payload, frozen=True, tag="offer"):
     """A built-in request which says that the sender's device can help host."""
 
 
-class Decision(_Payload, frozen=True, kw_only=True, tag="trust"):
+class TrustDecision(_Payload, frozen=True, kw_only=True, tag="trust"):
     """A built-in request with which a presenter lets a device host, or removes it."""
 
     trusted: bool
 
 
-def read(payload: Any) -> Offer | Decision | None:
+def read(payload: Any) -> HelpOffer | TrustDecision | None:
     """Parse a built-in request. Returns None if the request is for the app."""
     if type(payload) is not dict or "ftweb" not in payload:
         return None  # the common case
     try:
-        return msgspec.convert(payload, Offer | Decision)
+        return msgspec.convert(payload, HelpOffer | TrustDecision)
     except msgspec.ValidationError:
         return None
 
 
-def refusal(request: Offer | Decision, helpers: Helpers, source: Source) -> str | None:
+def refusal(request: HelpOffer | TrustDecision, helpers: Helpers, source: Source) -> str | None:
     """Return the error code with which a request is refused; None if it is allowed."""
-    own = type(request) is Offer and request.device_id == source.device_id
+    own = type(request) is HelpOffer and request.device_id == source.device_id
     if not own and not source.presenter:
         return "presenters_only"
-    removes = type(request) is Decision and not request.trusted
+    removes = type(request) is TrustDecision and not request.trusted
     full = len(helpers) >= HELPERS and request.device_id not in helpers
     return "too_many_helpers" if full and not removes else None
 
@@ -66,12 +66,12 @@ def after(helpers: Helpers, command: commands.Request) -> Helpers:
     if request is None or command.error is not None:
         return helpers
     device_id, before = request.device_id, helpers.get(request.device_id)
-    if type(request) is Decision and not request.trusted:
+    if type(request) is TrustDecision and not request.trusted:
         return {device: one for device, one in helpers.items() if device != device_id}
     if before is None:
         if len(helpers) >= HELPERS:
             return helpers  # concurrent offers filled the list
         number = 1 + max((one.number for one in helpers.values()), default=0)
         before = Helper(device_id=device_id, number=number)
-    trusted = before.trusted or type(request) is Decision
+    trusted = before.trusted or type(request) is TrustDecision
     return {**helpers, device_id: msgspec.structs.replace(before, trusted=trusted)}

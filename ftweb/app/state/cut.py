@@ -3,7 +3,7 @@
 
 ``{"op": "cut", "path": "/xs", "runs": [0, 10000, 7, 1]}`` keeps no item, removes 10,000, keeps 7,
 removes 1, and keeps the rest. As ``remove`` operations that would be 300 kB, and each would shift
-the list. Clients never get a ``cut``: relays send them :func:`expanded`, or the whole state.
+the list. Clients never get a ``cut``: relays send them :func:`expand_cuts`, or the whole state.
 """
 
 from __future__ import annotations
@@ -78,7 +78,7 @@ def expanded_bytes(patch: list[Operation]) -> int:
     return sum((1 + sum(cut["runs"][1::2])) * (len(cut["path"]) + 30) for cut in cuts)
 
 
-def expanded(patch: list[Operation]) -> list[Operation]:
+def expand_cuts(patch: list[Operation]) -> list[Operation]:
     """Return the same patch in plain RFC 6902, with ``remove`` operations in place of each cut."""
     plain: list[Operation] = []
     for operation in patch:

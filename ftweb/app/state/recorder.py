@@ -30,7 +30,7 @@ from ftweb.raft.types import Json, Record
 type Container = dict[str, Json] | list[Json]
 
 
-class Mark(Record, frozen=True, kw_only=True):
+class RollbackPoint(Record, frozen=True, kw_only=True):
     """A point to roll back to."""
 
     operations: int
@@ -138,14 +138,16 @@ class Recorder:
 
     # --- marks ------------------------------------------------------------------------------
 
-    def mark(self) -> Mark:
+    def mark(self) -> RollbackPoint:
         self._ordered.clear()
         self._floor = len(self.operations)
-        return Mark(operations=len(self.operations), undo=len(self._undo), fresh=len(self._fresh))
+        return RollbackPoint(
+            operations=len(self.operations), undo=len(self._undo), fresh=len(self._fresh)
+        )
 
-    def rollback(self, mark: Mark | None = None) -> None:
+    def rollback(self, mark: RollbackPoint | None = None) -> None:
         """Undo what came after the mark, or everything."""
-        target = mark or Mark(operations=0, undo=0, fresh=0)
+        target = mark or RollbackPoint(operations=0, undo=0, fresh=0)
         while len(self._undo) > target.undo:
             step = self._undo.pop()
             step[0](*step[1:])

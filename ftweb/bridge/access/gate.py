@@ -23,7 +23,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from ftweb.app.machine.door import REFUSALS, Door
+from ftweb.app.machine.door import REFUSALS, DoorState
 from ftweb.bridge.base.config import Identity
 from ftweb.errors import FrameError
 from ftweb.limits import DEVICE_CHARS
@@ -50,7 +50,7 @@ class Admission:
 class Gate:
     """Admits clients, and gives them tickets. ``door`` returns the door as it is now."""
 
-    def __init__(self, identity: Identity, door: Callable[[], Door] = Door) -> None:
+    def __init__(self, identity: Identity, door: Callable[[], DoorState] = DoorState) -> None:
         self.identity = identity
         self._door = door
 

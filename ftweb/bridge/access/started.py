@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.base.certificate import refusal
 from ftweb.bridge.base.config import BridgeConfig
@@ -49,7 +49,7 @@ def describe(
     addresses: Sequence[str],
     *,
     home: str,
-    door: Door | None = None,
+    door: DoorState | None = None,
 ) -> Started:
     """Return the links of a bridge at these addresses. ``home`` is the path at which phones join.
 
@@ -61,7 +61,7 @@ def describe(
     if (public := _public_origin(config, port, addresses)) is not None:
         origins = list(dict.fromkeys([public, *origins]))
     local = "localhost" if config.host in (*EVERYWHERE, "127.0.0.1") else config.host
-    present = door or Door()
+    present = door or DoorState()
     token = Gate(identity, lambda: present).join_token
     join = f"join={token}"
     return Started(

@@ -87,7 +87,7 @@ def make_bundle(app_dir: Path) -> Bundle:
                 )
             folded[key] = name
             if name.endswith(schema.OUTLINE) and not path.name.endswith(schema.OUTLINE):
-                contents[name] = schema.outline(path).encode()
+                contents[name] = schema.make_outline(path).encode()
                 continue
             size += path.stat().st_size
             if size > BUNDLE_BYTES:

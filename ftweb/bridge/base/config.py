@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any, Literal
 
 from ftweb.app import Server
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.certificate import Certificate
 from ftweb.bridge.base.disk import unusable
@@ -94,7 +94,7 @@ class BridgeConfig:
     """How many devices the app wants to stand by (:mod:`ftweb.relay.invitations`)."""
     helpers: Sequence[Helper] | None = None
     """Who may host besides presenters (:mod:`ftweb.relay.trust`); None means any device."""
-    door: Door = field(default_factory=Door, compare=False)
+    door: DoorState = field(default_factory=DoorState, compare=False)
     """The door of the bridge that this one has joined, until its own replica has caught up."""
     serves_http: bool = False
     """The app answers HTTP (:mod:`ftweb.flyweb`). Otherwise no tab is asked for anything."""

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ftweb.app import Machine
 from ftweb.app.api.upgrade import check_not_newer
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.app.machine.ancestry import Ancestry, name_writer
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import BridgeConfig
@@ -27,7 +27,7 @@ from ftweb.rejoin.genesis import replayed
 
 
 def edit_disk(
-    config: BridgeConfig, change: Callable[[Disk], Disk], *, ends_logins: bool = False
+    config: BridgeConfig, change: Callable[[DiskImage], DiskImage], *, ends_logins: bool = False
 ) -> tuple[bool, Path | None]:
     """Apply ``change`` to a copy of the app's disk (its databases and folders), and save that.
 

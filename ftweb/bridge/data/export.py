@@ -8,13 +8,13 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import BinaryIO, Final
 
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.bridge.base.private import FOLDER, write_private, writing_private
 
 FILES_ZIP: Final = "files.zip"
 
 
-def export_disk(disk: Disk, folder: Path) -> None:
+def export_disk(disk: DiskImage, folder: Path) -> None:
     """Write each database as a SQLite file into a new folder, and all other files as one zip.
 
     Raises:
@@ -33,7 +33,7 @@ def export_disk(disk: Disk, folder: Path) -> None:
             write_zip(disk, others, file)
 
 
-def write_zip(disk: Disk, names: Iterable[str], target: BinaryIO) -> None:
+def write_zip(disk: DiskImage, names: Iterable[str], target: BinaryIO) -> None:
     """Write some of a disk's files and folders as a zip archive."""
     with zipfile.ZipFile(target, "w") as archive:
         for name in sorted(names):

@@ -13,14 +13,14 @@ import tempfile
 from pathlib import Path
 from typing import Any, Final
 
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.app.state import payload
 from ftweb.errors import AppLoadError
 
 MIGRATION_SECONDS: Final = 300.0
 
 
-def migrated(app_dir: Path, saved: Disk) -> Disk:
+def migrated(app_dir: Path, saved: DiskImage) -> DiskImage:
     """Import and start the app on a copy of the ``saved`` disk, and return the changed copy.
 
     Raises:
@@ -36,7 +36,7 @@ def migrated(app_dir: Path, saved: Disk) -> Disk:
         others = [n for n in saved.files if not (n in given.databases or n.startswith(folders))]
     for name in others:
         given.remove(name)
-    disk = Disk.load(_run_import(app_dir, given.to_json())["disk"])
+    disk = DiskImage.load(_run_import(app_dir, given.to_json())["disk"])
     for name in others:
         disk.put(name, saved.files[name].data, saved.files[name].modified)
     disk.databases += [one for one in saved.databases if one not in disk.databases]

@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ftweb.app import Machine
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.bridge.base.config import BridgeConfig, keep_identity, new_identity
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.check import check_database
@@ -48,5 +48,5 @@ def replace_presenter_token(config: BridgeConfig, bundle: str) -> BridgeConfig:
 
 def _revoke_orders(machine: Machine) -> None:
     """Forget who may join and host: whoever had the old token may have decided that."""
-    machine.door = Door()
+    machine.door = DoorState()
     machine.helpers = {}

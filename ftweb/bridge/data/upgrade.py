@@ -22,7 +22,7 @@ from msgspec.structs import replace
 
 from ftweb.app import Machine, load_app
 from ftweb.app.api.loader import uses_disk
-from ftweb.app.api.upgrade import check_not_newer, upgraded
+from ftweb.app.api.upgrade import check_not_newer, upgrade_state
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
@@ -80,7 +80,7 @@ def _upgrade(storage: SqliteStorage, config: BridgeConfig, disk_for: str, machin
     assert config.app_dir is not None
     old, disk, changes = machine.version, machine.disk, []
     if old < config.version:
-        machine.state = upgraded(config.checks or load_app(config.app_dir), machine.state, old)
+        machine.state = upgrade_state(config.checks or load_app(config.app_dir), machine.state, old)
         machine.version = config.version
         changes.append(f"Upgraded the data from version {old} to {config.version}.")
     if not disk.prepared_for.startswith(disk_for) and old <= config.version:

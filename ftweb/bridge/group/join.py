@@ -25,7 +25,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import msgspec
 
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.bridge.access.gate import Admission, Gate
 from ftweb.bridge.access.security import BUNDLE_PATH
 from ftweb.bridge.base.bundle import Bundle, read_bundle
@@ -176,7 +176,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
             data = await _fetch_over_nats(presenter)
         else:
             admission = Admission(
-                began=Door.load(welcome.door).began, device_id=secrets.token_hex(16)
+                began=DoorState.load(welcome.door).began, device_id=secrets.token_hex(16)
             )
             ticket = Gate(identity).ticket(admission)
             data = await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle, ticket)
@@ -209,7 +209,7 @@ def load_joined(data_dir: Path) -> tuple[JoinedServer, Bundle] | None:
         return None
     try:
         joined = msgspec.json.decode(path.read_bytes(), type=JoinedServer)
-        Door.load(joined.door)
+        DoorState.load(joined.door)
     except (OSError, msgspec.MsgspecError) as error:
         raise StorageError(
             f"{path} is damaged. Delete it and join again with the first bridge's address.",

@@ -12,7 +12,7 @@ import click
 
 from ftweb.app.api.loader import packages_of
 from ftweb.app.disk import schema, setup
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.app.disk.workspace import SIDE_FILES
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
@@ -73,7 +73,7 @@ def import_database(file: Path, options: DataOptions, *, of: str | None) -> None
     app = _StoppedApp(options)
     name = _choose_database(of, app.facts.databases, ())
 
-    def replace(disk: Disk) -> Disk:
+    def replace(disk: DiskImage) -> DiskImage:
         disk.put(name, data)
         return disk
 
@@ -91,7 +91,7 @@ def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
     app = _StoppedApp(options)
     databases, folders = app.facts.databases, app.facts.folders
 
-    def run(disk: Disk) -> Disk:
+    def run(disk: DiskImage) -> DiskImage:
         if not disk.files.keys() >= {*databases, *folders}:
             disk = migrated(app.folder, disk)
         # A host can log any file name, even manage.py. So only what the app declares is laid out.
@@ -100,11 +100,11 @@ def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
         for name in disk.files:
             if not (name in databases or name.startswith(tuple(folders))):
                 laid.remove(name)
-        workspace = setup.in_copy(app.folder, laid, outlined=False)
+        workspace = setup.open_workspace_in_copy(app.folder, laid, outlined=False)
         workspace.databases, workspace.folders = databases, folders
         if status := _python(arguments, app.folder, workspace.root):
             raise AppLoadError(f"The program ended with status {status}. Nothing was changed.")
-        return setup.captured(workspace, disk)
+        return setup.capture_disk(workspace, disk)
 
     app.edit(run)
 
@@ -150,7 +150,7 @@ class _StoppedApp:
         if is_in_use(self._data):
             raise StorageError(f"The app is running on {self._data}. Stop it first, with Ctrl-C.")
 
-    def edit(self, change: Callable[[Disk], Disk], *, ends_logins: bool = False) -> None:
+    def edit(self, change: Callable[[DiskImage], DiskImage], *, ends_logins: bool = False) -> None:
         load_keys(self._data)
         keep_label(self._data, label_of(self.folder, self._name))
         config = BridgeConfig.create(

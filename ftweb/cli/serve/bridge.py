@@ -15,7 +15,7 @@ from pathlib import Path
 
 import click
 
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.database import is_in_use
@@ -94,7 +94,7 @@ async def _run(options: BridgeOptions) -> None:
         standbys=joined.standbys,
         ack=joined.ack,
         helpers=joined.helpers,
-        door=Door.load(joined.door),
+        door=DoorState.load(joined.door),
         **network | {"nats": nats},
     )
     await serve_and_print(

@@ -39,9 +39,9 @@ from typing import Any, Final
 
 from ftweb.app import Server
 from ftweb.app.api.loader import load_app
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.errors import AppLoadError
-from ftweb.flyweb.prepare import prepared
+from ftweb.flyweb.prepare import prepare_disk
 from ftweb.simulation.checks.history import History, Request
 from ftweb.simulation.checks.invariants import Violation
 
@@ -104,7 +104,7 @@ class AuthorsApp:
         server = load_app(directory)
         self.name = server.name
         self._initial = server.initial_state
-        self._disk = asyncio.run(prepared(server)) if server.has_disk else Disk()
+        self._disk = asyncio.run(prepare_disk(server)) if server.has_disk else DiskImage()
         marked = list(_find_hooks(directory))
         asks = [function for function, mark in marked if mark == "requests"]
         if len(asks) != 1:
@@ -133,7 +133,7 @@ class AuthorsApp:
     def initial_state(self) -> Any:
         return self._initial
 
-    def initial_disk(self) -> Disk:
+    def initial_disk(self) -> DiskImage:
         return self._disk.copy()
 
     def request(self, person: Person, draw: random.Random) -> Any:

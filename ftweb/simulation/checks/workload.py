@@ -12,7 +12,7 @@ from collections import defaultdict
 from typing import Any, Protocol
 
 from ftweb.app import Server, init_server
-from ftweb.app.disk.image import Disk
+from ftweb.app.disk.image import DiskImage
 from ftweb.errors import Refusal
 from ftweb.simulation.checks.authors_app import Person
 from ftweb.simulation.checks.history import History, Request
@@ -33,9 +33,9 @@ class App(Protocol):
     def initial_state(self) -> Any:
         """The app's initial state."""
 
-    def initial_disk(self) -> Disk:
+    def initial_disk(self) -> DiskImage:
         """A copy of the first content of its databases and folders."""
-        return Disk()
+        return DiskImage()
 
     def request(self, person: Person, draw: random.Random) -> Any:
         """What a person asks for next; None for nothing."""

@@ -313,7 +313,7 @@ class Breaks:
         self._post = post
         return self
 
-    def received(self, message: bytes) -> None:
+    def on_message(self, message: bytes) -> None:
         for frame in wire.split(message):
             if frame.kind != wire.Kind.OPEN:
                 continue
@@ -324,7 +324,7 @@ class Breaks:
             else:
                 self._post(b"\x02\x00")  # not a whole frame
 
-    def closed(self) -> None: ...
+    def on_close(self) -> None: ...
 
     async def stop(self) -> None: ...
 

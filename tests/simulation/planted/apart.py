@@ -91,7 +91,7 @@ def journal_left_out_of_the_snapshot(patch: Patch) -> None:
 
 @bug(*LOST, aim=moving_apart)
 def holes_forgotten(patch: Patch) -> None:
-    patch.setattr(sessions, "_dig", lambda session, first, last: None)
+    patch.setattr(sessions, "_add_hole", lambda session, first, last: None)
 
 
 @bug("election safety", within=20, aim=apart)

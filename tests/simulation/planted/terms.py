@@ -10,7 +10,7 @@ from typing import Any
 import msgspec
 
 from ftweb.app import Server, commands
-from ftweb.app.machine.door import Door
+from ftweb.app.machine.door import DoorState
 from ftweb.app.machine.lineage import Lineage, Replayable
 from ftweb.bridge.archivist import Archivist
 from ftweb.bridge.data.set_aside import FolderKeeper
@@ -101,7 +101,7 @@ def backups_lack_the_archive(patch: Patch) -> None:
 
 
 def snapshots_lack_the_door(patch: Patch) -> None:
-    patch.setattr(Door, "to_json", lambda self: [])
+    patch.setattr(DoorState, "to_json", lambda self: [])
 
 
 TERM_BUGS: dict[Callable[[Patch], None], str] = {
