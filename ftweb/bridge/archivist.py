@@ -100,7 +100,7 @@ class Archivist:
     def _save(self, key: str, value: Json) -> frames.ArchiveFile:
         machine, digest = self._member.replica.machine, payload.digest(value)
         manifest = self._saved.get(digest)
-        if manifest is None or self._store.missing(manifest):
+        if manifest is None or self._store.list_missing(manifest):
             data = seal_alike(msgspec.json.encode(value), self._token).encode()
             size = chunk_bytes_for(len(data))
             manifest = describe(SEALED_NAME, "text/plain", [data], chunk_bytes=size)

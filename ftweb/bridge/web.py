@@ -8,7 +8,7 @@ from starlette.applications import Starlette
 from starlette.routing import Mount, Route, WebSocketRoute
 
 from ftweb.bridge.access.gate import Gate
-from ftweb.bridge.access.security import AllowedHosts, App, Guard
+from ftweb.bridge.access.security import AllowedHosts, App, SecurityMiddleware
 from ftweb.bridge.archivist import Archivist
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.data.download import BackupDownload
@@ -42,7 +42,7 @@ class Web:
     """Builds the bridge's ASGI application, ``app``.
 
     Args:
-        playground: for ``ftweb dev``; it stands just inside :class:`Guard`.
+        playground: for ``ftweb dev``; it stands just inside :class:`SecurityMiddleware`.
     """
 
     def __init__(
@@ -107,7 +107,7 @@ class Web:
         app: App = Front(own=own, tab=self._tab, assets=assets, serves_http=config.serves_http)
         if playground is not None:
             app = playground.wrap(app, assets, member.replica.machine)
-        self.app = Guard(app, hosts)
+        self.app = SecurityMiddleware(app, hosts)
 
     async def run(self) -> None:
         """Look after sockets and files until cancelled."""

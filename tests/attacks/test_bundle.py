@@ -7,7 +7,7 @@ from dataclasses import replace
 import httpx
 import pytest
 
-from ftweb.bridge.base.config import keep_identity, load_identity
+from ftweb.bridge.base.config import load_identity, save_identity
 from ftweb.bridge.group.join import Presenter, ask, join
 from ftweb.errors import StorageError
 from ftweb.protocol import frames
@@ -88,7 +88,7 @@ async def test_a_second_laptop_gets_the_bundle_through_a_locked_door(bridge: Bri
 
 async def test_a_second_laptop_is_told_that_the_token_was_replaced(bridge: Bridge) -> None:
     identity, data_dir = bridge.config.identity, bridge.config.data_dir.with_name("second")
-    keep_identity(data_dir, old := replace(identity, presenter_token="x" * 22))
+    save_identity(data_dir, old := replace(identity, presenter_token="x" * 22))
     first = Presenter(origin=bridge.origin, token=identity.presenter_token)
     with pytest.raises(StorageError, match=r"may have been replaced.*delete"):
         await join(first, await ask(first), data_dir)

@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from ftweb.bridge import BridgeConfig
-from ftweb.bridge.data.copies import dated_copies
+from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.files import describe
 from tests.bridge.conftest import Bridge, app_dir, config, eventually, runtime_dir
 
@@ -31,7 +31,7 @@ def open_to_others(folder: Path) -> set[str]:
 
 async def run(config: BridgeConfig) -> set[str]:
     """Run a bridge and upload a file. Return the paths that are not private."""
-    bridge, earlier = Bridge(config), dated_copies(config.data_dir)
+    bridge, earlier = Bridge(config), list_dated_copies(config.data_dir)
     await bridge.start()
     try:
         address = f"{bridge.origin}/ftweb/files/{NOTES.id}"
@@ -40,7 +40,7 @@ async def run(config: BridgeConfig) -> set[str]:
             assert (await client.put(address, json=NOTES.to_dict())).is_success
             assert (await client.put(f"{address}/chunks/0", content=b"notes")).is_success
         # The bridge writes a copy as it starts, and renames it when it is complete.
-        await eventually(lambda: len(dated_copies(config.data_dir)) > len(earlier))
+        await eventually(lambda: len(list_dated_copies(config.data_dir)) > len(earlier))
         return open_to_others(config.data_dir)
     finally:
         await bridge.stop()

@@ -185,7 +185,7 @@ async def test_a_recording_opens_no_stream(stranger: Stranger) -> None:
     await stranger.flush()
     for _, data in stranger.heard:
         for endpoint in (one, other, third):
-            endpoint.received(data)
+            endpoint.on_message(data)
     assert count_accepted() == 1
 
 

@@ -7,15 +7,15 @@ import asyncio
 import contextlib
 import dataclasses
 
-from ftweb.bridge.base.config import keep_identity
+from ftweb.bridge.base.config import save_identity
 from ftweb.bridge.base.layout import LAYOUT, USERS_BACKUP
 from ftweb.bridge.data import restore as restoring
 from ftweb.bridge.data.check import load_keys
-from ftweb.bridge.data.copies import dated_copies
-from ftweb.bridge.data.label import Label, keep_label
+from ftweb.bridge.data.copies import list_dated_copies
+from ftweb.bridge.data.label import Label, save_label
 from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.finding.moved import Audience, MoveWatch
-from ftweb.bridge.group.join import Presenter, ask, join, keep_bridges, remember_nats
+from ftweb.bridge.group.join import Presenter, ask, join, remember_nats, save_bridges
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.tokens import TokenFilter
 from ftweb.bridge.nats import embedded
@@ -70,7 +70,7 @@ async def part_and_choose(laptops, census):
 
 async def upgrade_and_audit(config, census):
     note_app(config.data_dir, config.app_dir)
-    keep_label(config.data_dir, Label(name="tests", app=str(config.app_dir), built_in=False))
+    save_label(config.data_dir, Label(name="tests", app=str(config.app_dir), built_in=False))
     for version in (1, 2):
         await lesson(version_of(config, version), "grow")
     census.take(config.data_dir)
@@ -81,7 +81,7 @@ async def join_and_share(config, census):
     async with running(config) as bridge:
         presenter = Presenter(origin=bridge.origin, token=config.identity.presenter_token)
         await join(presenter, await ask(presenter), second)
-        keep_bridges(second, (bridge.origin,))
+        save_bridges(second, (bridge.origin,))
         remember_nats(second, "nats://127.0.0.1")
         census.take(second)
         await upload(bridge, PICTURE, PIXELS)
@@ -98,7 +98,7 @@ def damage_and_restore(data_dir, census, monkeypatch):
     monkeypatch.setattr(
         restoring, "_move_in", lambda *paths: (census.take(data_dir), move_in(*paths))
     )
-    restoring.restore(dated_copies(data_dir)[0], data_dir)
+    restoring.restore(list_dated_copies(data_dir)[0], data_dir)
     census.take(data_dir)
 
 
@@ -107,7 +107,7 @@ async def write_notes(data_dir, census, monkeypatch):
     tokens = TokenFilter(None, None, None, data_dir)
     tokens._is_saved = False
     tokens._save()
-    MoveWatch(data_dir).look(Audience("http://127.0.0.1", devices=3, at=1))
+    MoveWatch(data_dir).update(Audience("http://127.0.0.1", devices=3, at=1))
     started = []
 
     async def run_once(*_):
@@ -133,7 +133,7 @@ async def test_the_features_write_exactly_the_files_of_the_table(config, laptops
     census = Census()
     await part_and_choose(laptops, census)
     config = dataclasses.replace(config, data_dir=config.data_dir.with_name("own"))
-    keep_identity(config.data_dir, config.identity)
+    save_identity(config.data_dir, config.identity)
     await upgrade_and_audit(config, census)
     await join_and_share(dataclasses.replace(config, version=2), census)
     damage_and_restore(config.data_dir, census, monkeypatch)

@@ -7,7 +7,7 @@ import pytest
 
 from ftweb.bridge.base.config import load_bridge_id, load_identity
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.set_aside import read_cases
+from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.cli.data.backup import DataOptions, back_up, restore_backup
 from ftweb.files import parse_manifest
 from ftweb.limits import SETTLE_SECONDS
@@ -72,7 +72,7 @@ async def test_classes_survive_a_move_to_a_new_laptop_and_the_old_helper(laptops
     state = await meet(laptops)
     assert state["_archive"] == taught["_archive"]
     assert len(await classes_at(laptops.first, state)) == 2
-    assert not read_cases(laptops.second.config.data_dir)
+    assert not read_set_aside_records(laptops.second.config.data_dir)
 
 
 @pytest.mark.parametrize("pause", [MINUTE, WEEK])
@@ -90,7 +90,7 @@ async def test_the_last_votes_of_the_shared_lesson_are_set_aside_and_named(lapto
     laptops.wait(WEEK)
     taught = await laptops.teach_alone(laptops.first)
     assert (await meet(laptops))["_archive"] == taught["_archive"]
-    (folder,) = read_cases(laptops.second.config.data_dir)
+    (folder,) = read_set_aside_records(laptops.second.config.data_dir)
     assert saved(folder).state["polls"]["p1"]["voters"] == 3
 
 

@@ -6,7 +6,7 @@ import dataclasses
 import httpx
 
 from ftweb.app import load_app
-from ftweb.bridge.data.set_aside import read_cases
+from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.bridge.group import links
 from ftweb.errors import ConnectError
 from tests.bridge.conftest import Bridge, eventually
@@ -117,7 +117,7 @@ class Laptops:
         return is_one and await self._both_answer() and not self._is_replaying()
 
     def _is_replaying(self):
-        cases = [read_cases(bridge.config.data_dir) for bridge in self.bridges]
+        cases = [read_set_aside_records(bridge.config.data_dir) for bridge in self.bridges]
         return any(case.is_held for found in cases for case in found.values())
 
     async def _both_answer(self):

@@ -17,8 +17,8 @@ import httpx
 
 from ftweb.app import Host, Machine, commands, load_app
 from ftweb.app.disk.image import DiskImage
-from ftweb.bridge.data.migrate import migrated
-from ftweb.bridge.data.set_aside import FolderKeeper, list_exports, read_cases
+from ftweb.bridge.data.migrate import run_migrations
+from ftweb.bridge.data.set_aside import FolderKeeper, list_exports, read_set_aside_records
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.epochs import Fork, first_index
 from ftweb.flyweb.exchange import WITHHELD
@@ -43,14 +43,14 @@ def select(data, sql):
 
 def list_told_files(data_dir):
     """The files that the presenter's notices name."""
-    cases = read_cases(data_dir).items()
-    return [path for folder, case in cases if case.is_news for path in list_exports(folder)]
+    cases = read_set_aside_records(data_dir).items()
+    return [path for folder, case in cases if case.is_unread for path in list_exports(folder)]
 
 
 def make_first_machine():
     machine = Machine()
     machine.apply(1, commands.genesis(guid="g", name="tests", bundle="b", state={}, at=0))
-    machine.disk = migrated(ACCOUNTS, DiskImage())
+    machine.disk = run_migrations(ACCOUNTS, DiskImage())
     return machine
 
 

@@ -41,7 +41,7 @@ async def test_a_row_is_gone_after_a_month_if_sqlite_wipes_it(
     await room.bridge.start()
     await eventually(lambda: len(list((data / "copies").iterdir())) == 1)
     assert not before.exists()
-    (copy,) = copies.dated_copies(data)
+    (copy,) = copies.list_dated_copies(data)
     restore(copy, tmp_path / "restored")
     assert has_row(tmp_path / "restored") == (wipes == "OFF")
     assert traces(data, b"Lovelace") == []

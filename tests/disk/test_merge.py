@@ -10,7 +10,7 @@ from urllib.parse import quote
 import pytest
 
 from ftweb.app import load_app
-from ftweb.bridge.data.set_aside import read_cases
+from ftweb.bridge.data.set_aside import read_set_aside_records
 from tests.bridge.conftest import eventually
 from tests.disk.conftest import add, rows
 from tests.flyweb import test_merge
@@ -52,4 +52,4 @@ async def test_long_writes_reach_a_host_that_has_written_nothing_as_they_were(ro
     await room.meet(room.bridge)
     await eventually(lambda: not has_journal(room.bridge))
     assert room.host.replica.machine.copy().disk.files == written
-    assert read_cases(room.bridge.config.data_dir) == {}
+    assert read_set_aside_records(room.bridge.config.data_dir) == {}

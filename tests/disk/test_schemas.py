@@ -12,7 +12,7 @@ from ftweb.app import Machine, init_server, load_app
 from ftweb.app.disk import schema
 from ftweb.app.disk.image import DiskImage
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.data.migrate import migrated
+from ftweb.bridge.data.migrate import run_migrations
 from ftweb.bridge.data.upgrade import open_records
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.errors import AppLoadError
@@ -69,7 +69,7 @@ def test_saved_files_that_the_app_does_not_declare_are_kept_and_never_run(app_di
     saved = DiskImage()
     saved.put("app.py", b"raise SystemExit")
     saved.databases = ["app.py"]
-    assert list(migrated(app_dir, saved).files) == ["uploads/", "notes.db", "app.py"]
+    assert list(run_migrations(app_dir, saved).files) == ["uploads/", "notes.db", "app.py"]
 
 
 def test_an_outline_has_no_rows_but_those_of_migrations(tmp_path: Path) -> None:

@@ -6,7 +6,7 @@ import zipfile
 
 import pytest
 
-from ftweb.bridge.data.set_aside import read_cases, read_requests
+from ftweb.bridge.data.set_aside import read_requests, read_set_aside_records
 from tests.disk.people import Person, Story
 from tests.disk.sides import Sides, make_first_machine, select
 
@@ -52,7 +52,7 @@ async def write_apart(sides, here, there):
 
 
 def count_left_out(sides):
-    return sum(case.left_out for case in read_cases(sides.all[1].data_dir).values())
+    return sum(case.left_out for case in read_set_aside_records(sides.all[1].data_dir).values())
 
 
 async def test_nobody_gets_anothers_row_and_no_write_is_lost_in_silence(sides):
@@ -323,7 +323,7 @@ async def test_the_file_has_the_rows_although_another_merge_came_before_the_repl
     await sides[1].give_way(sides[0], is_interrupted=True)
     (file,) = sides.list_told_files()
     assert select(file.read_bytes(), "SELECT text FROM note") == [("ben:1",)]
-    assert len(read_cases(sides.all[1].data_dir)) == 1
+    assert len(read_set_aside_records(sides.all[1].data_dir)) == 1
 
 
 async def test_a_login_on_a_side_that_wrote_nothing_survives(sides):

@@ -10,7 +10,7 @@ import time
 import pytest
 from websockets.asyncio.client import connect
 
-from ftweb.bridge.data.set_aside import read_cases
+from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.bridge.http.tokens import TOKENS_FILE, TokenFilter
 from ftweb.rejoin.replay import Replay
 from tests.bridge.conftest import eventually
@@ -97,7 +97,7 @@ async def test_a_restart_in_the_middle_of_a_merge_loses_nothing(laptops, monkeyp
         patch.setattr(Replay, "advance", lambda *_: [])
         laptops.is_split = False
         (loser,) = await eventually(
-            lambda: [one for one in laptops.bridges if read_cases(one.config.data_dir)]
+            lambda: [one for one in laptops.bridges if read_set_aside_records(one.config.data_dir)]
         )
         side = laptops.bridges.index(loser)
         await loser.stop()

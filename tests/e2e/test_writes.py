@@ -62,7 +62,7 @@ def test_fasthtml_in_an_authors_test_and_on_the_laptop(tmp_path):
     )
     code = f"""
 from pathlib import Path
-from ftweb.bridge.data.migrate import migrated
+from ftweb.bridge.data.migrate import run_migrations
 from ftweb.testing import play
 
 app = Path({str(app)!r})
@@ -76,7 +76,7 @@ with play(app) as room:
 
 source = (app / "app.py").read_text().replace("title: str\\n", "title: str\\n    done: bool\\n")
 (app / "app.py").write_text(source)
-Path("migrated.db").write_bytes(migrated(app, saved).read("data/todos.db"))
+Path("migrated.db").write_bytes(run_migrations(app, saved).read("data/todos.db"))
 import sqlite3
 rows = sqlite3.connect("migrated.db").execute("SELECT title, done FROM todo").fetchall()
 assert rows == [("a", None), ("b", None), ("c", None)], rows

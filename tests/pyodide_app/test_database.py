@@ -10,7 +10,7 @@ import pytest
 
 from ftweb.app.disk import schema
 from ftweb.app.disk.image import DiskImage
-from ftweb.bridge.data.migrate import migrated
+from ftweb.bridge.data.migrate import run_migrations
 from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol import codec
@@ -39,7 +39,7 @@ async def test_random_requests_beside_plain_sqlite(
     app_dir: Path, tmp_path: Path, boot_worker: BootWorker
 ) -> None:
     worker = await boot_worker({"app.py": (app_dir / "app.py").read_text(encoding="utf-8")})
-    bridge, serial = bridge_with(migrated(app_dir, DiskImage()), tmp_path), 0
+    bridge, serial = bridge_with(run_migrations(app_dir, DiskImage()), tmp_path), 0
     bridge.to_tab = lambda frame: worker.post({"kind": "frame", "text": codec.encode(frame)})
     node = (await worker.next())["nodeId"]
 

@@ -173,7 +173,7 @@ class AllowedHosts:
         return client is not None and PROXIED not in scope and self.owns_ip(client[0])
 
 
-class Guard:
+class SecurityMiddleware:
     """Middleware that checks Host, Origin and the request's head, and adds security headers."""
 
     def __init__(self, app: App, hosts: AllowedHosts) -> None:
@@ -283,7 +283,7 @@ def challenge(wire: Wire, gate: Gate) -> str:
     return nonce
 
 
-def who_joins(
+def authenticate_hello(
     scope: Scope,
     *,
     endpoint: str,
@@ -295,7 +295,7 @@ def who_joins(
 ) -> tuple[Source, Admission]:
     """Authenticate a hello's ``proof``, and its token or ticket.
 
-    :class:`Guard` must have checked the request first.
+    :class:`SecurityMiddleware` must have checked the request first.
 
     Raises:
         FrameError: ``bad_proof``, or one of :meth:`Gate.admit`.

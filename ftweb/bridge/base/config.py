@@ -23,8 +23,8 @@ from ftweb.app import Server
 from ftweb.app.machine.door import DoorState
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.certificate import Certificate
-from ftweb.bridge.base.disk import unusable
-from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER, write_private
+from ftweb.bridge.base.disk import make_storage_error
+from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, FILE_MODE, write_private
 from ftweb.bridge.base.proxy import Proxy
 from ftweb.errors import StorageError
 from ftweb.limits import STANDBYS
@@ -146,14 +146,14 @@ def load_bridge_id(data_dir: Path) -> str:
     """
     path = data_dir / BRIDGE_ID_FILE
     try:
-        data_dir.mkdir(FOLDER, parents=True, exist_ok=True)
+        data_dir.mkdir(DIRECTORY_MODE, parents=True, exist_ok=True)
         found = path.read_text(encoding="ascii", errors="replace") if path.exists() else ""
         if _HEX.fullmatch(found.strip()):
             return found.strip()
         made = secrets.token_hex(16)
         write_private(path, f"{made}\n".encode())
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error
     return made
 
 
@@ -171,14 +171,14 @@ def load_identity(data_dir: Path) -> Identity:
             if identity is None:
                 raise _keys_lost(path, "damaged")
             with suppress(OSError):  # an audit may read from a disk that cannot be written
-                path.chmod(FILE)  # a careless copy may have left the tokens readable
+                path.chmod(FILE_MODE)  # a careless copy may have left the tokens readable
             return identity
         if (data_dir / DATABASE_FILE).exists():
             raise _keys_lost(path, "missing")
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error
     identity = new_identity()
-    keep_identity(data_dir, identity)
+    save_identity(data_dir, identity)
     return identity
 
 
@@ -200,18 +200,18 @@ def _keys_lost(path: Path, how: str) -> StorageError:
     )
 
 
-def keep_identity(data_dir: Path, identity: Identity) -> None:
+def save_identity(data_dir: Path, identity: Identity) -> None:
     """Save an identity.
 
     Raises:
         StorageError: ``storage_failed``: the directory cannot be written.
     """
     try:
-        data_dir.mkdir(FOLDER, parents=True, exist_ok=True)
+        data_dir.mkdir(DIRECTORY_MODE, parents=True, exist_ok=True)
         text = json.dumps(asdict(identity), indent=2)
         write_private(data_dir / IDENTITY_FILE, f"{text}\n".encode())
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error
 
 
 def is_token(text: str) -> bool:

@@ -23,7 +23,7 @@ def delete_paths(paths: Iterable[Path]) -> None:
             path.unlink(missing_ok=True)
 
 
-def unusable(folder: Path, error: OSError | sqlite3.Error) -> StorageError:
+def make_storage_error(folder: Path, error: OSError | sqlite3.Error) -> StorageError:
     """Return the error to show when reading or writing in a folder has failed."""
     if is_full(folder, error):
         why = "the disk is full. Free some space, or give a directory on another disk with --data."

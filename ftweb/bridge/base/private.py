@@ -17,8 +17,8 @@ from ftweb.bridge.base.layout import owns_top_level
 
 _log = logging.getLogger(__name__)
 
-FOLDER: Final = 0o700
-FILE: Final = 0o600
+DIRECTORY_MODE: Final = 0o700
+FILE_MODE: Final = 0o600
 
 DATABASE_FILE: Final = "replica.sqlite3"
 
@@ -38,7 +38,7 @@ def writing_private(path: Path) -> Iterator[BinaryIO]:
     """Open a private file to write in parts. It gets its name, atomically, when the block ends."""
     temporary = path.with_name(f".{path.name}.{secrets.token_hex(4)}")
     binary = getattr(os, "O_BINARY", 0)
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | binary, FILE)
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | binary, FILE_MODE)
     try:
         with os.fdopen(descriptor, "wb") as file:
             yield file
@@ -58,7 +58,7 @@ def make_private(data_dir: Path) -> None:
         found = list(data_dir.iterdir())
         ours = [path for path in found if owns_top_level(path.name)]
         for path in _all_in(ours if len(ours) < len(found) else [data_dir]):
-            mode = FOLDER if path.is_dir() else FILE
+            mode = DIRECTORY_MODE if path.is_dir() else FILE_MODE
             if path.stat().st_mode & 0o777 != mode:
                 path.chmod(mode)
     except OSError as error:

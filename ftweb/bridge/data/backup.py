@@ -28,7 +28,7 @@ import msgspec
 
 from ftweb.app import Machine
 from ftweb.bridge.base.layout import LAYOUT, InBackup, find_paths, find_row
-from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, writing_private
+from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, writing_private
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.survey import Survey, list_chunk_hashes, list_required_files, survey_files
 from ftweb.bridge.replica.chunks import Chunks, chunk_name
@@ -226,7 +226,7 @@ class Backup:
             if (row := find_row(name)) is None or row.backup is InBackup.NO:
                 raise ValueError(f"it holds {name!a:.80}, which ftweb never puts there")
             for parent in reversed(Path(name).parents):
-                (folder / parent).mkdir(FOLDER, exist_ok=True)
+                (folder / parent).mkdir(DIRECTORY_MODE, exist_ok=True)
             with self._archive.open(member) as source, writing_private(folder / name) as target:
                 shutil.copyfileobj(source, target)
 

@@ -14,14 +14,14 @@ from pathlib import Path
 from ftweb.bridge.base.config import (
     IDENTITY_FILE,
     Identity,
-    keep_identity,
     load_identity,
     new_identity,
     parse_identity,
+    save_identity,
 )
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup
-from ftweb.bridge.data.copies import add_copy, newest_copy
+from ftweb.bridge.data.copies import add_copy, find_newest_copy
 from ftweb.bridge.data.database import Database, format_time, read_database
 from ftweb.errors import StorageError
 
@@ -41,13 +41,13 @@ class DataLostError(StorageError):
     def __init__(self, found: str, *, data_dir: Path, copy: Path | None) -> None:
         how = "Restore a backup with `ftweb restore`."
         if copy is not None:
-            command = for_shell("ftweb", "restore", copy, "--data", data_dir, "--force")
+            command = quote_for_shell("ftweb", "restore", copy, "--data", data_dir, "--force")
             how = f"To go on from it, run `{command}`."
         super().__init__(f"{found} {how} To start empty, move the directory away.")
         self.found, self.data_dir, self.copy = found, data_dir, copy
 
 
-def for_shell(*words: str | Path) -> str:
+def quote_for_shell(*words: str | Path) -> str:
     """Join the words of a command, quoted for this system's shell."""
     texts = list(map(str, words))
     return subprocess.list2cmdline(texts) if os.name == "nt" else shlex.join(texts)
@@ -61,20 +61,20 @@ def check_database(data_dir: Path) -> None:
     """
     with read_database(data_dir) as database:
         if database.loss:
-            raise data_lost(data_dir, database)
+            raise make_data_lost_error(data_dir, database)
 
 
-def data_lost(data_dir: Path, database: Database) -> DataLostError:
+def make_data_lost_error(data_dir: Path, database: Database) -> DataLostError:
     """Return the error that describes a database's loss and offers the newest copy.
 
     If the database lacks only its last saves, and no copy has as many, what is left of it is first
     saved as a dated copy.
     """
-    newest = newest_copy(data_dir)
+    newest = find_newest_copy(data_dir)
     if database.saved is not None and (newest is None or newest[1].saves < database.saves):
         with suppress(OSError, StorageError):
             add_copy(data_dir, database=database.copy, saves=database.saves)
-        newest = newest_copy(data_dir)
+        newest = find_newest_copy(data_dir)
     if newest is None:
         offer = "There is no copy."
     elif database.saved is not None and newest[1].saves == database.saves:
@@ -104,7 +104,7 @@ def load_keys(data_dir: Path, *, new_join_code: bool = False) -> Identity:
         with suppress(FileNotFoundError):
             path.replace(path.with_suffix(time.strftime(".damaged-%Y-%m-%d-%H%M%S")))
         identity = copied or new_identity()
-        keep_identity(data_dir, identity)
+        save_identity(data_dir, identity)
         if copied is None:
             _log.warning("%s was lost. With the new keys, what was sealed stays closed.", path)
         else:
@@ -115,13 +115,13 @@ def load_keys(data_dir: Path, *, new_join_code: bool = False) -> Identity:
             )
     if new_join_code:
         identity = replace(identity, join_token=new_identity().join_token)
-        keep_identity(data_dir, identity)
+        save_identity(data_dir, identity)
     return identity
 
 
 def _read_copied_identity(data_dir: Path) -> Identity | None:
     """Return the identity in the newest dated copy, or None if there is none."""
-    newest = newest_copy(data_dir)
+    newest = find_newest_copy(data_dir)
     with suppress(StorageError):
         if newest is not None:
             with open_backup(newest[0]) as backup:

@@ -36,7 +36,7 @@ from ftweb.bridge.base.layout import (
     find_half_written,
     find_paths,
 )
-from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER
+from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, FILE_MODE
 from ftweb.bridge.data.backup import BackupInfo, open_backup, write_backup
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
@@ -52,17 +52,17 @@ _SINCE: Final = ".expiring-since-"
 _EXPIRY_SECONDS: Final = COPY_EXPIRY_DAYS * 86_400
 
 
-def dated_copies(data_dir: Path) -> list[Path]:
+def list_dated_copies(data_dir: Path) -> list[Path]:
     """Return the paths of the dated copies, the newest first."""
     return find_paths(data_dir, lambda row: row is DATED_COPY)[::-1]
 
 
-def newest_copy(data_dir: Path, *, whole: bool = False) -> tuple[Path, BackupInfo] | None:
+def find_newest_copy(data_dir: Path, *, whole: bool = False) -> tuple[Path, BackupInfo] | None:
     """Return the path and description of the newest undamaged copy, or None.
 
     With ``whole``, copies that lack an archived value are skipped too.
     """
-    return next(_filter_undamaged(dated_copies(data_dir), whole=whole), None)
+    return next(_filter_undamaged(list_dated_copies(data_dir), whole=whole), None)
 
 
 def _filter_undamaged(paths: Iterable[Path], *, whole: bool) -> Iterator[tuple[Path, BackupInfo]]:
@@ -86,10 +86,10 @@ def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
     Raises:
         OSError, StorageError: it cannot be written.
     """
-    older = dated_copies(data_dir)
+    older = list_dated_copies(data_dir)
     number = int(older[0].name[_NUMBER]) + 1 if older else 1
     path = data_dir / COPIES / time.strftime(f"{number:06}-%Y-%m-%d-%H%M.zip")
-    path.parent.mkdir(FOLDER, exist_ok=True)
+    path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
     write_backup(path, data_dir, database=database, saves=saves, shared=False)
     days: set[str] = set()
     surplus = []
@@ -104,13 +104,15 @@ def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
 
 def start_expiry(copy: Path) -> None:
     """Create the expiry mark of an upgrade's copy, with today's date. May raise ``OSError``."""
-    copy.with_name(copy.name + _SINCE + time.strftime("%Y-%m-%d")).touch(FILE)
+    copy.with_name(copy.name + _SINCE + time.strftime("%Y-%m-%d")).touch(FILE_MODE)
 
 
 def drop_expired(data_dir: Path) -> None:
     """Delete the copies that have expired, except the newest undamaged one."""
     last = time.strftime("%Y-%m-%d", time.localtime(max(0, time.time() - _EXPIRY_SECONDS)))
-    _delete_copies(data_dir, [path for path in dated_copies(data_dir) if path.name[_DAY] <= last])
+    _delete_copies(
+        data_dir, [path for path in list_dated_copies(data_dir) if path.name[_DAY] <= last]
+    )
     marks = {
         mark.with_suffix(""): mark for mark in find_paths(data_dir, lambda row: row is EXPIRY_MARK)
     }
@@ -142,7 +144,7 @@ def _find_irreplaceable(data_dir: Path, upgrades: list[Path]) -> set[Path]:
     found = set()
     for whole in (False, True):
         good = [(about.taken, path) for path, about in _filter_undamaged(upgrades, whole=whole)]
-        dated = newest_copy(data_dir, whole=whole)
+        dated = find_newest_copy(data_dir, whole=whole)
         if good and (dated is None or dated[1].taken < max(good)[0]):
             found.add(max(good)[1])
     return found
@@ -161,8 +163,8 @@ def drop_old_bundles(data_dir: Path, sha256: str) -> None:
 
 def _delete_copies(data_dir: Path, copies: list[Path]) -> None:
     """Delete these copies, except the newest undamaged one and the newest that lacks no value."""
-    if copies and (newest := newest_copy(data_dir)):
-        whole = newest_copy(data_dir, whole=True) if newest[1].lost else None
+    if copies and (newest := find_newest_copy(data_dir)):
+        whole = find_newest_copy(data_dir, whole=True) if newest[1].lost else None
         for path in set(copies) - {newest[0], (whole or newest)[0]}:
             with suppress(OSError):  # it is being read on Windows, or another thread was faster
                 path.unlink()

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Final
 
 from ftweb.app import Machine
-from ftweb.bridge.base.disk import is_full, sqlite_code, unusable
+from ftweb.bridge.base.disk import is_full, make_storage_error, sqlite_code
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.replica.bootstrap import last_epoch, own_nodes
 from ftweb.bridge.replica.sqlite import WAL_BYTES, DamageError, SqliteStorage, read_save_count
@@ -59,7 +59,7 @@ def read_database(data_dir: Path) -> Iterator[Database]:
         with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
             yield _read(path, Path(folder, DATABASE_FILE))
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error
 
 
 def _read(path: Path, copy: Path) -> Database:

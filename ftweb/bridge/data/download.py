@@ -28,7 +28,7 @@ from ftweb.bridge.access.security import AllowedHosts, Receive, Scope, Send
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import write_backup
-from ftweb.bridge.replica.inventory import in_words
+from ftweb.bridge.replica.inventory import describe_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 
@@ -96,9 +96,9 @@ class BackupDownload:
                 response = _refusal(507, f"No backup could be made. Is the disk full? {error}")
             else:
                 response = FileResponse(file, media_type="application/zip", headers=_PRIVATE)
-                if mended := in_words(written.borrowed):
+                if mended := describe_files(written.borrowed):
                     _log.warning("Missing or damaged, and taken from a copy: %s.", mended)
-                if missing := in_words(written.missing):
+                if missing := describe_files(written.missing):
                     _log.warning("The downloaded backup lacks: %s.", missing)
                     response.headers["ftweb-missing"] = quote(missing)
             await response(scope, receive, send)

@@ -18,7 +18,7 @@ from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE, make_private
 from ftweb.bridge.data.check import check_database
-from ftweb.bridge.data.migrate import migrated
+from ftweb.bridge.data.migrate import run_migrations
 from ftweb.bridge.data.upgrade import mark_as_settled_work, save_upgrade_copy
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -54,7 +54,7 @@ def edit_disk(
         disk = change(old.disk.copy())
         if disk.files == old.disk.files:
             return False, None
-        disk = migrated(config.app_dir, disk)
+        disk = run_migrations(config.app_dir, disk)
         disk.prepared_for = " ".join(
             dict.fromkeys([identity.bundle, *old.disk.prepared_for.split()])
         )

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import BinaryIO, Final
 
 from ftweb.app.disk.image import DiskImage
-from ftweb.bridge.base.private import FOLDER, write_private, writing_private
+from ftweb.bridge.base.private import DIRECTORY_MODE, write_private, writing_private
 
 FILES_ZIP: Final = "files.zip"
 
@@ -20,7 +20,7 @@ def export_disk(disk: DiskImage, folder: Path) -> None:
     Raises:
         OSError: they cannot be written.
     """
-    folder.mkdir(FOLDER)
+    folder.mkdir(DIRECTORY_MODE)
     for name in disk.databases:
         # These names come from a phone's snapshot, so they must not lead out of the folder.
         plain = re.sub(r"[^\w.-]", "-", name).strip(".")[-100:]

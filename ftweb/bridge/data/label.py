@@ -10,7 +10,7 @@ from typing import Final
 
 import msgspec
 
-from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.private import write_private
 
 LABEL_FILE: Final = "ftweb-app.json"
@@ -37,10 +37,10 @@ def read_label(data_dir: Path) -> Label | None:
         return None
 
 
-def keep_label(data_dir: Path, label: Label) -> None:
+def save_label(data_dir: Path, label: Label) -> None:
     """Save the label, or raise :class:`~ftweb.errors.StorageError`."""
     try:
         if read_label(data_dir) != label:
             write_private(data_dir / LABEL_FILE, msgspec.json.encode(label) + b"\n")
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error

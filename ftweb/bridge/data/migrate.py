@@ -20,7 +20,7 @@ from ftweb.errors import AppLoadError
 MIGRATION_SECONDS: Final = 300.0
 
 
-def migrated(app_dir: Path, saved: DiskImage) -> DiskImage:
+def run_migrations(app_dir: Path, saved: DiskImage) -> DiskImage:
     """Import and start the app on a copy of the ``saved`` disk, and return the changed copy.
 
     Raises:

@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ftweb.app import Machine
 from ftweb.app.machine.door import DoorState
-from ftweb.bridge.base.config import BridgeConfig, keep_identity, new_identity
+from ftweb.bridge.base.config import BridgeConfig, new_identity, save_identity
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.replica.audit_log import AuditLogStorage
@@ -42,7 +42,7 @@ def replace_presenter_token(config: BridgeConfig, bundle: str) -> BridgeConfig:
     fresh, old = new_identity(), config.identity
     token = f"{fresh.presenter_token}.{old.presenter_token}"
     identity = replace(old, join_token=fresh.join_token, presenter_token=token)
-    keep_identity(config.data_dir, identity)
+    save_identity(config.data_dir, identity)
     return replace(config, identity=identity)
 
 

@@ -16,17 +16,17 @@ from pathlib import Path
 from typing import Final
 
 from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
-from ftweb.bridge.base.disk import delete_paths, unusable
+from ftweb.bridge.base.disk import delete_paths, make_storage_error
 from ftweb.bridge.base.layout import OnRestore, find_paths, owns_top_level
-from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, write_private, writing_private
+from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, write_private, writing_private
 from ftweb.bridge.data.backup import open_backup
 from ftweb.bridge.data.copies import COPIES
 from ftweb.bridge.data.database import is_in_use, read_database
-from ftweb.bridge.data.label import Label, keep_label
+from ftweb.bridge.data.label import Label, save_label
 from ftweb.bridge.data.survey import list_required_files, survey_files
 from ftweb.bridge.replica.bootstrap import EPOCH_FILE, START_FILE, last_epoch
 from ftweb.bridge.replica.chunks import Chunks
-from ftweb.bridge.replica.sqlite import in_use
+from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.errors import StorageError
 from ftweb.raft.types import Json
 
@@ -39,7 +39,7 @@ def has_data(data_dir: Path) -> bool:
     try:
         return any(find_paths(data_dir, lambda row: row.restore in replaced))
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error
 
 
 def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path | None:
@@ -52,9 +52,9 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
     """
     try:
         if is_in_use(data_dir):
-            raise in_use(data_dir)
+            raise make_in_use_error(data_dir)
         with open_backup(file) as backup:
-            data_dir.mkdir(FOLDER, parents=True, exist_ok=True)
+            data_dir.mkdir(DIRECTORY_MODE, parents=True, exist_ok=True)
             with tempfile.TemporaryDirectory(prefix=".restoring.", dir=data_dir) as folder:
                 unpacked = Path(folder)
                 backup.unpack(unpacked)
@@ -63,7 +63,7 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
                     unpacked, after=time.time() * 1000 if _has_intact_work(data_dir) else 0
                 )
                 if label := label or backup.about.label:
-                    keep_label(unpacked, label)
+                    save_label(unpacked, label)
                 aside = _set_aside(data_dir) if has_data(data_dir) else None
                 delete_paths(find_paths(data_dir, lambda row: row.restore is OnRestore.DELETED))
                 _move_in(unpacked, data_dir)
@@ -71,7 +71,7 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
         chunks = Chunks(data_dir, also=[beside.parent] if beside.name == COPIES else [], mends=True)
         survey_files(list_required_files(state, chunks), chunks)
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error
     return aside
 
 
@@ -134,7 +134,7 @@ def copy_files(paths: Iterable[Path], data_dir: Path, target: Path) -> None:
         name = path.relative_to(data_dir)
         copy = _make_place(target, name)
         if path.is_dir():
-            copy.mkdir(FOLDER, exist_ok=True)
+            copy.mkdir(DIRECTORY_MODE, exist_ok=True)
             copy_files(path.iterdir(), data_dir, target)
         else:
             with suppress(FileNotFoundError):  # a running bridge has deleted it meanwhile
@@ -155,7 +155,7 @@ def _copy_file(path: Path, copy: Path, *, may_link: bool) -> None:
 def _make_place(folder: Path, name: Path) -> Path:
     """Make the private folders that lead to ``folder / name``, and return that path."""
     for parent in reversed(name.parents):
-        (folder / parent).mkdir(FOLDER, exist_ok=True)
+        (folder / parent).mkdir(DIRECTORY_MODE, exist_ok=True)
     return folder / name
 
 
@@ -181,6 +181,6 @@ def _move_in(unpacked: Path, data_dir: Path) -> None:
     for path in sorted(unpacked.rglob("*"), key=lambda path: (path.name == DATABASE_FILE, path)):
         target = data_dir / path.relative_to(unpacked)
         if path.is_dir():
-            target.mkdir(FOLDER, exist_ok=True)
+            target.mkdir(DIRECTORY_MODE, exist_ok=True)
         elif path.name != START_FILE or not target.exists():
             path.replace(target)

@@ -1,7 +1,7 @@
 """Saves what a merge leaves out, so that the presenter can look at it.
 
 Each *record* of something left out has its own folder in ``set-aside`` in the data directory.
-``notice.json`` describes it (:class:`Case`). That file is written last, so a record
+``notice.json`` describes it (:class:`SetAsideRecord`). That file is written last, so a record
 counts only once it is complete. There are three kinds:
 
 - ``data``: a whole history that was given up. The folder is a data directory of its own, and stays
@@ -33,10 +33,10 @@ from msgspec.structs import replace
 from ftweb.app import Machine
 from ftweb.app.machine.ancestry import Ancestry
 from ftweb.app.machine.lineage import Replayable
-from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.layout import find_paths
-from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER, write_private
-from ftweb.bridge.data.copies import add_copy, dated_copies
+from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, FILE_MODE, write_private
+from ftweb.bridge.data.copies import add_copy, list_dated_copies
 from ftweb.bridge.data.export import export_disk
 from ftweb.bridge.data.restore import copy_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -70,7 +70,7 @@ There must be a limit, since a phone can invent requests. Those that matter leas
 """
 
 
-class Case(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+class SetAsideRecord(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The description of one set-aside folder: the content of its ``notice.json``.
 
     Times are milliseconds since 1970, and 0 if unknown.
@@ -99,40 +99,40 @@ class Case(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """Only for ``database``: its replay is not over yet."""
 
     @property
-    def is_news(self) -> bool:
+    def is_unread(self) -> bool:
         """Whether the presenter has a notice to read. A database that lost no write needs none."""
         return not (self.dismissed or (self.kind == "database" and not self.left_out))
 
 
-class KeptRequest(msgspec.Struct, frozen=True):
+class SetAsideRequest(msgspec.Struct, frozen=True):
     """One line of ``requests.jsonl``: a request, and why it was set aside."""
 
     reason: Reason
     request: Replayable
 
 
-def read_case(folder: Path) -> Case | None:
+def read_set_aside_record(folder: Path) -> SetAsideRecord | None:
     """Return the record in a folder, or None if the folder has no complete one."""
     try:
-        return msgspec.json.decode((folder / NOTICE_FILE).read_bytes(), type=Case)
+        return msgspec.json.decode((folder / NOTICE_FILE).read_bytes(), type=SetAsideRecord)
     except (OSError, ValueError):
         return None
 
 
-def read_cases(data_dir: Path) -> dict[Path, Case]:
+def read_set_aside_records(data_dir: Path) -> dict[Path, SetAsideRecord]:
     """Return all records of a data directory by their folders, the oldest first."""
     folders = sorted((data_dir / SET_ASIDE).glob("*"))
-    return {folder: record for folder in folders if (record := read_case(folder))}
+    return {folder: record for folder in folders if (record := read_set_aside_record(folder))}
 
 
-def read_requests(folder: Path) -> list[KeptRequest]:
+def read_requests(folder: Path) -> list[SetAsideRequest]:
     """Return the requests in a record's folder, as far as they can be read."""
     found = []
-    if (record := read_case(folder)) is not None:
+    if (record := read_set_aside_record(folder)) is not None:
         with suppress(OSError), (folder / REQUESTS_FILE).open("rb") as file:
             for line in file.read(record.size).splitlines():
                 with suppress(ValueError):
-                    found.append(msgspec.json.decode(line, type=KeptRequest))
+                    found.append(msgspec.json.decode(line, type=SetAsideRequest))
     return found
 
 
@@ -156,7 +156,7 @@ class FolderKeeper(Keeper):
         clock: returns seconds since 1970.
 
     Attributes:
-        cases: the records, as from :func:`read_cases`. Each change makes a new dict, so a caller
+        records: as from :func:`read_set_aside_records`. Each change makes a new dict, so a caller
             may change records while it iterates.
     """
 
@@ -166,7 +166,7 @@ class FolderKeeper(Keeper):
         self._storage = storage
         self._data_dir = data_dir
         self._clock = clock or time.time
-        self.cases = read_cases(data_dir)
+        self.records = read_set_aside_records(data_dir)
         self._saved_keys: set[tuple[object, ...]] | None = None
 
     def keep_copy(self) -> None:
@@ -174,15 +174,19 @@ class FolderKeeper(Keeper):
             database = Path(folder, DATABASE_FILE)
             self._storage.copy_to(database)
             add_copy(self._data_dir, database=database, saves=self._storage.saves)
-            _log.info("The data from before this merge is in %s.", dated_copies(self._data_dir)[0])
+            _log.info(
+                "The data from before this merge is in %s.", list_dated_copies(self._data_dir)[0]
+            )
 
     def hold_database(self) -> None:
         with self._write_to_folder(None) as folder:
             self._export_disk(folder)
-            self._save_record(folder, Case(kind="database", made=self._now(), is_held=True))
+            self._save_record(
+                folder, SetAsideRecord(kind="database", made=self._now(), is_held=True)
+            )
 
     def release_database(self) -> None:
-        for folder, record in self.cases.items():
+        for folder, record in self.records.items():
             if record.is_held and record.left_out:
                 # If this fails, the database stays held and takes further requests.
                 with suppress(StorageError), self._convert_os_errors():
@@ -207,14 +211,14 @@ class FolderKeeper(Keeper):
         """
         # Only HTTP requests are withheld. A page's message has run, whatever it answered.
         held = [
-            folder for folder, record in self.cases.items() if record.is_held and request.withheld
+            folder for folder, record in self.records.items() if record.is_held and request.withheld
         ]
-        held.sort(key=lambda folder: self.cases[folder].made)
+        held.sort(key=lambda folder: self.records[folder].made)
         write_id = request.stamp.id if request.stamp else None
         return next((one for one in held if not write_id or _has_write(one, write_id)), None)
 
     def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
-        record = Case(
+        record = SetAsideRecord(
             kind="data",
             made=self._now(),
             first=work.after,
@@ -232,21 +236,23 @@ class FolderKeeper(Keeper):
 
     def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
         if self._saved_keys is None:
-            earlier = (one for folder in self.cases for one in read_requests(folder))
+            earlier = (one for folder in self.records for one in read_requests(folder))
             self._saved_keys = {_make_key(one.reason, one.request) for one in earlier}
         new = {
             key: one for one in requests if (key := _make_key(reason, one)) not in self._saved_keys
         }
         folders = {key: self._find_held_database(one) for key, one in new.items()}
         for folder in dict.fromkeys(folders.values()):
-            target, record = (folder, self.cases[folder]) if folder else self._find_current_record()
+            target, record = (
+                (folder, self.records[folder]) if folder else self._find_current_record()
+            )
             own = {key: one for key, one in new.items() if folders[key] == folder}
             self._add_requests(target, record, reason, own)
 
     def _add_requests(
         self,
         target: Path | None,
-        before: Case,
+        before: SetAsideRecord,
         reason: Reason,
         requests: dict[tuple[object, ...], Replayable],
     ) -> None:
@@ -255,7 +261,7 @@ class FolderKeeper(Keeper):
         record, lines = before, {}
         for key, request in requests.items():
             if record.size < ROOM[reason]:
-                lines[key] = msgspec.json.encode(KeptRequest(reason, request)) + b"\n"
+                lines[key] = msgspec.json.encode(SetAsideRequest(reason, request)) + b"\n"
                 record = _count_request(record, reason, request.at, len(lines[key]))
             else:
                 record = replace(record, unsaved=record.unsaved + 1)
@@ -267,36 +273,36 @@ class FolderKeeper(Keeper):
     def dismiss(self, folder: Path) -> None:
         """Note that a presenter has read a record's notice. May raise ``StorageError``."""
         self.tidy()
-        if (record := self.cases.get(folder)) is not None:
+        if (record := self.records.get(folder)) is not None:
             with self._convert_os_errors():
                 self._save_record(folder, replace(record, dismissed=self._now()))
 
     def tidy(self) -> None:
         """Delete the records that have expired, and forget those that a person has deleted."""
-        for folder, record in self.cases.items():
+        for folder, record in self.records.items():
             only_answers = record.kind == "requests" and not record.left_out
             if only_answers and 0 < record.dismissed <= self._now() - CHANGED_DAYS * 86_400_000:
                 with suppress(OSError):  # without its notice, the file would never be tried again
                     (folder / REQUESTS_FILE).unlink(missing_ok=True)
                     shutil.rmtree(folder)
-        if (found := read_cases(self._data_dir)) != self.cases:
-            self.cases, self._saved_keys = found, None
+        if (found := read_set_aside_records(self._data_dir)) != self.records:
+            self.records, self._saved_keys = found, None
 
     def _now(self) -> int:
         return int(self._clock() * 1000)
 
-    def _find_current_record(self) -> tuple[Path | None, Case]:
+    def _find_current_record(self) -> tuple[Path | None, SetAsideRecord]:
         """Return the recent record of requests and its folder, or a new record and None."""
         now = self._now()
-        for folder, record in self.cases.items():
+        for folder, record in self.records.items():
             is_recent = abs(now - record.made) < MERGE_SECONDS * 1000
             if record.kind == "requests" and is_recent and (folder / REQUESTS_FILE).exists():
                 return folder, record
-        return None, Case(kind="requests", made=now)
+        return None, SetAsideRecord(kind="requests", made=now)
 
-    def _save_record(self, folder: Path, record: Case) -> None:
+    def _save_record(self, folder: Path, record: SetAsideRecord) -> None:
         write_private(folder / NOTICE_FILE, msgspec.json.encode(record) + b"\n")
-        self.cases = {**self.cases, folder: record}
+        self.records = {**self.records, folder: record}
 
     @contextmanager
     def _write_to_folder(self, folder: Path | None) -> Iterator[Path]:
@@ -305,12 +311,12 @@ class FolderKeeper(Keeper):
             if folder is None:
                 when = time.strftime("%Y-%m-%d-%H%M", time.localtime(self._clock()))
                 folder = self._data_dir / SET_ASIDE / f"{when}-{secrets.token_hex(3)}"
-                folder.parent.mkdir(FOLDER, exist_ok=True)
-                folder.mkdir(FOLDER)
+                folder.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
+                folder.mkdir(DIRECTORY_MODE)
             try:
                 yield folder
             finally:
-                if folder not in self.cases:
+                if folder not in self.records:
                     shutil.rmtree(folder, ignore_errors=True)
 
     @contextmanager
@@ -319,7 +325,7 @@ class FolderKeeper(Keeper):
         try:
             yield
         except OSError as error:
-            raise unusable(self._data_dir, error) from error
+            raise make_storage_error(self._data_dir, error) from error
 
 
 def _has_write(folder: Path, write_id: str) -> bool:
@@ -340,7 +346,7 @@ def _make_key(reason: Reason, request: Replayable) -> tuple[object, ...]:
     return request.client_id, request.session, request.serial, reason == "changed"
 
 
-def _count_request(record: Case, reason: Reason, at: int, size: int) -> Case:
+def _count_request(record: SetAsideRecord, reason: Reason, at: int, size: int) -> SetAsideRecord:
     """Return the record with one more request counted, sent ``at`` and ``size`` bytes long."""
     # A write that changes nothing the second time is missing from the database.
     has_run = reason == "changed" and record.kind != "database"
@@ -356,7 +362,7 @@ def _count_request(record: Case, reason: Reason, at: int, size: int) -> Case:
 
 def _write_at(path: Path, offset: int, data: bytes) -> None:
     """Replace a file's content from ``offset`` on, and flush it to the disk."""
-    path.touch(FILE)
+    path.touch(FILE_MODE)
     with path.open("r+b") as file:
         file.seek(offset)
         file.write(data)

@@ -86,7 +86,7 @@ def survey_directory(data_dir: Path) -> Survey:
     return survey_files(list_required_files(state, chunks), chunks)
 
 
-def earlier_data(data_dir: Path) -> str:
+def describe_earlier_data(data_dir: Path) -> str:
     """Return a sentence that lists the old data which only a person deletes, or "" if none."""
     paths = find_paths(
         data_dir, lambda row: row.expiry is Expiry.BY_HAND and row is not USERS_BACKUP

@@ -11,8 +11,8 @@ import tempfile
 from dataclasses import replace
 from pathlib import Path
 
-from ftweb.bridge.base.config import keep_identity, load_bridge_id, load_identity, new_identity
-from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.config import load_bridge_id, load_identity, new_identity, save_identity
+from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup
 from ftweb.bridge.data.database import read_database
@@ -48,8 +48,8 @@ def make_throwaway(source: Path, folder: Path) -> str:
     try:
         copy_all_but_database(source, folder)
     except OSError as error:
-        raise unusable(folder, error) from error
-    keep_identity(folder, identity)
+        raise make_storage_error(folder, error) from error
+    save_identity(folder, identity)
     genesis = AppIdentity(
         guid=identity.guid,
         name=machine.name,

@@ -24,12 +24,12 @@ from ftweb.app import Machine, load_app
 from ftweb.app.api.loader import uses_disk
 from ftweb.app.api.upgrade import check_not_newer, upgrade_state
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
-from ftweb.bridge.base.private import DATABASE_FILE, FOLDER
+from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE
 from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.data.copies import COPIES, start_expiry
-from ftweb.bridge.data.migrate import migrated
+from ftweb.bridge.data.migrate import run_migrations
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft.snapshot import checksum
@@ -84,7 +84,7 @@ def _upgrade(storage: SqliteStorage, config: BridgeConfig, disk_for: str, machin
         machine.version = config.version
         changes.append(f"Upgraded the data from version {old} to {config.version}.")
     if not disk.prepared_for.startswith(disk_for) and old <= config.version:
-        machine.disk = migrated(config.app_dir, disk)
+        machine.disk = run_migrations(config.app_dir, disk)
         machine.disk.prepared_for = " ".join([disk_for, *disk.prepared_for.split()[:BUNDLES]])
         if disk.files and disk.files != machine.disk.files:
             changes.append("The app's import has changed its database or files.")
@@ -122,7 +122,7 @@ def save_upgrade_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
     name = time.strftime(f"before-version-{config.version}-%Y-%m-%d-%H%M%S.zip")
     path = config.data_dir / COPIES / name
     try:
-        path.parent.mkdir(FOLDER, exist_ok=True)
+        path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
         with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
             database = Path(folder, DATABASE_FILE)
             storage.copy_to(database)
@@ -131,5 +131,5 @@ def save_upgrade_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
             )
         start_expiry(path)
     except OSError as error:
-        raise unusable(config.data_dir, error) from error
+        raise make_storage_error(config.data_dir, error) from error
     return path

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
-from ftweb.bridge.data.set_aside import CHANGED_DAYS, Case
+from ftweb.bridge.data.set_aside import CHANGED_DAYS, SetAsideRecord
 from ftweb.rejoin.aside import OwnWork
 
 CONFLICT: Final = (
@@ -16,7 +16,7 @@ CONFLICT: Final = (
 )
 
 
-def of_case(record: Case, laptop: str, exports: Sequence[Path] = ()) -> str:
+def describe_set_aside(record: SetAsideRecord, laptop: str, exports: Sequence[Path] = ()) -> str:
     """Describe what was set aside. ``exports`` are its SQLite files and the zip of its uploads."""
     files = " and ".join(map(str, exports))
     if record.kind == "database":
@@ -52,8 +52,8 @@ def describe_work(work: OwnWork) -> str:
     """Describe the changes that only one history has: "3 changes of its own since …"."""
     text = f"{_format_count(work.changes, 'change') if work.changes else 'changes'} of its own"
     if work.after:
-        text += f" since {moment(work.after)}"
-    return f"{text}, the last on {moment(work.last)}" if work.last else text
+        text += f" since {format_moment(work.after)}"
+    return f"{text}, the last on {format_moment(work.last)}" if work.last else text
 
 
 def describe_other_app(laptop: str, source: str) -> str:
@@ -70,7 +70,7 @@ def describe_old_release(laptop: str) -> str:
     return f"{CONFLICT} To choose, first install this release of ftweb on {laptop}."
 
 
-def moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:
+def format_moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:
     """Format milliseconds since 1970. Any number is safe, since a phone may have made it up."""
     try:
         return time.strftime(form, time.localtime(at / 1000)) if at else "an unknown day"
@@ -78,10 +78,10 @@ def moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:
         return "an unknown day"
 
 
-def _format_days(record: Case) -> str:
+def _format_days(record: SetAsideRecord) -> str:
     """Say on which days a record's requests were sent."""
     times = (record.first, record.last or record.made)
-    first, last = (moment(at, "%a %d %b %Y") for at in times)
+    first, last = (format_moment(at, "%a %d %b %Y") for at in times)
     if not record.first:
         return f"on {last} or earlier"
     return f"on {last}" if first == last else f"from {first} to {last}"

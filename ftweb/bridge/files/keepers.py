@@ -186,7 +186,7 @@ class Keepers:
                 file_id not in self._copying
                 and len(self._keepers.get(file_id, ())) < FILE_BROWSERS
                 and self._can_store(report, file_id, manifest)
-                and not self._store.missing(manifest)
+                and not self._store.list_missing(manifest)
                 and not (local and self._can_another_store(file_id, manifest))
             ):
                 until = now + FILE_COPY_SECONDS
@@ -215,7 +215,9 @@ class Keepers:
         wanted = []
         for file_id in sorted(report.files):
             asked = self._giving.get(file_id)
-            if (asked is None or asked.tab == report.tab) and self._store.missing(files[file_id]):
+            if (asked is None or asked.tab == report.tab) and self._store.list_missing(
+                files[file_id]
+            ):
                 until = now + FILES_TOLD_LEASE_SECONDS
                 self._giving[file_id] = asked or _Lease(report.browser, report.tab, until)
                 wanted.append(file_id)

@@ -72,7 +72,7 @@ class Mirror:
         for file_id, manifest in manifests.items():
             if self._later.get(file_id, 0.0) > time.monotonic():
                 continue
-            if not self._files.store.missing(manifest):
+            if not self._files.store.list_missing(manifest):
                 self._failures.pop(file_id, None)
                 self._later.pop(file_id, None)
                 continue
@@ -95,7 +95,7 @@ class Mirror:
     async def _fetch(self, manifest: Manifest) -> bool:
         """Fetch what is missing. Returns whether all of it came."""
         store = self._files.store
-        missing = set(store.missing(manifest))
+        missing = set(store.list_missing(manifest))
         asked = list(self._asked)  # all at once: on a campus, many may be behind a firewall
         gives = await asyncio.gather(*(_has_missing(origin, manifest, missing) for origin in asked))
         holders = list(compress(asked, gives))
@@ -103,7 +103,7 @@ class Mirror:
             return False
         have = set(range(len(manifest.chunks))) - missing
         transfer = Transfer(manifest, Holders(holders), have=have, streams=STREAMS)
-        store.keep(manifest)
+        store.add_manifest(manifest)
         loop = asyncio.get_running_loop()
         limit = asyncio.timeout(STALL_SECONDS)
         seen = transfer.received

@@ -99,7 +99,7 @@ class Files:
         """The files that the state needs, as far as its archive is here."""
         chunks = Chunks(self.data_dir)
         for manifest in self.inventory.list_unopened(self.state):
-            if not self.store.missing(manifest):
+            if not self.store.list_missing(manifest):
                 await asyncio.to_thread(self.inventory.open, manifest, chunks.read)
         return self.inventory.list_required(self.state)
 
@@ -201,7 +201,7 @@ class Files:
             raise FileError("The state has no file at that path.", code="unknown_file") from None
 
     def _status(self, manifest: Manifest) -> dict[str, Any]:
-        missing = self.store.missing(manifest)
+        missing = self.store.list_missing(manifest)
         return {
             "id": manifest.id,
             "size": manifest.size,
@@ -239,7 +239,7 @@ class Files:
         manifest = parse_manifest(await request.json())
         if manifest.id != file_id:
             raise FileError("The manifest's id does not match the address.")
-        new = self.store.keep(manifest)
+        new = self.store.add_manifest(manifest)
         await request.send_json(201 if new else 200, self._status(manifest))
 
     async def _put_chunk(self, request: FileRequest, manifest: Manifest, index: int) -> None:
@@ -276,7 +276,7 @@ class Files:
                     waiting.clear()
             await asyncio.to_thread(incoming.write, bytes(waiting))
             incoming.finish()
-            self.store.keep(manifest)
+            self.store.add_manifest(manifest)
         finally:
             incoming.close()
 
@@ -353,7 +353,7 @@ class Files:
 
     async def is_intact(self, sha256: str) -> bool:
         if not self.store.is_checked(sha256):
-            self.store.checked(sha256, right=await asyncio.to_thread(self.store.check, sha256))
+            self.store.record_check(sha256, right=await asyncio.to_thread(self.store.check, sha256))
         return self.store.has(sha256)
 
     async def _stream(

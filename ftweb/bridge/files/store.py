@@ -34,8 +34,8 @@ from collections.abc import Collection
 from contextlib import suppress
 from pathlib import Path
 
-from ftweb.bridge.base.disk import unusable
-from ftweb.bridge.base.private import FILE, FOLDER, write_private
+from ftweb.bridge.base.disk import make_storage_error
+from ftweb.bridge.base.private import DIRECTORY_MODE, FILE_MODE, write_private
 from ftweb.bridge.replica.chunks import DAMAGED, move_damaged
 from ftweb.errors import FileError
 from ftweb.files import Manifest, parse_manifest
@@ -78,10 +78,10 @@ class FileStore:
         self._used = 0
         try:
             for name in ("", "manifests", "chunks", "incoming"):
-                (folder / name).mkdir(FOLDER, parents=True, exist_ok=True)
+                (folder / name).mkdir(DIRECTORY_MODE, parents=True, exist_ok=True)
             self._load()
         except OSError as error:
-            raise unusable(folder, error) from error
+            raise make_storage_error(folder, error) from error
 
     def _load(self) -> None:
         for path in (self._folder / "incoming").iterdir():
@@ -109,7 +109,7 @@ class FileStore:
         }
         for sha256, size in sizes:
             if self._chunks.get(sha256, size) != size and not self.is_checked(sha256):
-                self.checked(sha256, right=self.check(sha256))
+                self.record_check(sha256, right=self.check(sha256))
 
     # --- manifests --------------------------------------------------------------------------
 
@@ -125,7 +125,7 @@ class FileStore:
         """The manifest of a file, if this bridge knows it."""
         return self._manifests.get(file_id)
 
-    def keep(self, manifest: Manifest) -> bool:
+    def add_manifest(self, manifest: Manifest) -> bool:
         """Save a manifest. Returns whether it is new here.
 
         Raises:
@@ -141,7 +141,7 @@ class FileStore:
         path = self._folder / "manifests" / f"{manifest.id}.json"
         temporary = self._new_path()
         try:
-            temporary.touch(FILE)
+            temporary.touch(FILE_MODE)
             temporary.write_text(json.dumps(manifest.to_dict()), encoding="utf-8")
             temporary.replace(path)
         except OSError as error:
@@ -171,7 +171,7 @@ class FileStore:
         files[listed] = json.dumps(manifest.to_dict()).encode()
         try:
             for path, content in files.items():
-                path.parent.mkdir(FOLDER, exist_ok=True)
+                path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
                 write_private(path, content)
             for folder in {self._folder / "chunks", *(path.parent for path in files)}:
                 _flush_names(folder)
@@ -193,7 +193,7 @@ class FileStore:
             with suppress(OSError):
                 os.utime(self._folder / "manifests" / f"{file_id}.json", (until, until))
 
-    def missing(self, manifest: Manifest) -> list[int]:
+    def list_missing(self, manifest: Manifest) -> list[int]:
         """Return the indexes of a file's chunks that are not here."""
         return [at for at, sha256 in enumerate(manifest.chunks) if sha256 not in self._chunks]
 
@@ -227,14 +227,14 @@ class FileStore:
         return sha256 in self._checked
 
     def check(self, sha256: str) -> bool:
-        """Verify a chunk's hash. Run this in a thread; pass the result to :meth:`checked`."""
+        """Verify a chunk's hash. Run this in a thread; pass the result to :meth:`record_check`."""
         try:
             with self.path(sha256).open("rb") as file:
                 return hashlib.file_digest(file, "sha256").hexdigest() == sha256
         except OSError:
             return False
 
-    def checked(self, sha256: str, *, right: bool) -> None:
+    def record_check(self, sha256: str, *, right: bool) -> None:
         """Record the result of :meth:`check`, and move a damaged chunk away."""
         if right:
             self._checked.add(sha256)
@@ -278,7 +278,7 @@ class FileStore:
     def _commit_chunk(self, sha256: str, size: int, temporary: Path) -> None:
         """Move a complete and verified chunk into its place."""
         path = self.path(sha256)
-        path.parent.mkdir(FOLDER, exist_ok=True)
+        path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
         temporary.replace(path)
         if sha256 in self._chunks:
             self._used -= size  # somebody else was faster
@@ -314,7 +314,7 @@ class Incoming:
         for the database."""
         # Windows would write a carriage return before each line feed.
         binary = getattr(os, "O_BINARY", 0)
-        self._file = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | binary, FILE)
+        self._file = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | binary, FILE_MODE)
 
     def write(self, data: bytes) -> None:
         """Append bytes. Run this in a thread, one call at a time.

@@ -16,7 +16,7 @@ from typing import Final
 
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.replica.chunks import Chunks, how_to_mend
-from ftweb.bridge.replica.inventory import SEALED_NAME, RequiredFile, in_words
+from ftweb.bridge.replica.inventory import SEALED_NAME, RequiredFile, describe_files
 from ftweb.errors import FileError
 from ftweb.files import Manifest
 from ftweb.rejoin.life import Running
@@ -60,10 +60,12 @@ class Upkeep:
         required = await self._files.list_required()
         for file in required:
             await self._verify(file.manifest, chunks)
-        whole = (file for file in required if not self._store.missing(file.manifest))
+        whole = (file for file in required if not self._store.list_missing(file.manifest))
         if mended := [one for one in whole if chunks.borrowed.intersection(one.manifest.chunks)]:
-            _log.warning("Missing or damaged, and put back from a copy: %s.", in_words(mended))
-        self._report([file for file in required if self._store.missing(file.manifest)])
+            _log.warning(
+                "Missing or damaged, and put back from a copy: %s.", describe_files(mended)
+            )
+        self._report([file for file in required if self._store.list_missing(file.manifest)])
         if self._has_complete_state():
             self._sweep()
 
@@ -77,7 +79,7 @@ class Upkeep:
         store = self._store
         with suppress(FileError):  # no room: the file is reported as missing
             if store.get(manifest.id) is None and any(map(store.has, manifest.chunks)):
-                store.keep(manifest)
+                store.add_manifest(manifest)
         for sha256 in filter(store.has, manifest.chunks):
             await self._files.is_intact(sha256)
         for sha256 in (one for one in manifest.chunks if not store.has(one)):
@@ -98,7 +100,7 @@ class Upkeep:
             missing = [file for file in missing if file.item or file.manifest in self._earlier]
         if new := [file for file in missing if file not in self._reported]:
             advice = how_to_mend(self._files.data_dir)
-            _log.warning("Missing or damaged: %s. %s", in_words(new), advice)
+            _log.warning("Missing or damaged: %s. %s", describe_files(new), advice)
         self._reported = self._missing & self._reported.union(new)
 
     def _sweep(self) -> None:

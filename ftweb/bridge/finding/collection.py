@@ -18,7 +18,7 @@ from ftweb.bridge.access.vouchers import Voucher
 from ftweb.bridge.data import wording
 from ftweb.bridge.data.survey import list_required_files, survey_files
 from ftweb.bridge.replica.chunks import Chunks
-from ftweb.bridge.replica.inventory import in_words
+from ftweb.bridge.replica.inventory import describe_files
 from ftweb.errors import FrameError
 from ftweb.limits import SESSION_SECONDS
 from ftweb.protocol.proof import Verifier
@@ -57,16 +57,18 @@ class ReplicaOffer:
         machine, chunks = self.copy.machine, Chunks(data_dir)
         text = (
             f"The class was taken over on the word of {who}, at {self.address}. Its last change was"
-            f" on {wording.moment(machine.lineage.work.last.at)}."
+            f" on {wording.format_moment(machine.lineage.work.last.at)}."
         )
         lacking = survey_files(list_required_files(machine.state, chunks), chunks).missing
         if archived := [one for one in lacking if one.item]:
             text += (
-                f" Phones do not have the archive: {in_words(archived)}. The first laptop"
+                f" Phones do not have the archive: {describe_files(archived)}. The first laptop"
                 " brings it if it returns."
             )
         if files := [one for one in lacking if not one.item]:
-            text += f" Missing, unless a phone or that laptop brings a copy: {in_words(files)}."
+            text += (
+                f" Missing, unless a phone or that laptop brings a copy: {describe_files(files)}."
+            )
         return text
 
 

@@ -48,7 +48,7 @@ class MoveWatch:
         with suppress(OSError, ValueError):
             self._last = msgspec.json.decode(self._path.read_bytes(), type=Audience)
 
-    def look(self, now: Audience, *, goodbyes: int = 0) -> str:
+    def update(self, now: Audience, *, goodbyes: int = 0) -> str:
         """Record the present audience, and return the notice's text, or "" if none is needed.
 
         ``goodbyes`` is the running count of devices that left on purpose. They are not missed.

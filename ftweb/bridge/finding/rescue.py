@@ -18,15 +18,15 @@ from typing import Final
 
 from starlette.applications import Starlette
 
-from ftweb.bridge.access.security import AllowedHosts, Guard
+from ftweb.bridge.access.security import AllowedHosts, SecurityMiddleware
 from ftweb.bridge.access.vouchers import Voucher
-from ftweb.bridge.base.config import Identity, keep_identity
+from ftweb.bridge.base.config import Identity, save_identity
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.finding.collection import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.finding.endpoint import FindEndpoint
-from ftweb.bridge.group.join import keep_bridges
+from ftweb.bridge.group.join import save_bridges
 from ftweb.bridge.replica.sqlite import SqliteStorage
-from ftweb.bridge.sockets.http_server import serving
+from ftweb.bridge.sockets.http_server import run_http_server
 from ftweb.bridge.sockets.listener import listen
 from ftweb.errors import AppLoadError, ConnectError
 from ftweb.mdns.publisher import Publisher, TxtRecord, aliases_of, host_name
@@ -69,14 +69,14 @@ class Rescue(ReplicaCollector):
         return self._search.bundle.startswith(offer.voucher.bundle)
 
     @contextlib.asynccontextmanager
-    async def listening(self) -> AsyncIterator[int]:
+    async def listen_for_pages(self) -> AsyncIterator[int]:
         """Listen for pages and announce this laptop during the block. Yield the port."""
         search, hosts = self._search, self._hosts
         async with contextlib.AsyncExitStack() as stack:
             listener = stack.enter_context(listen(search.host, search.port))
             hosts.port = listener.getsockname()[1]
-            app = Guard(Starlette(routes=self._endpoint.routes()), hosts)
-            await stack.enter_async_context(serving(app, listener))
+            app = SecurityMiddleware(Starlette(routes=self._endpoint.routes()), hosts)
+            await stack.enter_async_context(run_http_server(app, listener))
             if search.mdns:
                 record = TxtRecord(guid="", epoch=0, term=0, node="")
                 await stack.enter_async_context(
@@ -133,7 +133,7 @@ class Rescue(ReplicaCollector):
             join_token=voucher.join_token,
             presenter_token=self._search.presenter_token,
         )
-        keep_identity(data_dir, keys)
-        keep_bridges(data_dir, (voucher.bridge,))
+        save_identity(data_dir, keys)
+        save_bridges(data_dir, (voucher.bridge,))
         with SqliteStorage(data_dir / DATABASE_FILE) as storage:
             storage.replace(offer.copy.saved, [])

@@ -30,7 +30,7 @@ from zeroconf import EventLoopBlocked, NotRunningException
 
 from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.group.join import keep_bridges, known_bridges
+from ftweb.bridge.group.join import load_bridges, save_bridges
 from ftweb.bridge.group.links import Dialer, LinkEndpoint
 from ftweb.bridge.group.nats_links import NatsLinks
 from ftweb.bridge.group.tls import TlsContexts
@@ -130,7 +130,7 @@ class BridgeGroup:
             if self._nats is not None:
                 await self._nats.run()
             else:
-                for origin in (*self._config.links, *known_bridges(self._config.data_dir)):
+                for origin in (*self._config.links, *load_bridges(self._config.data_dir)):
                     self._dial([origin])
                 await asyncio.Event().wait()
 
@@ -162,7 +162,7 @@ class BridgeGroup:
         kept = tuple(origins[: 4 * LINKED_BRIDGES])
         if kept and set(kept) != set(self._saved_origins):
             self._saved_origins = kept
-            keep_bridges(self._config.data_dir, kept)
+            save_bridges(self._config.data_dir, kept)
         self._rivals = self._filter_unlinked(self._rivals)
         self._changed.set()
 
@@ -233,7 +233,7 @@ class BridgeGroup:
             self._changed.set()
 
     async def _publish(self) -> None:
-        if self._config.links or known_bridges(self._config.data_dir):
+        if self._config.links or load_bridges(self._config.data_dir):
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(LINK_FIRST_SECONDS):
                     while not self._links.routes.bridges:

@@ -32,12 +32,12 @@ from ftweb.bridge.base.bundle import Bundle, read_bundle
 from ftweb.bridge.base.config import (
     IDENTITY_FILE,
     Identity,
-    keep_identity,
     load_bridge_id,
     load_identity,
+    save_identity,
 )
-from ftweb.bridge.base.disk import unusable
-from ftweb.bridge.base.private import FOLDER, write_private
+from ftweb.bridge.base.disk import make_storage_error
+from ftweb.bridge.base.private import DIRECTORY_MODE, write_private
 from ftweb.bridge.group.links import DialedLink, greet
 from ftweb.bridge.group.nats_links import visit
 from ftweb.bridge.group.tls import TlsContexts, TlsWire
@@ -167,7 +167,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
             " directory with --data.",
             code="storage_untrusted",
         )
-    keep_identity(data_dir, identity)
+    save_identity(data_dir, identity)
     if load_bridge_id(data_dir) == welcome.bridge:
         renew_bridge_id(data_dir, own_nodes(data_dir))
     bundle = _load_saved_bundle(data_dir, welcome.bundle)
@@ -224,7 +224,7 @@ def load_joined(data_dir: Path) -> tuple[JoinedServer, Bundle] | None:
     return joined, bundle
 
 
-def known_bridges(data_dir: Path) -> tuple[str, ...]:
+def load_bridges(data_dir: Path) -> tuple[str, ...]:
     """The saved origins of this server's other bridges. They are only hints, so this never
     raises."""
     try:
@@ -237,8 +237,8 @@ def known_bridges(data_dir: Path) -> tuple[str, ...]:
     return tuple(origins[: 4 * LINKED_BRIDGES])
 
 
-def keep_bridges(data_dir: Path, origins: tuple[str, ...]) -> None:
-    """Save origins for :func:`known_bridges`."""
+def save_bridges(data_dir: Path, origins: tuple[str, ...]) -> None:
+    """Save origins for :func:`load_bridges`."""
     try:
         _write(data_dir / BRIDGES_FILE, json.dumps(origins).encode() + b"\n")
     except StorageError as error:
@@ -299,7 +299,7 @@ async def _fetch_over_nats(presenter: Presenter) -> bytes:
 
 def _write(path: Path, data: bytes) -> None:
     try:
-        path.parent.mkdir(FOLDER, parents=True, exist_ok=True)
+        path.parent.mkdir(DIRECTORY_MODE, parents=True, exist_ok=True)
         write_private(path, data)
     except OSError as error:
-        raise unusable(path.parent, error) from error
+        raise make_storage_error(path.parent, error) from error

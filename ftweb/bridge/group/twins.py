@@ -14,7 +14,7 @@ from collections.abc import Collection
 from pathlib import Path
 
 from ftweb.bridge.base.config import BRIDGE_ID_FILE, load_bridge_id
-from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.replica.bootstrap import NODES_FILE, own_nodes
 
@@ -33,7 +33,7 @@ def renew_bridge_id(data_dir: Path, inherited: Collection[str]) -> str:
         write_private(data_dir / NODES_FILE, "\n".join([*own, ""]).encode())
         (data_dir / BRIDGE_ID_FILE).unlink(missing_ok=True)
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error
     _log.info(
         "Another laptop runs on a copy of the same data. This one now links as its own bridge."
     )

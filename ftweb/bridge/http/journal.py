@@ -18,8 +18,8 @@ from typing import Any, Final
 import msgspec
 
 from ftweb.app.state import payload
-from ftweb.bridge.base.disk import unusable
-from ftweb.bridge.base.private import FILE
+from ftweb.bridge.base.disk import make_storage_error
+from ftweb.bridge.base.private import FILE_MODE
 from ftweb.errors import FrameError, LimitError
 from ftweb.flyweb.wire import Withheld
 from ftweb.rejoin.withheld import PIECES, name_of
@@ -57,7 +57,7 @@ class HttpJournal:
         except FileNotFoundError:
             pass
         except OSError as error:
-            self._warn(unusable(data_dir, error).message)
+            self._warn(make_storage_error(data_dir, error).message)
 
     @property
     def exists(self) -> bool:
@@ -110,13 +110,13 @@ class HttpJournal:
             return
         lines, self._unsaved = self._unsaved, []
         try:
-            self._path.touch(FILE)
+            self._path.touch(FILE_MODE)
             with self._path.open("ab") as file:
                 file.writelines(lines)
                 file.flush()
                 os.fsync(file.fileno())
         except OSError as error:
-            self._warn(unusable(self._path.parent, error).message)
+            self._warn(make_storage_error(self._path.parent, error).message)
 
     def delete(self) -> None:
         """Forget all requests. If the file is in use, the next call deletes it."""

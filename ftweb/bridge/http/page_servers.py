@@ -37,12 +37,12 @@ from ftweb.alarm import Alarm
 from ftweb.app.api.server import check_name
 from ftweb.app.state import payload
 from ftweb.bridge.access.gate import Admission, Gate
-from ftweb.bridge.access.security import AllowedHosts, App, Guard, Receive, Scope, Send
+from ftweb.bridge.access.security import AllowedHosts, App, Receive, Scope, SecurityMiddleware, Send
 from ftweb.bridge.access.slots import Slots
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channel, TabStream
-from ftweb.bridge.sockets.http_server import serving
+from ftweb.bridge.sockets.http_server import run_http_server
 from ftweb.bridge.sockets.listener import listen
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError, LimitError
@@ -310,8 +310,8 @@ class PageServers:
             listener = stack.enter_context(listen(self._config.host, 0))
             port: int = listener.getsockname()[1]
             hosts = AllowedHosts(port=port, names=[host_name(wanted.name).rstrip(".")])
-            app = Guard(_without_cookies(Forwarder(pages)), hosts)
-            await stack.enter_async_context(serving(app, listener))
+            app = SecurityMiddleware(_without_cookies(Forwarder(pages)), hosts)
+            await stack.enter_async_context(run_http_server(app, listener))
             stack.callback(asyncio.create_task(hosts.follow_addresses()).cancel)
             if self._config.mdns:
                 await stack.enter_async_context(self._announce(wanted, port, hosts))
@@ -359,7 +359,7 @@ class PageServers:
             while (message := await receive())["type"] == "websocket.receive":
                 heard_at = loop.time()
                 if (text := message.get("text")) is None:
-                    page.received(message["bytes"])
+                    page.on_message(message["bytes"])
                 elif (state := _state_in(text)) is not None:
                     pages.change(page, state)
         except FrameError as error:

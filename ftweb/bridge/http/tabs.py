@@ -17,7 +17,7 @@ import logging
 from typing import Final, Protocol
 
 from ftweb.bridge.access.gate import Gate
-from ftweb.bridge.access.security import Receive, Scope, Send, challenge, who_joins
+from ftweb.bridge.access.security import Receive, Scope, Send, authenticate_hello, challenge
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError
@@ -159,7 +159,7 @@ class Channel:
         """Drop a stream; what still comes for it is dropped too."""
         self._streams.pop(number, None)
 
-    def received(self, message: bytes) -> list[wire.Frame]:
+    def on_message(self, message: bytes) -> list[wire.Frame]:
         """Handle a message from the tab. Returns the frames that are for the journal.
 
         Raises:
@@ -262,7 +262,7 @@ class Channels:
         socket.mark_joined(size=HTTP_FRAME_BYTES)
         try:
             while (message := await receive())["type"] == "websocket.receive":
-                for frame in channel.received(message.get("bytes") or b""):
+                for frame in channel.on_message(message.get("bytes") or b""):
                     if channel is self.find_host_channel() or channel.is_open(frame.stream):
                         self._journal.add(wire.decode_part(frame, wire.Withheld))
                 self._journal.save()  # before any task can pass a response on
@@ -287,7 +287,7 @@ class Channels:
             return None
         try:
             hello = wire.decode_hello(message.get("text") or "")
-            source, _ = who_joins(
+            source, _ = authenticate_hello(
                 scope,
                 endpoint="http",
                 nonce=nonce,

@@ -95,7 +95,7 @@ def _headers(scope: Scope, origin: str) -> list[tuple[str, str]]:
     headers = [("Via", _VIA)]
     for name, value in scope["headers"]:
         text = name.decode("latin-1")
-        if text == "origin":  # Guard has checked it; the other bridge expects its own
+        if text == "origin":  # it was checked here; the other bridge expects its own
             headers.append(("Origin", origin))
         elif text not in _HANDSHAKE and not text.startswith("sec-websocket-"):
             headers.append((text, value.decode("latin-1")))

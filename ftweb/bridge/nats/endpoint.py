@@ -101,7 +101,7 @@ class Endpoint:
                 here=here,
                 login=derive("login", presenter_token).hex(),
                 subjects=(self._prefix + self.id, self._prefix + EVERYBODY),
-                received=self.received,
+                received=self.on_message,
                 on_connected=self.announce,
             )
             for server in servers
@@ -135,7 +135,7 @@ class Endpoint:
         """A stream to another endpoint, which learns of it from the first bytes."""
         return self._add_stream(to, next(self._numbers), service)
 
-    def received(self, message: bytes) -> None:
+    def on_message(self, message: bytes) -> None:
         """Handle a NATS message, which anyone may have sent."""
         if len(message) > PACKET_BYTES:
             return
@@ -155,7 +155,7 @@ class Endpoint:
                 return
             stream = self._add_stream(packet.sender, -packet.stream, packet.service)
             self.events.put_nowait(IncomingStream(packet.service, stream))
-        stream.arrived(packet.number, packet.read, packet.data)
+        stream.on_segment(packet.number, packet.read, packet.data)
 
     def _is_new(self, sender: str, kind: str, number: int) -> bool:
         if number <= self._latest.get((sender, kind), 0):

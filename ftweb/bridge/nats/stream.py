@@ -110,7 +110,7 @@ class NatsStream:
             self.abort()
         return None
 
-    def arrived(self, number: int, read: int, data: bytes) -> None:
+    def on_segment(self, number: int, read: int, data: bytes) -> None:
         """Take a segment from the other end."""
         if self._ended:
             return

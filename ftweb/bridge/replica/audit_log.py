@@ -20,7 +20,7 @@ from typing import Final
 
 import msgspec
 
-from ftweb.bridge.base.private import FOLDER, write_private
+from ftweb.bridge.base.private import DIRECTORY_MODE, write_private
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.limits import ARCHIVE_BYTES
@@ -29,7 +29,7 @@ from ftweb.replica.storage import Saved
 
 _log = logging.getLogger(__name__)
 
-ARCHIVE: Final = "audit"
+AUDIT_FOLDER: Final = "audit"
 """The audit log's folder, beside the replica's database."""
 
 
@@ -38,7 +38,7 @@ class AuditLogStorage(SqliteStorage):
 
     def __init__(self, path: Path) -> None:
         super().__init__(path)
-        self._folder = path.with_name(ARCHIVE)
+        self._folder = path.with_name(AUDIT_FOLDER)
         saved = self.load()
         self._epoch = saved.epoch if saved else 0
 
@@ -65,7 +65,7 @@ class AuditLogStorage(SqliteStorage):
         entries = [entry for entry in saved.entries if entry.index <= last]
         data = msgspec.json.encode(dataclasses.replace(saved, entries=entries))
         try:
-            self._folder.mkdir(FOLDER, exist_ok=True)
+            self._folder.mkdir(DIRECTORY_MODE, exist_ok=True)
             older = _files(self._folder)
             number = int(older[-1].stem) + 1 if older else 1
             write_private(self._folder / f"{number:08}.json", data)
@@ -78,13 +78,13 @@ class AuditLogStorage(SqliteStorage):
             _log.warning("Log entries could not be kept for the audit: %s.", error)
 
 
-def archived(data_dir: Path) -> Iterator[Saved]:
+def read_audit_log(data_dir: Path) -> Iterator[Saved]:
     """Yield the parts of the audit log, the oldest first.
 
     Raises:
         StorageError: ``storage_untrusted``: one cannot be read.
     """
-    for path in _files(data_dir / ARCHIVE):
+    for path in _files(data_dir / AUDIT_FOLDER):
         try:
             yield msgspec.json.decode(path.read_bytes(), type=Saved)
         except (OSError, msgspec.MsgspecError) as error:

@@ -22,7 +22,7 @@ from typing import Any, Final
 
 from ftweb.app import Machine
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import SALTS, next_epoch
@@ -179,4 +179,4 @@ def _write(data_dir: Path, name: str, text: str) -> None:
     try:
         write_private(data_dir / name, f"{text}\n".encode("ascii"))
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Final
 
 from ftweb.bridge.base.layout import find_paths
-from ftweb.bridge.base.private import FOLDER, write_private
+from ftweb.bridge.base.private import DIRECTORY_MODE, write_private
 from ftweb.limits import FILE_CHUNK_BYTES_MOST
 
 DAMAGED: Final = "damaged"
@@ -45,7 +45,7 @@ def move_damaged(path: Path, files: Path) -> None:
         OSError: it cannot be moved.
     """
     if path.exists():
-        (files / DAMAGED).mkdir(FOLDER, exist_ok=True)
+        (files / DAMAGED).mkdir(DIRECTORY_MODE, exist_ok=True)
         path.replace(files / DAMAGED / path.name)
 
 
@@ -88,7 +88,7 @@ class Chunks:
     def _put_back(self, sha256: str, data: bytes) -> None:
         path = self.data_dir / chunk_name(sha256)
         for folder in reversed(path.parents[:3]):
-            folder.mkdir(FOLDER, exist_ok=True)
+            folder.mkdir(DIRECTORY_MODE, exist_ok=True)
         move_damaged(path, self.data_dir / "files")
         write_private(path, data)
 

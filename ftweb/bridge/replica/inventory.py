@@ -84,7 +84,7 @@ class Inventory:
         return required + [RequiredFile(manifest) for manifest in others.values()]
 
 
-def in_words(required: Iterable[RequiredFile]) -> str:
+def describe_files(required: Iterable[RequiredFile]) -> str:
     """Name files for people, on one line of bounded length."""
     names = list(map(str, required))
     more = [f"and {len(names) - _NAMES} more"] if len(names) > _NAMES else []

@@ -29,9 +29,9 @@ from typing import BinaryIO, Final, NamedTuple
 
 import msgspec
 
-from ftweb.bridge.base.disk import is_full, sqlite_code, unusable
+from ftweb.bridge.base.disk import is_full, make_storage_error, sqlite_code
 from ftweb.bridge.base.private import DATABASE_FILE as DATABASE_FILE
-from ftweb.bridge.base.private import FILE
+from ftweb.bridge.base.private import FILE_MODE
 from ftweb.errors import StorageError
 from ftweb.raft import Entry, HardState, Snapshot
 from ftweb.replica.storage import Durable, Saved
@@ -90,7 +90,7 @@ def _count_file(path: Path) -> Path:
     return path.with_name(f"{path.name}-saves")
 
 
-def in_use(folder: Path) -> StorageError:
+def make_in_use_error(folder: Path) -> StorageError:
     """Return the error for a data directory that another bridge uses."""
     return StorageError(
         f"{folder} is in use: another `ftweb run` or `ftweb bridge` uses that data directory. Stop "
@@ -118,13 +118,13 @@ class SqliteStorage(Durable):
             self._db = self._open()
         except sqlite3.OperationalError as error:
             if sqlite_code(error) in (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED):
-                raise in_use(path.parent) from error
-            raise unusable(path.parent, error) from error
+                raise make_in_use_error(path.parent) from error
+            raise make_storage_error(path.parent, error) from error
         with self._detect_damage():
             self.saves = self._saves()
         if path.is_file():  # the simulator's may be in memory
             with suppress(OSError):
-                _count_file(path).touch(FILE)
+                _count_file(path).touch(FILE_MODE)
                 self._count = _count_file(path).open("r+b", buffering=0)
         self._note_saves()
 
@@ -152,7 +152,7 @@ class SqliteStorage(Durable):
             if tables:
                 self._check_kind(db)  # first, so that somebody else's file stays as it is
             with suppress(OSError):  # an in-memory database has no file
-                self._path.chmod(FILE)  # SQLite copies the mode to its journal files
+                self._path.chmod(FILE_MODE)  # SQLite copies the mode to its journal files
             db.execute("PRAGMA locking_mode=EXCLUSIVE")
             db.execute("PRAGMA journal_mode=WAL")
             db.execute("PRAGMA synchronous=FULL")
@@ -345,7 +345,7 @@ class SqliteStorage(Durable):
             self._db.execute("VACUUM")
             self._db.execute("PRAGMA wal_checkpoint(TRUNCATE)")
         except sqlite3.Error as error:
-            raise unusable(self._path.parent, error) from error
+            raise make_storage_error(self._path.parent, error) from error
 
     def copy_to(self, target: Path) -> None:
         """Copy the database. The process that has it open must do it this way: closing any other
@@ -355,7 +355,7 @@ class SqliteStorage(Durable):
             StorageError: ``storage_failed``: it could not be copied.
         """
         try:
-            target.touch(FILE)
+            target.touch(FILE_MODE)
             self._db.execute("VACUUM INTO ?", (str(target),))
         except (OSError, sqlite3.Error) as error:
             raise StorageError(f"The replica {self._path} could not be copied: {error}.") from error

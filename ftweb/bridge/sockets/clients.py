@@ -26,7 +26,14 @@ from urllib.parse import urlsplit
 import msgspec
 
 from ftweb.bridge.access.gate import Gate
-from ftweb.bridge.access.security import AllowedHosts, Receive, Scope, Send, challenge, who_joins
+from ftweb.bridge.access.security import (
+    AllowedHosts,
+    Receive,
+    Scope,
+    Send,
+    authenticate_hello,
+    challenge,
+)
 from ftweb.bridge.access.vouchers import BUNDLE_CHARS, Voucher, Vouchers
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.proxy import PROXIED
@@ -135,7 +142,7 @@ class Sockets:
             return None
         try:
             hello = _read_hello(message.get("text"))
-            source, admission = who_joins(
+            source, admission = authenticate_hello(
                 scope,
                 endpoint="socket",
                 nonce=nonce,

@@ -18,7 +18,7 @@ from ftweb.alarm import Alarm
 from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.access.slots import Slot, Slots
 from ftweb.bridge.base.proxy import Proxy, ProxyReader
-from ftweb.bridge.sockets.listener import accepted, speaks_tls
+from ftweb.bridge.sockets.listener import accept_connections, speaks_tls
 from ftweb.bridge.sockets.websocket import SocketWire, is_handshake
 from ftweb.limits import (
     HELLO_SECONDS,
@@ -187,7 +187,7 @@ class HttpServer(uvicorn.Server):
 
     async def _accept(self) -> None:
         async with asyncio.TaskGroup() as tasks:
-            async for connection in accepted(self._listener):
+            async for connection in accept_connections(self._listener):
                 opening = tasks.create_task(self._open(connection))
                 opening.add_done_callback(functools.partial(_close_unless_open, connection))
 
@@ -257,7 +257,7 @@ def uvicorn_config(app: App, proxy: Proxy | None = None) -> uvicorn.Config:
 
 
 @contextlib.asynccontextmanager
-async def serving(app: Any, listener: socket.socket) -> AsyncIterator[None]:
+async def run_http_server(app: Any, listener: socket.socket) -> AsyncIterator[None]:
     """Serve an application on a listening socket while the context lasts; then cut it off."""
     server = HttpServer(uvicorn_config(app), listener)
     task = asyncio.get_running_loop().create_task(server.serve(sockets=[]))

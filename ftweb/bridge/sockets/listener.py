@@ -119,7 +119,7 @@ def is_free(host: str, port: int) -> bool:
     return False
 
 
-async def accepted(listener: socket.socket) -> AsyncIterator[socket.socket]:
+async def accept_connections(listener: socket.socket) -> AsyncIterator[socket.socket]:
     """Yield each new connection, whatever goes wrong with another."""
     failing = False
     for count in itertools.count(1):

@@ -6,7 +6,7 @@ disconnected. Besides ASGI a :class:`SocketWire` therefore offers more:
 
 - It writes to the transport directly. The transport's buffer is the outgoing queue.
   :attr:`SocketWire.backlog` says how full it is, and the caller sets the limit.
-- :func:`framed` frames a text once for any number of clients. This works because frames
+- :func:`serialize_text` frames a text once for any number of clients. This works because frames
   from a server are not masked, and need not be compressed (:mod:`ftweb.bridge.sockets.deflate`).
 - Every close has a deadline, so that a peer that does not read is disconnected.
 
@@ -54,7 +54,7 @@ _DEFLATED = "ftweb.deflated"
 """The type of a message that waits in the inbox, still compressed."""
 
 
-def framed(prepared: Prepared) -> bytes:
+def serialize_text(prepared: Prepared) -> bytes:
     """Return a text as one unmasked WebSocket message. It is cached, for any number of clients."""
     if prepared.framed is None:
         prepared.framed = Frame(Opcode.TEXT, prepared.text.encode()).serialize(mask=False)
@@ -117,7 +117,7 @@ class SocketWire(asyncio.Protocol):
     def write(self, prepared: Prepared, *more: Prepared) -> None:
         """Queue prepared frames. Never blocks; dropped when the socket is closing."""
         if not self.closing:
-            frame = self._serialize_compressed if self._compressing else framed
+            frame = self._serialize_compressed if self._compressing else serialize_text
             data = b"".join(map(frame, (prepared, *more))) if more else frame(prepared)
             self._transport.write(data)
 
@@ -135,7 +135,7 @@ class SocketWire(asyncio.Protocol):
 
     def _serialize_compressed(self, prepared: Prepared) -> bytes:
         if len(prepared.text) > SHORT_BYTES:
-            return framed(prepared)
+            return serialize_text(prepared)
         frame = Frame(Opcode.TEXT, prepared.text.encode())
         return frame.serialize(mask=False, extensions=self._protocol.extensions)
 

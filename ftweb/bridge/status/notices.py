@@ -18,7 +18,7 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from ftweb.bridge.data import wording
-from ftweb.bridge.data.check import for_shell
+from ftweb.bridge.data.check import quote_for_shell
 from ftweb.bridge.data.set_aside import FolderKeeper, list_exports
 from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.errors import StorageError
@@ -68,7 +68,7 @@ class Notices:
                 :NOTICES
             ]
             relay.post(own=own, shown=shown)
-            for text in self._terminal.news(shown, clock()):
+            for text in self._terminal.select_new(shown, clock()):
                 _log.warning("%s", text)
             await asyncio.sleep(LOOK_SECONDS)
 
@@ -79,19 +79,19 @@ class Notices:
             frames.Notice(
                 id=self._id(folder.name),
                 kind=record.kind,
-                text=wording.of_case(
+                text=wording.describe_set_aside(
                     record, self._laptop(self._relay.info.bridge), list_exports(folder)
                 ),
-                command=for_shell("ftweb", "open", folder),
+                command=quote_for_shell("ftweb", "open", folder),
             )
-            for folder, record in reversed(self._keeper.cases.items())
-            if record.is_news
+            for folder, record in reversed(self._keeper.records.items())
+            if record.is_unread
         ]
 
     def _make_address_notices(self) -> list[frames.Notice]:
         relay = self._relay
         now = Audience(relay.info.urls[0], relay.audience, time.time())
-        text = self._move.look(now, goodbyes=relay.goodbyes)
+        text = self._move.update(now, goodbyes=relay.goodbyes)
         return [frames.Notice(id=self._id("address"), kind="address", text=text)] if text else []
 
     def _make_app_notices(self, others: list[frames.LinkState]) -> list[frames.Notice]:
@@ -125,7 +125,7 @@ class Notices:
         return frames.Choice(
             id=_short(bridge),
             text=f"{which}, {self._laptop(bridge)}, has {wording.describe_work(work)}.",
-            command=for_shell("ftweb", "keep", _short(bridge), *self._where),
+            command=quote_for_shell("ftweb", "keep", _short(bridge), *self._where),
         )
 
     def _laptop(self, bridge: str) -> str:
@@ -149,7 +149,7 @@ class Notices:
                 self._choose_history(answer.choice)
         if answer.notice == self._id("address"):
             self._move.dismiss()
-        for folder in self._keeper.cases:
+        for folder in self._keeper.records:
             if self._id(folder.name) == answer.notice:
                 try:
                     self._keeper.dismiss(folder)
@@ -183,7 +183,7 @@ class Terminal:
     def __init__(self) -> None:
         self._printed: dict[str, tuple[str, float]] = {}
 
-    def news(self, notices: list[frames.Notice], now: float) -> list[str]:
+    def select_new(self, notices: list[frames.Notice], now: float) -> list[str]:
         """Return the texts of the notices that are new, or have changed and are due again."""
         present = {notice.id: notice.text for notice in notices}
         self._printed = {

@@ -14,12 +14,12 @@ from typing import Any
 
 import click
 
-from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.layout import LOCK
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.label import read_label
 from ftweb.bridge.data.restore import copy_files
-from ftweb.bridge.replica.sqlite import in_use
+from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.datadir import data_dir_by_path, data_dir_of, label_of
 from ftweb.errors import StorageError
 
@@ -41,12 +41,12 @@ def find_data_dir(app_dir: Path, name: str, initial_state: Any) -> Path:
         return data_dir
     best, *others = earlier
     if is_in_use(best):
-        raise in_use(best)
+        raise make_in_use_error(best)
     try:
         _copy(best, data_dir)
         note.write_bytes(bytes(best) + b"\n")
     except OSError as error:
-        raise unusable(data_dir, error) from error
+        raise make_storage_error(data_dir, error) from error
     click.echo(f"Note: The data in {best} was copied to its new place, {data_dir}.", err=True)
     for other in others:
         click.echo(f"Note: There is more data in {other}. --data opens it.", err=True)

@@ -1,6 +1,6 @@
 """``ftweb audit``: runs a saved log again (:mod:`ftweb.app.host.rerun`), and reports what differs.
 
-The log comes in parts: the archived ones, then the replica's own. Each must begin where the one
+The log comes in parts: the audit log's, then the replica's own. Each must begin where the one
 before it ends. If it does not, nobody can tell how its first state came about, and the report says
 so. The data directory is only read.
 """
@@ -26,16 +26,16 @@ from ftweb.app.host.rerun import Rerun
 from ftweb.app.state import payload
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
-from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, write_private
+from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, write_private
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.replica.audit_log import ARCHIVE, archived
+from ftweb.bridge.replica.audit_log import AUDIT_FOLDER, read_audit_log
 from ftweb.cli.checks.check import check_app
 from ftweb.errors import AppLoadError, StorageError
 from ftweb.protocol.proof import Verifier
 from ftweb.raft import EntryKind
 from ftweb.replica.storage import Saved
 
-APP_FILE: Final = f"{ARCHIVE}/app"
+APP_FILE: Final = f"{AUDIT_FOLDER}/app"
 """Holds the path of the app that ran last."""
 
 
@@ -52,7 +52,7 @@ class AuditReport:
 
 def note_app(data_dir: Path, app_dir: Path) -> None:
     """Let a later audit find the app."""
-    (data_dir / ARCHIVE).mkdir(FOLDER, exist_ok=True)
+    (data_dir / AUDIT_FOLDER).mkdir(DIRECTORY_MODE, exist_ok=True)
     write_private(data_dir / APP_FILE, os.fsencode(app_dir))
 
 
@@ -80,7 +80,7 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
     """Check the saved log against an app. ``bundle`` is the hash of the app's bundle."""
     verifier, current = _read(data_dir)
     report, machine = AuditReport(), Machine()
-    for part, following in pairwise(chain(archived(data_dir), [current, None])):
+    for part, following in pairwise(chain(read_audit_log(data_dir), [current, None])):
         if part is None:
             continue
         if following and (following.epoch, following.snapshot) == (part.epoch, part.snapshot):

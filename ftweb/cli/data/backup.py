@@ -11,13 +11,13 @@ import click
 
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup, write_backup
-from ftweb.bridge.data.check import DataLostError, data_lost, for_shell, load_keys
+from ftweb.bridge.data.check import DataLostError, load_keys, make_data_lost_error, quote_for_shell
 from ftweb.bridge.data.database import format_time, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.restore import has_data, restore
-from ftweb.bridge.data.survey import earlier_data, survey_directory
+from ftweb.bridge.data.survey import describe_earlier_data, survey_directory
 from ftweb.bridge.replica.chunks import how_to_mend
-from ftweb.bridge.replica.inventory import in_words, printable
+from ftweb.bridge.replica.inventory import describe_files, printable
 from ftweb.cli.builtin import built_in_apps, find_app
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.data.adopt import find_data_dir
@@ -56,7 +56,7 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
     check_replaceable(file, force=force)
     with read_database(data_dir) as database:
         if database.loss:
-            raise data_lost(data_dir, database)
+            raise make_data_lost_error(data_dir, database)
         if database.machine is None:
             raise StorageError(f"Nothing is saved in {data_dir}.")
         load_keys(data_dir)
@@ -67,15 +67,17 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
         except OSError as error:
             raise StorageError(f"{file} cannot be written: {error.strerror or error}.") from error
     if written.borrowed:
-        click.echo(f"Missing or damaged, and taken from a copy: {in_words(written.borrowed)}.")
-    if earlier := earlier_data(data_dir):
+        click.echo(
+            f"Missing or damaged, and taken from a copy: {describe_files(written.borrowed)}."
+        )
+    if earlier := describe_earlier_data(data_dir):
         click.echo(earlier)
     private = "Keep the file private: it holds the presenter's keys."
     if written.lost:
         stays = "" if written.path == file else f" {file} was not replaced."
         raise StorageError(
-            f"The backup is incomplete. Missing or damaged: {in_words(written.missing)}. All else "
-            f"is in {written.path}.{stays} {private} {how_to_mend(data_dir)}",
+            f"The backup is incomplete. Missing or damaged: {describe_files(written.missing)}. "
+            f"All else is in {written.path}.{stays} {private} {how_to_mend(data_dir)}",
             code="storage_untrusted",
         )
     click.echo(
@@ -83,7 +85,9 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
         f"MB), from {data_dir}.\n{private}"
     )
     if written.missing:
-        click.echo(f"Missing, damaged or not yet uploaded: {in_words(written.missing)}.", err=True)
+        click.echo(
+            f"Missing, damaged or not yet uploaded: {describe_files(written.missing)}.", err=True
+        )
 
 
 def check_replaceable(file: Path, *, force: bool) -> None:
@@ -117,8 +121,8 @@ def only_data_dir(name: str | None) -> Path:
 
 def _options(data_dir: Path, label: Label | None) -> str:
     if label is None:
-        return for_shell("--data", data_dir)
-    return for_shell("--app", label.app, "--name", label.name)
+        return quote_for_shell("--data", data_dir)
+    return quote_for_shell("--app", label.app, "--name", label.name)
 
 
 def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
@@ -145,7 +149,7 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     aside = restore(file, data_dir, label=label)
     found = survey_directory(data_dir)
     # What is still borrowed could not be put back, as on a full disk.
-    missing = in_words(found.missing + found.borrowed)
+    missing = describe_files(found.missing + found.borrowed)
     what = "part of the data" if missing else "the data"
     click.echo(f"Restored {what} of {format_time(about.taken)} into {data_dir}.")
     if missing:
@@ -154,7 +158,9 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
         click.echo(f"What was there is kept in {aside}.")
     if label is not None:
         where = () if options.data is None else ("--data", data_dir)
-        click.echo(f"Start it: ftweb run {for_shell(label.app, '--name', label.name, *where)}")
+        click.echo(
+            f"Start it: ftweb run {quote_for_shell(label.app, '--name', label.name, *where)}"
+        )
 
 
 def app_here(label: Label, given: Path | None) -> Path:

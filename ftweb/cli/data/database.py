@@ -17,12 +17,12 @@ from ftweb.app.disk.workspace import SIDE_FILES
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import writing_private
-from ftweb.bridge.data.check import data_lost, load_keys
+from ftweb.bridge.data.check import load_keys, make_data_lost_error
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.edit import edit_disk
 from ftweb.bridge.data.export import write_zip
-from ftweb.bridge.data.label import keep_label, read_label
-from ftweb.bridge.data.migrate import migrated
+from ftweb.bridge.data.label import read_label, save_label
+from ftweb.bridge.data.migrate import run_migrations
 from ftweb.bridge.replica.inventory import printable
 from ftweb.cli.builtin import find_app
 from ftweb.cli.checks.check import check_app
@@ -41,7 +41,7 @@ def export_database(file: Path, options: DataOptions, *, of: str | None, force: 
     data_dir = options.data or options.directory() or only_data_dir(options.name)
     with read_database(data_dir) as saved:
         if saved.loss:
-            raise data_lost(data_dir, saved)
+            raise make_data_lost_error(data_dir, saved)
         if saved.machine is None or not (disk := saved.machine.disk).files:
             raise StorageError(f"No database is saved in {data_dir}. Has the app run with it?")
     name = _choose_database(of, disk.databases, [one for one in disk.files if one.endswith("/")])
@@ -93,7 +93,7 @@ def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
 
     def run(disk: DiskImage) -> DiskImage:
         if not disk.files.keys() >= {*databases, *folders}:
-            disk = migrated(app.folder, disk)
+            disk = run_migrations(app.folder, disk)
         # A host can log any file name, even manage.py. So only what the app declares is laid out.
         laid = disk.copy()
         laid.databases = databases
@@ -152,7 +152,7 @@ class _StoppedApp:
 
     def edit(self, change: Callable[[DiskImage], DiskImage], *, ends_logins: bool = False) -> None:
         load_keys(self._data)
-        keep_label(self._data, label_of(self.folder, self._name))
+        save_label(self._data, label_of(self.folder, self._name))
         config = BridgeConfig.create(
             name=self._name,
             app_dir=self.folder,

@@ -21,9 +21,9 @@ from typing import Final, Literal
 import click
 
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.data.survey import earlier_data, survey_directory
+from ftweb.bridge.data.survey import describe_earlier_data, survey_directory
 from ftweb.bridge.replica.chunks import how_to_mend
-from ftweb.bridge.replica.inventory import in_words
+from ftweb.bridge.replica.inventory import describe_files
 from ftweb.bridge.sockets.listener import is_free
 from ftweb.bridge.status.firewall import read_firewall
 from ftweb.cli.datadir import user_data_dir
@@ -163,12 +163,14 @@ def _check_saved(data_dir: Path) -> Iterator[Check]:
         return
     where = f"Missing or damaged in {data_dir}:"
     if found.missing:
-        text = f"{where} {in_words(found.missing)}. {how_to_mend(data_dir)}"
+        text = f"{where} {describe_files(found.missing)}. {how_to_mend(data_dir)}"
         yield Check("problem" if found.lost else "warning", text)
     if found.borrowed:
-        text = f"{where} {in_words(found.borrowed)}. The next start puts that back from a copy."
+        text = (
+            f"{where} {describe_files(found.borrowed)}. The next start puts that back from a copy."
+        )
         yield Check("warning", text)
-    if earlier := earlier_data(data_dir):
+    if earlier := describe_earlier_data(data_dir):
         yield Check("ok", earlier)
 
 

@@ -23,14 +23,14 @@ from ftweb.bridge.group.join import (
     Presenter,
     ask,
     join,
-    keep_bridges,
-    known_bridges,
+    load_bridges,
     load_joined,
     parse_presenter,
     remember_nats,
+    save_bridges,
 )
 from ftweb.bridge.replica.inventory import printable
-from ftweb.bridge.replica.sqlite import in_use
+from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.data.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, user_data_dir
 from ftweb.cli.network import NetworkOptions, check_nats
@@ -88,7 +88,7 @@ async def _run(options: BridgeOptions) -> None:
         bundle=bundle,
         data_dir=data_dir,
         initial_state=None,
-        links=known_bridges(data_dir),
+        links=load_bridges(data_dir),
         on_quorum_loss=joined.on_quorum_loss,
         serves_http=joined.serves_http,
         standbys=joined.standbys,
@@ -178,10 +178,10 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
     if data_dir is None:
         data_dir = joined_data_dir(welcome.name, welcome.guid)
     if is_in_use(data_dir):
-        raise in_use(data_dir)
+        raise make_in_use_error(data_dir)
     await join(presenter, welcome, data_dir)
-    others = [origin for origin in known_bridges(data_dir) if origin != presenter.origin]
-    keep_bridges(data_dir, (presenter.origin, *others))
+    others = [origin for origin in load_bridges(data_dir) if origin != presenter.origin]
+    save_bridges(data_dir, (presenter.origin, *others))
     return data_dir
 
 

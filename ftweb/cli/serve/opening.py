@@ -19,9 +19,15 @@ import msgspec
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.layout import APP_BUNDLE, find_paths
 from ftweb.bridge.data.label import read_label
-from ftweb.bridge.data.set_aside import Case, KeptRequest, list_exports, read_case, read_requests
+from ftweb.bridge.data.set_aside import (
+    SetAsideRecord,
+    SetAsideRequest,
+    list_exports,
+    read_requests,
+    read_set_aside_record,
+)
 from ftweb.bridge.data.throwaway import make_throwaway
-from ftweb.bridge.data.wording import moment, of_case
+from ftweb.bridge.data.wording import describe_set_aside, format_moment
 from ftweb.bridge.group.join import load_joined
 from ftweb.cli.builtin import built_in_apps, find_app
 from ftweb.cli.checks.check import check_app
@@ -48,10 +54,10 @@ def open_saved(path: Path, *, app: Path | None, open_browser: bool, as_json: boo
     """
     if not path.exists():
         raise StorageError(f"There is no {path}. Is this the laptop that the notice names?")
-    if path.suffix != ".zip" and path.is_file() and read_case(path.parent):
+    if path.suffix != ".zip" and path.is_file() and read_set_aside_record(path.parent):
         path = path.parent
-    if (case := read_case(path)) is not None and case.kind != "data":
-        _print_requests(path, case, as_json=as_json)
+    if (record := read_set_aside_record(path)) is not None and record.kind != "data":
+        _print_requests(path, record, as_json=as_json)
         return
     treat_sigterm_as_ctrl_c()
     with (
@@ -122,20 +128,20 @@ def _labelled_app(folder: Path) -> Path | None:
     return found if found is not None and found.is_dir() else None
 
 
-def _print_requests(folder: Path, case: Case, *, as_json: bool) -> None:
+def _print_requests(folder: Path, record: SetAsideRecord, *, as_json: bool) -> None:
     requests = read_requests(folder)
     if not as_json:
-        click.echo(of_case(case, "this laptop", list_exports(folder)))
+        click.echo(describe_set_aside(record, "this laptop", list_exports(folder)))
     for kept in requests:
         click.echo(json.dumps(msgspec.to_builtins(kept)) if as_json else _in_words(kept))
-    if (missing := case.left_out + case.changed - len(requests)) > 0:
+    if (missing := record.left_out + record.changed - len(requests)) > 0:
         raise StorageError(
             f"The list in {folder} is damaged: it lacks {missing} of its requests.",
             code="storage_untrusted",
         )
 
 
-def _in_words(kept: KeptRequest) -> str:
+def _in_words(kept: SetAsideRequest) -> str:
     request = kept.request
     try:
         source = split(request.proof).source
@@ -148,7 +154,7 @@ def _in_words(kept: KeptRequest) -> str:
         sender = "a web client"
         answer = "(it succeeded)" if request.reply is None and request.error is None else answer
     return (
-        f"\n{moment(request.at)}, from {sender}; {_FATES[kept.reason]}\n"
+        f"\n{format_moment(request.at)}, from {sender}; {_FATES[kept.reason]}\n"
         f"  sent:         {sent}\n  first answer: {answer}"
     )
 

@@ -12,9 +12,9 @@ import click
 
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, is_token, parse_identity
-from ftweb.bridge.data.check import for_shell
+from ftweb.bridge.data.check import quote_for_shell
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.label import keep_label
+from ftweb.bridge.data.label import save_label
 from ftweb.bridge.data.restore import has_data, set_catch_up
 from ftweb.bridge.finding.rescue import Rescue, Search
 from ftweb.bridge.group.join import parse_presenter
@@ -81,13 +81,13 @@ def _take_over(options: RunOptions, token: str) -> RunOptions:
     named = () if options.name == name else ("--name", str(options.name))
     label = label_of(app_dir, str(options.name))
     where = () if options.data == data_dir_of(label) else ("--data", str(options.data))
-    click.echo(f"Next time: {for_shell('ftweb', 'run', label.app, *named, *where)}", err=True)
+    click.echo(f"Next time: {quote_for_shell('ftweb', 'run', label.app, *named, *where)}", err=True)
     return options
 
 
 async def _collect(options: RunOptions, search: Search) -> RunOptions:
     rescue = Rescue(search)
-    async with rescue.listening() as port:
+    async with rescue.listen_for_pages() as port:
         addresses = (urlsplit(url(one, port)).netloc for one in shown_addresses(search.host))
         click.echo(
             "Waiting for the class. Keep its pages open. If nothing happens, type this as the "
@@ -100,7 +100,7 @@ async def _collect(options: RunOptions, search: Search) -> RunOptions:
     if options.data is None and has_data(data_dir):  # a colleague's own classes
         data_dir = data_dir.with_name(f"{data_dir.name}-rescued-{offer.voucher.guid[:8]}")
     rescue.save(offer, data_dir)
-    keep_label(data_dir, label)
+    save_label(data_dir, label)
     click.echo(offer.report(data_dir), err=True)
     network = replace(options.network, port=port)
     return replace(options, name=label.name, data=data_dir, network=network)

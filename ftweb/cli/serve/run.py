@@ -25,10 +25,10 @@ from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.database import is_in_use
-from ftweb.bridge.data.label import keep_label
+from ftweb.bridge.data.label import save_label
 from ftweb.bridge.data.presenter_token import replace_presenter_token
 from ftweb.bridge.pages import host_page
-from ftweb.bridge.replica.sqlite import in_use
+from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.checks.check import AppFacts, check_app
 from ftweb.cli.checks.report import notes
 from ftweb.cli.checks.sent_files import describe_data_files
@@ -87,9 +87,9 @@ def _run(options: RunOptions) -> None:
     label = label_of(app_dir, name)
     data_dir = (options.data or find_data_dir(app_dir, name, facts.state)).absolute()
     if is_in_use(data_dir):
-        raise in_use(data_dir)
+        raise make_in_use_error(data_dir)
     load_keys(data_dir, new_join_code=options.new_join_code)
-    keep_label(data_dir, label)
+    save_label(data_dir, label)
     bundle = make_bundle(app_dir)  # only now, so that a new data directory in it is recognised
     config = BridgeConfig.create(
         name=name,

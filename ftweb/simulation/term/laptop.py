@@ -140,7 +140,7 @@ class Laptop(Bridge):
     def mirror(self, other: Laptop) -> None:
         """Fetch the files that it lacks, as :mod:`ftweb.bridge.files.mirror` does over HTTP."""
         for manifest in find_manifests(self.state()):
-            if self._store.missing(manifest) and (data := _content(other.folder, manifest)):
+            if self._store.list_missing(manifest) and (data := _content(other.folder, manifest)):
                 self.process.do(self._store.save, manifest, data)
 
     def crash(self) -> None:

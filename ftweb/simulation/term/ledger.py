@@ -27,7 +27,7 @@ from typing import Any, Final
 
 from ftweb.app import Effect, Machine, commands
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.set_aside import read_cases, read_requests
+from ftweb.bridge.data.set_aside import read_requests, read_set_aside_records
 from ftweb.client.events import ReplyReceived
 from ftweb.files import Manifest
 from ftweb.simulation.checks.history import History
@@ -197,7 +197,9 @@ class Ledger(Checks):
         folders = [folder for laptop in laptops for folder in laptop.folders]
         aside = [found for folder in folders for found in _set_aside(folder)]
         for folder in folders:
-            self._world.counts.update(f"{c.kind} set aside" for c in read_cases(folder).values())
+            self._world.counts.update(
+                f"{c.kind} set aside" for c in read_set_aside_records(folder).values()
+            )
         for laptop in laptops:
             results = results_of(laptop.saved_machine(), partial(_read, [laptop.folder]))
             for name in self._acknowledged:
@@ -214,7 +216,7 @@ class Ledger(Checks):
 def _set_aside(data_dir: Path) -> list[Results]:
     """Open every folder that has a notice."""
     found = []
-    for folder, case in read_cases(data_dir).items():
+    for folder, case in read_set_aside_records(data_dir).items():
         if case.kind == "data":
             with read_database(folder) as database:
                 read = partial(read_class, folder)

@@ -6,7 +6,7 @@ import math
 from pathlib import Path
 from typing import Final
 
-from ftweb.bridge.base.config import keep_identity, new_identity
+from ftweb.bridge.base.config import new_identity, save_identity
 from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.term.laptop import Laptop
@@ -40,7 +40,7 @@ class Lessons:
         school, identity = self._school, new_identity()
         self._owned = [school.laptops[number] for number in lessons[0].laptops]
         for laptop in self._owned:
-            keep_identity(laptop.folder, identity)
+            save_identity(laptop.folder, identity)
         for lesson, following in zip(lessons, (*lessons[1:], None), strict=True):
             self._begin(lesson)
             for event in lesson.events:

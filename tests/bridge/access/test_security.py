@@ -13,8 +13,8 @@ from ftweb.bridge.access import security
 from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.access.security import (
     AllowedHosts,
-    Guard,
-    who_joins,
+    SecurityMiddleware,
+    authenticate_hello,
 )
 from ftweb.bridge.base.config import Identity
 from ftweb.errors import FrameError
@@ -156,7 +156,7 @@ async def test_behind_a_proxy_the_origin_must_match_the_host(
     host: str, origin: str, status: int
 ) -> None:
     hosts = AllowedHosts(port=PORT, fronted=True)
-    transport = httpx.ASGITransport(Guard(PlainTextResponse("in"), hosts))
+    transport = httpx.ASGITransport(SecurityMiddleware(PlainTextResponse("in"), hosts))
     async with httpx.AsyncClient(
         verify=False, transport=transport, base_url="http://localhost"
     ) as client:
@@ -205,7 +205,7 @@ def join(prover: Prover, token: str = "", **said: str) -> Source:
     """Say hello to ``localhost:8765``. ``said`` overrides what the proof signs."""
     scope = {"headers": [(b"origin", b"http://localhost:8765"), (b"host", b"LocalHost:8765")]}
     here = {"endpoint": "socket", "address": "localhost:8765", "nonce": "1" * 32}
-    return who_joins(
+    return authenticate_hello(
         scope,
         endpoint=here["endpoint"],
         nonce=here["nonce"],

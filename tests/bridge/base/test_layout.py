@@ -13,7 +13,7 @@ from ftweb.bridge.base.private import make_private
 from ftweb.bridge.data.backup import ABOUT_FILE, open_backup
 from ftweb.bridge.data.restore import clear_data, has_data, restore
 from ftweb.bridge.data.set_aside import copy_all_but_database
-from ftweb.bridge.data.survey import earlier_data
+from ftweb.bridge.data.survey import describe_earlier_data
 from tests.bridge.data.test_classes import running
 from tests.cli.data.test_backup import command, data, file
 from tests.layout_guard import check_test, list_files
@@ -132,7 +132,7 @@ def test_a_directory_with_only_named_files_becomes_private(tmp_path):
 
 
 def test_what_waits_for_a_person_is_named(tmp_path):
-    assert earlier_data(fill(tmp_path / "full", list_samples())).endswith(
+    assert describe_earlier_data(fill(tmp_path / "full", list_samples())).endswith(
         ": identity.damaged-x, replaced-x, replica.given-up-x.sqlite3, set-aside."
     )
 

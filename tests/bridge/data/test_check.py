@@ -11,7 +11,7 @@ import pytest
 
 from ftweb.bridge.base.config import load_identity
 from ftweb.bridge.data.check import DataLostError, check_database, load_keys
-from ftweb.bridge.data.copies import dated_copies
+from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.data.restore import restore
 from ftweb.errors import StorageError
 from ftweb.protocol import frames
@@ -32,7 +32,7 @@ def old(request, monkeypatch):
 async def killed(hosted, tmp_path):
     """A data directory as a kill leaves it: a copy from the start, and ten votes after that."""
     bridge, _ = hosted
-    await eventually(lambda: dated_copies(bridge.config.data_dir))
+    await eventually(lambda: list_dated_copies(bridge.config.data_dir))
     client = await bridge.join()
     for _ in range(10):
         await client.request({"add": 1})
@@ -92,7 +92,7 @@ async def test_a_loss_is_named_and_the_files_stay_as_they_are(old, killed, confi
         assert contents(killed) == before
     assert caught.value.code == "storage_untrusted"
     if not old:
-        assert caught.value.copy == dated_copies(killed)[0]
+        assert caught.value.copy == list_dated_copies(killed)[0]
         assert f"ftweb restore {caught.value.copy} --data {killed} --force" in caught.value.message
 
 
@@ -117,7 +117,7 @@ async def test_a_damaged_copy_is_not_offered(hosted, config):
     bridge, _ = hosted
     await (await bridge.join()).request({"add": 1})
     await bridge.stop()
-    newest, older = dated_copies(config.data_dir)
+    newest, older = list_dated_copies(config.data_dir)
     halve(newest)
     os.truncate(config.data_dir / DATABASE, 0)
     with pytest.raises(DataLostError) as caught:

@@ -19,7 +19,7 @@ from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.data import backup, copies
-from ftweb.bridge.data.copies import dated_copies
+from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.files import mirror, upkeep
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.replica.chunks import chunk_name
@@ -205,13 +205,13 @@ async def test_a_lost_class_keeps_its_picture_and_the_last_good_copy(
     monkeypatch.setattr(backup, "COPIED_BYTES", 0)
     data, classes = config.data_dir, await two_classes(config)
     command("backup", tmp_path / "term.zip", "--data", data)
-    good = dated_copies(data)[0]
+    good = list_dated_copies(data)[0]
     chunk(data, classes[0]).unlink()
     days_pass(40)
     async with running(config) as bridge:
         await eventually(lambda: "Otters" in caplog.text)
         assert chunk(data, PICTURE).exists()
-        await eventually(lambda: dated_copies(data)[1:] == [good])
+        await eventually(lambda: list_dated_copies(data)[1:] == [good])
         shutil.copy(tmp_path / "term.zip", data / "copies")
         await serves(bridge, *classes)
 
@@ -223,7 +223,7 @@ async def test_a_dated_copy_has_the_archive_or_says_so(
     if not fits:
         monkeypatch.setattr(backup, "COPIED_BYTES", 0)
     files = [*await two_classes(config), PICTURE]
-    copy = dated_copies(config.data_dir)[0]
+    copy = list_dated_copies(config.data_dir)[0]
     _, said = command("restore", shutil.copy(copy, tmp_path), "--data", tmp_path / "far")
     assert names_both(said) is not fits
     assert {chunk(tmp_path / "far", one).exists() for one in files} == {fits}
@@ -296,7 +296,9 @@ async def test_a_deleted_class_leaves_backups_at_once_and_the_disk_in_a_month(
     data, file = config.data_dir, tmp_path / "term.zip"
     secrets = (b"Otters", b"Lovelace", PIXELS, chunk(data, classes[0]).read_bytes()[:64])
     os.truncate(chunk(data, classes[0]), 100)
-    shutil.copy(dated_copies(data)[0], data / "copies" / "before-version-3-2026-01-01-080000.zip")
+    shutil.copy(
+        list_dated_copies(data)[0], data / "copies" / "before-version-3-2026-01-01-080000.zip"
+    )
     (data / "journal.json").write_text("Lovelace")
     (data / "copies" / ".000009-2026-01-01-0800.zip.0badf00d").write_text("Lovelace")
     command("backup", file, "--data", data)

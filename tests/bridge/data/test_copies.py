@@ -3,7 +3,7 @@
 import time
 
 from ftweb.bridge.data import copies
-from ftweb.bridge.data.copies import add_copy, dated_copies, drop_expired, newest_copy
+from ftweb.bridge.data.copies import add_copy, drop_expired, find_newest_copy, list_dated_copies
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from tests.bridge.conftest import Bridge, eventually
 
@@ -16,7 +16,7 @@ def take(data, monkeypatch, *days):
         with monkeypatch.context() as patch:
             patch.setattr(time, "strftime", lambda text, when=when: strftime(text, when))
             add_copy(data, database=data / "database", saves=1)
-    return [path.name[:17] for path in dated_copies(data)]
+    return [path.name[:17] for path in list_dated_copies(data)]
 
 
 def test_many_restarts_do_not_push_out_earlier_days(tmp_path, monkeypatch):
@@ -51,7 +51,7 @@ def test_a_wrong_clock_never_deletes_the_last_good_copy(tmp_path, monkeypatch):
     take(tmp_path, monkeypatch, "2026-11-02", "2026-11-03", "2026-11-04")
     assert len(left_on("1970-01-02", tmp_path, monkeypatch)) == 3
     take(tmp_path, monkeypatch, "1970-01-02")
-    dated_copies(tmp_path)[0].write_bytes(b"PK")
+    list_dated_copies(tmp_path)[0].write_bytes(b"PK")
     assert left_on("2036-01-01", tmp_path, monkeypatch) == ["000003"]
 
 
@@ -60,8 +60,8 @@ async def test_a_running_bridge_copies_what_has_changed(config, monkeypatch):
     bridge = Bridge(config)
     await bridge.start()
     try:
-        _, first = await eventually(lambda: newest_copy(config.data_dir))
+        _, first = await eventually(lambda: find_newest_copy(config.data_dir))
         await (await bridge.tab()).hosts()
-        await eventually(lambda: newest_copy(config.data_dir)[1].saves > first.saves)
+        await eventually(lambda: find_newest_copy(config.data_dir)[1].saves > first.saves)
     finally:
         await bridge.stop()

@@ -7,7 +7,7 @@ import pytest
 
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.data import copies
-from ftweb.bridge.data.copies import dated_copies
+from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.group.join import Presenter, ask, join, load_joined
 from tests.bridge.conftest import eventually
 from tests.bridge.data.test_classes import days_pass, running, traces
@@ -52,7 +52,7 @@ async def test_the_copy_from_before_an_import_lasts_a_month(config, command, tmp
     assert copy.exists()
     days_pass(2)
     await start_and_stop(config)
-    assert dated_copies(data)
+    assert list_dated_copies(data)
     assert not list((data / "copies").glob("before-*"))
 
 
@@ -62,14 +62,14 @@ async def test_the_copy_from_before_an_upgrade_leaves_a_running_bridge(config, d
         assert upgrade_copies(config.data_dir) == ["before-version-2"]
         days_pass(30)
         await eventually(lambda: not upgrade_copies(config.data_dir))
-    assert dated_copies(config.data_dir)
+    assert list_dated_copies(config.data_dir)
     assert "will be deleted" not in caplog.text
 
 
 async def test_a_copy_that_an_earlier_release_kept_is_announced_first(config, days_pass, caplog):
     await start_and_stop(config)
     copy = config.data_dir / "copies" / "before-version-2-2020-01-01-080000.zip"
-    shutil.copy(dated_copies(config.data_dir)[0], copy)
+    shutil.copy(list_dated_copies(config.data_dir)[0], copy)
     for days in (0, 28):
         days_pass(days)
         await start_and_stop(config)
@@ -103,12 +103,12 @@ async def test_copies_expire_even_if_no_new_one_can_be_taken(config, days_pass, 
 
     for _ in range(2):
         await start_and_stop(config)
-    newest, *older = dated_copies(config.data_dir)
+    newest, *older = list_dated_copies(config.data_dir)
     assert older
     monkeypatch.setattr(copies, "write_backup", fail)
     days_pass(30)
     await start_and_stop(config)
-    assert dated_copies(config.data_dir) == [newest]
+    assert list_dated_copies(config.data_dir) == [newest]
 
 
 async def test_a_second_laptop_drops_earlier_versions_of_the_app(config, tmp_path, days_pass):

@@ -45,7 +45,7 @@ async def test_files_named_in_the_state_are_fetched(remote: Remote, config: Brid
     await remote.put_all()
     files, mirror = mirroring(config)
     await mirror.round({"http://127.0.0.1:9", remote.origin})
-    assert files.store.missing(MANIFEST) == []
+    assert files.store.list_missing(MANIFEST) == []
     got = b"".join(files.store.path(sha256).read_bytes() for sha256 in MANIFEST.chunks)
     assert got == CONTENT
 
@@ -59,10 +59,10 @@ async def test_missing_chunks_are_fetched_in_a_later_round(
         await remote.put_chunk(index)
     files, mirror = mirroring(config)
     await mirror.round({remote.origin})
-    assert files.store.missing(MANIFEST) == [2]
+    assert files.store.list_missing(MANIFEST) == [2]
     await remote.put_chunk(2)
     await mirror.round({remote.origin})
-    assert files.store.missing(MANIFEST) == []
+    assert files.store.list_missing(MANIFEST) == []
 
 
 async def test_a_full_disk_is_logged_once(
@@ -105,7 +105,7 @@ async def test_files_that_nobody_has_hold_nobody_up(
     async with asyncio.timeout(PATIENCE):
         await mirror.round({remote.origin})
         assert len(asked) == len(set(asked)) == 50
-        assert files.store.missing(MANIFEST) == []
+        assert files.store.list_missing(MANIFEST) == []
         assert files.store.used == len(CONTENT)
         while asked:
             asked.clear()

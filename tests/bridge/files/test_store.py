@@ -61,23 +61,23 @@ def rig(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Rig:
 
 
 def test_chunks_survive_a_restart(rig: Rig) -> None:
-    assert rig.store.keep(MANIFEST)
-    assert not rig.store.keep(MANIFEST)
-    assert rig.store.missing(MANIFEST) == [0, 1, 2]
+    assert rig.store.add_manifest(MANIFEST)
+    assert not rig.store.add_manifest(MANIFEST)
+    assert rig.store.list_missing(MANIFEST) == [0, 1, 2]
     rig.put(2)
     rig.put(0)
-    assert rig.store.missing(MANIFEST) == [1]
+    assert rig.store.list_missing(MANIFEST) == [1]
     assert rig.store.used == 65536 + MANIFEST.chunk_size(2)
     store = rig.open()
     assert store.get(MANIFEST.id) == MANIFEST
-    assert store.missing(MANIFEST) == [1]
+    assert store.list_missing(MANIFEST) == [1]
     assert store.used == 65536 + MANIFEST.chunk_size(2)
     assert store.path(MANIFEST.chunks[0]).read_bytes() == CONTENT[:65536]
 
 
 @pytest.mark.parametrize("data", [b"", CONTENT[:65535], CONTENT[1:65537], CONTENT[:65537]])
 def test_a_wrong_chunk_leaves_nothing_behind(rig: Rig, data: bytes) -> None:
-    rig.store.keep(MANIFEST)
+    rig.store.add_manifest(MANIFEST)
     with pytest.raises(FileError) as caught:
         rig.put(0, data)
     assert caught.value.code == "bad_chunk"
@@ -86,7 +86,7 @@ def test_a_wrong_chunk_leaves_nothing_behind(rig: Rig, data: bytes) -> None:
 
 
 def test_a_chunk_uploaded_twice_at_once_is_stored_once(rig: Rig) -> None:
-    rig.store.keep(MANIFEST)
+    rig.store.add_manifest(MANIFEST)
     one = rig.store.receive(MANIFEST.chunks[0], 65536)
     rig.put(0)
     one.write(CONTENT[:65536])
@@ -96,7 +96,7 @@ def test_a_chunk_uploaded_twice_at_once_is_stored_once(rig: Rig) -> None:
 
 
 def test_partial_chunks_are_deleted_at_startup(rig: Rig) -> None:
-    rig.store.keep(MANIFEST)
+    rig.store.add_manifest(MANIFEST)
     incoming = rig.store.receive(MANIFEST.chunks[0], 65536)
     incoming.write(CONTENT[:100])
     store = rig.open()
@@ -105,18 +105,18 @@ def test_partial_chunks_are_deleted_at_startup(rig: Rig) -> None:
 
 
 def test_corrupt_chunks_are_detected_and_kept(rig: Rig) -> None:
-    rig.store.keep(MANIFEST)
+    rig.store.add_manifest(MANIFEST)
     for index in range(3):
         rig.put(index)
     first, second, third = MANIFEST.chunks
     rig.store.path(first).write_bytes(CONTENT[:65535] + bytes([CONTENT[65535] ^ 1]))
     rig.store.path(second).write_bytes(b"")
     store = rig.open()
-    assert store.missing(MANIFEST) == [1], "a wrong size is seen at the start"
+    assert store.list_missing(MANIFEST) == [1], "a wrong size is seen at the start"
     for sha256 in (first, third):
         assert not store.is_checked(sha256)
-        store.checked(sha256, right=store.check(sha256))
-    assert store.missing(MANIFEST) == [0, 1]
+        store.record_check(sha256, right=store.check(sha256))
+    assert store.list_missing(MANIFEST) == [0, 1]
     assert {path.name for path in (rig.folder / "damaged").iterdir()} == {first, second}
     assert store.is_checked(third)
     rig.put(0)
@@ -124,7 +124,7 @@ def test_corrupt_chunks_are_detected_and_kept(rig: Rig) -> None:
 
 
 def test_a_damaged_manifest_is_kept_and_costs_no_chunk(rig: Rig) -> None:
-    rig.store.keep(MANIFEST)
+    rig.store.add_manifest(MANIFEST)
     rig.put(0)
     (rig.folder / "manifests" / f"{MANIFEST.id}.json").write_text("{}")
     store = rig.open()
@@ -138,7 +138,7 @@ def test_a_damaged_manifest_is_kept_and_costs_no_chunk(rig: Rig) -> None:
 
 def test_the_quota_is_enforced(rig: Rig) -> None:
     store = rig.open(quota=100_000)
-    store.keep(MANIFEST)
+    store.add_manifest(MANIFEST)
     rig.put(0)
     with pytest.raises(FileError, match="is full") as caught:
         rig.put(1)
@@ -158,7 +158,7 @@ def test_a_full_disk_is_reported(rig: Rig, monkeypatch: pytest.MonkeyPatch) -> N
     def full(*_: object) -> int:
         raise OSError(errno.ENOSPC, "No space left on device")
 
-    rig.store.keep(MANIFEST)
+    rig.store.add_manifest(MANIFEST)
     monkeypatch.setattr(os, "write", full)
     with pytest.raises(FileError, match="disk is full") as caught:
         rig.put(0)
@@ -177,7 +177,7 @@ def test_chunks_are_written_in_binary_mode_for_windows(
         flags.append(flag)
         return original(path, flag & ~binary, mode)
 
-    rig.store.keep(MANIFEST)
+    rig.store.add_manifest(MANIFEST)
     monkeypatch.setattr(os, "O_BINARY", binary, raising=False)
     monkeypatch.setattr(os, "open", opened)
     rig.put(0)
@@ -186,18 +186,18 @@ def test_chunks_are_written_in_binary_mode_for_windows(
 
 def test_the_number_of_files_is_bounded(rig: Rig) -> None:
     for number in range(FILES_KEPT):
-        rig.store.keep(cut(b"", f"{number}"))
+        rig.store.add_manifest(cut(b"", f"{number}"))
     with pytest.raises(FileError) as caught:
-        rig.store.keep(MANIFEST)
+        rig.store.add_manifest(MANIFEST)
     assert caught.value.code == "files_full"
     assert len(rig.store._touched) == FILES_KEPT, "a refused manifest takes no memory"
-    assert not rig.store.keep(cut(b"", "7"))
+    assert not rig.store.add_manifest(cut(b"", "7"))
 
 
 def test_unreferenced_files_are_deleted_after_a_while(rig: Rig) -> None:
     other = cut(CONTENT[:65536] + b"other", "other")
-    rig.store.keep(MANIFEST)
-    rig.store.keep(other)
+    rig.store.add_manifest(MANIFEST)
+    rig.store.add_manifest(other)
     rig.put(0)
     rig.put(1)
     rig.put(1, b"other", other)
@@ -207,7 +207,7 @@ def test_unreferenced_files_are_deleted_after_a_while(rig: Rig) -> None:
     rig.now += 1
     rig.store.sweep([other])
     assert rig.store.get(MANIFEST.id) is None
-    assert rig.store.missing(other) == [], "what they share stays"
+    assert rig.store.list_missing(other) == [], "what they share stays"
     assert not rig.store.has(MANIFEST.chunks[1])
     assert rig.store.used == 65536 + 5
     rig.store.sweep([])
@@ -219,7 +219,7 @@ def test_what_cannot_be_deleted_yet_is_deleted_at_the_next_sweep(
     rig: Rig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """As on Windows, while somebody downloads it."""
-    rig.store.keep(MANIFEST)
+    rig.store.add_manifest(MANIFEST)
     rig.put(0)
     chunk, unlink = rig.store.path(MANIFEST.chunks[0]), Path.unlink
 

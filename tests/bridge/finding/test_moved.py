@@ -16,27 +16,27 @@ def watch(tmp_path):
     """A laptop that has lost its 20 phones one by one, and was restarted."""
     before = MoveWatch(tmp_path)
     for at, devices in ((1, 20), (30, 7), (31, 0), (200, 0)):
-        assert before.look(Audience(OLD, devices, at)) == ""
+        assert before.update(Audience(OLD, devices, at)) == ""
     return MoveWatch(tmp_path)
 
 
 def test_the_notice_lasts_while_phones_are_missing(watch):
-    assert watch.look(Audience(NEW, 0, 300)) == ""
-    text = watch.look(Audience(NEW, 2, 305))
+    assert watch.update(Audience(NEW, 0, 300)) == ""
+    text = watch.update(Audience(NEW, 2, 305))
     assert "18 of 20" in text
     assert text.endswith(" 192.0.2.9:8000")
-    assert [watch.look(Audience(NEW, *now)) for now in ((20, 306), (3, 320))] == ["", ""]
+    assert [watch.update(Audience(NEW, *now)) for now in ((20, 306), (3, 320))] == ["", ""]
 
 
 def test_the_notice_can_be_dismissed(watch):
-    watch.look(Audience(NEW, 0, 300))
+    watch.update(Audience(NEW, 0, 300))
     watch.dismiss()
-    assert watch.look(Audience(NEW, 0, 305)) == ""
+    assert watch.update(Audience(NEW, 0, 305)) == ""
 
 
 @pytest.mark.parametrize("first, after", [(300, SHOWN_SECONDS), (SETTLE_SECONDS + 2, 5)])
 def test_a_class_that_has_left_is_not_missed(watch, first, after):
-    assert [watch.look(Audience(NEW, 0, at)) for at in (first, first + after)] == ["", ""]
+    assert [watch.update(Audience(NEW, 0, at)) for at in (first, first + after)] == ["", ""]
 
 
 async def test_a_device_that_said_goodbye_is_not_missed(bridge):
@@ -52,15 +52,15 @@ async def test_a_device_that_said_goodbye_is_not_missed(bridge):
         await client.wait_closed()
     await eventually(lambda: json.loads(saved.read_text())["devices"] < 3)
     watch, now = MoveWatch(data), time.time()
-    watch.look(Audience(NEW, 1, now))
-    assert "1 of 2 devices" in watch.look(Audience(NEW, 1, now + 5))
+    watch.update(Audience(NEW, 1, now))
+    assert "1 of 2 devices" in watch.update(Audience(NEW, 1, now + 5))
 
 
 def test_reloading_at_the_new_address_hides_nobody(watch):
-    watch.look(Audience(NEW, 1, 300))
-    assert "19 of 20" in watch.look(Audience(NEW, 1, 305), goodbyes=30)
+    watch.update(Audience(NEW, 1, 300))
+    assert "19 of 20" in watch.update(Audience(NEW, 1, 305), goodbyes=30)
 
 
 def test_a_damaged_file_means_no_notice(tmp_path):
     (tmp_path / AUDIENCE_FILE).write_bytes(b"\xff{")
-    assert MoveWatch(tmp_path).look(Audience(NEW, 0, 1)) == ""
+    assert MoveWatch(tmp_path).update(Audience(NEW, 0, 1)) == ""

@@ -15,7 +15,7 @@ from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.restore import restore
 from ftweb.bridge.finding import catch_up, collection, rescue
-from ftweb.bridge.group.join import known_bridges
+from ftweb.bridge.group.join import load_bridges
 from ftweb.errors import FtwebError
 from ftweb.protocol import frames
 from tests.bridge import test_archivist as voting
@@ -41,7 +41,7 @@ async def rescuing(config, **other):
         mdns=False,
     )
     made = rescue.Rescue(dataclasses.replace(search, **other))
-    async with asyncio.timeout(PATIENCE), made.listening() as port:
+    async with asyncio.timeout(PATIENCE), made.listen_for_pages() as port:
         yield made, f"http://127.0.0.1:{port}"
 
 
@@ -83,7 +83,7 @@ async def test_the_first_laptop_brings_the_archive(config, tmp_path):
         made.save(taken := await made.wait(), tmp_path / "new")
     assert "Phones do not have the archive: " in taken.report(tmp_path / "new")
     assert load_identity(tmp_path / "new") == config.identity
-    assert known_bridges(tmp_path / "new") == (first.origin,)
+    assert load_bridges(tmp_path / "new") == (first.origin,)
     async with running(config, tmp_path / "new") as new, voting.teacher_at(new) as teacher:
         await lesson(new, server=load_app(voting.VOTING))
         await teacher.send({"type": "open_poll", "poll_id": "p1"})

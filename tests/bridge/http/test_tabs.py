@@ -49,9 +49,9 @@ async def test_tiny_pieces_of_a_body_are_merged_in_the_queue() -> None:
     channel, stream, _ = opened()
     body = bytes(range(256)) * 64
     for place in range(len(body)):
-        channel.received(wire.encode(Kind.DATA, stream.number, body[place : place + 1]))
-        channel.received(wire.encode(Kind.DATA, stream.number))
-    channel.received(wire.encode(Kind.DATA, stream.number, b"end", wire.END))
+        channel.on_message(wire.encode(Kind.DATA, stream.number, body[place : place + 1]))
+        channel.on_message(wire.encode(Kind.DATA, stream.number))
+    channel.on_message(wire.encode(Kind.DATA, stream.number, b"end", wire.END))
     assert len(stream.inbox) <= 2 * len(body) // JOINED_BYTES
     got = b""
     while (frame := stream.inbox.get_nowait()) is not None:
@@ -64,7 +64,7 @@ async def test_an_overfull_stream_is_reset_and_others_continue(kind: Kind) -> No
     channel, stream, paper = opened()
     other = channel.open(wire.decode_part(paper.written[0], wire.OpenStream), ended=True)
     for _ in range(HTTP_STREAM_FRAMES + 10):
-        channel.received(wire.encode(kind, stream.number, b"", wire.END))
+        channel.on_message(wire.encode(kind, stream.number, b"", wire.END))
     assert len(stream.inbox) == 1, "nothing is added after it has ended"
     frame = stream.inbox.get_nowait()
     assert frame is not None
@@ -73,12 +73,12 @@ async def test_an_overfull_stream_is_reset_and_others_continue(kind: Kind) -> No
         Kind.OPEN,
         Kind.RESET,
     ]
-    channel.received(wire.encode(Kind.DATA, other.number, b"still open"))
+    channel.on_message(wire.encode(Kind.DATA, other.number, b"still open"))
     assert len(other.inbox) == 1
 
 
 async def test_exceeding_the_credit_breaks_the_protocol() -> None:
     channel, stream, _ = opened()
-    channel.received(wire.encode(Kind.DATA, stream.number, bytes(HTTP_WINDOW_MAX)))
+    channel.on_message(wire.encode(Kind.DATA, stream.number, bytes(HTTP_WINDOW_MAX)))
     with pytest.raises(FrameError):
-        channel.received(wire.encode(Kind.DATA, stream.number, b"x"))
+        channel.on_message(wire.encode(Kind.DATA, stream.number, b"x"))

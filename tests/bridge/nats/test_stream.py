@@ -30,7 +30,7 @@ async def test_all_bytes_arrive_once_and_in_order(
         copies = 1 if (to, number, read) in seen else chance.randrange(3)
         seen.add((to, number, read))
         for _ in range(copies):
-            loop.call_later(chance.random() / 200, ends[to].arrived, number, read, data)
+            loop.call_later(chance.random() / 200, ends[to].on_segment, number, read, data)
 
     writer, reader = ends = [NatsStream(partial(send, to), lambda: None) for to in (1, 0)]
     sent, received = chance.randbytes(3 * WINDOW * SEGMENT_BYTES + seed), bytearray()

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId, Snapshot
@@ -315,7 +315,7 @@ def test_a_failure_to_open_says_why(tmp_path: Path) -> None:
         SqliteStorage(tmp_path)
     full = sqlite3.OperationalError("database or disk is full")
     full.sqlite_errorcode = sqlite3.SQLITE_FULL
-    assert "the disk is full. Free some space" in unusable(tmp_path, full).message
+    assert "the disk is full. Free some space" in make_storage_error(tmp_path, full).message
 
 
 def test_a_mac_is_asked_to_flush_its_drive(tmp_path: Path) -> None:

@@ -12,7 +12,7 @@ import uvicorn
 from websockets.asyncio.client import connect
 
 from ftweb.bridge.sockets import http_server
-from ftweb.bridge.sockets.http_server import ABORT, serving
+from ftweb.bridge.sockets.http_server import ABORT, run_http_server
 from ftweb.bridge.sockets.listener import listen
 from ftweb.bridge.sockets.websocket import EXTENSION
 from ftweb.limits import CLOSE_SECONDS
@@ -48,7 +48,7 @@ async def test_this_uvicorn_has_what_the_bridge_needs(caplog: pytest.LogCaptureF
     try:
         async with asyncio.timeout(5):
             with listen("127.0.0.1", 0) as listener:
-                async with serving(app, listener):
+                async with run_http_server(app, listener):
                     await ask(listener.getsockname()[1])
         assert not caplog.records
     except Exception as error:
@@ -72,7 +72,7 @@ async def test_a_malformed_body_ends_the_connection(
             pass
 
     with listen("127.0.0.1", 0) as listener:
-        async with asyncio.timeout(10), serving(upload, listener):
+        async with asyncio.timeout(10), run_http_server(upload, listener):
             port = listener.getsockname()[1]
             reader, writer = await asyncio.open_connection("127.0.0.1", port)
             with contextlib.closing(writer):
@@ -97,7 +97,7 @@ async def test_a_download_that_nobody_reads_is_cut_off(monkeypatch: pytest.Monke
         ended.set()
 
     with listen("127.0.0.1", 0) as listener, socket.socket() as client:
-        async with asyncio.timeout(10), serving(endless, listener):
+        async with asyncio.timeout(10), run_http_server(endless, listener):
             client.connect(listener.getsockname())
             client.sendall(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")
             await ended.wait()
@@ -116,7 +116,7 @@ async def test_the_rest_of_a_response_that_nobody_reads_is_dropped(
         end_early()
 
     with listen("127.0.0.1", 0) as listener, socket.socket() as client:
-        async with asyncio.timeout(10), serving(broken_off, listener):
+        async with asyncio.timeout(10), run_http_server(broken_off, listener):
             before = count_tasks()
             client.connect(listener.getsockname())
             client.sendall(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")
@@ -132,7 +132,7 @@ async def test_a_visitor_who_comes_as_the_server_closes_is_cut_off_too() -> None
     with listen("127.0.0.1", 0) as listener, socket.socket() as client:
         async with asyncio.timeout(10):
             before = count_tasks()
-            async with serving(never_answer, listener):
+            async with run_http_server(never_answer, listener):
                 # Wait until the server accepts.
                 while len(asyncio.all_tasks()) == count_tasks():  # noqa: ASYNC110 - no event
                     await asyncio.sleep(0)
@@ -151,7 +151,7 @@ async def test_an_abandoned_handshake_leaves_no_task_behind() -> None:
         b"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"
     )
     with listen("127.0.0.1", 0) as listener:
-        async with asyncio.timeout(10), serving(app, listener):
+        async with asyncio.timeout(10), run_http_server(app, listener):
             before = count_tasks()
             with socket.create_connection(listener.getsockname()) as client:
                 client.sendall(handshake + b"Content-Length: 1\r\n\r\n")
@@ -188,7 +188,7 @@ async def test_a_closed_socket_is_not_aborted_later(
         url = f"ws://127.0.0.1:{listener.getsockname()[1]}"
         async with (
             asyncio.timeout(10),
-            serving(talk, listener),
+            run_http_server(talk, listener),
             connect(url, proxy=None, max_size=None) as opened,
         ):
             assert len(await opened.recv()) == 5_000_000

@@ -7,8 +7,8 @@ import pytest
 from starlette.responses import PlainTextResponse
 
 from ftweb.bridge.sockets import listener as module
-from ftweb.bridge.sockets.http_server import serving
-from ftweb.bridge.sockets.listener import accepted, is_free, listen, report_unless_reset
+from ftweb.bridge.sockets.http_server import run_http_server
+from ftweb.bridge.sockets.listener import accept_connections, is_free, listen, report_unless_reset
 
 
 def on_windows(code: int) -> OSError:
@@ -38,7 +38,7 @@ async def test_a_failed_accept_does_not_end_accepting(monkeypatch, caplog, error
     with listen("127.0.0.1", 0) as listener:
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"
         async with (
-            serving(PlainTextResponse("here"), listener),
+            run_http_server(PlainTextResponse("here"), listener),
             httpx.AsyncClient(trust_env=False) as client,
         ):
             assert (await client.get(url)).text == "here"
@@ -50,7 +50,7 @@ async def test_a_visitor_who_comes_as_accepting_ends_is_handed_out_or_left_waiti
     taken = []
 
     async def take():
-        async for connection in accepted(listener):
+        async for connection in accept_connections(listener):
             taken.append(connection)
 
     with listen("127.0.0.1", 0) as listener, socket.socket() as visitor:

@@ -6,7 +6,7 @@ import pytest
 from websockets.frames import Frame, Opcode
 from websockets.protocol import CLIENT, OPEN, Protocol
 
-from ftweb.bridge.sockets.websocket import framed
+from ftweb.bridge.sockets.websocket import serialize_text
 from ftweb.relay.wire import Prepared
 
 
@@ -14,7 +14,7 @@ from ftweb.relay.wire import Prepared
 def test_a_prepared_text_is_one_message(size: int) -> None:
     client = Protocol(CLIENT, state=OPEN, max_size=None)
     text = ("ä" + "x" * size)[:size] if size else ""
-    client.receive_data(framed(Prepared(text)))
+    client.receive_data(serialize_text(Prepared(text)))
     (frame,) = client.events_received()
     assert isinstance(frame, Frame)
     assert frame.opcode is Opcode.TEXT

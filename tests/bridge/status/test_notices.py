@@ -7,7 +7,7 @@ import shlex
 import pytest
 
 from ftweb.bridge.base.config import load_bridge_id, load_identity
-from ftweb.bridge.data.set_aside import read_cases
+from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.bridge.data.throwaway import make_throwaway
 from ftweb.bridge.status.notices import REPEAT_SECONDS, Terminal
 from ftweb.cli.commands import cli
@@ -69,7 +69,7 @@ async def test_a_presenter_teaches_on_chooses_and_is_told(laptops, caplog):
 
         await run(*shlex.split(here.command)[1:], "--yes")
         (notice,) = await told(teacher, "data")
-        (folder,) = read_cases(there)
+        (folder,) = read_set_aside_records(there)
         assert shlex.split(notice.command) == ["ftweb", "open", str(folder)]
         assert caplog.text.count(notice.command) == 2, "in both terminals"
         assert teacher.state["_archive"] == mine["_archive"]
@@ -82,7 +82,7 @@ async def test_a_presenter_teaches_on_chooses_and_is_told(laptops, caplog):
         await told(teacher, "data")
         teacher.answer_notice(notice.id)
         await told(teacher)
-        assert read_cases(there)[folder].dismissed
+        assert read_set_aside_records(there)[folder].dismissed
 
 
 async def test_what_was_set_aside_opens_as_another_server_and_can_be_put_back(laptops, tmp_path):
@@ -94,7 +94,7 @@ async def test_what_was_set_aside_opens_as_another_server_and_can_be_put_back(la
         await eventually(lambda: files_of(teacher.state) == files_of(theirs))
     await laptops.stop()
     laptops.wait(WEEK)
-    (folder,) = read_cases(data_dir)
+    (folder,) = read_set_aside_records(data_dir)
     await run("backup", tmp_path / "undo.zip", "--data", folder)
     for source in (folder, tmp_path / "undo.zip"):
         (place := tmp_path / f"copy-{source.stem}").mkdir()
@@ -138,7 +138,7 @@ def test_the_terminal_repeats_a_growing_count_rarely_and_the_same_never():
     terminal = Terminal()
     counts = ((0, "1"), (1, "2"), (REPEAT_SECONDS, "3"), (9 * REPEAT_SECONDS, "3"))
     printed = [
-        terminal.news([frames.Notice(id="n", kind="requests", text=text)], now)
+        terminal.select_new([frames.Notice(id="n", kind="requests", text=text)], now)
         for now, text in counts
     ]
     assert printed == [["1"], [], ["3"], []]

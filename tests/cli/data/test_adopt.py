@@ -8,7 +8,7 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.label import Label, keep_label
+from ftweb.bridge.data.label import Label, save_label
 from ftweb.cli import datadir
 from ftweb.cli.data.adopt import find_data_dir
 from tests.versions.releases import RELEASES, ROOT, unpack
@@ -80,7 +80,7 @@ def test_this_installation_comes_first_and_the_others_are_named(left_by, capsys)
 
 def test_other_apps_of_the_same_name_are_left_alone(left_by):
     left_by("1.0", "/home/mine", app="hands-up")
-    keep_label(left_by("1.0", "/home/copy"), Label(name=NAME, app="/home/copy", built_in=False))
+    save_label(left_by("1.0", "/home/copy"), Label(name=NAME, app="/home/copy", built_in=False))
     assert not find().exists()
 
 

@@ -14,7 +14,7 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig, member
-from ftweb.bridge.replica import audit_log as archive
+from ftweb.bridge.replica import audit_log
 from ftweb.cli.data.audit import AuditReport, audit, note_app
 from ftweb.replica.replica import Replica
 from tests.bridge.conftest import Bridge, app_dir, config, runtime_dir
@@ -78,7 +78,7 @@ async def test_nothing_is_archived_by_default_and_the_report_names_the_gap(
     config: BridgeConfig, app_dir: Path, ftweb: Any
 ) -> None:
     await lesson(config, keep=False)
-    assert not list(archive.archived(config.data_dir))
+    assert not list(audit_log.read_audit_log(config.data_dir))
     done = await asyncio.to_thread(ftweb, "audit", str(config.data_dir), "--app", str(app_dir))
     assert done.returncode == 3
     assert "the entries that led to it are not here" in done.stdout
@@ -88,7 +88,7 @@ async def test_a_part_that_was_kept_twice_counts_once_and_a_missing_one_is_notic
     config: BridgeConfig,
 ) -> None:
     await lesson(config)
-    folder = config.data_dir / archive.ARCHIVE
+    folder = config.data_dir / audit_log.AUDIT_FOLDER
     shutil.copy(folder / "00000001.json", folder / "00000000.json")
     assert await report_of(config) == AuditReport(confirmed=25, other_version=True)
     (folder / "00000002.json").unlink()
@@ -98,8 +98,8 @@ async def test_a_part_that_was_kept_twice_counts_once_and_a_missing_one_is_notic
 async def test_the_archive_is_bounded(
     config: BridgeConfig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(archive, "ARCHIVE_BYTES", 1)
+    monkeypatch.setattr(audit_log, "ARCHIVE_BYTES", 1)
     await lesson(config)
-    assert len(list(archive.archived(config.data_dir))) == 1
+    assert len(list(audit_log.read_audit_log(config.data_dir))) == 1
     report = await report_of(config)
     assert (report.wrong, len(report.not_covered)) == ([], 1)

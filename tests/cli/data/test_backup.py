@@ -17,7 +17,7 @@ from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.data.backup import FORMAT
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.label import Label, keep_label
+from ftweb.bridge.data.label import Label, save_label
 from ftweb.cli.commands import main
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 from tests.lan.lan import check_possible
@@ -137,7 +137,7 @@ def test_nothing_is_overwritten_unasked(command, data, file):
 
 
 def test_a_name_stays_text_in_the_command_that_is_suggested(command, data, tmp_path):
-    keep_label(data / "chat", Label(name="$(date) 101", app="chat", built_in=True))
+    save_label(data / "chat", Label(name="$(date) 101", app="chat", built_in=True))
     command("backup", tmp_path / "chat.zip", "--data", data / "chat")
     said = command("restore", tmp_path / "chat.zip", "--data", tmp_path / "new")[1]
     assert "ftweb run chat --name '$(date) 101' --data " in said

@@ -11,7 +11,7 @@ import pytest
 
 from ftweb.app.machine.ancestry import FIRST_CONTENT
 from ftweb.bridge.base.bundle import make_bundle
-from ftweb.bridge.data.copies import dated_copies
+from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.data.database import read_database
 from ftweb.cli.checks.data_mistakes import data_mistakes
 
@@ -75,7 +75,7 @@ def test_what_a_program_adds_is_in_exports_backups_and_copies(ftweb, app):
     assert "Stop it first" in ftweb("database", "import", "out.db", "--data", "data").stderr
     ftweb("backup", "all.zip", "--data", "data")
     ftweb.stop(process)
-    for data, backup in (("a", "all.zip"), ("b", dated_copies(ftweb.home / "data")[0])):
+    for data, backup in (("a", "all.zip"), ("b", list_dated_copies(ftweb.home / "data")[0])):
         ftweb("restore", backup, "--data", data)
         assert exported(ftweb, "--data", data) == ["private", "--name"]
     ftweb("database", "export", "files.zip", "--of", "files", "--data", "b")

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from ftweb.bridge.base.config import keep_identity, new_identity
-from ftweb.bridge.data.set_aside import read_cases
+from ftweb.bridge.base.config import new_identity, save_identity
+from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.rejoin.recall import RequestRecovery
 from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.term.school import School
@@ -24,7 +24,7 @@ def school() -> Iterator[School]:
         timetable = Timetable(seed=1, continues=True, compact_entries=1_000, lessons=())
         school, identity = School(world, timetable, root), new_identity()
         for laptop in school.laptops[:2]:
-            keep_identity(laptop.folder, identity)
+            save_identity(laptop.folder, identity)
             school.switch_on(laptop)
         school.open(school.on[1], "phone")
         school.pause(3_000.0)
@@ -54,7 +54,9 @@ def test_a_phone_does_not_finish_a_class_again_at_another_laptop(school, monkeyp
     school.switch_off(second)
     school.pause(10_000.0)
     assert ("question at laptop-A" in str(first.state()["class"])) == fixed, "its own class goes on"
-    assert [case.kind for case in read_cases(first.folder).values()] == ["requests"] * fixed
+    assert [case.kind for case in read_set_aside_records(first.folder).values()] == [
+        "requests"
+    ] * fixed
 
 
 @pytest.mark.parametrize("fixed", [True, False])
