@@ -35,7 +35,7 @@ from ftweb.app import Machine
 from ftweb.app.state import payload
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.cli.checks.packages import prepare
-from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.genesis import apply_log
 from tests.e2e.classroom import Bridge
 from tests.lan.lan import Lan
 
@@ -147,7 +147,7 @@ def saved(folder: Any, written: list[str]) -> tuple[dict[str, Any], bool]:
     (path,) = folder.rglob(DATABASE_FILE)
     with SqliteStorage(path) as storage, contextlib.closing(sqlite3.connect(":memory:")) as db:
         replica = storage.load()
-        db.deserialize(replayed(replica, Machine()).disk.read("notes.db"))
+        db.deserialize(apply_log(replica, Machine()).disk.read("notes.db"))
         rows = [text for (text,) in db.execute("SELECT text FROM notes WHERE length(text) = 90")]
         intact = db.execute("PRAGMA integrity_check").fetchone() == ("ok",)
     logged = [payload.size(entry) for entry in replica.entries if "writes" in (entry.data or ())]

@@ -78,7 +78,7 @@ type Position = tuple[int, int, int]
 _TermEnd = tuple[Count, Count, Count, Count]
 
 
-class Mark(msgspec.Struct, frozen=True, array_like=True):
+class WorkMark(msgspec.Struct, frozen=True, array_like=True):
     """Records where in a history a piece of work was logged, and when."""
 
     position: tuple[Count, Count, Count] = (0, 0, 0)
@@ -90,18 +90,21 @@ class Mark(msgspec.Struct, frozen=True, array_like=True):
     earlier: Annotated[tuple[_TermEnd, ...], msgspec.Meta(max_length=TERMS)] = ()
     """The (term, index, at, count) of the last work in each earlier term of its epoch."""
 
-    def followed_by(self, position: Position, at: int) -> Mark:
+    def followed_by(self, position: Position, at: int) -> WorkMark:
         """Return the mark of the next piece of work, which is logged at ``position``."""
         epoch, term, index = self.position
         earlier = self.earlier if epoch == position[0] else ()
         if epoch == position[0] and term != position[1]:
             earlier = (*earlier, (term, index, self.at, self.count))[-TERMS:]
-        return Mark(position, at, one_more(self.count), earlier)
+        return WorkMark(position, at, increment_count(self.count), earlier)
 
-    def list_term_ends(self) -> list[Mark]:
+    def list_term_ends(self) -> list[WorkMark]:
         """Return the marks of the last work in each remembered term of this epoch."""
         epoch = self.position[0]
-        return [*(Mark((epoch, t, index), at, count) for t, index, at, count in self.earlier), self]
+        return [
+            *(WorkMark((epoch, t, index), at, count) for t, index, at, count in self.earlier),
+            self,
+        ]
 
     def includes(self, position: Position) -> bool:
         """Whether the work at ``position``, in this epoch, is known to have led up to this mark."""
@@ -109,7 +112,7 @@ class Mark(msgspec.Struct, frozen=True, array_like=True):
         return self.position[0] == position[0] and ends.get(position[1], 0) >= position[2]
 
 
-def one_more(count: int) -> int:
+def increment_count(count: int) -> int:
     """Add one to a count, without exceeding JavaScript's safe integers."""
     return min(count + 1, 2**53 - 1)  # a host that lied may have gone right up to it
 
@@ -117,8 +120,8 @@ def one_more(count: int) -> int:
 class Work(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """What has been done in a history."""
 
-    last: Mark = Mark()
-    finished: Mark = Mark()
+    last: WorkMark = WorkMark()
+    finished: WorkMark = WorkMark()
     """The last work that archived a value."""
     runs: Count = 0
     """How often jobs and presence have changed the state."""
@@ -140,7 +143,7 @@ class Fork(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The next epoch's entries start above this index; those in between are skipped."""
     at: Count = 0
     """When it left, in milliseconds since 1970; 0 in data of ftweb 1.1 and earlier."""
-    work: Mark = Mark()
+    work: WorkMark = WorkMark()
     """The last work before it left."""
     shared: bool = False
     """Other bridges had the ancestor too."""

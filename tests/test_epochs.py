@@ -20,7 +20,7 @@ from ftweb.epochs import (
     generation_of,
     next_epoch,
 )
-from ftweb.rejoin.verdict import LEAVES, Verdict, begins, is_awaited, judge
+from ftweb.rejoin.verdict import LEAVES, Verdict, is_awaited, judge, should_begin_epoch
 
 
 @dataclass(frozen=True)
@@ -198,7 +198,7 @@ def test_two_beginnings_of_one_server_are_told_apart() -> None:
 def test_exactly_one_bridge_of_a_group_without_a_quorum_begins_an_epoch(tree: Tree) -> None:
     for epoch in {summary.epoch for summary in tree.summaries}:
         group = [summary for summary in tree.summaries if summary.epoch == epoch]
-        starts = [s for s in group if begins(s, [o for o in group if o is not s])]
+        starts = [s for s in group if should_begin_epoch(s, [o for o in group if o is not s])]
         assert len(starts) == 1
         for other in group:
             assert (other.term, other.index) <= (starts[0].term, starts[0].index)
@@ -208,7 +208,7 @@ def test_exactly_one_bridge_of_a_group_without_a_quorum_begins_an_epoch(tree: Tr
 def test_a_bridge_that_can_join_another_begins_no_epoch(tree: Tree) -> None:
     for mine in tree.summaries:
         others = [other for other in tree.summaries if other is not mine]
-        if begins(mine, others):
+        if should_begin_epoch(mine, others):
             assert not mine.quorum
             assert not any(judge(mine, other) in LEAVES for other in others)
             assert not any(o.quorum and o.epoch == mine.epoch for o in others)
@@ -223,12 +223,13 @@ def test_nobody_waits_for_ever(tree: Tree) -> None:
     others = {one.bridge: [other for other in summaries if other is not one] for one in summaries}
     leaves = (judge(one, other) in LEAVES for one in summaries for other in others[one.bridge])
     begin = (
-        is_awaited(one, others[one.bridge]) and begins(one, others[one.bridge]) for one in summaries
+        is_awaited(one, others[one.bridge]) and should_begin_epoch(one, others[one.bridge])
+        for one in summaries
     )
     assert any(leaves) or any(begin)
 
 
 def test_a_lone_bridge_without_a_quorum_begins_an_epoch() -> None:
-    assert begins(still_there(4, 100), [])
-    assert not begins(still_there(4, 100, quorum=True), [])
-    assert not begins(Summary(bridge="n", epoch=0), [])
+    assert should_begin_epoch(still_there(4, 100), [])
+    assert not should_begin_epoch(still_there(4, 100, quorum=True), [])
+    assert not should_begin_epoch(Summary(bridge="n", epoch=0), [])

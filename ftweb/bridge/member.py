@@ -18,7 +18,7 @@ from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.protocol.proof import Verifier
 from ftweb.rejoin.aside import Keeper
-from ftweb.rejoin.restart import Records, prepare
+from ftweb.rejoin.restart import Records, prepare_startup
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import RelayInfo
@@ -67,7 +67,7 @@ class Member(Listener):
         self._reported: dict[str, float] = {}
         """Until when each function's failures go unreported."""
         self.archive_changed = asyncio.Event()
-        start = prepare(storage, records, keeper, has_app=config.app_dir is not None)
+        start = prepare_startup(storage, records, keeper, has_app=config.app_dir is not None)
         self.replica = Replica(
             node_id=start.node_id,
             storage=start.storage,
@@ -108,8 +108,8 @@ class Member(Listener):
     def send(self, frame: frames.Frame) -> None:
         self.relay.send(frame)
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        self.relay.applied(index, effects)
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
+        self.relay.on_applied(index, effects)
         self._check_version()
         for effect in effects:
             if type(effect) is Ran and effect.error is not None:
@@ -117,16 +117,16 @@ class Member(Listener):
             elif type(effect) is Changed and archive.is_touched(effect.patch):
                 self.archive_changed.set()
 
-    def restored(self) -> None:
-        self.relay.restored()
+    def on_restored(self) -> None:
+        self.relay.on_restored()
         self.archive_changed.set()
         self._check_version()
 
     def status(self, status: NodeStatus) -> None:
         self.relay.status(status)
 
-    def refused(self, sender: str, error: FrameError) -> None:
-        self.relay.refused(sender, error)
+    def on_refused(self, sender: str, error: FrameError) -> None:
+        self.relay.on_refused(sender, error)
 
     def _check_version(self) -> None:
         """Say once that the joined history is newer than this bridge's app."""

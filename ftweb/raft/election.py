@@ -264,7 +264,7 @@ class Election:
                     )
                 )
 
-    def answered(self, message: RequestVoteResponse) -> VoteResult:
+    def count_vote(self, message: RequestVoteResponse) -> VoteResult:
         """Count an answer, unless it belongs to another campaign. A refused pre-vote carries the
         voter's term; all other answers carry the campaign's."""
         campaign = self.campaign

@@ -23,7 +23,7 @@ import msgspec
 from ftweb.limits import VOTERS
 from ftweb.raft import configuration as configurations
 from ftweb.raft.messages import TimeoutNow
-from ftweb.raft.presence import Presence
+from ftweb.raft.presence import PeerPresence
 from ftweb.raft.replication import Replication
 from ftweb.raft.rest import Rest
 from ftweb.raft.speed import Speed
@@ -51,7 +51,7 @@ class Leadership:
         "transfer",
     )
 
-    def __init__(self, state: RaftState, presence: Presence) -> None:
+    def __init__(self, state: RaftState, presence: PeerPresence) -> None:
         self._state = state
         self._presence = presence
         self.replication = Replication(state)
@@ -88,7 +88,7 @@ class Leadership:
             self.maintain()
             self._probe_shunned()
 
-    def answered(self, node: NodeId) -> None:
+    def on_response(self, node: NodeId) -> None:
         """Act on a response from ``node``, after replication has processed it."""
         self._continue_transfer(node)
         if self._roll_call is not None and node not in self._present:
@@ -109,7 +109,7 @@ class Leadership:
         self.maintain()
         return False
 
-    def lost(self, node: NodeId) -> None:
+    def report_lost(self, node: NodeId) -> None:
         """Handle a hint that a node is gone."""
         if self.transfer is not None and self.transfer.target == node:
             self.transfer = None
@@ -142,7 +142,7 @@ class Leadership:
         if self.transfer is not None or to not in self.replication.peers:
             return False
         state = self._state
-        held = [state.node_id] * slow + self._presence.slow_hosts.held(state.now)
+        held = [state.node_id] * slow + self._presence.slow_hosts.list_held(state.now)
         self.transfer = LeadershipTransfer(
             target=to,
             deadline=state.now + state.election_timeout,

@@ -29,7 +29,7 @@ from ftweb.raft.messages import (
     TimeoutNow,
     Wake,
 )
-from ftweb.raft.presence import Presence
+from ftweb.raft.presence import PeerPresence
 from ftweb.raft.quorum import VoteResult
 from ftweb.raft.ready import Ready
 from ftweb.raft.settings import Settings
@@ -89,7 +89,7 @@ class Node(NodeView):
             snapshot=snapshot,
             entries=entries,
         )
-        self._presence = Presence(settings)
+        self._presence = PeerPresence(settings)
         self._state.role = self._state.passive_role()
         self._election = Election(self._state, self._presence.lost_at)
         self.membership = Membership(self._state, self._election)
@@ -123,7 +123,7 @@ class Node(NodeView):
         """
         self._enter(now)
         state = self._state
-        self._presence.heard(message.sender, state.now)
+        self._presence.record_message(message.sender, state.now)
         if not self.membership.accepts(message):
             return
         # Compare types: ``isinstance`` is slow when it returns False for a msgspec class.
@@ -213,15 +213,15 @@ class Node(NodeView):
         else:
             self._election.end_rest()
 
-    def lost(self, node_id: NodeId, now: Milliseconds) -> None:
+    def report_lost(self, node_id: NodeId, now: Milliseconds) -> None:
         """Handle a hint that a node has just gone."""
         self._enter(now)
         state, election = self._state, self._election
         if node_id == state.node_id:
             return
-        self._presence.lost(node_id, state.now)
+        self._presence.report_lost(node_id, state.now)
         if self._leadership is not None:
-            self._leadership.lost(node_id)
+            self._leadership.report_lost(node_id)
             return
         if node_id == state.leader_id:
             for message in election.leader_lost():
@@ -343,7 +343,7 @@ class Node(NodeView):
         if message.term > self._state.term and not promised:
             self._follow(message.term)
         else:
-            self._conclude(self._election.answered(message))
+            self._conclude(self._election.count_vote(message))
 
     def _on_timeout_now(self, message: TimeoutNow) -> None:
         state = self._state
@@ -377,10 +377,10 @@ class Node(NodeView):
         if leadership is None:
             return
         if isinstance(message, AppendEntriesResponse):
-            leadership.replication.appended(message)
+            leadership.replication.on_append_response(message)
         else:
-            leadership.replication.snapshot_answered(message)
-        leadership.answered(message.sender)
+            leadership.replication.on_snapshot_response(message)
+        leadership.on_response(message.sender)
         self._after_commit(leadership)
 
     def _fit_configuration(self) -> None:

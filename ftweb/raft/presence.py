@@ -51,7 +51,7 @@ def _sign_of_life(info: PeerInfo) -> tuple[Milliseconds, bool]:
     return info.since, info.visible
 
 
-class Presence:
+class PeerPresence:
     """One node's view of which others are listed, lost, dead or shunned."""
 
     def __init__(self, settings: Settings) -> None:
@@ -85,7 +85,7 @@ class Presence:
             if there is None or _sign_of_life(there) != life:
                 del self._shunned[node]
 
-    def lost(self, node: NodeId, now: Milliseconds) -> None:
+    def report_lost(self, node: NodeId, now: Milliseconds) -> None:
         """Record a hint that a node has just gone."""
         self.lost_at.setdefault(node, now)
         while len(self.lost_at) > REMEMBERED_LOSSES:
@@ -94,7 +94,7 @@ class Presence:
             self.infos = {known: info for known, info in self.infos.items() if known != node}
         self._class_since.pop(node, None)
 
-    def heard(self, node: NodeId, now: Milliseconds) -> None:
+    def record_message(self, node: NodeId, now: Milliseconds) -> None:
         """Record that a node is alive, unless its message was in flight when the hint arrived."""
         lost_at = self.lost_at.get(node)
         if lost_at is not None and now - lost_at >= self._settings.lost_grace / 2:

@@ -82,7 +82,7 @@ class Progress:
 
     # --- sending --------------------------------------------------------------------------
 
-    def sent(self, last: Index, size: int) -> None:
+    def record_sent(self, last: Index, size: int) -> None:
         """Record that the entries up to ``last`` went out."""
         if self.mode is Mode.REPLICATE:
             self.next_index = last + 1
@@ -96,7 +96,7 @@ class Progress:
 
     # --- answers --------------------------------------------------------------------------
 
-    def heard(self, sent_at: Milliseconds, now: Milliseconds) -> None:
+    def record_response(self, sent_at: Milliseconds, now: Milliseconds) -> None:
         """Record a response to the message sent at ``sent_at``."""
         self.heard_at = now
         if sent_at >= self.answered_at:  # the first message is sent at that very time
@@ -111,7 +111,7 @@ class Progress:
         self.rtt_variation += (abs(sample - self.rtt) - self.rtt_variation) / 4
         self.rtt += (sample - self.rtt) / 8
 
-    def accepted(self, match_index: Index, offset: Index) -> bool:
+    def record_match(self, match_index: Index, offset: Index) -> bool:
         """Record that the peer's log agrees up to ``match_index``. Return whether that is new.
 
         ``offset`` says how far the leader's log is compacted.
@@ -128,7 +128,7 @@ class Progress:
             self.next_index = self.match_index + 1
         return news
 
-    def refused(self, next_index: Index, sent_at: Milliseconds, now: Milliseconds) -> bool:
+    def step_back(self, next_index: Index, sent_at: Milliseconds, now: Milliseconds) -> bool:
         """Step back to ``next_index``. Returns False if the refusal is stale."""
         if self.mode is Mode.SNAPSHOT or sent_at < self._stepped_back_at:
             return False

@@ -23,7 +23,7 @@ def majority(voters: int) -> int:
     return voters // 2 + 1
 
 
-def reached[Number: (int, float)](values: Iterable[Number]) -> Number:
+def majority_value[Number: (int, float)](values: Iterable[Number]) -> Number:
     """Return the greatest value that a majority has reached.
 
     For match indexes, that is the last index that a majority has. For times, a majority has been

@@ -171,7 +171,7 @@ class Replication:
             return False
         entries, size = log.batch(progress.next_index, self._state.settings.batch_bytes)
         self._send(node, previous, entries, progress)
-        progress.sent(previous + len(entries), size)
+        progress.record_sent(previous + len(entries), size)
         progress.entries_sent_at = self._state.now
         return True
 
@@ -223,17 +223,17 @@ class Replication:
 
     # --- answers --------------------------------------------------------------------------
 
-    def appended(self, message: AppendEntriesResponse) -> None:
+    def on_append_response(self, message: AppendEntriesResponse) -> None:
         progress = self.peers.get(message.sender)
         if progress is None:
             return
         state, log = self._state, self._state.log
-        progress.heard(message.sent_at, state.now)
+        progress.record_response(message.sent_at, state.now)
         if message.success:
             if message.match_index > log.last_index:
                 raise FrameError(f"Node {message.sender} acknowledged what was never sent.")
             progress.commit_sent = max(progress.commit_sent, message.commit_index)
-            if progress.accepted(message.match_index, log.offset):
+            if progress.record_match(message.match_index, log.offset):
                 self._advance_if_counted(message.sender)
             return
         next_index = message.conflict_index
@@ -242,18 +242,18 @@ class Replication:
             if known is not None:
                 next_index = known + 1
         next_index = min(max(next_index, 1), log.last_index + 1)
-        progress.refused(next_index, message.sent_at, state.now)
+        progress.step_back(next_index, message.sent_at, state.now)
 
-    def snapshot_answered(self, message: InstallSnapshotResponse) -> None:
+    def on_snapshot_response(self, message: InstallSnapshotResponse) -> None:
         progress = self.peers.get(message.sender)
         if progress is None:
             return
-        progress.heard(message.sent_at, self._state.now)
+        progress.record_response(message.sent_at, self._state.now)
         sending = progress.sending
         if sending is None or message.last_index != sending.snapshot.last_index:
             return
-        if sending.answered(message.offset):
-            progress.accepted(message.last_index, 0)
+        if sending.record_offset(message.offset):
+            progress.record_match(message.last_index, 0)
             self._advance_if_counted(message.sender)
 
     # --- committing -----------------------------------------------------------------------
@@ -266,7 +266,7 @@ class Replication:
         """Commit what a majority of voters has saved, if it ends in an entry of this term."""
         state = self._state
         peers, node_id = self.peers, state.node_id
-        index = quorum.reached(
+        index = quorum.majority_value(
             [
                 state.log.saved_index if voter == node_id else peers[voter].match_index
                 for voter in state.configuration.voters
@@ -282,7 +282,7 @@ class Replication:
         state = self._state
         if state.now <= self._quorum_deadline:
             return True
-        since = quorum.reached(
+        since = quorum.majority_value(
             state.now if voter == state.node_id else self.peers[voter].answered_at
             for voter in state.configuration.voters
         )
@@ -293,7 +293,7 @@ class Replication:
         """The timeout that the slowest member of the fastest quorum needs."""
         state = self._state
         base = state.settings.election_timeout
-        needed = -quorum.reached(
+        needed = -quorum.majority_value(
             0.0 if voter == state.node_id else -_timeout(self.peers[voter])
             for voter in state.configuration.voters
         )

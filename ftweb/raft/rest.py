@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import math
 
-from ftweb.raft.presence import Presence
+from ftweb.raft.presence import PeerPresence
 from ftweb.raft.replication import Replication
 from ftweb.raft.state import RaftState
 from ftweb.raft.types import Milliseconds, NodeId
@@ -27,7 +27,7 @@ class Rest:
 
     __slots__ = ("_busy_at", "_index", "_presence", "_replication", "_state", "_told_at")
 
-    def __init__(self, state: RaftState, presence: Presence, replication: Replication) -> None:
+    def __init__(self, state: RaftState, presence: PeerPresence, replication: Replication) -> None:
         self._state = state
         self._presence = presence
         self._replication = replication

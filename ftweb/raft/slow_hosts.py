@@ -41,11 +41,11 @@ class SlowHosts:
                 relapses = min(relapses + 1, len(HOLDS) - 1)
                 holds[node] = relapses, now + HOLDS[relapses]
 
-    def held(self, now: Milliseconds) -> list[NodeId]:
+    def list_held(self, now: Milliseconds) -> list[NodeId]:
         """Return the nodes that are held back now."""
         return [node for node, (_, until) in self._holds.items() if now < until]
 
-    def recovered(self, node: NodeId, now: Milliseconds) -> None:
+    def end_hold(self, node: NodeId, now: Milliseconds) -> None:
         """End the hold of a node whose link was to blame, and is well again.
 
         Only a first hold ends early, or the lead would follow a link that comes and goes.

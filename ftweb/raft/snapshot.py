@@ -71,7 +71,7 @@ class Sending:
             sent_at=now,
         )
 
-    def answered(self, offset: int) -> bool:
+    def record_offset(self, offset: int) -> bool:
         """Record that the peer wants ``offset`` next. Return whether it has everything."""
         if offset >= len(self.snapshot.data):
             # Even an empty snapshot is complete only once the peer has answered.

@@ -22,7 +22,7 @@ from collections import deque
 from collections.abc import Mapping
 from typing import Final
 
-from ftweb.raft.presence import Presence
+from ftweb.raft.presence import PeerPresence
 from ftweb.raft.progress import Progress
 from ftweb.raft.state import RaftState
 from ftweb.raft.types import Milliseconds, NodeId
@@ -66,7 +66,7 @@ class Speed:
 
     __slots__ = ("_bridges", "_presence", "_seen_slow", "_state", "_trips", "_was_quick")
 
-    def __init__(self, state: RaftState, presence: Presence) -> None:
+    def __init__(self, state: RaftState, presence: PeerPresence) -> None:
         self._state = state
         self._presence = presence
         self._trips: dict[NodeId, _Trips] = {}
@@ -97,7 +97,7 @@ class Speed:
                 self._watch_recovery(node)
 
     def _list_held_members(self) -> list[NodeId]:
-        held = self._presence.slow_hosts.held(self._state.now)
+        held = self._presence.slow_hosts.list_held(self._state.now)
         return [node for node in held if node in self._state.configuration.members]
 
     def _own(self) -> _Trips:
@@ -112,7 +112,7 @@ class Speed:
         elif (
             node in self._seen_slow and trips.full and self._is_about_as_quick(trips.quantile(0.9))
         ):
-            self._presence.slow_hosts.recovered(node, self._state.now)
+            self._presence.slow_hosts.end_hold(node, self._state.now)
 
     def _is_about_as_quick(self, trip: Milliseconds) -> bool:
         """Whether a tab with this round trip is about as quick. It may be at the farthest

@@ -39,7 +39,9 @@ class Tally:
         matches = self._matches
         matches[sender] = max(matches.get(sender, 0), answer.match_index)
         own = matches.get(state.node_id, 0)
-        saved = quorum.reached([own if one == leader else matches.get(one, 0) for one in voters])
+        saved = quorum.majority_value(
+            [own if one == leader else matches.get(one, 0) for one in voters]
+        )
         index = min(own, saved)
         if index > state.commit_index and state.log.term(index) == state.term:
             state.commit_index = index

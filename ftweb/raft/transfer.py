@@ -23,7 +23,7 @@ from collections.abc import Callable, Collection, Container, Iterable, Mapping
 from dataclasses import dataclass
 
 from ftweb.raft import quorum
-from ftweb.raft.presence import BRIDGE, REMOTE_HIDDEN, Presence, rank_class
+from ftweb.raft.presence import BRIDGE, REMOTE_HIDDEN, PeerPresence, rank_class
 from ftweb.raft.settings import Settings
 from ftweb.raft.types import Milliseconds, NodeId, PeerInfo
 
@@ -44,7 +44,7 @@ def better_host(
     members: Iterable[NodeId],
     voters: Collection[NodeId],
     first_host: str,
-    presence: Presence,
+    presence: PeerPresence,
     caught_up: Callable[[NodeId], bool],
     tried: Mapping[NodeId, Milliseconds],
     settings: Settings,
@@ -78,6 +78,6 @@ def better_host(
     return min(fit)[3] if fit else None
 
 
-def _reachable_from(node: PeerInfo, presence: Presence) -> list[NodeId]:
+def _reachable_from(node: PeerInfo, presence: PeerPresence) -> list[NodeId]:
     """Return the nodes that a node can reach: the other guests, or the other nodes at bridges."""
     return [info.node_id for info in presence.infos.values() if info.guest is node.guest]

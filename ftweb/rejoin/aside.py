@@ -53,7 +53,7 @@ type Reason = Literal["changed", "late", "incomplete", "doubt"]
 class RequestKeeper(Protocol):
     """Saves the single requests that a replay could not merge unchanged."""
 
-    def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
+    def set_aside_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
         """Save acknowledged requests with their first answers, and tell the presenter.
 
         After a crash, the same requests may be passed again.
@@ -73,7 +73,7 @@ class Keeper(RequestKeeper, Protocol):
     Each method raises ``StorageError`` if it cannot save, and the replica is then not replaced.
     """
 
-    def keep_copy(self) -> None:
+    def back_up_replica(self) -> None:
         """Back up the saved replica, which is about to be replaced by one that gets its work."""
 
     def hold_database(self) -> None:

@@ -38,7 +38,7 @@ class Backlog:
     def __contains__(self, item: Replayable) -> bool:
         return _id_of(item) in self._counts
 
-    def has_some_of(self, client_id: str) -> bool:
+    def has_client(self, client_id: str) -> bool:
         """Whether any queued request is from this client."""
         return client_id in self._counts
 

@@ -43,14 +43,14 @@ class Departures:
             del self._devices[next(node for node in self._devices if node not in members)]
         return self._devices.setdefault(node_id, device_id) == device_id
 
-    def note(self, node_id: str, left: Iterable[FinalPosition]) -> bool:
+    def record_own_reports(self, node_id: str, left: Iterable[FinalPosition]) -> bool:
         """Store a node's reports about itself. Return whether the present epoch needs any."""
         own = [one for one in left if one.node == node_id]
         for one in own:
             self._store_report(one)
         return any(map(self._replica.machine.lineage.wants, own))
 
-    def note_for_gone_node(
+    def record_for_gone_node(
         self, device_id: str, node_id: str, left: Iterable[FinalPosition]
     ) -> bool:
         """Store a device's reports about a node that has gone. Return whether any is needed."""
@@ -58,7 +58,7 @@ class Departures:
         if known not in (None, device_id):
             return False
         new = [one for one in left if (one.node, one.epoch) not in self._reports]
-        wanted = self.note(node_id, new)
+        wanted = self.record_own_reports(node_id, new)
         if known is None:
             self._unproven.update((one.node, one.epoch) for one in new if one.node == node_id)
         return wanted
@@ -73,12 +73,12 @@ class Departures:
             del self._reports[oldest]
             self._unproven.discard(oldest)
 
-    def resigned(self, epoch: int) -> list[FinalPosition]:
+    def list_resignations(self, epoch: int) -> list[FinalPosition]:
         """Return the reports about an epoch that are known to come from the node's own device."""
         reports = self._reports.items()
         return [left for key, left in reports if left.epoch == epoch and key not in self._unproven]
 
-    def ended(self, nodes: Iterable[str], known: OpenEpoch) -> None:
+    def record_earlier_nodes(self, nodes: Iterable[str], known: OpenEpoch) -> None:
         """Record that this bridge's earlier nodes left their epoch at the end of the saved log."""
         for node_id in nodes:
             left = FinalPosition(
@@ -94,6 +94,6 @@ class Departures:
         """Return this relay's reports, oldest first, followed by those of the other bridges."""
         return [*self._reports.values(), *(left for other in others for left in other.left)]
 
-    def wanted(self, others: Iterable[LinkState]) -> list[FinalPosition]:
+    def list_needed(self, others: Iterable[LinkState]) -> list[FinalPosition]:
         """Return the reports, local or from other bridges, that the present epoch still needs."""
         return list(filter(self._replica.machine.lineage.wants, self.list_reports(others)))

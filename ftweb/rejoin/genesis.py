@@ -94,7 +94,7 @@ def build_epoch(
     configuration = Configuration(voters=(node_id,), successors=(node_id,))
     machine = machine or Machine()
     if saved:
-        replayed(saved, machine, earlier)
+        apply_log(saved, machine, earlier)
     if at is None:
         at = machine.clock
     snapshot: Snapshot | None = None
@@ -170,7 +170,7 @@ def _build_first_entries(
     )
 
 
-def replayed(saved: Saved, machine: Machine, earlier: Sequence[Replayable] = ()) -> Machine:
+def apply_log(saved: Saved, machine: Machine, earlier: Sequence[Replayable] = ()) -> Machine:
     """Apply the whole saved log to an empty machine, journal its requests, and return it.
 
     Raises:

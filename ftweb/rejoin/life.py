@@ -73,7 +73,6 @@ from ftweb.rejoin.replay import Replay
 from ftweb.rejoin.restart import Startup
 from ftweb.rejoin.verdict import (
     Verdict,
-    begins,
     choose_goal,
     is_awaited,
     is_behind,
@@ -81,6 +80,7 @@ from ftweb.rejoin.verdict import (
     is_plausible,
     judge,
     own_work,
+    should_begin_epoch,
 )
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
@@ -207,7 +207,7 @@ class EpochLife:
 
     Args:
         bridge: this bridge's own id.
-        startup: from :func:`ftweb.rejoin.restart.prepare`.
+        startup: from :func:`ftweb.rejoin.restart.prepare_startup`.
         verifier: checks who has sent the requests.
         loop: the clock and the timer.
         continues: the app wants to continue without a quorum.
@@ -258,7 +258,7 @@ class EpochLife:
         self._alarm = Alarm(loop, self._review)
         if startup.before is not None:
             earlier = [one for one in self._records.own_nodes() if one != startup.node_id]
-            relay.departures.ended(earlier, startup.before)
+            relay.departures.record_earlier_nodes(earlier, startup.before)
 
     def start(self) -> None:
         """Schedule the first review."""
@@ -283,11 +283,11 @@ class EpochLife:
         """Whether this bridge is joining an epoch or has requests left to replay."""
         return isinstance(self.phase, Joining) or bool(self.replay.backlog)
 
-    def holds(self, client_id: str) -> bool:
+    def must_wait(self, client_id: str) -> bool:
         """Whether a client's new requests have to wait, for the epoch or for its older requests."""
         if self._firm_by is not None and self._replica.machine.lineage.provisional:
             return True
-        return type(self.phase) is Joining or self.replay.backlog.has_some_of(client_id)
+        return type(self.phase) is Joining or self.replay.backlog.has_client(client_id)
 
     def summary(self) -> Summary:
         """Summarize this bridge's present history. The epoch is 0 while it has none to offer."""
@@ -305,30 +305,32 @@ class EpochLife:
         """
         self._review_within(0.0)
 
-    def applied(self, effects: Sequence[Effect]) -> None:
+    def on_applied(self, effects: Sequence[Effect]) -> None:
         """Tell the replay of the effects of an entry that the replica has applied."""
         if self.replaying:
-            self.replay.applied(effects)
+            self.replay.on_applied(effects)
             if Replied in map(type, effects):
                 self.review_soon()
 
-    def recalled(self, connection: RecallSource, frame: frames.Recalled) -> None:
+    def on_recalled(self, connection: RecallSource, frame: frames.Recalled) -> None:
         """Queue the requests that a tab recalls.
 
         Raises:
             FrameError: they are malformed or too many.
         """
         if (items := self.recovery.read(connection, frame)) is not None:
-            self.recovery.finish(connection, frame, kept=self._queue_requests(connection, items))
+            self.recovery.finish(connection, frame, saved=self._queue_requests(connection, items))
 
-    def kept(self, connection: RecallSource, frame: frames.Kept) -> None:
+    def on_kept(self, connection: RecallSource, frame: frames.Kept) -> None:
         """Queue requests that a browser had stored. It gets a receipt once they are on disk.
 
         Raises:
             FrameError: they are malformed or too many.
         """
         has_replica = self.saves and self._replica.node.last_index > 0
-        if has_replica and self._queue_requests(connection, self.recovery.read_kept(frame)):
+        if has_replica and self._queue_requests(
+            connection, self.recovery.read_stored_requests(frame)
+        ):
             connection.send(frames.Pong(n=0, receipt=frame.receipt))
 
     def _queue_requests(self, connection: RecallSource, items: Sequence[Replayable]) -> bool:
@@ -510,21 +512,21 @@ class EpochLife:
         Asks the remaining voters to resign if that would complete the proof.
         """
         reach, own = self._relay.reach, self._replica.position()
-        resigned = self._relay.departures.resigned(own.epoch)
+        resigned = self._relay.departures.list_resignations(own.epoch)
         if not any(left.node in own.voters for left in resigned):
             return None
         present = reach.list_answering_voters()
         if 2 * len(present) > len(own.voters):
             shrinks = len(own.voters) == 3 and reach.awake_devices() < 2
             alone = self._replica.machine.lineage.bridges == [self._bridge]
-            return resignation.sufficient(own, resigned) if shrinks and alone else None
+            return resignation.find_proof(own, resigned) if shrinks and alone else None
         known = {self._bridge, *(other.bridge for other in self._bridge_histories())}
         firm = known.issuperset(self._replica.machine.lineage.bridges)
         if not (firm or self._continues) or not self._should_begin_epoch(mine, others):
             return None
-        proof = resignation.sufficient(own, resigned)
+        proof = resignation.find_proof(own, resigned)
         if proof is None and resignation.would_prove(own, resigned, present):
-            request = resignation.request(own, resigned, present)
+            request = resignation.build_request(own, resigned, present)
             for node_id in present:
                 reach.ask_to_resign(node_id, request)
             self._review_within(REVIEW_SECONDS)
@@ -568,7 +570,7 @@ class EpochLife:
         """
         members = self._replica.status.members
         rivals = [one for one in others if one.bridge not in members or one.epoch != mine.epoch]
-        return begins(msgspec.structs.replace(mine, quorum=False), rivals)
+        return should_begin_epoch(msgspec.structs.replace(mine, quorum=False), rivals)
 
     def _begin_epoch(
         self, left: Sequence[frames.FinalPosition] | None = None, *, hold: bool = False
@@ -635,7 +637,7 @@ class EpochLife:
         self._distrusted_epochs.discard(goal.epoch)  # another bridge vouches for it
         self.overruled = []
         self._set_phase(phase)
-        self._storage.leave()
+        self._storage.begin_switch()
         self._replica.begin(Saved(epoch=goal.epoch), node_id=node_id)
         if goal.epoch <= mine.epoch:
             self._relay.replace_nodes()
@@ -664,11 +666,11 @@ class EpochLife:
             if phase.copies and phase.aside is not None:
                 self._keeper.set_aside(phase.aside, replayed=phase.replays)
             elif phase.copies:
-                self._keeper.keep_copy()
+                self._keeper.back_up_replica()
                 if self.replay.backlog and self._replica.machine.disk.prepared_for:
                     self._keeper.hold_database()
             phase = replace(phase, copies=False)
-            self._storage.arrive(self.replay.as_json())
+            self._storage.commit_switch(self.replay.as_json())
         except StorageError as error:
             _log.error("%s", error.message)
             return phase  # the old replica stays until a later attempt succeeds
@@ -689,7 +691,7 @@ class EpochLife:
         Tabs that continued without this bridge follow it after a while, and hand in what they have.
         """
         _log.warning("The others cannot be joined; continuing from this bridge's own data.")
-        self._storage.give_up()
+        self._storage.abort_switch()
         self._ignores_claims |= phase.claimed
         self.replay.reload()  # the restored machine has the requests of its own journal
         following = self._begin_epoch()

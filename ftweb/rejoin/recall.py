@@ -44,7 +44,7 @@ from ftweb.replica.replica import Replica
 
 
 class RecallSource(Protocol):
-    """The part of a tab's :class:`ftweb.relay.connection.Connection` that a recall uses."""
+    """The part of a tab's :class:`ftweb.relay.connection.RelayConnection` that a recall uses."""
 
     def send(self, frame: frames.Frame) -> None: ...
 
@@ -145,7 +145,7 @@ class RequestRecovery:
         settles = self._may_have_bridge(frame.epoch)
         return [msgspec.structs.replace(item, settles=settles) for item in read_items(frame.items)]
 
-    def read_kept(self, frame: frames.Kept) -> list[Replayable]:
+    def read_stored_requests(self, frame: frames.Kept) -> list[Replayable]:
         """Return the requests from a browser's storage that this branch may lack.
 
         Raises:
@@ -164,15 +164,15 @@ class RequestRecovery:
                 new.append(msgspec.structs.replace(item, settles=settles))
         return new
 
-    def finish(self, connection: RecallSource, frame: frames.Recalled, *, kept: bool) -> None:
+    def finish(self, connection: RecallSource, frame: frames.Recalled, *, saved: bool) -> None:
         """Record whether a piece's requests were saved. If not, they are recalled again."""
         asked = self._asked[connection]
         left = asked.left
-        if kept and not frame.last:
+        if saved and not frame.last:
             return
-        if kept and not asked.unasked:
+        if saved and not asked.unasked:
             self._answered[connection] = left
-        if kept and frame.whole and not asked.unasked:
+        if saved and frame.whole and not asked.unasked:
             # An unasked piece can claim any epoch, so it must not stop us from asking other nodes.
             # Duplicate requests run only once.
             self._recovered[frame.epoch] = max(

@@ -80,7 +80,7 @@ class Replay:
         self._durable = durable
         self._replica = replica
         self._verifier = verifier
-        self.backlog = Backlog(durable.replays())
+        self.backlog = Backlog(durable.load_backlog())
         self.http_journal: withheld.Journal = {}
         self._sent: dict[_Key, tuple[str, float]] = {}
         """To which host each request went, and when."""
@@ -115,7 +115,7 @@ class Replay:
 
     def reload(self) -> None:
         """Drop what was added to the backlog but never saved."""
-        self.backlog = Backlog(self._durable.replays())
+        self.backlog = Backlog(self._durable.load_backlog())
 
     def as_json(self) -> list[str]:
         """Encode the backlog for saving."""
@@ -125,7 +125,7 @@ class Replay:
         """Whether any of these requests lacks its sender's proof."""
         return any(verified_sender(item, self._verifier) is None for item in items)
 
-    def applied(self, effects: Sequence[Effect]) -> None:
+    def on_applied(self, effects: Sequence[Effect]) -> None:
         """Note the outcomes that an entry has released."""
         for effect in effects:
             if isinstance(effect, ChangedReply):
@@ -163,12 +163,12 @@ class Replay:
         proven = [item for item in new if withheld.is_withheld(item) or self._build_frame(item)]
         sessions = self._replica.machine.sessions
         clients = {item.client_id for item in proven}
-        unknown = [one for one in clients if not (one in sessions or backlog.has_some_of(one))]
+        unknown = [one for one in clients if not (one in sessions or backlog.has_client(one))]
         connection.may_open(len(unknown) + len(new) - len(proven))
         if not proven:
             return True
         try:  # with the old replica too, in case the bridge returns to it
-            self._durable.remember(_as_json(proven))
+            self._durable.append_backlog(_as_json(proven))
         except StorageError as error:
             _log.error("%s", error.message)
             return False
@@ -266,8 +266,8 @@ class Replay:
                 set_aside.setdefault(reason, []).append(redacted)
         try:
             for reason, items in set_aside.items():
-                self._keeper.keep_requests(reason, items)
-            self._durable.replayed(done)
+                self._keeper.set_aside_requests(reason, items)
+            self._durable.trim_backlog(done)
         except StorageError as error:
             _log.error("%s", error.message)
             self._save_at = now + REPLAY_SECONDS

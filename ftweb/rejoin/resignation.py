@@ -23,7 +23,7 @@ from ftweb.app.state.payload import SAFE_INTEGER
 from ftweb.protocol.frames import FinalPosition, Resign
 
 
-def sufficient(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[FinalPosition] | None:
+def find_proof(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[FinalPosition] | None:
     """Return the resignations that prove the epoch to be over, or None if they are not enough.
 
     ``own`` is where the bridge's log ends.
@@ -43,10 +43,10 @@ def would_prove(
         FinalPosition(node=node, epoch=own.epoch, term=own.term, index=own.index)
         for node in present
     ]
-    return sufficient(own, [*resigned, *theirs]) is not None
+    return find_proof(own, [*resigned, *theirs]) is not None
 
 
-def request(
+def build_request(
     own: FinalPosition, resigned: Sequence[FinalPosition], present: Collection[str]
 ) -> Resign:
     """Build the frame that asks the ``present`` voters to resign.

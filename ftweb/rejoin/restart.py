@@ -60,7 +60,7 @@ class Records(Protocol):
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Startup:
-    """The storage and identity with which a bridge starts, from :func:`prepare`."""
+    """The storage and identity with which a bridge starts, from :func:`prepare_startup`."""
 
     node_id: NodeId
     storage: SwitchableStorage
@@ -72,7 +72,9 @@ class Startup:
     """Where the saved log ended; None if nothing was saved."""
 
 
-def prepare(storage: Durable, records: Records, keeper: Keeper, *, has_app: bool) -> Startup:
+def prepare_startup(
+    storage: Durable, records: Records, keeper: Keeper, *, has_app: bool
+) -> Startup:
     """Decide whether the bridge listens or begins an epoch, and save its initial replica.
 
     Raises:

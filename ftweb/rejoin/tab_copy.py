@@ -20,7 +20,7 @@ from ftweb.epochs import Summary
 from ftweb.errors import FrameError, StorageError
 from ftweb.raft import Entry, HardState
 from ftweb.raft.snapshot import is_intact
-from ftweb.rejoin.genesis import end_of, last_configurations, replayed
+from ftweb.rejoin.genesis import apply_log, end_of, last_configurations
 from ftweb.replica import admission
 from ftweb.replica.storage import Saved
 
@@ -77,7 +77,7 @@ def read_copy(text: str, guid: str, verifier: ProofVerifier) -> TabCopy:
         entries = tuple(takewhile(is_signed, admission.read_entries(saved.entries)))
         hard_state = HardState(term=end_of(saved)[0], vote=None)
         saved = replace(saved, entries=entries, hard_state=hard_state)
-        copy = TabCopy(saved, replayed(saved, Machine()))
+        copy = TabCopy(saved, apply_log(saved, Machine()))
         msgspec.convert(msgspec.to_builtins(copy.summary), Summary)  # as other bridges will
     except (ValueError, RecursionError, StorageError) as error:
         raise FrameError(f"The copy is malformed: {error}") from None

@@ -32,7 +32,7 @@ import math
 from collections.abc import Iterable
 from typing import Final
 
-from ftweb.epochs import LEAP, TERMS, Fork, Mark, Summary, Work, common_ancestor, generation_of
+from ftweb.epochs import LEAP, TERMS, Fork, Summary, Work, WorkMark, common_ancestor, generation_of
 from ftweb.limits import REMNANT_CHANGES, REMNANT_SECONDS
 from ftweb.rejoin.aside import OwnWork
 
@@ -204,7 +204,7 @@ def own_work(one: Summary, other: Summary) -> OwnWork:
     return OwnWork(changes=changes, after=shared.at, last=last.at)
 
 
-def _is_own(mark: Mark, one: Summary, other: Summary) -> bool:
+def _is_own(mark: WorkMark, one: Summary, other: Summary) -> bool:
     """Whether the other branch lacks this work."""
     if _is_beyond(mark, one, other):
         return True
@@ -221,7 +221,7 @@ def _is_own(mark: Mark, one: Summary, other: Summary) -> bool:
     return (other.fork_from(epoch) or other).term > term and not theirs.includes(mark.position)
 
 
-def _is_beyond(mark: Mark, one: Summary, other: Summary) -> bool:
+def _is_beyond(mark: WorkMark, one: Summary, other: Summary) -> bool:
     """Whether this work comes after the end of the other's log of the common ancestor.
 
     By Raft's log matching, that log has everything that a quorum had accepted before.
@@ -240,16 +240,16 @@ def _shared_log_end(one: Summary, ancestor: int) -> tuple[float, float]:
     return (math.inf, math.inf) if one.quorum else _end(one)
 
 
-def _last_work(one: Summary, epoch: int) -> Mark:
+def _last_work(one: Summary, epoch: int) -> WorkMark:
     """Return the last work before a branch left an epoch, or its very last if it has not left."""
     fork = one.fork_from(epoch)
     return (one.work or Work()).last if fork is None else fork.work
 
 
-def _last_shared_work(one: Summary, other: Summary) -> Mark:
+def _last_shared_work(one: Summary, other: Summary) -> WorkMark:
     """Return the last work that both branches have."""
     if not (ancestor := common_ancestor(one, other)):
-        return Mark()
+        return WorkMark()
     marks = _last_work(one, ancestor), _last_work(other, ancestor)
     first = min(marks, key=lambda mark: mark.position)
     if not (_is_own(first, one, other) or _is_own(first, other, one)):
@@ -258,7 +258,7 @@ def _last_shared_work(one: Summary, other: Summary) -> Mark:
     ends = [end for mark in marks for end in mark.list_term_ends()]
     shared = [end for end in ends if all(mark.includes(end.position) for mark in marks)]
     before = [fork.work for fork in one.lineage if fork.epoch < ancestor]
-    return max([*before, *shared], key=lambda mark: mark.position, default=Mark())
+    return max([*before, *shared], key=lambda mark: mark.position, default=WorkMark())
 
 
 # --- among several ----------------------------------------------------------------------------
@@ -284,7 +284,7 @@ def choose_goal(mine: Summary, others: Iterable[Summary]) -> Summary | None:
     return min(best or goals, key=lambda goal: judge(mine, goal) is Verdict.ASIDE, default=None)
 
 
-def begins(mine: Summary, linked: list[Summary]) -> bool:
+def should_begin_epoch(mine: Summary, linked: list[Summary]) -> bool:
     """Whether a bridge whose quorum is gone for good is the one to begin a new epoch.
 
     Among linked bridges in the same epoch, the one with the longest log begins. The others then

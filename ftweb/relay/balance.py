@@ -20,7 +20,7 @@ from collections.abc import Collection, Mapping
 from typing import Final
 
 from ftweb.limits import LINKED_BRIDGES
-from ftweb.relay.connection import MOVE, Connection, Registry
+from ftweb.relay.connection import MOVE, Registry, RelayConnection
 from ftweb.relay.links import Links
 from ftweb.replica.replica import Replica
 
@@ -67,7 +67,7 @@ class Balance:
 
 def movers(
     registry: Registry, *, own: str, others: Mapping[str, int], members: Collection[str]
-) -> list[Connection]:
+) -> list[RelayConnection]:
     """Choose the clients to ask now. ``others`` has each other reachable bridge's client count."""
     if not 0 < len(others) < LINKED_BRIDGES:
         return []

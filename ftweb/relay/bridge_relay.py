@@ -34,7 +34,7 @@ from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import Startup
 from ftweb.relay import cover, signaling
 from ftweb.relay.balance import Balance
-from ftweb.relay.connection import CLOSE_CODES, SILENT, Connection, Registry
+from ftweb.relay.connection import CLOSE_CODES, SILENT, Registry, RelayConnection
 from ftweb.relay.disputes import Disputes
 from ftweb.relay.early import EarlyReplies
 from ftweb.relay.host_watch import HostWatch
@@ -161,14 +161,14 @@ class BridgeRelay(Relay, LinkListener):
 
     # --- clients ------------------------------------------------------------------------------
 
-    def leave(self, connection: Connection) -> None:
+    def leave(self, connection: RelayConnection) -> None:
         self._invitations.leave(connection)
         current = self._registry.client(connection.client_id) is connection
         if current and connection.leaving and connection.node is not None:
             self.links.broadcast(frames.NodeDown(node_id=connection.node.node_id, reason="leaving"))
         super().leave(connection)
 
-    def _came_or_went(self, connection: Connection) -> None:
+    def _came_or_went(self, connection: RelayConnection) -> None:
         if (connection.leaving or connection.out) and not connection.presenter:
             self.goodbyes += connection.device_id not in self._registry.devices
         crowd = self.links.many or (self.links.routes.size > 1 and len(self._registry) > CROWD)
@@ -178,7 +178,7 @@ class BridgeRelay(Relay, LinkListener):
         else:
             super()._came_or_went(connection)
 
-    def _handle(self, connection: Connection, frame: frames.Frame, text: str) -> None:
+    def _handle(self, connection: RelayConnection, frame: frames.Frame, text: str) -> None:
         # Types are compared directly: ``match`` is slow with the frames that it does not match.
         if type(frame) is frames.NodeUp or type(frame) is frames.NodeUpdate:
             is_new = connection.node is None or type(frame) is frames.NodeUp
@@ -189,9 +189,9 @@ class BridgeRelay(Relay, LinkListener):
                 if connection.vouchers[True] and self.trust.helpers and not connection.presenter:
                     self._welcome(connection)  # with a voucher which says that it may host
         elif type(frame) is frames.Kept:
-            self.life.kept(connection, frame)
+            self.life.on_kept(connection, frame)
         elif type(frame) is frames.Recalled:
-            self.life.recalled(connection, frame)
+            self.life.on_recalled(connection, frame)
         elif type(frame) is frames.Volunteer:
             self._invitations.volunteer(connection, frame)
             self._stream.set_visible(connection, frame.visible)
@@ -202,7 +202,7 @@ class BridgeRelay(Relay, LinkListener):
         else:
             super()._handle(connection, frame, text)
 
-    def _request(self, connection: Connection, request: frames.Request, text: str) -> None:
+    def _request(self, connection: RelayConnection, request: frames.Request, text: str) -> None:
         self._proofs.check_client_request(connection, request)
         if self._holds(connection.client_id):
             self._held.add(connection, request, text)
@@ -210,11 +210,11 @@ class BridgeRelay(Relay, LinkListener):
             self._requests.forward(connection, request)
 
     def _holds(self, client_id: str) -> bool:
-        return self.life.holds(client_id)
+        return self.life.must_wait(client_id)
 
     # --- consensus ----------------------------------------------------------------------------
 
-    def _pass_on(self, connection: Connection, frame: frames.Raft, text: str) -> None:
+    def _pass_on(self, connection: RelayConnection, frame: frames.Raft, text: str) -> None:
         if (signed := self._proofs.cut_at_forgery(frame)) is not None:
             self._stop_forgery(connection, signed)
         elif self._disputes is not None and frame.kind == OBJECTION:
@@ -222,7 +222,7 @@ class BridgeRelay(Relay, LinkListener):
         else:
             super()._pass_on(connection, frame, text)
 
-    def _stop_forgery(self, connection: Connection, signed: frames.Raft) -> None:
+    def _stop_forgery(self, connection: RelayConnection, signed: frames.Raft) -> None:
         """Refuse entries that contain a forged request.
 
         Their sender may only have inherited it, so it gets no error: that would fail its page's own
@@ -255,16 +255,16 @@ class BridgeRelay(Relay, LinkListener):
         if self._directory.end_bans():
             self.announce(News.NODES)
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         if self.life.saves:
-            super().applied(index, effects)
+            super().on_applied(index, effects)
         else:  # clients repeat their requests, which are held until the bridge has saved
-            super().applied(index, [effect for effect in effects if type(effect) is not Replied])
+            super().on_applied(index, [effect for effect in effects if type(effect) is not Replied])
         self.early.review()
-        self.life.applied(effects)
+        self.life.on_applied(effects)
 
-    def restored(self) -> None:
-        super().restored()
+    def on_restored(self) -> None:
+        super().on_restored()
         self._recall_from_all()  # first: a node keeps the entries of one epoch only
         if self._replica.epoch != self._entered:
             self._entered = self._replica.epoch
@@ -276,7 +276,7 @@ class BridgeRelay(Relay, LinkListener):
     def announce(self, news: News = News.NONE) -> News:
         news = super().announce(news)
         if News.NODES in news or (News.TRUST in news and self.trust.helpers is not None):
-            self._invitations.changed()
+            self._invitations.review_soon()
         if News.GIVEN_UP in news:
             for connection in self._registry.nodes():
                 self._send_epoch(connection)
@@ -302,7 +302,7 @@ class BridgeRelay(Relay, LinkListener):
 
     def _send_directory(self) -> None:
         own = self._directory.own(replaying=self._is_replaying())
-        self._replica.receive(self._directory.send(own, self.departures.wanted(self.others())))
+        self._replica.receive(self._directory.send(own, self.departures.list_needed(self.others())))
 
     def _describe_status(self) -> frames.Status:
         status, info = self._replica.status, self.info
@@ -376,7 +376,7 @@ class BridgeRelay(Relay, LinkListener):
         for connection in self._registry.nodes():
             self._recall_from(connection)
 
-    def _recall_from(self, connection: Connection) -> None:
+    def _recall_from(self, connection: RelayConnection) -> None:
         """Ask a node for the requests that it has from an epoch that it has left.
 
         What the present epoch lacks is known only once the bridge has left it too.
@@ -385,7 +385,7 @@ class BridgeRelay(Relay, LinkListener):
         if logs and logs[-1].epoch != self._replica.epoch:
             self.life.recovery.ask(connection, logs[-1])
 
-    def _send_epoch(self, connection: Connection) -> None:
+    def _send_epoch(self, connection: RelayConnection) -> None:
         if self._replica.epoch:
             give_up = self._replica.runner.given_up
             connection.send(frames.Enter(epoch=self._replica.epoch, give_up=give_up))
@@ -409,7 +409,7 @@ class BridgeRelay(Relay, LinkListener):
             presenters=self._registry.presenters,
             devices=devices[:LINK_DEVICES],
             history=self.life.summary(),
-            left=self.departures.wanted([]),
+            left=self.departures.list_needed([]),
             laptop=self.info.laptop,
             app=self.info.whole_bundle if self.info.has_app else "",
             notices=self.board.own,
@@ -419,7 +419,7 @@ class BridgeRelay(Relay, LinkListener):
     def clock(self) -> float:
         return self._directory.now()
 
-    def arrived(self, to: str, frame: frames.Frame, text: str) -> None:
+    def on_routed(self, to: str, frame: frames.Frame, text: str) -> None:
         match frame:
             case frames.Raft():
                 if to == self._replica.node_id:
@@ -439,16 +439,16 @@ class BridgeRelay(Relay, LinkListener):
                 self.reach.send_here(to, text)
             case frames.Forwards():
                 for request in frame.requests:
-                    self.arrived(to, request, codec.encode(request))
+                    self.on_routed(to, request, codec.encode(request))
             case frames.LinkLive() if to == self.info.bridge and self._live.bridges:
-                self._live.bridges.arrived(frame)
+                self._live.bridges.receive(frame)
             case frames.NodeDown():
-                self.links.left(frame.node_id)
+                self.links.mark_leaving(frame.node_id)
                 self._nodes.note_end(frame)
             case frames.Lost():
                 self._nodes.losses.tell(frame.node_id)
             case frames.Signal():
-                signaling.arrived(frame, self._registry)
+                signaling.deliver(frame, self._registry)
             case frames.Answer():
                 self.board.answers.append(frame)
             case frames.Decision():
@@ -456,24 +456,24 @@ class BridgeRelay(Relay, LinkListener):
             case _:
                 _log.debug("A %s frame came over a link.", type(frame).__name__)
 
-    def moved(self, node_id: str) -> None:
+    def on_node_moved(self, node_id: str) -> None:
         """Close the socket of a node that another bridge claims.
 
         After a partition that claim may be the older one. A page that is still here then comes
         back, and announces its node again.
         """
         connection = self._registry.with_node(node_id)
-        super().moved(node_id)
+        super().on_node_moved(node_id)
         if connection is not None and connection.node is None:
             connection.wire.close(SILENT, "its node is at another bridge")
 
-    def lost(self, nodes: Mapping[str, bool]) -> None:
+    def on_nodes_lost(self, nodes: Mapping[str, bool]) -> None:
         for node_id, died in nodes.items():
             if self._registry.with_node(node_id) is None:  # otherwise it has moved here
-                self._nodes.gone(node_id, died=died)
+                self._nodes.report_loss(node_id, died=died)
         self.announce()
 
-    def changed(self) -> None:
+    def on_bridges_changed(self) -> None:
         self._live.follow_routes()
         if self.links.many and self.reach.host() == self.hosting.host:
             self._count_alarm.set_if_idle(1 / STATUS_PER_SECOND)

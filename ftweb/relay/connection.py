@@ -98,7 +98,7 @@ class LocalNode:
 
 
 @dataclass(kw_only=True, slots=True, eq=False, weakref_slot=True)
-class Connection:
+class RelayConnection:
     """A client that has joined, with its socket and perhaps its node."""
 
     wire: Wire
@@ -211,10 +211,10 @@ class Registry:
     def __init__(self, places: int = CONNECTIONS) -> None:
         self.places = places
         self._open: Counter[str] = Counter()
-        self._clients: dict[str, Connection] = {}
-        self._nodes: dict[str, Connection] = {}
+        self._clients: dict[str, RelayConnection] = {}
+        self._nodes: dict[str, RelayConnection] = {}
         self._presenting: dict[str, str] = {}
-        self._devices: dict[str, list[Connection]] = {}
+        self._devices: dict[str, list[RelayConnection]] = {}
         self._sessions = TokenBuckets(rate=NEW_SESSIONS / NEW_SESSIONS_SECONDS, burst=NEW_SESSIONS)
 
     # --- counting ---------------------------------------------------------------------------
@@ -238,7 +238,7 @@ class Registry:
 
     # --- clients ----------------------------------------------------------------------------
 
-    def add(self, connection: Connection) -> Connection | None:
+    def add(self, connection: RelayConnection) -> RelayConnection | None:
         """Add a connection. Returns the one that it replaces, if any."""
         older = self._clients.get(connection.client_id)
         if older is not None:
@@ -254,7 +254,7 @@ class Registry:
             self.add_node(connection, node)
         return older
 
-    def remove(self, connection: Connection) -> bool:
+    def remove(self, connection: RelayConnection) -> bool:
         """Remove a connection; False if it was not registered. It keeps its ``node``."""
         if self._clients.get(connection.client_id) is not connection:
             return False
@@ -266,13 +266,13 @@ class Registry:
         self._release_node(connection)
         return True
 
-    def client(self, client_id: str) -> Connection | None:
+    def client(self, client_id: str) -> RelayConnection | None:
         return self._clients.get(client_id)
 
-    def of_device(self, device_id: str) -> list[Connection]:
+    def of_device(self, device_id: str) -> list[RelayConnection]:
         return list(self._devices.get(device_id, ()))
 
-    def __iter__(self) -> Iterator[Connection]:
+    def __iter__(self) -> Iterator[RelayConnection]:
         """Iterate over a copy, so that the caller may close connections."""
         return iter(list(self._clients.values()))
 
@@ -296,7 +296,7 @@ class Registry:
 
     # --- nodes ------------------------------------------------------------------------------
 
-    def add_node(self, connection: Connection, node: LocalNode) -> bool:
+    def add_node(self, connection: RelayConnection, node: LocalNode) -> bool:
         """Register a connection's node; False if another client has that id."""
         holder = self._nodes.get(node.node_id)
         if holder is not None and holder is not connection:
@@ -306,20 +306,20 @@ class Registry:
         self._nodes[node.node_id] = connection
         return True
 
-    def remove_node(self, connection: Connection) -> None:
+    def remove_node(self, connection: RelayConnection) -> None:
         """Unregister a connection's node, whose replica has ended."""
         self._release_node(connection)
         connection.node = None
 
-    def _release_node(self, connection: Connection) -> None:
+    def _release_node(self, connection: RelayConnection) -> None:
         node = connection.node
         if node is not None and self._nodes.get(node.node_id) is connection:
             del self._nodes[node.node_id]
 
-    def with_node(self, node_id: str | None) -> Connection | None:
+    def with_node(self, node_id: str | None) -> RelayConnection | None:
         """The connection behind which a node runs."""
         return None if node_id is None else self._nodes.get(node_id)
 
-    def nodes(self) -> list[Connection]:
+    def nodes(self) -> list[RelayConnection]:
         """All connections with a replica, longest up first."""
         return list(self._nodes.values())

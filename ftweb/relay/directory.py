@@ -24,9 +24,9 @@ from typing import Final
 
 from ftweb.limits import CLAIMANTS, DIRECTORY_TABS, GROUP_NODES, LINK_NODES
 from ftweb.protocol import frames
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.identity import RelayInfo
-from ftweb.relay.routes import Routes
+from ftweb.relay.routes import RoutingTable
 from ftweb.replica.replica import Replica
 
 DIRECTORY_SECONDS: Final = 0.1
@@ -49,7 +49,7 @@ class NodeDirectory:
         info: RelayInfo,
         replica: Replica,
         registry: Registry,
-        routes: Routes,
+        routes: RoutingTable,
         loop: asyncio.AbstractEventLoop,
     ) -> None:
         self._info = info
@@ -106,14 +106,14 @@ class NodeDirectory:
                 page.send(directory)
         return directory
 
-    def _at_most(self, count: int, pages: list[Connection]) -> list[Connection]:
+    def _at_most(self, count: int, pages: list[RelayConnection]) -> list[RelayConnection]:
         """Choose among too many pages: members first, then addresses take turns."""
         if len(pages) <= count:
             return pages
         members = set(map(self._registry.with_node, self._replica.status.members))
         turns: Counter[str] = Counter()
 
-        def rank(page: Connection) -> tuple[int, ...]:
+        def rank(page: RelayConnection) -> tuple[int, ...]:
             turns[page.address] += 1
             return page not in members, not page.presenter, turns[page.address]
 
@@ -158,7 +158,7 @@ class NodeDirectory:
             replaying=replaying,
         )
 
-    def _describe(self, connection: Connection) -> frames.NodeInfo:
+    def _describe(self, connection: RelayConnection) -> frames.NodeInfo:
         node = connection.node
         assert node is not None
         return frames.NodeInfo(

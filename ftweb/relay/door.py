@@ -22,8 +22,8 @@ from ftweb.app.machine.lineage import Replayable
 from ftweb.limits import DEVICE_CHARS
 from ftweb.protocol import frames
 from ftweb.raft import EntryKind
-from ftweb.relay.connection import Connection, Registry
-from ftweb.relay.routes import Routes
+from ftweb.relay.connection import Registry, RelayConnection
+from ftweb.relay.routes import RoutingTable
 from ftweb.replica.replica import Replica
 
 
@@ -51,7 +51,7 @@ class DoorWatch:
         self._verifier = verifier
         self._applied = saved = replica.machine.door
         self.door = DoorState()
-        self.leaving: list[Connection] = []
+        self.leaving: list[RelayConnection] = []
         # A bridge that has just started may have applied little of its log.
         for entry in replica.node.entries_after(replica.node.applied_index):
             command = commands.parse(entry.data) if entry.kind is EntryKind.COMMAND else None
@@ -109,7 +109,7 @@ class DoorWatch:
             elif client.out is not None:
                 client.fail(client.out, REFUSALS[client.out])
 
-    def describe(self, client: Connection, routes: Routes) -> frames.Door | None:
+    def describe(self, client: RelayConnection, routes: RoutingTable) -> frames.Door | None:
         """Build the ``door`` frame for a client; None if no order was ever given."""
         door, devices = self.door, set[str]()
         if not door.latest:

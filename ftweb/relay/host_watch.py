@@ -23,7 +23,7 @@ from typing import Final
 from weakref import WeakKeyDictionary
 
 from ftweb.protocol import frames
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.reach import Reach
 from ftweb.relay.silence import CHECK_SECONDS, STALL_SECONDS
 from ftweb.replica.replica import Replica
@@ -53,8 +53,8 @@ class HostWatch:
         self._replica = replica
         self._registry = registry
         self._reach = reach
-        self._pinged: WeakKeyDictionary[Connection, _Pinged] = WeakKeyDictionary()
-        self._patience: WeakKeyDictionary[Connection, int] = WeakKeyDictionary()
+        self._pinged: WeakKeyDictionary[RelayConnection, _Pinged] = WeakKeyDictionary()
+        self._patience: WeakKeyDictionary[RelayConnection, int] = WeakKeyDictionary()
         self._checked = self._stalled_at = -math.inf
 
     def check(self, now: float) -> list[str]:
@@ -95,14 +95,14 @@ class HostWatch:
             if pinged.reported and pause < self._replica.node.election_timeout:
                 self._patience[page] = 2 * self._patience.get(page, FROZEN_CHECKS)
 
-    def _ping_if_quiet(self, page: Connection, rested_at: float, now: float) -> None:
+    def _ping_if_quiet(self, page: RelayConnection, rested_at: float, now: float) -> None:
         assert page.node is not None
         page.node.vouched_at = rested_at
         if page not in self._pinged and now - page.alive_at > QUIET_SECONDS:
             self._pinged[page] = _Pinged(heard=page.last_heard)
             page.send(frames.Ping(n=0))
 
-    def _is_frozen(self, host: Connection) -> bool:
+    def _is_frozen(self, host: RelayConnection) -> bool:
         pinged = self._pinged.get(host)
         if pinged is None or pinged.reported:
             return False

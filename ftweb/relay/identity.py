@@ -22,7 +22,7 @@ from ftweb.limits import (
 )
 from ftweb.protocol import frames
 from ftweb.raft.types import Record
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 
 LIMITS: Final = frames.Limits(
     frame_bytes=FRAME_BYTES,
@@ -91,7 +91,7 @@ class Hosting(Record, frozen=True, kw_only=True):
 
 def welcome(
     info: RelayInfo,
-    connection: Connection,
+    connection: RelayConnection,
     *,
     node_id: str,
     time: int,

@@ -80,7 +80,7 @@ class InFlight:
     def unanswered(self) -> list[Key]:
         return list(self._tracked)
 
-    def pending(self, client_id: str) -> int:
+    def count_pending(self, client_id: str) -> int:
         """Count a client's unanswered requests."""
         return len(self._by_client.get(client_id, ()))
 
@@ -118,7 +118,7 @@ class InFlight:
         tracked.held = None
         return frame
 
-    def replied(self, key: Key) -> Forward | None:
+    def on_replied(self, key: Key) -> Forward | None:
         """Forget a request whose reply was applied.
 
         Returns:
@@ -141,7 +141,7 @@ class InFlight:
                 return frame
         return None
 
-    def acknowledged(self, client_id: str, session: int, serial: int) -> None:
+    def on_acknowledged(self, client_id: str, session: int, serial: int) -> None:
         """Forget a client's requests up to ``serial``, and those of its other sessions."""
         for key in list(self._by_client.get(client_id, ())):
             if key[1] != session or key[2] <= serial:
@@ -161,7 +161,7 @@ class InFlight:
             tracked.host = None
             self._suspects.pop(key, None)
 
-    def died(self, host: str) -> None:
+    def on_host_died(self, host: str) -> None:
         """Count a death against the requests at a node whose socket ended unexpectedly."""
         suspects = []
         for key, tracked in self._tracked.items():

@@ -28,7 +28,7 @@ from typing import Final
 from ftweb.alarm import Alarm
 from ftweb.limits import BOOT_SECONDS, PING_SECONDS
 from ftweb.protocol import frames
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.reach import Reach
 from ftweb.relay.trust import Trust
 
@@ -77,15 +77,15 @@ class Invitations:
         self._trust = trust
         self._loop = loop
         self._reach = reach
-        self._waiting: dict[Connection, frames.Volunteer] = {}
-        self._invited: dict[Connection, float] = {}
+        self._waiting: dict[RelayConnection, frames.Volunteer] = {}
+        self._invited: dict[RelayConnection, float] = {}
         """When the wait for each page's node began."""
         self._left: dict[str, float] = {}
         """Devices whose node has just gone with its page, and when."""
         self._alarm = Alarm(loop, self._review)
         self._reviewed_at = -math.inf
 
-    def volunteer(self, connection: Connection, frame: frames.Volunteer) -> None:
+    def volunteer(self, connection: RelayConnection, frame: frames.Volunteer) -> None:
         """Record that a page offers to stand by, or update its offer."""
         if frame.invited:
             self._waiting.pop(connection, None)
@@ -94,17 +94,17 @@ class Invitations:
             connection.send(frames.Invite())
         else:
             self._waiting[connection] = frame
-            self.changed()
+            self.review_soon()
 
-    def leave(self, connection: Connection) -> None:
+    def leave(self, connection: RelayConnection) -> None:
         """Forget a connection that has ended."""
         self._waiting.pop(connection, None)
         if self._invited.pop(connection, None) is not None:
             if self._waiting and connection.nodes_up:
                 self._left[_device(connection)] = self._loop.time()
-            self.changed()
+            self.review_soon()
 
-    def changed(self) -> None:
+    def review_soon(self) -> None:
         """Schedule a review of the invitations, since a place may be free."""
         self._review_at(self._reviewed_at + SOONEST_SECONDS)
 
@@ -132,7 +132,7 @@ class Invitations:
                     self._invite(page)
         self._review_at(now + LATEST_SECONDS)
 
-    def _invite(self, page: Connection) -> None:
+    def _invite(self, page: RelayConnection) -> None:
         del self._waiting[page]
         self._invited[page] = self._loop.time()
         page.send(frames.Invite())
@@ -146,7 +146,7 @@ class Invitations:
     def _devices_elsewhere(self) -> int:
         return len({info.device_id for info in self._reach.elsewhere() if info.kind == "tab"})
 
-    def _next(self, now: float) -> list[Connection]:
+    def _next(self, now: float) -> list[RelayConnection]:
         """Choose the pages to invite next; none if the places are taken."""
         devices: dict[str, _Readiness] = {}
         addresses: Counter[str] = Counter()
@@ -166,7 +166,7 @@ class Invitations:
                 page for page in pages if page.address not in addresses
             ]  # one phone may pose as many
 
-        def rank(page: Connection) -> tuple[int, ...]:
+        def rank(page: RelayConnection) -> tuple[int, ...]:
             said, taken = self._waiting[page], addresses[page.address]
             return not said.visible, taken, not said.cached, said.away, _is_weak(page, now)
 
@@ -180,7 +180,7 @@ class Invitations:
         left = len(self._left.keys() - devices.keys())
         return count[_Readiness.OVERDUE] + min(places, count[_Readiness.DOUBTFUL] + left // 2)
 
-    def _readiness(self, page: Connection, now: float) -> _Readiness:
+    def _readiness(self, page: RelayConnection, now: float) -> _Readiness:
         if page.node is None:
             return (
                 _Readiness.LOADING
@@ -191,14 +191,14 @@ class Invitations:
         return _Readiness.UP if lasts else _Readiness.DOUBTFUL
 
 
-def _device(page: Connection) -> str:
+def _device(page: RelayConnection) -> str:
     """Identify a page's device. All browsers of the bridge's laptop count as one."""
     return "here" if page.local else page.device_id
 
 
-def _comes_first(page: Connection) -> bool:
+def _comes_first(page: RelayConnection) -> bool:
     return page.local or page.presenter
 
 
-def _is_weak(page: Connection, now: float) -> bool:
+def _is_weak(page: RelayConnection, now: float) -> bool:
     return page.rtt > SLOW_MS or now - page.last_heard > SILENT_SECONDS

@@ -57,7 +57,7 @@ from ftweb.limits import (
 )
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import GOING_AWAY, REPLACED, SILENT
-from ftweb.relay.routes import Remote, Routes
+from ftweb.relay.routes import Remote, RoutingTable
 from ftweb.relay.wire import Prepared, Wire
 
 _log = logging.getLogger(__name__)
@@ -127,16 +127,16 @@ class LinkListener(Protocol):
     def clock(self) -> float:
         """Return the time in milliseconds, on the clock to which ``since`` refers."""
 
-    def arrived(self, to: str, frame: frames.Frame, text: str) -> None:
+    def on_routed(self, to: str, frame: frames.Frame, text: str) -> None:
         """Handle a routed frame for this bridge, or for a node behind it."""
 
-    def lost(self, nodes: Mapping[str, bool]) -> None:
+    def on_nodes_lost(self, nodes: Mapping[str, bool]) -> None:
         """Handle the loss of remote nodes. Each value says whether the node died."""
 
-    def moved(self, node_id: str) -> None:
+    def on_node_moved(self, node_id: str) -> None:
         """Handle a node's move to another bridge. Any socket that it has here is stale."""
 
-    def changed(self) -> None:
+    def on_bridges_changed(self) -> None:
         """Handle a change in what is known about the other bridges."""
 
 
@@ -148,7 +148,7 @@ class Links:
     ) -> None:
         self.bridge = bridge
         self.start = start
-        self.routes = Routes(bridge)
+        self.routes = RoutingTable(bridge)
         self._loop = loop
         self._listener = listener
         self._links: dict[str, Link] = {}
@@ -226,7 +226,7 @@ class Links:
         """The links that are up."""
         return list(self._links.values())
 
-    def linked(self, bridge: str) -> bool:
+    def is_linked(self, bridge: str) -> bool:
         """Whether there is a direct link with a bridge."""
         return bridge in self._links
 
@@ -295,7 +295,7 @@ class Links:
 
     # --- in ---------------------------------------------------------------------------------
 
-    def received(self, link: Link, frame: frames.Frame, text: str) -> None:
+    def receive(self, link: Link, frame: frames.Frame, text: str) -> None:
         """Handle a frame that has come over a link.
 
         Raises:
@@ -324,12 +324,12 @@ class Links:
         self._spread(state.bridge, Prepared(text), came_by=link, settled=has <= had)
         self._doubt(sorted(had - has))
         if self.routes.nodes is before:  # as with most reports
-            self._listener.changed()
+            self._listener.on_bridges_changed()
             return
         for node_id, remote in self.routes.nodes.items():
             was = before.get(node_id)
             if was is None or was.bridge != remote.bridge:
-                self._listener.moved(node_id)
+                self._listener.on_node_moved(node_id)
         self._compare(before, died_at=state.bridge)
 
     def _spread(self, author: str, report: Prepared, *, came_by: Link, settled: bool) -> None:
@@ -364,10 +364,10 @@ class Links:
             self._left.pop(node_id, None)
             gone[node_id] = remote.bridge == died_at and reachable and not left
         if gone:
-            self._listener.lost(gone)
-        self._listener.changed()
+            self._listener.on_nodes_lost(gone)
+        self._listener.on_bridges_changed()
 
-    def left(self, node_id: str) -> None:
+    def mark_leaving(self, node_id: str) -> None:
         """Record that a remote node has said that it is leaving, so it will not count as dead."""
         self._left[node_id] = None
         if len(self._left) > _DEPARTURES_KEPT:
@@ -448,7 +448,7 @@ class Links:
                 self._pass_on(msgspec.structs.replace(routed, hops=routed.hops + 1))
             return
         text = bytes(routed.frame).decode()
-        self._listener.arrived(routed.to, codec.decode(text), text)
+        self._listener.on_routed(routed.to, codec.decode(text), text)
 
     def _pass_on(self, routed: frames.Routed) -> bool:
         hop = self.routes.next_hop(routed.to)

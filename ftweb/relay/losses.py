@@ -17,8 +17,8 @@ from typing import Final
 from ftweb.alarm import Alarm
 from ftweb.limits import LOSSES_KEPT
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import Connection, Registry
-from ftweb.relay.routes import Routes
+from ftweb.relay.connection import Registry, RelayConnection
+from ftweb.relay.routes import RoutingTable
 from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
 from ftweb.timing import SPREAD_MS
@@ -38,7 +38,7 @@ class Losses:
         *,
         replica: Replica,
         registry: Registry,
-        routes: Routes,
+        routes: RoutingTable,
         loop: asyncio.AbstractEventLoop,
     ) -> None:
         self._replica = replica
@@ -46,7 +46,7 @@ class Losses:
         self._routes = routes
         self._loop = loop
         self._lost: dict[str, float] = {}
-        self._reminders: dict[Connection, Alarm] = {}
+        self._reminders: dict[RelayConnection, Alarm] = {}
         """Timers for the nodes that are about to be told what they missed."""
 
     def close(self) -> None:
@@ -68,7 +68,7 @@ class Losses:
                 receiver.send_prepared(prepared)
         self._replica.receive(lost)
 
-    def came(self, connection: Connection) -> None:
+    def came(self, connection: RelayConnection) -> None:
         """Tell a node that has just arrived at this connection of the losses that it missed."""
         now = self._loop.time()
         self._lost = {one: at for one, at in self._lost.items() if now - at < LOST_KEPT_SECONDS}
@@ -82,7 +82,7 @@ class Losses:
         self._reminders[connection] = reminder
         reminder.set(wait)
 
-    def _remind(self, connection: Connection, lost: list[str]) -> None:
+    def _remind(self, connection: RelayConnection, lost: list[str]) -> None:
         self._reminders.pop(connection, None)
         if connection.node is None:
             return

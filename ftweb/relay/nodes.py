@@ -23,13 +23,13 @@ from ftweb.errors import CODES, FrameError
 from ftweb.limits import HANDLER_SECONDS, SILENT_VOTER_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.departures import Departures
-from ftweb.relay.connection import SILENT, Connection, LocalNode, Registry
+from ftweb.relay.connection import SILENT, LocalNode, Registry, RelayConnection
 from ftweb.relay.directory import NodeDirectory
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.inflight import InFlight
 from ftweb.relay.losses import Losses
 from ftweb.relay.news import News
-from ftweb.relay.routes import Routes
+from ftweb.relay.routes import RoutingTable
 from ftweb.relay.trust import Trust
 from ftweb.replica.admission import is_node_id
 from ftweb.replica.replica import Replica
@@ -68,7 +68,7 @@ class Nodes:
         info: RelayInfo,
         replica: Replica,
         registry: Registry,
-        routes: Routes,
+        routes: RoutingTable,
         loop: asyncio.AbstractEventLoop,
         directory: NodeDirectory,
         inflight: InFlight,
@@ -88,7 +88,7 @@ class Nodes:
         news, self.news = self.news, News.NONE
         return news
 
-    def report(self, connection: Connection, frame: frames.NodeUp | frames.NodeUpdate) -> None:
+    def report(self, connection: RelayConnection, frame: frames.NodeUp | frames.NodeUpdate) -> None:
         """Handle a client's report that a node runs behind it, or that its node has changed.
 
         Raises:
@@ -105,13 +105,13 @@ class Nodes:
         elif frame.epoch == self._replica.epoch:  # the old node has entered this epoch after all
             self._add(connection, frame)
 
-    def _add(self, connection: Connection, frame: frames.NodeUp | frames.NodeUpdate) -> None:
+    def _add(self, connection: RelayConnection, frame: frames.NodeUp | frames.NodeUpdate) -> None:
         if not is_node_id(frame.node_id):
             raise FrameError("A node id must be printable.")
         connection.count_node_start(self._loop.time())
         if (before := connection.node) is not None:
             self._registry.remove_node(connection)
-            self.gone(before.node_id, died=True)
+            self.report_loss(before.node_id, died=True)
         node = LocalNode(
             node_id=frame.node_id,
             visible=frame.visible,
@@ -123,7 +123,9 @@ class Nodes:
         )
         taken = frame.node_id == self._replica.node_id
         taken |= self._routes.is_of_another(frame.node_id, connection.client_id)
-        taken |= any(left.node == frame.node_id for left in self.departures.resigned(frame.epoch))
+        taken |= any(
+            left.node == frame.node_id for left in self.departures.list_resignations(frame.epoch)
+        )
         members = self._replica.status.members
         taken |= not self.departures.claim_node(
             frame.node_id, connection.device_id, members=members
@@ -132,12 +134,12 @@ class Nodes:
             raise FrameError("That node id is taken; mint a new one.", code="node_id_in_use")
         connection.renewing = ""
         self._routes.claimed_here(frame.node_id)
-        self.departures.note(frame.node_id, frame.left)
+        self.departures.record_own_reports(frame.node_id, frame.left)
         self.losses.came(connection)
         self.news |= _CAME_OR_WENT | News.STATUS
 
     def _update(self, node: LocalNode, frame: frames.NodeUp | frames.NodeUpdate) -> None:
-        wanted = self.departures.note(node.node_id, frame.left)
+        wanted = self.departures.record_own_reports(node.node_id, frame.left)
         if (node.visible, node.leads) != (frame.visible, frame.leads) or wanted:
             self.news |= News.NODES
         if (node.visible, node.reaches) != (frame.visible, frame.reaches):
@@ -147,7 +149,7 @@ class Nodes:
         node.visible, node.leads, node.reaches = frame.visible, frame.leads, frame.reaches
         node.epoch, node.left = frame.epoch, frame.left
 
-    def down(self, connection: Connection, frame: frames.NodeDown) -> bool:
+    def down(self, connection: RelayConnection, frame: frames.NodeDown) -> bool:
         """Handle a client's report that its node has ended, or an earlier node of its tab.
 
         Returns whether that node was here until now.
@@ -158,7 +160,7 @@ class Nodes:
                 return False
             if holder is None:
                 device_id = connection.device_id
-                wanted = self.departures.note_for_gone_node(device_id, frame.node_id, frame.left)
+                wanted = self.departures.record_for_gone_node(device_id, frame.node_id, frame.left)
                 self.news |= News.CLAIMS | (News.NODES if wanted else News.NONE)
                 return False
             # The socket of the page before a reload may still be open, but a duplicated tab must
@@ -168,7 +170,7 @@ class Nodes:
                 return False
         self.note_end(frame)
         self._registry.remove_node(holder)
-        self.gone(frame.node_id, died=frame.request is None and frame.reason != "leaving")
+        self.report_loss(frame.node_id, died=frame.request is None and frame.reason != "leaving")
         self.news |= News.STATUS
         if holder is not connection:
             holder.wire.close(SILENT, "its tab has a newer page")
@@ -176,7 +178,7 @@ class Nodes:
 
     def note_end(self, frame: frames.NodeDown) -> None:
         """Record where a node's log ended, and the request or run in which it was stuck, if any."""
-        self.departures.note(frame.node_id, frame.left)
+        self.departures.record_own_reports(frame.node_id, frame.left)
         if (stuck := frame.request) is None:
             return
         if stuck.client_id.startswith(HTTP_ROUTE):
@@ -192,34 +194,34 @@ class Nodes:
             self._replica.runner.give_up({stuck.client_id: _STUCK})
             self.news |= News.GIVEN_UP
 
-    def gone(self, node_id: str, *, died: bool) -> None:
+    def report_loss(self, node_id: str, *, died: bool) -> None:
         """Report that a node is lost."""
         if died:
-            self._inflight.died(node_id)
+            self._inflight.on_host_died(node_id)
         self._routes.released_here(node_id)
         self.losses.tell(node_id)
         self.news |= _CAME_OR_WENT
 
-    def moved(self, node_id: str) -> None:
+    def on_node_moved(self, node_id: str) -> None:
         """Forget a node that is at another relay now, unless another client claims its id."""
         connection = self._registry.with_node(node_id)
         if connection and not self._routes.is_of_another(node_id, connection.client_id):
             self._release(connection, node_id)
 
-    def replace(self, connection: Connection, node: LocalNode) -> None:
+    def replace(self, connection: RelayConnection, node: LocalNode) -> None:
         """Tell a client to replace its node, which cannot join this epoch."""
         self._release(connection, node.node_id)
         connection.renewing = node.node_id
         connection.send(frames.Error(code="epoch_over", message=CODES["epoch_over"], fatal=False))
 
-    def _release(self, connection: Connection, node_id: str) -> None:
+    def _release(self, connection: RelayConnection, node_id: str) -> None:
         self._registry.remove_node(connection)
         self._routes.released_here(node_id)
         self.news |= _CAME_OR_WENT
 
     # --- trust --------------------------------------------------------------------------------
 
-    def refuse(self, connection: Connection, frame: frames.Frame) -> bool:
+    def refuse(self, connection: RelayConnection, frame: frames.Frame) -> bool:
         """Whether to drop a frame because this client may not run a node."""
         if type(frame) not in NODE_FRAMES or self.trust.admits(connection):
             return False
@@ -257,11 +259,11 @@ class Nodes:
                 deadlines.append(node.leave_by)
         return min(deadlines, default=None)
 
-    def _expel(self, connection: Connection) -> None:
+    def _expel(self, connection: RelayConnection) -> None:
         node = connection.node
         if node is not None:
             self._registry.remove_node(connection)
-            self.gone(node.node_id, died=False)
+            self.report_loss(node.node_id, died=False)
             self.news |= News.STATUS
         if not connection.out:
             code = "not_trusted"

@@ -71,12 +71,12 @@ class PresenceWatch:
         """For how many seconds each missing device has been away."""
         self.sees_all = True
         self._starting = is_bridge
-        self.restored()
+        self.on_restored()
 
     def close(self) -> None:
         self._alarm.cancel()
 
-    def restored(self) -> None:
+    def on_restored(self) -> None:
         """Start over with a presence table that was replaced as a whole."""
         replica, machine = self._replica, self._replica.machine
         if self._starting and replica.node.last_index <= machine.applied_index:

@@ -16,7 +16,7 @@ from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import Entry, EntryKind
 from ftweb.raft.messages import AppendEntries
-from ftweb.relay.connection import Connection
+from ftweb.relay.connection import RelayConnection
 from ftweb.replica import admission
 from ftweb.replica.replica import Replica
 
@@ -63,7 +63,7 @@ class ProofFilter:
         """
         check_forwarded(forward, self._verifier)
 
-    def check_client_request(self, connection: Connection, request: frames.Request) -> None:
+    def check_client_request(self, connection: RelayConnection, request: frames.Request) -> None:
         """Check a request that a client has sent itself.
 
         Raises:

@@ -10,7 +10,7 @@ from ftweb.protocol import frames
 from ftweb.raft import quorum
 from ftweb.relay.connection import Registry
 from ftweb.relay.links import Links
-from ftweb.relay.routes import Remote, Routes
+from ftweb.relay.routes import Remote, RoutingTable
 from ftweb.relay.silence import Silence
 from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
@@ -23,7 +23,7 @@ class Reach:
         self._replica = replica
         self._registry = registry
         self._links = links
-        self.routes = Routes("") if links is None else links.routes
+        self.routes = RoutingTable("") if links is None else links.routes
         self.silence = Silence()
         self._lost_one_at = -math.inf
         self._leaders: dict[str, float] = {}
@@ -62,7 +62,7 @@ class Reach:
             return "", connection.node.sockets, True
         if remote is None or self._links is None:
             return None
-        return remote.bridge, remote.info.sockets, self._links.linked(remote.bridge)
+        return remote.bridge, remote.info.sockets, self._links.is_linked(remote.bridge)
 
     def host_elsewhere(self) -> str | None:
         """Return the origin of the host's bridge; None if that is this bridge, or unknown."""

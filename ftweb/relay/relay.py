@@ -33,7 +33,7 @@ from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.rejoin import tab_epochs
 from ftweb.relay import cover, signaling
-from ftweb.relay.connection import REPLACED, Connection, Registry
+from ftweb.relay.connection import REPLACED, Registry, RelayConnection
 from ftweb.relay.directory import NodeDirectory
 from ftweb.relay.door import DoorWatch
 from ftweb.relay.identity import Hosting, RelayInfo, participants, welcome
@@ -118,7 +118,7 @@ class Relay(Listener):
         self._provisional = False
         self._open_epochs: list[OpenEpoch] = []
         self.hosting = Hosting(epoch=0, term=0, host=None, quorum=False)
-        self._stream.restored(replica.epoch, replica.machine)
+        self._stream.on_restored(replica.epoch, replica.machine)
         self._directory_alarm.set(0.0)
 
     @property
@@ -137,7 +137,7 @@ class Relay(Listener):
 
     # --- clients ------------------------------------------------------------------------------
 
-    def join(self, connection: Connection, hello: frames.Hello) -> None:
+    def join(self, connection: RelayConnection, hello: frames.Hello) -> None:
         """Add a client, and close its older connection if it has one."""
         connection.came_from = hello.epoch, hello.state_index
         older = self._registry.add(connection)
@@ -149,7 +149,7 @@ class Relay(Listener):
         self._presence.review_soon()
         self._came_or_went(connection)
 
-    def _welcome(self, connection: Connection) -> None:
+    def _welcome(self, connection: RelayConnection) -> None:
         node_id, time = self._replica.node_id, self._replica.time.for_clients()
         door = self._door.describe(connection, self.reach.routes)
         connection.send(
@@ -165,21 +165,21 @@ class Relay(Listener):
             )
         )
 
-    def leave(self, connection: Connection) -> None:
+    def leave(self, connection: RelayConnection) -> None:
         """Remove a client whose connection has ended."""
         self._live.leave(connection)
         if not self._registry.remove(connection):
             return  # another one has taken its place
         if connection.node is not None:
             died = not (connection.leaving or connection.gave_up)
-            self._nodes.gone(connection.node.node_id, died=died)
+            self._nodes.report_loss(connection.node.node_id, died=died)
         self._presence.review_soon()
         self._came_or_went(connection)
 
-    def _came_or_went(self, connection: Connection) -> None:
+    def _came_or_went(self, connection: RelayConnection) -> None:
         self.announce(News.CLIENTS | News.STATUS)
 
-    def received(self, connection: Connection, frame: frames.Frame, text: str) -> None:
+    def receive(self, connection: RelayConnection, frame: frames.Frame, text: str) -> None:
         """Handle a frame from a client that has joined.
 
         Raises:
@@ -188,7 +188,7 @@ class Relay(Listener):
         if connection.out and type(frame) not in _WHILE_LEAVING:
             return
         if type(frame) is frames.Live:
-            self._live.received(connection, frame)
+            self._live.receive(connection, frame)
             return
         try:
             if not self._nodes.refuse(connection, frame):
@@ -197,7 +197,7 @@ class Relay(Listener):
             if self._nodes.news:
                 self.announce()
 
-    def _handle(self, connection: Connection, frame: frames.Frame, text: str) -> None:
+    def _handle(self, connection: RelayConnection, frame: frames.Frame, text: str) -> None:
         match frame:
             case frames.Raft():
                 if self._is_current(connection, frame):
@@ -209,7 +209,7 @@ class Relay(Listener):
             case frames.OpenSession():
                 self._requests.open_session(connection)
             case frames.Ping(requests=frames.OwnRequests() as asked):
-                if (missing := self._stream.missing(connection, asked)) is not None:
+                if (missing := self._stream.find_missing(connection, asked)) is not None:
                     connection.send(frames.Pong(n=frame.n, missing=missing))
             case frames.Ping():
                 connection.rtt = frame.rtt
@@ -231,7 +231,7 @@ class Relay(Listener):
             case _:
                 raise FrameError(f"A client may not send a {frame.__struct_config__.tag} frame.")
 
-    def _request(self, connection: Connection, request: frames.Request, text: str) -> None:
+    def _request(self, connection: RelayConnection, request: frames.Request, text: str) -> None:
         self._requests.forward(connection, request)
 
     def _see_request(self, source: frames.Source, request: frames.Request | frames.Forward) -> None:
@@ -239,14 +239,14 @@ class Relay(Listener):
         if self._door.see(source, request):
             self.announce(News.DOOR)
 
-    def moved(self, node_id: str) -> None:
+    def on_node_moved(self, node_id: str) -> None:
         """Drop a node that has appeared at another relay, since its socket here is stale."""
-        self._nodes.moved(node_id)
+        self._nodes.on_node_moved(node_id)
         self.announce()
 
     # --- consensus ----------------------------------------------------------------------------
 
-    def _is_current(self, connection: Connection, frame: frames.Raft) -> bool:
+    def _is_current(self, connection: RelayConnection, frame: frames.Raft) -> bool:
         """Whether a node's frame belongs to this epoch's consensus."""
         node = connection.node
         if frame.epoch != self._replica.epoch:
@@ -258,7 +258,7 @@ class Relay(Listener):
             raise FrameError("A node may send consensus frames only after its node_up, as itself.")
         return frame.kind not in tab_epochs.KINDS
 
-    def _pass_on(self, connection: Connection, frame: frames.Raft, text: str) -> None:
+    def _pass_on(self, connection: RelayConnection, frame: frames.Raft, text: str) -> None:
         if frame.to == self._replica.node_id:
             self._to_own_node(frame)
         elif frame.kind not in LEADER_MESSAGES or self._may_lead(frame.sender):
@@ -279,11 +279,11 @@ class Relay(Listener):
         if isinstance(frame, frames.Raft):
             self.reach.send(frame.to, codec.encode(frame))
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        self._stream.applied(index, effects)
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
+        self._stream.on_applied(index, effects)
         for effect in effects:
             if type(effect) is Replied:
-                self._requests.answered(effect)
+                self._requests.on_replied(effect)
         self._presence.ensure_running()
         if self._door.follow_replica():
             self.announce(News.DOOR)
@@ -291,7 +291,7 @@ class Relay(Listener):
         if machine.agenda.topics is not self._live.topics:
             self._follow_topics()
         elif self._live.topics:
-            self._live.applied(effects)
+            self._live.on_applied(effects)
         if machine.helpers is not self._helpers:
             self.announce(News.TRUST | News.STATUS)
         elif machine.lineage.provisional != self._provisional:
@@ -309,20 +309,20 @@ class Relay(Listener):
 
         A longer log names other voters, whose reports may have come before they were needed.
         """
-        if self.departures.wanted(self.reach.routes.bridges):
+        if self.departures.list_needed(self.reach.routes.bridges):
             self.announce(News.NODES)
 
-    def restored(self) -> None:
+    def on_restored(self) -> None:
         if self._door.follow_replica():  # first, so that nobody who is shut out gets the state
             self.announce(News.DOOR)
-        self._stream.restored(self._replica.epoch, self._replica.machine)
+        self._stream.on_restored(self._replica.epoch, self._replica.machine)
         for replied in self._requests.answered_in_snapshot():
             if not self._holds(replied.client_id):
                 self._stream.release_reply(replied)
-                self._requests.answered(replied)
+                self._requests.on_replied(replied)
         for left in self._replica.retained.positions:
-            self.departures.note(left.node, [left])
-        self._presence.restored()
+            self.departures.record_own_reports(left.node, [left])
+        self._presence.on_restored()
         self._follow_topics()
         # A new epoch may have come with a new node.
         self.announce(News.TRUST | News.STATUS | News.NODES | News.URGENT)
@@ -336,8 +336,8 @@ class Relay(Listener):
         nodes = News.NONE if before == self._leader else News.NODES  # the leader needs a directory
         self.announce(News.TRUST | News.STATUS | nodes)
 
-    def refused(self, sender: str, error: FrameError) -> None:
-        super().refused(sender, error)
+    def on_refused(self, sender: str, error: FrameError) -> None:
+        super().on_refused(sender, error)
         connection = self._registry.with_node(sender)
         if connection is not None:
             connection.fail(error.code, error.message)

@@ -24,13 +24,13 @@ from ftweb.app.state import payload
 from ftweb.errors import LimitError
 from ftweb.limits import HELD_CHARS, PENDING_REQUESTS, SESSIONS
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import Connection
+from ftweb.relay.connection import RelayConnection
 from ftweb.relay.inflight import InFlight, Key
 from ftweb.relay.reach import Reach
 from ftweb.relay.stream import Stream
 from ftweb.replica.replica import Replica
 
-type _Held = tuple[Connection, frames.Request, str]
+type _Held = tuple[RelayConnection, frames.Request, str]
 
 
 class HeldRequests:
@@ -41,7 +41,7 @@ class HeldRequests:
         """By client id and serial."""
         self._chars = 0
 
-    def add(self, connection: Connection, request: frames.Request, text: str) -> None:
+    def add(self, connection: RelayConnection, request: frames.Request, text: str) -> None:
         """Queue a request. Over the limit, drop it: its client repeats it."""
         held = self._held.setdefault(connection.client_id, {})
         before = held.get(request.serial)
@@ -67,7 +67,7 @@ class Requests:
         """Clients whose session was counted against their address, oldest first."""
         self.inflight = InFlight()
 
-    def open_session(self, connection: Connection) -> None:
+    def open_session(self, connection: RelayConnection) -> None:
         """Handle a client's request for a session."""
         opened = self._replica.machine.session_of(connection.client_id)
         if opened is not None:
@@ -77,13 +77,13 @@ class Requests:
         if host is not None and self._may_open(connection):
             self._send(host, self._frame(connection))
 
-    def _may_open(self, connection: Connection) -> bool:
+    def _may_open(self, connection: RelayConnection) -> bool:
         if not (admitted := self.admits(connection)):
             message = "Too many new pages come from this address. This one has to wait."
             connection.send(frames.Error(code="too_many_pages", message=message, fatal=False))
         return admitted
 
-    def admits(self, connection: Connection) -> bool:
+    def admits(self, connection: RelayConnection) -> bool:
         """Count a new client against its address; False if that has brought too many."""
         client_id = connection.client_id
         if client_id in self._counted:
@@ -95,7 +95,7 @@ class Requests:
             del self._counted[next(iter(self._counted))]
         return True
 
-    def is_valid(self, connection: Connection, request: frames.Request) -> bool:
+    def is_valid(self, connection: RelayConnection, request: frames.Request) -> bool:
         """Check a request's payload, and refuse it if no host could run it."""
         try:
             payload.check(request.payload, what="The request")
@@ -106,12 +106,12 @@ class Requests:
             return False
         return True
 
-    def forward(self, connection: Connection, request: frames.Request) -> None:
+    def forward(self, connection: RelayConnection, request: frames.Request) -> None:
         """Pass on a request that a client has sent or repeated, unless its reply is known."""
         key: Key = (connection.client_id, request.session, request.serial)
         replied = self._replica.machine.reply_for(*key)
         if replied is not None:
-            self.inflight.replied(key)
+            self.inflight.on_replied(key)
             self._stream.release_reply(replied)
             return
         host = self._reach.host()
@@ -120,12 +120,12 @@ class Requests:
         known = connection.client_id in self._replica.machine.sessions
         if not (known or self._may_open(connection)):
             return  # a session from another epoch counts as a new one here
-        if self.inflight.pending(connection.client_id) >= PENDING_REQUESTS:
+        if self.inflight.count_pending(connection.client_id) >= PENDING_REQUESTS:
             # Replies that came in a snapshot were not seen here one by one.
-            self.inflight.acknowledged(key[0], request.session, request.acknowledged)
+            self.inflight.on_acknowledged(key[0], request.session, request.acknowledged)
         if (
             not self.inflight.knows(key)
-            and self.inflight.pending(connection.client_id) >= PENDING_REQUESTS
+            and self.inflight.count_pending(connection.client_id) >= PENDING_REQUESTS
         ):
             connection.send(
                 frames.Error(
@@ -152,9 +152,9 @@ class Requests:
         if released is not None:
             self._send(host, released)
 
-    def answered(self, replied: Replied) -> None:
+    def on_replied(self, replied: Replied) -> None:
         """Stop tracking a request whose reply was applied."""
-        released = self.inflight.replied((replied.client_id, replied.session, replied.serial))
+        released = self.inflight.on_replied((replied.client_id, replied.session, replied.serial))
         host = self._reach.host()
         if released is not None and host is not None:
             self._send(host, released)
@@ -168,7 +168,7 @@ class Requests:
         self._reach.send(host, codec.encode(forward))
 
     def _frame(
-        self, connection: Connection, request: frames.Request | None = None
+        self, connection: RelayConnection, request: frames.Request | None = None
     ) -> frames.Forward:
         status = self._replica.status
         source = connection.source

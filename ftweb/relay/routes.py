@@ -47,7 +47,7 @@ class _Known:
     """Their round trips."""
 
 
-class Routes:
+class RoutingTable:
     """The paths from the bridge with the id ``bridge`` to the others, and their reports."""
 
     def __init__(self, bridge: str) -> None:

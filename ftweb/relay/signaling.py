@@ -21,7 +21,7 @@ import msgspec
 
 from ftweb.limits import SIGNAL_ADDRESSES, SIGNAL_BACKLOG_BYTES, SIGNAL_CANDIDATES, SIGNAL_CHARS
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.links import Links
 
 _PREFIX = "a=candidate:"
@@ -30,7 +30,7 @@ _ADDRESS = 4
 
 
 def route(
-    signal: frames.Signal, sender: Connection, registry: Registry, links: Links | None = None
+    signal: frames.Signal, sender: RelayConnection, registry: Registry, links: Links | None = None
 ) -> None:
     """Pass a client's signal on."""
     receiver = registry.with_node(signal.to) or registry.client(signal.to)
@@ -42,7 +42,7 @@ def route(
         node_id=None if node is None else node.node_id,
     )
     if receiver is not None and receiver is not sender:
-        arrived(filled, registry)
+        deliver(filled, registry)
     elif signal.kind != "offer":
         if receiver is None and links is not None:
             links.broadcast(filled)
@@ -50,7 +50,7 @@ def route(
         sender.send(frames.Signal(to=sender.client_id, link=signal.link, kind="refuse"))
 
 
-def arrived(signal: frames.Signal, registry: Registry) -> None:
+def deliver(signal: frames.Signal, registry: Registry) -> None:
     """Deliver a signal for whose sender this relay, or another bridge, vouches."""
     receiver = registry.with_node(signal.to) or registry.client(signal.to)
     if receiver is not None and receiver.wire.backlog <= SIGNAL_BACKLOG_BYTES:

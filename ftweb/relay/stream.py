@@ -65,7 +65,7 @@ from ftweb.limits import (
 )
 from ftweb.protocol import codec, frames
 from ftweb.raft.types import Record
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.wire import Prepared
 
 
@@ -211,7 +211,7 @@ class Stream:
 
     # --- from the replica -------------------------------------------------------------------
 
-    def restored(self, epoch: int, machine: Machine) -> None:
+    def on_restored(self, epoch: int, machine: Machine) -> None:
         """Start over with a replica whose state was replaced as a whole."""
         forks = machine.lineage.forks[-1:]
         continues = any(fork.epoch == self._epoch and fork.index >= self._head for fork in forks)
@@ -230,7 +230,7 @@ class Stream:
         else:
             self._want_flush()
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         """Send clients the effects of an applied entry."""
         if self._head == 0:  # the first entry made the first state
             self._head = self._base = index
@@ -288,7 +288,7 @@ class Stream:
 
     # --- state ------------------------------------------------------------------------------
 
-    def join(self, connection: Connection, hello: frames.Hello) -> None:
+    def join(self, connection: RelayConnection, hello: frames.Hello) -> None:
         """Bring a client that has just joined up to date."""
         if hello.epoch == self._epoch and self._base <= hello.state_index <= self._head:
             connection.state_epoch = hello.epoch
@@ -317,22 +317,22 @@ class Stream:
             return message.index > hello.message_index + 1  # it names the entry before its last
         return 0 < hello.epoch < message.epoch
 
-    def set_visible(self, connection: Connection, visible: bool) -> None:
+    def set_visible(self, connection: RelayConnection, visible: bool) -> None:
         """Record that a page has been hidden or shown."""
         was_hidden = connection.hidden
         connection.hidden = not (visible or connection.presenter or connection.local)
         if was_hidden and visible:
             self._activate(connection, {})
 
-    def _activate(self, connection: Connection, news: dict[int, _Changes]) -> None:
+    def _activate(self, connection: RelayConnection, news: dict[int, _Changes]) -> None:
         """Send a page what was held back, and hold nothing back for a while."""
         now = self._loop.time()
         if connection.active_until <= now and not self._catch_up(connection, news):
             self._want_flush()
         connection.active_until = now + HIDDEN_SECONDS
 
-    def missing(
-        self, connection: Connection, asked: frames.OwnRequests
+    def find_missing(
+        self, connection: RelayConnection, asked: frames.OwnRequests
     ) -> frames.MissingRequests | None:
         """Bring a client up to date, and find those of its requests that the state lacks. Returns
         None while it cannot be given the state, or while they may be about to be replayed."""
@@ -349,7 +349,7 @@ class Stream:
         index = connection.state_index
         return frames.MissingRequests(epoch=self._epoch, index=index, serials=serials)
 
-    def resync(self, connection: Connection) -> None:
+    def resync(self, connection: RelayConnection) -> None:
         """Send the whole state on request. It can be 4 MiB, so repeated requests must wait."""
         wait = connection.resync_at - self._loop.time()
         if connection.resync_waits:
@@ -360,13 +360,13 @@ class Stream:
         else:
             self._send_all(connection)
 
-    def _resync_late(self, connection: Connection) -> None:
+    def _resync_late(self, connection: RelayConnection) -> None:
         # Do not check the clock again: a timer may fire a little early.
         connection.resync_waits = False
         if self._registry.client(connection.client_id) is connection:
             self._send_all(connection)
 
-    def _send_all(self, connection: Connection) -> None:
+    def _send_all(self, connection: RelayConnection) -> None:
         connection.resync_at = self._loop.time() + RESYNC_SECONDS
         connection.state_epoch = -1
         self._catch_up(connection, {})
@@ -444,7 +444,7 @@ class Stream:
         if behind:
             self._want_flush()
 
-    def _catch_up(self, connection: Connection, news: dict[int, _Changes]) -> bool:
+    def _catch_up(self, connection: RelayConnection, news: dict[int, _Changes]) -> bool:
         """Bring a client up to date; False if it has too much unread data."""
         if self._head == 0 or self._machine is None:
             return True
@@ -469,7 +469,7 @@ class Stream:
             connection.send_prepared(frame)
         return True
 
-    def _change(self, connection: Connection, news: _Changes) -> Prepared | None:
+    def _change(self, connection: RelayConnection, news: _Changes) -> Prepared | None:
         """What a client sees of the news; None if that is nothing."""
         after = connection.state_index
         groups = self._groups.of(connection.device_id)
@@ -486,7 +486,7 @@ class Stream:
             news.frames[after] = frame
         return frame
 
-    def _whole_state(self, connection: Connection, machine: Machine) -> Prepared:
+    def _whole_state(self, connection: RelayConnection, machine: Machine) -> Prepared:
         if self._state_frame is None:
             text = self._encode_state(machine.state)
             self._shown = view.Shown(machine.state) if view.may_hide(text) else None
@@ -522,7 +522,7 @@ class Stream:
                 self._activate(receiver, news)
             receiver.send_prepared(prepared)
 
-    def _receivers(self, ids: Iterable[str]) -> Iterable[Connection]:
+    def _receivers(self, ids: Iterable[str]) -> Iterable[RelayConnection]:
         registry = self._registry
         named = (each for one in ids for each in (registry.client(one), *registry.of_device(one)))
         return dict.fromkeys(filter(None, named))

@@ -19,7 +19,7 @@ from ftweb.app import commands
 from ftweb.app.machine import trust
 from ftweb.protocol.frames import Helper
 from ftweb.raft import EntryKind
-from ftweb.relay.connection import Connection
+from ftweb.relay.connection import RelayConnection
 from ftweb.replica.replica import Replica
 
 
@@ -52,7 +52,7 @@ class Trust:
                 helpers = trust.after(helpers, command)
         return helpers
 
-    def admits(self, connection: Connection) -> bool:
+    def admits(self, connection: RelayConnection) -> bool:
         """Whether this client may run a node."""
         if connection.out:
             return False

@@ -50,16 +50,16 @@ class Listener(Protocol):
     def send(self, frame: frames.Frame) -> None:
         """Send a frame to another node. Must not raise."""
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         """Release the effects of an applied entry. Called exactly once per index."""
 
-    def restored(self) -> None:
+    def on_restored(self) -> None:
         """Take note that a snapshot or a new epoch has replaced the whole state machine."""
 
     def status(self, status: NodeStatus) -> None:
         """Take note of a change in the node's view of itself and its group."""
 
-    def refused(self, sender: str, error: FrameError) -> None:
+    def on_refused(self, sender: str, error: FrameError) -> None:
         """Report a node that sent what no honest node would. A relay should disconnect it."""
         _log.warning("Refused a message of node %s: %s", sender, error)
 

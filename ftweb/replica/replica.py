@@ -196,7 +196,7 @@ class Replica:
         self.node_id = node_id or self.node_id
         self._reset(beginning)
         self.status = self._current_status()
-        self.listener.restored()
+        self.listener.on_restored()
         self.listener.status(self.status)
         self.wakeups.need_turn()
 
@@ -302,7 +302,7 @@ class Replica:
                 for piece in self.retained.answer(frame):
                     self.listener.send(piece)
             case frames.Lost():
-                self.node.lost(NodeId(frame.node_id), self.clock.monotonic())
+                self.node.report_lost(NodeId(frame.node_id), self.clock.monotonic())
             case _:
                 _log.warning("A %s frame is not for a node; dropped.", type(frame).__name__)
 
@@ -354,9 +354,9 @@ class Replica:
         except DisputeError as error:
             if self.checker is not None and self.checker.dispute(frame.sender, error):
                 self.listener.send(objection(frame, self.node_id))
-                self.node.lost(NodeId(frame.sender), self.clock.monotonic())
+                self.node.report_lost(NodeId(frame.sender), self.clock.monotonic())
         except FrameError as error:
-            self.listener.refused(frame.sender, error)
+            self.listener.on_refused(frame.sender, error)
         if self.checker is not None and frame.kind == "install_snapshot":
             self._drain()  # the next entries are checked against it
 
@@ -374,7 +374,7 @@ class Replica:
         self._leave_epoch(retain=True)
         self._storage.save(Saved(epoch=epoch))
         self._reset(Saved(epoch=epoch))
-        self.listener.restored()
+        self.listener.on_restored()
 
     def _leave_epoch(self, *, retain: bool) -> None:
         self.runner.stop()
@@ -408,7 +408,7 @@ class Replica:
                 self.machine.restore(snapshot.data)
                 self._compacted = snapshot.last_index
                 self._tell_peers()
-                self.listener.restored()
+                self.listener.on_restored()
             for entry in ready.committed:
                 self._apply(entry)
             if ready.committed or snapshot is not None:
@@ -433,8 +433,8 @@ class Replica:
             self._archived, self._archivist_had = entry.index, command.saved.index
         if len(self.machine.lineage.bridges) != bridges:
             self._tell_peers()
-        self.runner.applied(entry)
-        self.listener.applied(entry.index, effects)
+        self.runner.on_applied(entry)
+        self.listener.on_applied(entry.index, effects)
         if self.runner.server is not None:
             self.runner.server.notify_changed()
 
@@ -452,7 +452,7 @@ class Replica:
         remaining = len(self.node.entries_after(0))
         last, self._compacted_at = self._compacted_at, self.clock.monotonic()
         busy = self._compacted_at - last < BUSY_MS
-        self.retained.compacted(before[: len(before) - remaining], busy=busy)
+        self.retained.add_compacted(before[: len(before) - remaining], busy=busy)
 
     # --- status ---------------------------------------------------------------------------
 

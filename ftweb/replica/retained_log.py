@@ -64,9 +64,9 @@ class RetainedLog:
         own = branch(lineage, node.entries_after(node.applied_index))
         # A node that wakes may pass through an epoch before anybody has asked it about the last.
         retain = retain and (position.index > 0 or not self._past[0])
-        self.left(position.epoch if retain else 0, node.entries_after(0), own)
+        self.close_epoch(position.epoch if retain else 0, node.entries_after(0), own)
 
-    def compacted(self, entries: Iterable[Entry], *, busy: bool = False) -> None:
+    def add_compacted(self, entries: Iterable[Entry], *, busy: bool = False) -> None:
         """Retain the entries that were just compacted, which follow the earlier ones.
 
         A ``busy`` replica does not compress them: that would take a fifth of its time, and most
@@ -84,7 +84,7 @@ class RetainedLog:
             compressed += ((zlib.compress(text, 1), len(text)) for text in encoded)
             encoded.clear()
 
-    def left(self, epoch: int, entries: Sequence[Entry], own: Branch = NO_BRANCH) -> None:
+    def close_epoch(self, epoch: int, entries: Sequence[Entry], own: Branch = NO_BRANCH) -> None:
         """Start over for the next epoch. Retain the log of ``epoch``, unless that is 0."""
         before = self._entries()
         self._compressed.clear()

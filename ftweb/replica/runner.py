@@ -197,7 +197,7 @@ class RequestRunner:
         self._requests.clear()
         self._wakeups.need_serving()
 
-    def applied(self, entry: Entry) -> None:
+    def on_applied(self, entry: Entry) -> None:
         """Tell the host of an applied command, and requeue the requests that waited for it."""
         if self._term is not None and (waited := self._term.host.applied(entry.index, entry.data)):
             self._requests.extendleft(reversed(waited))

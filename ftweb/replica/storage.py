@@ -98,21 +98,21 @@ class MemoryStorage(Storage):
 class SavedBacklog(Protocol):
     """Stores the requests that have yet to be replayed (:mod:`ftweb.rejoin.backlog`)."""
 
-    def remember(self, replays: Sequence[str]) -> None:
+    def append_backlog(self, replays: Sequence[str]) -> None:
         """Append to the backlog.
 
         Raises:
             StorageError: ``storage_failed``: the saved data is unchanged.
         """
 
-    def replays(self) -> list[str]:
+    def load_backlog(self) -> list[str]:
         """Return the backlog in order. Its items are opaque to the storage.
 
         Raises:
             StorageError: ``storage_untrusted``: it fails its checks.
         """
 
-    def replayed(self, count: int) -> None:
+    def trim_backlog(self, count: int) -> None:
         """Remove the first ``count`` items from the backlog."""
 
 
@@ -134,11 +134,11 @@ class SwitchableStorage(Storage):
         self.durable = durable
         self._in_memory: MemoryStorage | None = None
 
-    def leave(self) -> None:
+    def begin_switch(self) -> None:
         """Save to memory from now on, and leave the durable replica untouched."""
         self._in_memory = MemoryStorage()
 
-    def arrive(self, replays: Sequence[str]) -> None:
+    def commit_switch(self, replays: Sequence[str]) -> None:
         """Replace the durable replica and backlog with the new ones, and save to disk again.
 
         Raises:
@@ -149,7 +149,7 @@ class SwitchableStorage(Storage):
         self.durable.replace(saved, replays)
         self._in_memory = None
 
-    def give_up(self) -> None:
+    def abort_switch(self) -> None:
         """Discard the new replica and return to the old one."""
         self._in_memory = None
 

@@ -28,16 +28,16 @@ ADVANCE_SECONDS: Final = 0.05
 class _Unsaved(RequestKeeper):
     """Takes the place of a bridge's disk."""
 
-    def replays(self) -> list[str]:
+    def load_backlog(self) -> list[str]:
         return []
 
-    def remember(self, replays: Sequence[str]) -> None:
+    def append_backlog(self, replays: Sequence[str]) -> None:
         pass
 
-    def replayed(self, count: int) -> None:
+    def trim_backlog(self, count: int) -> None:
         pass
 
-    def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
+    def set_aside_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
         pass
 
 
@@ -62,9 +62,9 @@ class TabMerge:
         self._replay.add_recalled(connection, read_items(frame.items), caught_up=True)
         self._alarm.set_if_idle(0.0)
 
-    def applied(self, effects: Sequence[Effect]) -> None:
+    def on_applied(self, effects: Sequence[Effect]) -> None:
         if self._replay.backlog:
-            self._replay.applied(effects)
+            self._replay.on_applied(effects)
 
     def close(self) -> None:
         self._alarm.cancel()

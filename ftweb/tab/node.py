@@ -201,9 +201,9 @@ class TabNode(Listener):
         if self._epochs is not None:
             self._epochs.set_linked(bridge)
         if bridge:
-            self._storage.stop_keeping()
+            self._storage.stop_persisting()
             return
-        self._storage.start_keeping(self._replica.epoch, self._replica.node.entries_after(0))
+        self._storage.start_persisting(self._replica.epoch, self._replica.node.entries_after(0))
         self._directory.of_bridge(NOBODY)
         self.take(messages.BridgesFound(bridges=[]))
         self._replica.wake()
@@ -298,7 +298,7 @@ class TabNode(Listener):
     def _wire_closed(self, link: str, *, lost: bool) -> None:
         if self._relay is None:
             return
-        self._relay.closed(link, lost=lost)
+        self._relay.on_channel_closed(link, lost=lost)
         if self._relay.empty:
             self._close_relay()
 
@@ -319,15 +319,15 @@ class TabNode(Listener):
 
     # --- what the replica tells -----------------------------------------------------------------
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         """Pass the effects to this tab's HTTP requests and to its guests."""
         self._submitter.on_applied(effects)
         if self._relay is not None:
-            self._relay.applied(index, effects)
+            self._relay.on_applied(index, effects)
 
-    def restored(self) -> None:
+    def on_restored(self) -> None:
         if self._relay is not None:
-            self._relay.restored()
+            self._relay.on_restored()
 
     def status(self, status: NodeStatus) -> None:
         """Report the status, or the replica's failure, to the net worker."""
@@ -363,10 +363,10 @@ class TabNode(Listener):
             )
         )
 
-    def refused(self, sender: str, error: FrameError) -> None:
-        super().refused(sender, error)
+    def on_refused(self, sender: str, error: FrameError) -> None:
+        super().on_refused(sender, error)
         if self._relay is not None:
-            self._relay.refused(sender, error)
+            self._relay.on_refused(sender, error)
 
     def send(self, frame: frames.Frame) -> None:
         if isinstance(frame, frames.Raft):

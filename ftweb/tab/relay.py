@@ -31,7 +31,7 @@ from ftweb.app.machine.door import REFUSALS
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.relay.bucket import FrameRate
-from ftweb.relay.connection import CLOSE_CODES, Connection, LocalNode, Registry
+from ftweb.relay.connection import CLOSE_CODES, LocalNode, Registry, RelayConnection
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.news import News
 from ftweb.relay.relay import Relay
@@ -149,7 +149,7 @@ class TabRelay(Relay):
         self._own_client = welcome.client_id
         self._found: list[frames.BridgeAddress] = []
         self._opened: dict[str, messages.WireOpen] = {}
-        self._joined: dict[str, Connection] = {}
+        self._joined: dict[str, RelayConnection] = {}
         self._rates: defaultdict[str, FrameRate] = defaultdict(FrameRate)
         super().__init__(
             info=RelayInfo(
@@ -169,7 +169,7 @@ class TabRelay(Relay):
         )
         self._merge = TabMerge(replica, self._requests, senders, loop)
         self._own = LocalNode(node_id=replica.node_id, visible=True, since=0.0)
-        own = Connection(
+        own = RelayConnection(
             wire=OwnWire(replica),
             client_id=f"node {replica.node_id}",
             device_id=welcome.device_id,
@@ -189,11 +189,11 @@ class TabRelay(Relay):
         self._merge.close()
         super().close()
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        super().applied(index, effects)
-        self._merge.applied(effects)
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
+        super().on_applied(index, effects)
+        self._merge.on_applied(effects)
 
-    def _handle(self, connection: Connection, frame: frames.Frame, text: str) -> None:
+    def _handle(self, connection: RelayConnection, frame: frames.Frame, text: str) -> None:
         if type(frame) is not frames.Recalled:
             super()._handle(connection, frame, text)
         elif self._found:
@@ -202,7 +202,7 @@ class TabRelay(Relay):
             self._merge.add(connection, frame)
 
     def _send_directory(self) -> None:
-        self._merged.of_relay(self._directory.send(None, self.departures.wanted([])))
+        self._merged.of_relay(self._directory.send(None, self.departures.list_needed([])))
 
     def _describe_status(self) -> frames.Status:
         return msgspec.structs.replace(super()._describe_status(), bridges=self._found)
@@ -211,7 +211,7 @@ class TabRelay(Relay):
 
     def on_channel_opened(self, message: messages.WireOpen) -> None:
         """Admit a tab that wants to join over its channel."""
-        self.closed(message.link, lost=False)
+        self.on_channel_closed(message.link, lost=False)
         self._opened[message.link] = message
 
     def on_channel_frame(self, link: str, text: str) -> None:
@@ -232,14 +232,14 @@ class TabRelay(Relay):
                 return
             connection.last_heard = self._loop.time()
             if not self._of_own_node(connection, frame):
-                self.received(connection, frame, text)
+                self.receive(connection, frame, text)
         except FrameError as error:
             _log.warning("Closed the channel of client %s: %s", opened.client_id, error)
             wire = TabWire(link, self) if connection is None else connection.wire
             wire.write(Prepared(codec.encode(frames.Error(code=error.code, message=error.message))))
             wire.close(CLOSE_CODES.get(error.code, 4400), error.code)
 
-    def closed(self, link: str, *, lost: bool) -> None:
+    def on_channel_closed(self, link: str, *, lost: bool) -> None:
         """Remove a client that has left, or whose channel has died.
 
         Args:
@@ -254,7 +254,7 @@ class TabRelay(Relay):
             return
         node = connection.node
         if not lost and not connection.leaving and node is not None:
-            self.moved(node.node_id)
+            self.on_node_moved(node.node_id)
         self.leave(connection)
 
     def found_bridges(self, found: list[frames.BridgeAddress]) -> None:
@@ -268,7 +268,7 @@ class TabRelay(Relay):
             raise FrameError("The first frame must be a hello.")
         if not opened.presenter and (code := self.door.refusal(opened.device_id, None)):
             raise FrameError(REFUSALS[code], code=code)
-        connection = Connection(
+        connection = RelayConnection(
             wire=TabWire(opened.link, self),
             client_id=opened.client_id,
             device_id=opened.device_id,
@@ -283,9 +283,9 @@ class TabRelay(Relay):
         """Close a guest's channel."""
         self.outbox.close(link, code)
         # Deferred: the relay may be in the middle of a broadcast.
-        self._loop.call_soon(lambda: self.closed(link, lost=True))
+        self._loop.call_soon(lambda: self.on_channel_closed(link, lost=True))
 
-    def _of_own_node(self, connection: Connection, frame: frames.Frame) -> bool:
+    def _of_own_node(self, connection: RelayConnection, frame: frames.Frame) -> bool:
         """Intercept our page's frames about our node, which is already registered."""
         if connection.client_id != self._own_client:
             return False

@@ -28,7 +28,7 @@ class TabStorage(MemoryStorage):
         self._is_persisting = False
         self._earlier: tuple[int, Sequence[Entry]] = (0, ())
 
-    def start_keeping(self, epoch: int, log: Sequence[Entry]) -> None:
+    def start_persisting(self, epoch: int, log: Sequence[Entry]) -> None:
         """Have the browser store requests from the next save on, with the end of this log.
 
         Usually the bridge is back before that save.
@@ -36,7 +36,7 @@ class TabStorage(MemoryStorage):
         if not self._is_persisting:
             self._is_persisting, self._earlier = True, (epoch, log)
 
-    def stop_keeping(self) -> None:
+    def stop_persisting(self) -> None:
         self._is_persisting, self._earlier = False, (0, ())
 
     def save(self, new: Saved) -> None:

@@ -12,13 +12,13 @@ from ftweb.app.machine.agenda import Agenda
 from ftweb.client.live import HeardValues, Listener, OwnValues
 from ftweb.protocol.frames import Failure, Source
 from ftweb.protocol.live import Channel, Current, Outlet, refusal
-from ftweb.relay.live.table import Table, visible
+from ftweb.relay.live.table import LiveTable, visible
 
 
 class PlayedLive:
     """One page's live values. All pages of a room share ``table``."""
 
-    def __init__(self, source: Source, table: Table, agenda: Callable[[], Agenda]) -> None:
+    def __init__(self, source: Source, table: LiveTable, agenda: Callable[[], Agenda]) -> None:
         self._source = source
         self._table = table
         self._agenda = agenda

@@ -41,7 +41,7 @@ from ftweb.limits import STATE_BYTES
 from ftweb.protocol.frames import ArchiveFile, EarlierReply, Forward, Presence, Source
 from ftweb.protocol.live import channel_of
 from ftweb.relay.disputes import NOT_REPEATABLE
-from ftweb.relay.live.table import Table
+from ftweb.relay.live.table import LiveTable
 from ftweb.testing.live import PlayedLive
 from ftweb.testing.tab import Tab
 
@@ -163,7 +163,7 @@ class Room:
         self.archived: dict[str, Any] = {}
         self.live_of: dict[Page, PlayedLive] = {}
         """Used by :class:`Page`."""
-        self._live = Table()
+        self._live = LiveTable()
         self._tab = tab
         self._opened = 0
         self._leaves_at: dict[str, int] = {}

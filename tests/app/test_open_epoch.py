@@ -263,7 +263,7 @@ def resign(seed: int, *, liar: bool, seen: Counter[str]) -> bool:
     if liar:
         name = others.pop()
         resigned.append(FinalPosition(node=name, epoch=EPOCH, term=99, index=99, voters=[name]))
-    while (proof := resignation.sufficient(own, resigned)) is None:
+    while (proof := resignation.find_proof(own, resigned)) is None:
         if len(others) < 2:
             seen["no proof"] += 1
             return True
@@ -308,6 +308,6 @@ def test_a_liar_has_one_vote() -> None:
     own = FinalPosition(node="bridge", epoch=EPOCH, term=2, index=10, voters=["bridge", *"abcd"])
     lie = FinalPosition(node="a", epoch=EPOCH, term=9, index=99, voters=["a"])
     b, c = (FinalPosition(node=name, epoch=EPOCH, term=2, index=10) for name in "bc")
-    assert resignation.sufficient(own, [lie, b]) is None
-    assert resignation.sufficient(own, [lie, b, c]) == [b, c]
+    assert resignation.find_proof(own, [lie, b]) is None
+    assert resignation.find_proof(own, [lie, b, c]) == [b, c]
     assert resignation.would_prove(own, [lie, b], ["c"])

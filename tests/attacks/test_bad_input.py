@@ -172,7 +172,7 @@ def read_manifest(data: bytes) -> None:
     parse_manifest(msgspec.json.decode(data))
 
 
-def read_kept(data: bytes) -> None:
+def read_stored_requests(data: bytes) -> None:
     FileReport.parse(msgspec.json.decode(data))
 
 
@@ -243,7 +243,7 @@ CASES: Final[list[Case]] = [
     (read_snapshot, snapshots()),
     (read_http, st.just(http_frames())),
     (read_manifest, encoded(MANIFEST)),
-    (read_kept, encoded(KEPT)),
+    (read_stored_requests, encoded(KEPT)),
     (read_patch, encoded(request(1)["change"], [{"op": "add", "path": "/name/-", "value": 1}])),
     (read_packet, st.just(packet())),
 ]
@@ -266,7 +266,9 @@ def test_damaged_input_crashes_no_parser(
             if refused.code not in CODES:
                 raise
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
-            assert read in (read_entry, read_manifest, read_kept, read_patch), "not even JSON"
+            assert read in (read_entry, read_manifest, read_stored_requests, read_patch), (
+                "not even JSON"
+            )
         assert time.thread_time() - began < SECONDS
         grown.append(process.memory_info().rss - before)
 

@@ -323,11 +323,11 @@ class _Told(Listener):
         if not self._tab.muted:
             self._tab.link.send(frame)
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         self._tab.effects += effects
         self._tab.submitter.on_applied(effects)
 
-    def restored(self) -> None:
+    def on_restored(self) -> None:
         pass
 
     def status(self, status: NodeStatus) -> None:

@@ -23,7 +23,7 @@ from ftweb.client.socket import ClientSocket
 from ftweb.errors import AppLoadError
 from ftweb.limits import ENVELOPE_BYTES, FRAME_BYTES, STANDBYS
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import SILENT, Connection
+from ftweb.relay.connection import SILENT, RelayConnection
 from ftweb.relay.links import Link, Links, Peer
 from ftweb.relay.wire import Wire
 
@@ -99,8 +99,8 @@ async def test_a_tab_at_the_second_bridge_takes_over_and_serves_both(
 def on_phones(monkeypatch: pytest.MonkeyPatch) -> None:
     """Treat tabs as remote, although they connect from this machine."""
     monkeypatch.setattr(
-        "ftweb.bridge.sockets.clients.Connection",
-        lambda **fields: Connection(**fields | {"local": False}),
+        "ftweb.bridge.sockets.clients.RelayConnection",
+        lambda **fields: RelayConnection(**fields | {"local": False}),
     )
 
 

@@ -27,7 +27,7 @@ from ftweb.limits import (
 )
 from ftweb.protocol import codec, frames
 from ftweb.relay import stream as module
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.wire import Prepared, Wire
 
 from .conftest import PATIENCE, Bridge, Tab, eventually
@@ -139,8 +139,8 @@ class Slow:
         self.closing = True
 
 
-def connection(wire: Wire) -> Connection:
-    return Connection(
+def connection(wire: Wire) -> RelayConnection:
+    return RelayConnection(
         wire=wire,
         client_id="ada",
         device_id="phone",
@@ -155,13 +155,13 @@ async def test_catching_up_does_not_make_a_client_a_slow_reader() -> None:
     stream = module.Stream(registry=registry, loop=asyncio.get_running_loop())
     machine = Machine()
     machine.state, machine.applied_index = "x" * (STATE_BYTES - 2), 10
-    stream.restored(1, machine)
+    stream.on_restored(1, machine)
 
     hello = frames.Hello(version=frames.PROTOCOL_VERSION, epoch=1, state_index=10)
     stream.join(connection(Slow()), hello)
     for index in range(11, 1011):
         sent = Sent(index=index, position=0, to=None, payload="\u4e2d" * 21_000)
-        stream.applied(index, [sent])
+        stream.on_applied(index, [sent])
     back = connection(Slow())
     stream.join(back, msgspec.structs.replace(hello, state_index=0))
     stream.close()

@@ -9,7 +9,7 @@ import pytest
 from ftweb.bridge import BridgeConfig
 from ftweb.protocol import frames
 from ftweb.raft import Role
-from ftweb.relay.connection import Connection
+from ftweb.relay.connection import RelayConnection
 from tests.bridge.conftest import Bridge, Client, Tab, eventually
 
 
@@ -91,8 +91,8 @@ async def test_removed_phones_are_replaced_before_they_are_cut_off(
 ) -> None:
     """One of them hosts, and together they are a majority of the voters."""
     monkeypatch.setattr(
-        "ftweb.bridge.sockets.clients.Connection",
-        lambda **fields: Connection(**fields | {"local": False}),
+        "ftweb.bridge.sockets.clients.RelayConnection",
+        lambda **fields: RelayConnection(**fields | {"local": False}),
     )
     ada = await lesson.phone(ADA)
     await lesson.decide(ada, trusted=True)

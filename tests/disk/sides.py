@@ -92,7 +92,7 @@ class Side:
         effects = self.machine.apply(index, commands.to_json(command))
         self.host.applied(index, command)
         if self.replay is not None:
-            self.replay.applied(effects)
+            self.replay.on_applied(effects)
         return effects
 
     async def answer(self, request):
@@ -140,10 +140,10 @@ class Side:
     def wall(self):
         return time.time() * 1000
 
-    def replays(self):
+    def load_backlog(self):
         return []
 
-    def replayed(self, count):
+    def trim_backlog(self, count):
         pass
 
     def load(self):

@@ -18,7 +18,7 @@ import pytest
 
 from ftweb.app import Machine
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
-from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.genesis import apply_log
 from tests.bridge.conftest import eventually
 from tests.disk.conftest import Room, rows
 
@@ -121,6 +121,6 @@ async def test_the_rows_agree_and_every_replica_is_intact(
     machines = [tab.replica.machine for tab in room.tabs]
     await room.bridge.stop()
     with SqliteStorage(room.bridge.config.data_dir / DATABASE_FILE) as storage:
-        machines.append(replayed(storage.load(), Machine()))
+        machines.append(apply_log(storage.load(), Machine()))
     for machine in machines:
         assert rows(machine.disk, VIEW) == plainly(model, [VIEW])

@@ -16,7 +16,7 @@ from ftweb.bridge.data.migrate import run_migrations
 from ftweb.bridge.data.upgrade import open_records
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.errors import AppLoadError
-from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.genesis import apply_log
 from tests.disk.conftest import add, rows
 
 APP = """\
@@ -40,7 +40,7 @@ def start(config: BridgeConfig, script: str) -> DiskImage:
     (config.app_dir / "app.py").write_text(APP.format(script), encoding="utf-8")
     with SqliteStorage(config.data_dir / DATABASE_FILE) as storage:
         open_records(storage, config, f"bundle{len(script):04}")
-        return replayed(storage.load(), Machine()).disk
+        return apply_log(storage.load(), Machine()).disk
 
 
 def test_an_import_counts_once_after_a_copy_and_a_failing_one_not_at_all(

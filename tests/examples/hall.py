@@ -14,7 +14,7 @@ from typing import Any, cast
 from unittest import mock
 
 from ftweb.protocol import frames
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.stream import Stream
 from ftweb.relay.wire import Prepared
 from ftweb.testing import play
@@ -89,7 +89,7 @@ class Clock:
 
 def connect(page: Page, registry: Registry, stream: Stream) -> Meter:
     meter = Meter()
-    connection = Connection(
+    connection = RelayConnection(
         wire=meter, client_id=page.client_id, device_id=page.device_id, presenter=False,
         local=False, last_heard=0.0,
     )  # fmt: skip
@@ -105,12 +105,12 @@ def most_bytes(app: Path, case: str, students: int) -> int:
         pages = [room.join(f"student {number}") for number in range(students)]
         clock, registry, machine, apply = Clock(room), Registry(), room._machine, room._apply
         stream = Stream(registry=registry, loop=cast(Any, clock))
-        stream.restored(1, machine)
+        stream.on_restored(1, machine)
         meters = [connect(page, registry, stream) for page in pages]
 
         def streamed(command: Any) -> Any:
             effects = apply(command)
-            stream.applied(machine.applied_index, effects)
+            stream.on_applied(machine.applied_index, effects)
             return effects
 
         with mock.patch.object(room, "_apply", streamed):

@@ -240,7 +240,7 @@ class Cluster:
         """The bridges tell every live node that one has just gone."""
         for member in self.live():
             if not member.paused:
-                member.node.lost(NodeId(node_id), self.now)
+                member.node.report_lost(NodeId(node_id), self.now)
                 self.send(member)
 
     # --- time and messages ----------------------------------------------------------------

@@ -743,7 +743,7 @@ class TestLeases:
         """B leads and is the second successor; A comes before C."""
         one = single()
         one.step(append(B, 2, (1, 1)))
-        one.node.lost(B, one.now)
+        one.node.report_lost(B, one.now)
         asks = one.sent()
         assert {ask.to for ask in asks if isinstance(ask, RequestVote)} == {B, C}
 
@@ -759,7 +759,7 @@ class TestLeases:
                 entries=[first_entry([A, B, C, D], successors=successors)],
             )
             node.step(append(D, 2, (1, 1)), NOW)
-            node.lost(D, NOW)
+            node.report_lost(D, NOW)
             deadlines.append(0.0 if node.role is Role.CANDIDATE else node.next_deadline() - NOW)
         assert deadlines == [0.0, 150.0, 300.0, 300.0]  # D, lost, is not waited for
 
@@ -768,7 +768,7 @@ class TestLeases:
     ) -> None:
         one = single()
         one.step(append(B, 2, (1, 1), sent_at=500.0))
-        one.node.lost(B, one.now)
+        one.node.report_lost(B, one.now)
         one.sent()
         one.step(append(B, 2, (1, 1), noop(2, 2), sent_at=650.0))
         assert one.node.last_index == 2  # the entry is still appended

@@ -167,8 +167,8 @@ class TestHints:
         cluster.advance_until(lambda: cluster.leader() is not None)
         before = [(m.node.role, m.node.term, m.node.leader_id) for m in cluster.live()]
         for member in cluster.live():
-            member.node.lost(member.id, cluster.now)
-            member.node.lost(NodeId("stranger"), cluster.now)
+            member.node.report_lost(member.id, cluster.now)
+            member.node.report_lost(NodeId("stranger"), cluster.now)
         cluster.advance(500.0)
         after = [(m.node.role, m.node.term, m.node.leader_id) for m in cluster.live()]
         assert before == after

@@ -3,7 +3,7 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ftweb.raft.quorum import VoteResult, holds, majority, reached, tally
+from ftweb.raft.quorum import VoteResult, holds, majority, majority_value, tally
 from ftweb.raft.types import NodeId
 
 VOTERS = [NodeId(name) for name in "abcde"]
@@ -21,13 +21,13 @@ def test_any_two_majorities_overlap_also_across_one_change() -> None:
 
 @given(st.lists(st.integers(0, 100), min_size=1, max_size=9))
 def test_reached_is_the_greatest_value_that_a_majority_has(values: list[int]) -> None:
-    found = reached(values)
+    found = majority_value(values)
     assert sum(value >= found for value in values) >= majority(len(values))
     assert sum(value > found for value in values) < majority(len(values))
 
 
 def test_reached_compares_numbers() -> None:
-    assert reached([9, 10, 2]) == 9
+    assert majority_value([9, 10, 2]) == 9
 
 
 @given(st.integers(1, 5), st.dictionaries(st.sampled_from([*VOTERS, NodeId("x")]), st.booleans()))

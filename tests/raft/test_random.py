@@ -165,7 +165,7 @@ class Chaos:
     def hint(self, gone: str) -> None:
         for member in self.cluster.live():
             if not member.paused and self.random.random() < self.hints:
-                member.node.lost(NodeId(gone), self.cluster.now)
+                member.node.report_lost(NodeId(gone), self.cluster.now)
                 self.cluster.send(member)
 
     def freeze(self) -> None:

@@ -50,7 +50,7 @@ class Leader:
 
     def answer(self, node: NodeId, match: int, *, after: float = 0.0) -> None:
         sent_at, self.state.now = self.state.now, self.state.now + after
-        self.replication.appended(
+        self.replication.on_append_response(
             AppendEntriesResponse(
                 sender=node, to=A, term=2, success=True, match_index=match, sent_at=sent_at
             )
@@ -109,7 +109,7 @@ def test_a_lost_batch_is_found_by_the_heartbeat_and_sent_again(
     (beat,) = [m for m in leader.flush() if m.to == B]
     assert isinstance(beat, AppendEntries)
     assert beat.prev_log_index == 5
-    leader.replication.appended(
+    leader.replication.on_append_response(
         AppendEntriesResponse(
             sender=B,
             to=A,

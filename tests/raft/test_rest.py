@@ -108,7 +108,7 @@ def test_a_false_alarm_only_brings_heartbeats(cluster):
 def test_a_tab_that_was_cut_off_deposes_nobody(cluster):
     term = cluster.node("host").term
     cluster.advance(USUAL.rest / 2)
-    cluster.node("p1").lost("host", cluster.now)
+    cluster.node("p1").report_lost("host", cluster.now)
     cluster.advance(2 * USUAL.rest)
     assert (cluster.leader().id, cluster.leader().node.term) == ("host", term)
 

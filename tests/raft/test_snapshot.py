@@ -27,7 +27,7 @@ def test_arrives_as_it_was_sent(data: str, size: int) -> None:
     sending, assembly = Sending(snapshot), Assembly()
     for _ in range(200):
         wanted, found = assembly.add(chunk(sending, size))
-        if sending.answered(wanted):
+        if sending.record_offset(wanted):
             assert found == snapshot
             assert found is not None
             assert is_intact(found)
@@ -53,15 +53,15 @@ def test_duplicated_and_reordered_chunks_do_no_harm(order: list[int]) -> None:
 def test_a_damaged_chunk_restarts_the_transfer(changed: dict[str, str]) -> None:
     sending, assembly = Sending(make("01234567")), Assembly()
     first = chunk(sending)
-    sending.answered(4)
+    sending.record_offset(4)
     second = chunk(sending)
     if "checksum" in changed:
         first = msgspec.structs.replace(first, **changed)
     assembly.add(first)
     assert assembly.add(msgspec.structs.replace(second, **changed)) == (0, None)
-    assert not sending.answered(0)
+    assert not sending.record_offset(0)
     assembly.add(chunk(sending))
-    sending.answered(4)
+    sending.record_offset(4)
     assert assembly.add(chunk(sending))[0] == 8
 
 
@@ -70,7 +70,7 @@ def test_two_snapshots_are_never_mixed() -> None:
     assembly = Assembly()
     assert assembly.add(chunk(old)) == (4, None)
     assert assembly.add(chunk(new)) == (4, None)
-    old.answered(4)
+    old.record_offset(4)
     assert assembly.add(chunk(old)) == (0, None)  # restarts the old one
 
 
@@ -83,9 +83,9 @@ def test_the_next_chunk_waits_for_an_answer() -> None:
     sending = Sending(make("01234567"))
     chunk(sending)
     assert sending.waiting
-    assert not sending.answered(0)  # an old answer: still waiting
+    assert not sending.record_offset(0)  # an old answer: still waiting
     assert sending.waiting
-    assert not sending.answered(4)
+    assert not sending.record_offset(4)
     assert (sending.offset, sending.waiting) == (4, False)
 
 

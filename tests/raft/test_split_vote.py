@@ -41,7 +41,7 @@ class Survivors:
 
     def notices(self, node: str) -> None:
         for gone in self.gone:
-            self.cluster.node(node).lost(NodeId(gone), self.cluster.now)
+            self.cluster.node(node).report_lost(NodeId(gone), self.cluster.now)
         self.cluster.send(self.cluster.members[node])
 
     def elect(self) -> float:

@@ -141,7 +141,7 @@ class Script:
         told = self.cluster.live() if to is None else [self.cluster.members[n] for n in split(to)]
         for member in told:
             if member.id != node:
-                member.node.lost(NodeId(node), self.cluster.now)
+                member.node.report_lost(NodeId(node), self.cluster.now)
 
     def do_crash(self, *nodes: str) -> None:
         for node in nodes:

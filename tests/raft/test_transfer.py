@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from ftweb.raft.presence import Presence
+from ftweb.raft.presence import PeerPresence
 from ftweb.raft.settings import Settings
 from ftweb.raft.transfer import better_host
 from ftweb.raft.types import DeviceId, NodeId, NodeKind, PeerInfo
@@ -33,7 +33,7 @@ def choose(
     tried: dict[NodeId, float] | None = None,
     voters: list[str] | None = None,
 ) -> NodeId | None:
-    presence = Presence(SETTINGS)
+    presence = PeerPresence(SETTINGS)
     presence.update(infos, NOW - settled)
     return better_host(
         leader=NodeId(leader),

@@ -27,10 +27,10 @@ def test_it_keeps_the_order_and_tracks_what_is_left() -> None:
     assert backlog.weight == sum(item.weight for item in backlog)
     assert backlog.remove(2) == [one, two]
     assert one in backlog
-    assert (backlog.has_some_of("ada"), backlog.has_some_of("bob")) == (True, False)
+    assert (backlog.has_client("ada"), backlog.has_client("bob")) == (True, False)
     assert backlog.remove(2) == [three, one]
     assert one not in backlog
-    assert (len(backlog), backlog.weight, backlog.has_some_of("ada")) == (0, 0, False)
+    assert (len(backlog), backlog.weight, backlog.has_client("ada")) == (0, 0, False)
 
 
 def test_a_forged_request_does_not_match_the_real_one() -> None:

@@ -25,37 +25,39 @@ def departures() -> Departures:
 
 def test_each_epoch_that_a_node_has_left_counts(departures: Departures) -> None:
     """The only bridge that heard about one of them may have crashed."""
-    assert not departures.note("a", [left("a", 6)])
-    assert departures.note("a", [left("a", 6), left("a", 7), left("a", 9)])
-    assert departures.wanted([]) == [left("a", 7)]
-    assert departures.wanted([SimpleNamespace(left=[left("c", 7), left("c", 6)])]) == [
+    assert not departures.record_own_reports("a", [left("a", 6)])
+    assert departures.record_own_reports("a", [left("a", 6), left("a", 7), left("a", 9)])
+    assert departures.list_needed([]) == [left("a", 7)]
+    assert departures.list_needed([SimpleNamespace(left=[left("c", 7), left("c", 6)])]) == [
         left("a", 7),
         left("c", 7),
     ]
 
 
 def test_a_report_about_another_node_is_ignored(departures: Departures) -> None:
-    assert not departures.note("a", [left("b", 7)])
-    assert departures.wanted([]) == []
+    assert not departures.record_own_reports("a", [left("b", 7)])
+    assert departures.list_needed([]) == []
 
 
 def test_the_latest_report_wins(departures: Departures) -> None:
-    departures.note("a", [left("a", 7, index=5)])
-    departures.note("a", [left("a", 7, index=6)])
-    assert departures.wanted([]) == [left("a", 7, index=6)]
+    departures.record_own_reports("a", [left("a", 7, index=5)])
+    departures.record_own_reports("a", [left("a", 7, index=6)])
+    assert departures.list_needed([]) == [left("a", 7, index=6)]
 
 
 def test_the_number_of_reports_is_bounded(departures: Departures) -> None:
     for number in range(DEPARTURES + 3):
-        departures.note(f"n{number}", [left(f"n{number}", 7)])
-    told = departures.wanted([])
+        departures.record_own_reports(f"n{number}", [left(f"n{number}", 7)])
+    told = departures.list_needed([])
     assert len(told) == DEPARTURES
     assert told[0].node == "n3"
 
 
 def test_the_bridges_own_former_nodes_count_as_departed(departures: Departures) -> None:
-    departures.ended(["old"], OpenEpoch(epoch=7, term=3, index=8, voters=["old", "a", "b"]))
-    (word,) = departures.wanted([])
+    departures.record_earlier_nodes(
+        ["old"], OpenEpoch(epoch=7, term=3, index=8, voters=["old", "a", "b"])
+    )
+    (word,) = departures.list_needed([])
     assert (word.node, word.term, word.index) == ("old", 3, 8)
 
 

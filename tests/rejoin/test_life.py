@@ -394,8 +394,8 @@ def test_cover_counts_phones_that_are_awake_and_reach_one_another(
             test_three_voters_become_one_without_a_moment_at_two,
         ),
         (
-            "ftweb.rejoin.departures.Departures.note_for_gone_node",
-            lambda self, _, *said: self.note(*said),
+            "ftweb.rejoin.departures.Departures.record_for_gone_node",
+            lambda self, _, *said: self.record_own_reports(*said),
             test_another_phone_cannot_resign_for_the_silent_ones,
         ),
         (

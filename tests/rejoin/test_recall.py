@@ -13,7 +13,7 @@ from ftweb.errors import FrameError
 from ftweb.limits import ID_CHARS, RECALL_CHARS
 from ftweb.protocol import frames
 from ftweb.rejoin.recall import RequestRecovery
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from tests.relay.test_directory import Paper, tab
 
 FORK = Fork(epoch=7, term=3, index=40, base=1_000)
@@ -45,13 +45,13 @@ class Bridge:
             SimpleNamespace(machine=self.machine), SimpleNamespace(ignored_epochs=set)
         )
 
-    def recalled(self, connection: Connection, frame: frames.Recalled) -> None:
+    def on_recalled(self, connection: RelayConnection, frame: frames.Recalled) -> None:
         if (items := self.recovery.read(connection, frame)) is not None:
             self.recovery.ask(connection, left("phone", index=42))  # as on every update
             self.taken += [item.serial for item in items if self.saves]
-            self.recovery.finish(connection, frame, kept=self.saves)
+            self.recovery.finish(connection, frame, saved=self.saves)
 
-    def tab(self, name: str) -> tuple[Connection, Paper]:
+    def tab(self, name: str) -> tuple[RelayConnection, Paper]:
         return tab(self.registry, name, local=False)
 
 
@@ -64,9 +64,9 @@ def test_a_node_with_a_longer_log_is_asked(bridge: Bridge) -> None:
     phone, told = bridge.tab("phone")
     bridge.recovery.ask(phone, left("phone", index=42))
     assert told.frames == [frames.Recall(epoch=7, term=3, index=40)]
-    bridge.recalled(phone, answer(1, last=False))
+    bridge.on_recalled(phone, answer(1, last=False))
     assert bridge.taken == [1], "nothing is kept until it is complete"
-    bridge.recalled(phone, answer(2))
+    bridge.on_recalled(phone, answer(2))
     assert bridge.taken == [1, 2]
     assert len(told.frames) == 1, "it is not asked again meanwhile"
 
@@ -112,7 +112,7 @@ def test_recalled_entries_are_not_requested_again(bridge: Bridge) -> None:
     one, _ = bridge.tab("one")
     other, told = bridge.tab("other")
     bridge.recovery.ask(one, left("one", index=42))
-    bridge.recalled(one, answer(1, 2))
+    bridge.on_recalled(one, answer(1, 2))
     bridge.recovery.ask(other, left("other", index=42))
     assert told.frames == []
     bridge.recovery.ask(other, left("other", index=43))
@@ -125,7 +125,7 @@ def test_others_are_asked_after_an_incomplete_or_unsaved_answer(bridge: Bridge, 
     other, told = bridge.tab("other")
     bridge.saves = case != "not saved"
     bridge.recovery.ask(one, left("one", index=42))
-    bridge.recalled(one, answer(1, 2, whole=case != "with a gap"))
+    bridge.on_recalled(one, answer(1, 2, whole=case != "with a gap"))
     bridge.recovery.ask(other, left("other", index=42))
     assert len(told.frames) == 1
 
@@ -133,10 +133,10 @@ def test_others_are_asked_after_an_incomplete_or_unsaved_answer(bridge: Bridge, 
 def test_an_answer_that_nobody_waits_for_is_dropped(bridge: Bridge) -> None:
     """For example, an answer to a request on the previous socket."""
     phone, _ = bridge.tab("phone")
-    bridge.recalled(phone, answer(1))
+    bridge.on_recalled(phone, answer(1))
     bridge.recovery.ask(phone, left("phone", index=42))
-    bridge.recalled(phone, answer(1))
-    bridge.recalled(phone, answer(2))
+    bridge.on_recalled(phone, answer(1))
+    bridge.on_recalled(phone, answer(2))
     assert bridge.taken == [1]
 
 
@@ -147,8 +147,8 @@ def handed(left: frames.FinalPosition | None, *serials: int, last: bool = True) 
 
 def test_what_a_node_hands_in_when_it_ends_is_taken_unasked(bridge: Bridge) -> None:
     one, _ = bridge.tab("one")
-    bridge.recalled(one, handed(left("one", epoch=9, index=7), 1, last=False))
-    bridge.recalled(one, handed(None, 2))
+    bridge.on_recalled(one, handed(left("one", epoch=9, index=7), 1, last=False))
+    bridge.on_recalled(one, handed(None, 2))
     assert bridge.taken == [1, 2]
 
 
@@ -156,10 +156,10 @@ def test_a_hand_in_does_not_keep_others_from_being_heard(bridge: Bridge) -> None
     """Anybody can claim any epoch. A request that arrives twice runs once."""
     one, _ = bridge.tab("one")
     other, told = bridge.tab("other")
-    bridge.recalled(one, handed(left("one", epoch=9, index=2**40), last=True))
+    bridge.on_recalled(one, handed(left("one", epoch=9, index=2**40), last=True))
     bridge.recovery.ask(other, left("other", epoch=9, index=6))
     assert told.frames == [frames.Recall(epoch=9, term=0, index=0)]
-    bridge.recalled(other, handed(left("other", epoch=9, index=6), 1))
+    bridge.on_recalled(other, handed(left("other", epoch=9, index=6), 1))
     assert bridge.taken == [1]
 
 
@@ -167,10 +167,10 @@ def test_recalled_entries_are_not_taken_twice(bridge: Bridge) -> None:
     one, _ = bridge.tab("one")
     other, _ = bridge.tab("other")
     bridge.recovery.ask(one, left("one", index=42))
-    bridge.recalled(one, answer(1, 2))
+    bridge.on_recalled(one, answer(1, 2))
     for index in (42, 40):
         word = left("other", index=index)
-        bridge.recalled(other, msgspec.structs.replace(answer(1, 2), left=word))
+        bridge.on_recalled(other, msgspec.structs.replace(answer(1, 2), left=word))
     assert bridge.taken == [1, 2]
 
 
@@ -180,7 +180,7 @@ def test_nobody_is_asked_until_the_forks_are_known(bridge: Bridge) -> None:
     bridge.machine.guid = ""
     bridge.recovery.ask(phone, left("phone", index=42))
     assert told.frames == []
-    bridge.recalled(phone, handed(left("phone", epoch=9, index=7), 1))
+    bridge.on_recalled(phone, handed(left("phone", epoch=9, index=7), 1))
     assert bridge.taken == [1], "what comes by itself is kept"
     bridge.machine.guid = "known"
     bridge.recovery.ask(phone, left("phone", index=42))
@@ -190,13 +190,13 @@ def test_nobody_is_asked_until_the_forks_are_known(bridge: Bridge) -> None:
 def test_a_hand_in_may_arrive_over_a_later_socket(bridge: Bridge) -> None:
     """There was no bridge when the node ended."""
     phone, _ = bridge.tab("another node by now")
-    bridge.recalled(phone, handed(left("phone", epoch=9, index=7), 1))
+    bridge.on_recalled(phone, handed(left("phone", epoch=9, index=7), 1))
     assert bridge.taken == [1]
 
 
 def test_a_hand_in_with_mismatched_epochs_is_dropped(bridge: Bridge) -> None:
     phone, _ = bridge.tab("phone")
-    bridge.recalled(phone, handed(left("phone", epoch=8, index=7), 1))
+    bridge.on_recalled(phone, handed(left("phone", epoch=8, index=7), 1))
     assert bridge.taken == []
 
 
@@ -215,7 +215,7 @@ def test_a_malformed_request_is_refused(bridge: Bridge, items: list[Any]) -> Non
     phone, _ = bridge.tab("phone")
     bridge.recovery.ask(phone, left("phone", index=42))
     with pytest.raises(FrameError):
-        bridge.recalled(phone, frames.Recalled(epoch=7, items=items, last=True))
+        bridge.on_recalled(phone, frames.Recalled(epoch=7, items=items, last=True))
     assert bridge.taken == []
 
 
@@ -227,16 +227,16 @@ def test_an_oversized_piece_is_refused(bridge: Bridge, field: str) -> None:
     text = "x" * RECALL_CHARS
     large = request(1) | {field: {"code": "no", "message": text} if field == "error" else text}
     piece = frames.Recalled(epoch=7, items=[request(2), large], last=False)
-    bridge.recalled(phone, piece)
+    bridge.on_recalled(phone, piece)
     assert bridge.taken == [2, 1]
     with pytest.raises(FrameError, match="at once"):
-        bridge.recalled(phone, msgspec.structs.replace(piece, items=[large, request(3)]))
+        bridge.on_recalled(phone, msgspec.structs.replace(piece, items=[large, request(3)]))
     assert bridge.taken == [2, 1]
 
 
 def test_a_node_is_not_asked_again_for_a_log_with_a_gap(bridge: Bridge) -> None:
     phone, told = bridge.tab("phone")
     bridge.recovery.ask(phone, left("phone", index=42))
-    bridge.recalled(phone, answer(1, whole=False))
+    bridge.on_recalled(phone, answer(1, whole=False))
     bridge.recovery.ask(phone, left("phone", index=42))
     assert len(told.frames) == 1

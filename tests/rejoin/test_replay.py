@@ -58,7 +58,7 @@ class Scene(RequestKeeper):
             raise FrameError("Forged.", code="bad_proof")
         return frames.Source(client_id="ada", device_id="phone")
 
-    def keep_requests(self, reason, requests):
+    def set_aside_requests(self, reason, requests):
         if self.is_full:
             raise StorageError("The disk is full.")
         self.kept += [(reason, one.serial) for one in requests]
@@ -69,13 +69,13 @@ class Scene(RequestKeeper):
     async def run(self, *items, shared_until=0, seconds=2 * OTHERS_SECONDS):
         """Replay these too. Returns the serials that have run."""
         self.replay.add_own(items, shared_until=shared_until)
-        self.storage.remember([msgspec.json.encode(item).decode() for item in items])
+        self.storage.append_backlog([msgspec.json.encode(item).decode() for item in items])
         for _ in range(int(10 * seconds)):
             self.now += 0.1
             for forward in self.replay.advance("host", self.now):
                 if (command := await self.host.run(forward)) is not None:
                     index = self.machine.applied_index + 1
-                    self.replay.applied(self.machine.apply(index, command))
+                    self.replay.on_applied(self.machine.apply(index, command))
                     self.host.applied(index, command)
         return self.machine.state["ran"]
 
@@ -109,7 +109,7 @@ async def test_what_becomes_of_a_request(storage, item, runs, reason):
     scene = Scene(storage)
     assert await scene.run(item) == [1] * runs
     assert scene.kept == ([(reason, 1)] if reason else [])
-    assert storage.replays() == []
+    assert storage.load_backlog() == []
 
 
 @pytest.mark.parametrize("behind", ["last_work", "wall"])
@@ -137,18 +137,18 @@ async def test_requests_that_both_branches_ran_get_no_notice(storage):
     expired = asked(3, session=1, at=LONG_AGO)
     again = asked(1, at=LONG_AGO), asked(2, reply="another")
     assert await scene.run(expired, *again, shared_until=NOW - HOUR) == [1, 2]
-    assert scene.kept == storage.replays() == []
+    assert scene.kept == storage.load_backlog() == []
 
 
 async def test_requests_stay_until_they_are_kept_even_across_a_restart(storage):
     scene = Scene(storage)
     scene.is_full = True
     await scene.run(asked(1, at=LONG_AGO), asked(2, reply="first"))
-    assert len(storage.replays()) == 2
+    assert len(storage.load_backlog()) == 2
     scene.is_full = False
     scene.restart()
     assert await scene.run() == [2]
-    assert (scene.kept, storage.replays()) == ([("late", 1), ("changed", 2)], [])
+    assert (scene.kept, storage.load_backlog()) == ([("late", 1), ("changed", 2)], [])
 
 
 async def test_a_replica_that_is_behind_decides_nothing(storage):

@@ -12,7 +12,7 @@ from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId
 from ftweb.raft.configuration import to_data
 from ftweb.rejoin.genesis import AppIdentity
-from ftweb.rejoin.restart import may_have_continued, prepare
+from ftweb.rejoin.restart import may_have_continued, prepare_startup
 from ftweb.replica.storage import Saved
 from tests.bridge.conftest import Bridge, Tab, eventually
 
@@ -56,7 +56,7 @@ def test_a_restart_keeps_the_log_and_clears_the_vote(tmp_path: Path) -> None:
         storage.save(before)
         genesis = AppIdentity(guid="g", name="vote", bundle="b", initial_state={})
         records, keeper = RecordFiles(storage, genesis, tmp_path), FolderKeeper(storage, tmp_path)
-        assert prepare(storage, records, keeper, has_app=True).listens
+        assert prepare_startup(storage, records, keeper, has_app=True).listens
         after = storage.load()
         assert after is not None
         assert (after.epoch, after.entries) == (7, before.entries)

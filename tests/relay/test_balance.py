@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import cast
 
 from ftweb.relay.balance import MOVES, movers
-from ftweb.relay.connection import Connection, LocalNode, Registry
+from ftweb.relay.connection import LocalNode, Registry, RelayConnection
 from ftweb.relay.wire import Wire
 
 
@@ -16,7 +16,7 @@ class Closed:
 def clients(count: int, *, nodes: int = 0, local: int = 0) -> Registry:
     registry = Registry()
     for number in range(count):
-        connection = Connection(
+        connection = RelayConnection(
             wire=cast(Wire, Closed()),
             client_id=f"client{number}",
             device_id=f"device{number}",

@@ -10,7 +10,7 @@ import pytest
 from ftweb.errors import CODES
 from ftweb.protocol import frames
 from ftweb.relay import connection as module
-from ftweb.relay.connection import CLOSE_CODES, Connection, LocalNode, Registry
+from ftweb.relay.connection import CLOSE_CODES, LocalNode, Registry, RelayConnection
 from ftweb.relay.wire import Prepared, Wire
 
 
@@ -30,8 +30,8 @@ class Paper:
         self.closed = code
 
 
-def connection(client: str, device: str = "device", wire: Paper | None = None) -> Connection:
-    return Connection(
+def connection(client: str, device: str = "device", wire: Paper | None = None) -> RelayConnection:
+    return RelayConnection(
         wire=cast(Wire, wire or Paper()),
         client_id=client,
         device_id=device,

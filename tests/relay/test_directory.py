@@ -6,10 +6,10 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import Connection, LocalNode, Registry
+from ftweb.relay.connection import LocalNode, Registry, RelayConnection
 from ftweb.relay.directory import DIRECTORY_SECONDS, NodeDirectory
 from ftweb.relay.news import News
-from ftweb.relay.routes import Routes
+from ftweb.relay.routes import RoutingTable
 from ftweb.relay.wire import Prepared, Wire
 from ftweb.simulation.checks.workload import Votes
 from ftweb.simulation.schedule.plan import Plan
@@ -30,9 +30,9 @@ class Paper:
         self.frames.append(codec.decode(prepared.text))
 
 
-def tab(registry: Registry, name: str, *, local: bool) -> tuple[Connection, Paper]:
+def tab(registry: Registry, name: str, *, local: bool) -> tuple[RelayConnection, Paper]:
     paper = Paper()
-    connection = Connection(
+    connection = RelayConnection(
         wire=cast(Wire, paper),
         client_id=f"client-{name}",
         device_id=f"device-{name}",
@@ -53,7 +53,7 @@ def make_directory(registry: Registry, loop: Any, *, leader: str | None = None) 
             Any, SimpleNamespace(node_id="bridge", epoch=1, status=status, overdue=lambda: 0)
         ),
         registry=registry,
-        routes=Routes("a bridge"),
+        routes=RoutingTable("a bridge"),
         loop=loop,
     )
 

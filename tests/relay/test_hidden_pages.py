@@ -23,7 +23,7 @@ class Hidden:
         self.world, registry, self.machine = World(1), Registry(), Machine()
         self.stream = Stream(registry=registry, loop=Process(self.world, "bridge", lambda: None))
         self.machine.state, self.machine.applied_index = {"n": 0}, 1
-        self.stream.restored(1, self.machine)
+        self.stream.on_restored(1, self.machine)
         self.page, self.paper = tab(registry, "phone", local=local)
         self.page.local, self.page.presenter = local, presenter
         self.stream.join(self.page, frames.Hello(version=frames.PROTOCOL_VERSION))
@@ -38,7 +38,7 @@ class Hidden:
         for number in numbers:
             index = self.machine.applied_index = self.machine.applied_index + 1
             patch = [{"op": "replace", "path": "/n", "value": number}]
-            self.stream.applied(index, [Changed(index=index, patch=patch)])
+            self.stream.on_applied(index, [Changed(index=index, patch=patch)])
             self.wait(0.1)
 
     def got(self):
@@ -74,7 +74,7 @@ def test_a_reply_or_a_message_finds_it_up_to_date(kind):
         effect = Replied(client_id=client, session=1, serial=1, payload=None, error=None)
     else:
         effect = Sent(index=9, position=0, to=(client,) if kind == "message" else None, payload=1)
-    hidden.stream.applied(9, [effect])
+    hidden.stream.on_applied(9, [effect])
     hidden.count(3, 4)
     assert hidden.got() == [2, frames.Reply if kind == "reply" else frames.Message, 3, 4]
     hidden.wait(HIDDEN_SECONDS)
@@ -101,7 +101,9 @@ def test_holding_back_does_not_cost_the_whole_state():
 def test_it_is_sent_the_state_of_which_it_asks_what_is_missing():
     hidden = Hidden()
     hidden.count(1, 2)
-    missing = hidden.stream.missing(hidden.page, frames.OwnRequests(epoch=1, session=1, serials=[]))
+    missing = hidden.stream.find_missing(
+        hidden.page, frames.OwnRequests(epoch=1, session=1, serials=[])
+    )
     assert (hidden.got(), missing.index) == ([2], hidden.machine.applied_index)
 
 

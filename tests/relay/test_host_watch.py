@@ -66,7 +66,7 @@ def test_a_frozen_host_is_replaced_soon_and_returns_once(rest_after, bridges):
 def test_no_request_is_blamed_for_a_frozen_host(monkeypatch):
     room = room_of(BUSY)
     died = []
-    monkeypatch.setattr(type(room.bridge.relay.inflight), "died", died.append)
+    monkeypatch.setattr(type(room.bridge.relay.inflight), "on_host_died", died.append)
     room.pages[0].process.freeze()
     vote(room)
     assert died == []

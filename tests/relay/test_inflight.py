@@ -57,14 +57,14 @@ def test_a_request_alone_on_each_host_that_died_is_refused() -> None:
     inflight = InFlight()
     for number in range(HOST_DEATHS_PER_REQUEST):
         assert send(inflight, f"h{number}", A) == ["runs"]
-        inflight.died(f"h{number}")
+        inflight.on_host_died(f"h{number}")
     assert send(inflight, "next", A) == ["refused"]
 
 
 def test_one_death_is_nobodys_fault() -> None:
     inflight = InFlight()
     send(inflight, "h1", A, B)
-    inflight.died("h1")
+    inflight.on_host_died("h1")
     assert send(inflight, "h2", A, B) == ["runs", "runs"]
 
 
@@ -72,15 +72,15 @@ def test_of_several_suspects_only_the_culprit_is_refused() -> None:
     inflight = InFlight()
     for host in ("h1", "h2"):
         assert send(inflight, host, A, B, C) == ["runs"] * 3
-        inflight.died(host)
+        inflight.on_host_died(host)
     # All three are suspects now: they go one at a time, in the order in which they come.
     assert send(inflight, "h3", B, A, C) == ["runs", "waits", "waits"]
-    released = inflight.replied(B)  # B was innocent
+    released = inflight.on_replied(B)  # B was innocent
     assert released == frame(A)
-    inflight.died("h3")  # A is the culprit
+    inflight.on_host_died("h3")  # A is the culprit
     assert send(inflight, "h4", A, C) == ["refused", "runs"]
-    inflight.replied(A)
-    inflight.replied(C)
+    inflight.on_replied(A)
+    inflight.on_replied(C)
     assert len(inflight) == 0
 
 
@@ -89,7 +89,7 @@ def test_a_suspect_waits_for_one_turn_only() -> None:
     inflight = InFlight()
     for number in range(HOST_DEATHS_PER_REQUEST):
         send(inflight, f"h{number}", A, B)
-        inflight.died(f"h{number}")
+        inflight.on_host_died(f"h{number}")
     assert send(inflight, "h", A, B) == ["runs", "waits"]
     assert send(inflight, "h", B) == ["runs"]
 
@@ -98,31 +98,31 @@ def test_suspects_do_not_hold_up_others() -> None:
     inflight = InFlight()
     for host in ("h1", "h2"):
         send(inflight, host, A, B)
-        inflight.died(host)
+        inflight.on_host_died(host)
     assert send(inflight, "h3", A, B, C) == ["runs", "waits", "runs"]
-    assert inflight.replied(C) is None
+    assert inflight.on_replied(C) is None
 
 
 def test_innocent_suspects_all_get_their_turn() -> None:
     inflight = InFlight()
     for host in ("h1", "h2"):
         send(inflight, host, A, B, C)
-        inflight.died(host)
+        inflight.on_host_died(host)
     send(inflight, "h3", A, B, C)
-    assert inflight.replied(A) == frame(B)
-    assert inflight.replied(B) == frame(C)
-    assert inflight.replied(C) is None
+    assert inflight.on_replied(A) == frame(B)
+    assert inflight.on_replied(B) == frame(C)
+    assert inflight.on_replied(C) is None
 
 
 def test_a_waiting_suspect_is_not_released_to_a_dead_host() -> None:
     inflight = InFlight()
     for host in ("h1", "h2"):
         send(inflight, host, A, B)
-        inflight.died(host)
+        inflight.on_host_died(host)
     send(inflight, "h3", A, B)
-    inflight.died("h3")
+    inflight.on_host_died("h3")
     assert send(inflight, "h4", A, B) == ["refused", "runs"]
-    assert inflight.replied(A) is None
+    assert inflight.on_replied(A) is None
 
 
 def test_a_turn_ends_with_its_term() -> None:
@@ -130,25 +130,25 @@ def test_a_turn_ends_with_its_term() -> None:
     inflight = InFlight()
     for host in ("h1", "h2"):
         send(inflight, host, A, B, C)
-        inflight.died(host)
+        inflight.on_host_died(host)
     assert send(inflight, "h3", B, A) == ["runs", "waits"]
     assert inflight.forward(C, "h3", frame(C, term=2)) == frame(C, term=2)  # not held up by B
     assert inflight.forward(B, "h3", frame(B, term=2)) is None
-    assert inflight.replied(C) == frame(B, term=2)  # and not A's, of term 1
-    assert inflight.replied(B) is None
+    assert inflight.on_replied(C) == frame(B, term=2)  # and not A's, of term 1
+    assert inflight.on_replied(B) is None
 
 
 def test_acknowledged_requests_are_no_longer_pending() -> None:
     inflight = InFlight()
     keys: list[Key] = [("client-a", 7, serial) for serial in range(1, 6)]
     send(inflight, "h1", *keys)
-    assert inflight.pending("client-a") == 5
-    inflight.acknowledged("client-a", 7, 3)
-    assert inflight.pending("client-a") == 2
+    assert inflight.count_pending("client-a") == 5
+    inflight.on_acknowledged("client-a", 7, 3)
+    assert inflight.count_pending("client-a") == 2
     assert not inflight.knows(("client-a", 7, 3))
     assert inflight.knows(("client-a", 7, 4))
-    inflight.acknowledged("client-a", 99, 0)  # another session: the old one is over
-    assert inflight.pending("client-a") == 0
+    inflight.on_acknowledged("client-a", 99, 0)  # another session: the old one is over
+    assert inflight.count_pending("client-a") == 0
 
 
 def test_the_number_of_tracked_requests_is_bounded() -> None:
@@ -157,4 +157,4 @@ def test_the_number_of_tracked_requests_is_bounded() -> None:
         send(inflight, "h1", (f"client-{number}", 1, 1))
     assert len(inflight) == REQUESTS_TRACKED
     assert not inflight.knows(("client-0", 1, 1))
-    assert inflight.pending("client-0") == 0
+    assert inflight.count_pending("client-0") == 0

@@ -11,7 +11,7 @@ import pytest
 
 from ftweb.limits import BOOT_SECONDS
 from ftweb.protocol import frames
-from ftweb.relay.connection import Connection, LocalNode, Registry
+from ftweb.relay.connection import LocalNode, Registry, RelayConnection
 from ftweb.relay.invitations import HEAD_START_SECONDS, SLOW_MS, Invitations
 from ftweb.relay.trust import Trust
 from ftweb.relay.wire import Wire
@@ -37,28 +37,28 @@ class Hall:
         )
         self._pages = 0
 
-    def join(self, said: dict[str, bool] | None = None, **fields: Any) -> Connection:
+    def join(self, said: dict[str, bool] | None = None, **fields: Any) -> RelayConnection:
         self._pages += 1
         names = dict.fromkeys(("client_id", "device_id", "address"), str(self._pages))
         usual: dict[str, Any] = {"presenter": False, "local": False, "last_heard": float("inf")}
-        page = Connection(wire=cast(Wire, Paper()), **(usual | names | fields))
+        page = RelayConnection(wire=cast(Wire, Paper()), **(usual | names | fields))
         self.registry.add(page)
         self.invitations.volunteer(page, frames.Volunteer(**{"visible": True, **(said or {})}))
         return page
 
-    def fill(self, count: int, **fields: Any) -> list[Connection]:
+    def fill(self, count: int, **fields: Any) -> list[RelayConnection]:
         return [self.join(**fields) for _ in range(count)]
 
-    def leave(self, page: Connection) -> None:
+    def leave(self, page: RelayConnection) -> None:
         self.invitations.leave(page)
         self.registry.remove(page)
 
-    def invited(self, seconds: float = 1.0) -> list[Connection]:
+    def invited(self, seconds: float = 1.0) -> list[RelayConnection]:
         """Let time pass, and return the invited pages."""
         self.world.run(self.world.now + seconds * 1000)
         return [page for page in self.registry if frames.Invite() in cast(Paper, page.wire).frames]
 
-    def boot(self) -> list[Connection]:
+    def boot(self) -> list[RelayConnection]:
         """Start the nodes of invited pages until no new page is invited."""
         while loading := [page for page in self.invited() if page.node is None]:
             for page in loading:
@@ -144,7 +144,9 @@ def test_pages_that_never_come_up_are_replaced_a_few_at_a_time() -> None:
     ],
     ids=["hidden", "slow", "silent"],
 )
-def test_a_doubtful_device_is_replaced_before_it_goes(weaken: Callable[[Connection], None]) -> None:
+def test_a_doubtful_device_is_replaced_before_it_goes(
+    weaken: Callable[[RelayConnection], None],
+) -> None:
     hall = Hall(4)
     pages = hall.fill(20)
     weaken(hall.boot()[0])

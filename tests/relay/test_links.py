@@ -51,7 +51,7 @@ class Cable:
 
     def _deliver(self, frame: frames.Frame, text: str) -> None:
         if self.other.link is not None and not self.other.closing:
-            self.net[self.to].links.received(self.other.link, frame, text)
+            self.net[self.to].links.receive(self.other.link, frame, text)
 
     def close(self, code: int, reason: str = "") -> None:
         for end in (self, self.other):
@@ -92,17 +92,17 @@ class Station:
     def clock(self) -> float:
         return asyncio.get_running_loop().time() * 1000
 
-    def arrived(self, to: str, frame: frames.Frame, text: str) -> None:
+    def on_routed(self, to: str, frame: frames.Frame, text: str) -> None:
         self.came.append((to, frame))
 
-    def lost(self, nodes: Mapping[str, bool]) -> None:
+    def on_nodes_lost(self, nodes: Mapping[str, bool]) -> None:
         self.gone |= nodes
         self.lost_at = asyncio.get_running_loop().time()
 
-    def moved(self, node_id: str) -> None:
+    def on_node_moved(self, node_id: str) -> None:
         self.moves.append(node_id)
 
-    def changed(self) -> None:
+    def on_bridges_changed(self) -> None:
         pass
 
     def up(self, *nodes: str) -> None:
@@ -206,7 +206,7 @@ async def test_a_node_that_vanishes_without_notice_counts_as_dead() -> None:
     net.join("a", "b")
     net["b"].up("killed", "left", "stays")
     await settle()
-    net["a"].links.left("left")  # the relay heard its node_down
+    net["a"].links.mark_leaving("left")  # the relay heard its node_down
     net["b"].away("left")
     net["b"].away("killed")
     await settle()
@@ -285,8 +285,8 @@ async def test_both_ends_keep_the_same_of_two_simultaneous_links(order: str) -> 
     await settle()
     assert cables["a"][0].closed is None, "the one that the lower id opened"
     assert cables["b"][0].closed is not None
-    assert net["a"].links.linked("b")
-    assert net["b"].links.linked("a")
+    assert net["a"].links.is_linked("b")
+    assert net["b"].links.is_linked("a")
     assert not net["a"].gone
     net.close()
 
@@ -299,7 +299,7 @@ async def test_a_new_link_from_the_same_side_replaces_the_old() -> None:
     assert old.closed is not None
     assert new.closed is None
     assert not net["a"].gone
-    assert net["b"].links.linked("a")
+    assert net["b"].links.is_linked("a")
     net.close()
 
 
@@ -327,7 +327,7 @@ async def test_a_link_carries_no_other_frames() -> None:
     assert there.link is not None
     wrong: Any = frames.OpenSession()
     with pytest.raises(FrameError):
-        net["a"].links.received(there.link, wrong, codec.encode(wrong))
+        net["a"].links.receive(there.link, wrong, codec.encode(wrong))
     net.close()
 
 

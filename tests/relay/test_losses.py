@@ -11,7 +11,7 @@ from ftweb.limits import LOSSES_KEPT
 from ftweb.protocol import frames
 from ftweb.relay.connection import Registry
 from ftweb.relay.losses import LOST_BACK_SECONDS, Losses
-from ftweb.relay.routes import Routes
+from ftweb.relay.routes import RoutingTable
 from tests.relay.test_directory import tab
 
 
@@ -25,7 +25,7 @@ def make_losses(
     return Losses(
         replica=cast(Any, SimpleNamespace(epoch=1, status=status, receive=to_own_node)),
         registry=registry,
-        routes=Routes("a bridge"),
+        routes=RoutingTable("a bridge"),
         loop=asyncio.get_running_loop(),
     )
 

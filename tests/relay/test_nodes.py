@@ -58,7 +58,7 @@ def bridge() -> Bridge:
 def test_the_log_position_of_a_node_that_ended_offline_still_counts(bridge: Bridge) -> None:
     phone, _ = tab(bridge.registry, "phone", local=False)
     bridge.nodes.down(phone, DOWN)
-    assert bridge.departures.wanted([]) == [LEFT]
+    assert bridge.departures.list_needed([]) == [LEFT]
 
 
 @pytest.mark.parametrize("where", ["here", "elsewhere"])
@@ -69,7 +69,7 @@ def test_nobody_can_report_the_end_of_another_connected_node(bridge: Bridge, whe
     else:
         bridge.elsewhere.add("gone")
     bridge.nodes.down(phone, DOWN)
-    assert bridge.departures.wanted([]) == []
+    assert bridge.departures.list_needed([]) == []
 
 
 @pytest.mark.parametrize(
@@ -83,8 +83,8 @@ def test_only_a_nodes_own_device_can_resign_for_it(
     if ran_on is not None:
         bridge.departures.claim_node("gone", ran_on, members=())
     bridge.nodes.down(phone, DOWN)
-    assert bridge.departures.wanted([]) == [LEFT] * reported
-    assert bridge.departures.resigned(7) == [LEFT] * resigned
+    assert bridge.departures.list_needed([]) == [LEFT] * reported
+    assert bridge.departures.list_resignations(7) == [LEFT] * resigned
 
 
 def test_a_node_removed_a_second_time_gets_the_full_time_to_leave(bridge: Bridge) -> None:

@@ -8,7 +8,7 @@ from typing import Any, cast
 from ftweb.app import Machine, Replied
 from ftweb.limits import HELD_CHARS, NEW_SESSIONS, PAYLOAD_BYTES, PENDING_REQUESTS
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.requests import HeldRequests, Requests
 from tests.relay.test_directory import tab
 
@@ -54,7 +54,7 @@ def test_a_replayed_request_that_hangs_is_not_run_by_the_next_host() -> None:
     assert to == "second"
     assert forward.refuse is not None
     assert forward.refuse.code == "handler_timeout"
-    rig.requests.answered(Replied(client_id="ada", session=7, serial=2))
+    rig.requests.on_replied(Replied(client_id="ada", session=7, serial=2))
     assert len(rig.requests.inflight) == 0
 
 
@@ -65,7 +65,7 @@ def test_replies_that_came_in_a_snapshot_are_found() -> None:
     answer = Replied(client_id="ada", session=7, serial=2, payload="done")
     rig.machine.reply_for = lambda *key: answer  # type: ignore[method-assign]
     assert rig.requests.answered_in_snapshot() == [answer]
-    rig.requests.answered(answer)
+    rig.requests.on_replied(answer)
     assert len(rig.requests.inflight) == 0
 
 
@@ -80,7 +80,7 @@ def test_held_requests_are_bounded_and_released_in_order() -> None:
     held = HeldRequests()
     text = "x" * PAYLOAD_BYTES
     for number in range(2 * HELD_CHARS // PAYLOAD_BYTES // PENDING_REQUESTS):
-        client = Connection(
+        client = RelayConnection(
             wire=cast(Any, SimpleNamespace()),
             client_id=f"c{number}",
             device_id="phone",

@@ -9,7 +9,7 @@ import msgspec
 
 from ftweb.limits import GROUP_BRIDGES
 from ftweb.protocol import codec, frames
-from ftweb.relay.routes import HOP_COST, Routes
+from ftweb.relay.routes import HOP_COST, RoutingTable
 
 
 def node(node_id: str, since: float = 5.0) -> frames.NodeInfo:
@@ -46,7 +46,7 @@ def state(
 
 
 def test_the_cheaper_path_is_taken() -> None:
-    routes = Routes("a")
+    routes = RoutingTable("a")
     routes.links({"b": 100.0, "c": 1.0})
     assert routes.update(state("b", {"a": 100.0, "c": 1.0}, "tab"), 0.0)
     assert routes.next_hop("b") == "b"
@@ -66,7 +66,7 @@ def test_the_cheaper_path_is_taken() -> None:
 
 
 def test_a_link_counts_only_if_both_ends_report_it() -> None:
-    routes = Routes("a")
+    routes = RoutingTable("a")
     routes.links({"b": 1.0})
     routes.update(state("b", {"a": 1.0, "c": 1.0}), 0.0)
     routes.update(state("c", {}, "tab"), 0.0)
@@ -76,7 +76,7 @@ def test_a_link_counts_only_if_both_ends_report_it() -> None:
 
 
 def test_stale_link_states_and_our_own_are_ignored() -> None:
-    routes = Routes("a")
+    routes = RoutingTable("a")
     routes.links({"b": 1.0})
     assert routes.update(state("b", {"a": 1.0}, "new", seq=5, start=2), 0.0)
     assert not routes.update(state("b", {"a": 1.0}, "old", seq=4, start=2), 0.0)
@@ -88,7 +88,7 @@ def test_stale_link_states_and_our_own_are_ignored() -> None:
 
 
 def test_a_node_belongs_to_the_latest_to_claim_it() -> None:
-    routes = Routes("a")
+    routes = RoutingTable("a")
     routes.links({"b": 1.0, "c": 1.0})
     routes.update(state("b", {"a": 1.0}, "tab"), 0.0)
     routes.update(state("c", {"a": 1.0}, "tab"), 0.0)
@@ -110,7 +110,7 @@ def test_a_node_belongs_to_the_latest_to_claim_it() -> None:
 
 
 def test_times_are_converted_to_our_clock_and_stay_stable() -> None:
-    routes = Routes("a")
+    routes = RoutingTable("a")
     routes.links({"b": 1.0})
     routes.update(state("b", {"a": 1.0}, "tab", now=1_000.0), 9_000.0)
     first = routes.nodes["tab"].info.since
@@ -122,7 +122,7 @@ def test_times_are_converted_to_our_clock_and_stay_stable() -> None:
 
 
 def test_bridges_are_limited_but_unreachable_ones_make_room() -> None:
-    routes = Routes("a")
+    routes = RoutingTable("a")
     for number in range(GROUP_BRIDGES):
         assert routes.update(state(f"b{number}", {"a": 1.0}), 0.0)
     routes.links({f"b{number}": 1.0 for number in range(GROUP_BRIDGES)})
@@ -142,7 +142,7 @@ def test_paths_agree_with_a_naive_search() -> None:
             for other in names:
                 if one < other and chance.random() < 0.5:
                     cost[one, other] = cost[other, one] = float(chance.randrange(1, 20))
-        routes = Routes("b0")
+        routes = RoutingTable("b0")
         routes.links({other: cost["b0", other] for other in names if ("b0", other) in cost})
         for name in chance.sample(names, len(names)):
             there = {other: cost[name, other] for other in names if (name, other) in cost}
@@ -160,7 +160,7 @@ def test_paths_agree_with_a_naive_search() -> None:
 
 
 def test_the_largest_reported_round_trip_still_fits_in_a_directory() -> None:
-    routes = Routes("a")
+    routes = RoutingTable("a")
     routes.links({"b": 1.0})
     said = msgspec.structs.replace(node("phone"), rtt=frames.DURATION_MOST)
     routes.update(msgspec.structs.replace(state("b", {"a": 1.0}), nodes=[said]), 0.0)
@@ -173,7 +173,11 @@ def test_a_history_from_before_a_partition_is_not_taken_for_news() -> None:
         history = frames.Summary(bridge=bridge, epoch=1, quorum=True)
         return msgspec.structs.replace(state(bridge, neighbours), history=history)
 
-    routes, near, far = Routes("a"), report("b", {"a": 1.0, "c": 1.0}), report("c", {"b": 1.0})
+    routes, near, far = (
+        RoutingTable("a"),
+        report("b", {"a": 1.0, "c": 1.0}),
+        report("c", {"b": 1.0}),
+    )
     routes.links({"b": 1.0})
     assert routes.update(near, 0.0)
     assert routes.update(far, 0.0)

@@ -6,7 +6,7 @@ from typing import Any, cast
 
 from ftweb.limits import SIGNAL_CANDIDATES, SIGNAL_CHARS
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import Connection, LocalNode, Registry
+from ftweb.relay.connection import LocalNode, Registry, RelayConnection
 from ftweb.relay.signaling import route, with_addresses
 from ftweb.relay.wire import Prepared, Wire
 
@@ -57,9 +57,11 @@ class Paper:
         self.frames.append(codec.decode(prepared.text))
 
 
-def joined(registry: Registry, name: str, *, node: str | None = None) -> tuple[Connection, Paper]:
+def joined(
+    registry: Registry, name: str, *, node: str | None = None
+) -> tuple[RelayConnection, Paper]:
     paper = Paper()
-    connection = Connection(
+    connection = RelayConnection(
         wire=cast(Wire, paper),
         client_id=name,
         device_id=f"device-{name}",

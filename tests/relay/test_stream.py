@@ -16,7 +16,7 @@ from ftweb.app import Changed, Machine
 from ftweb.app.state import patch, payload, view
 from ftweb.protocol import codec, frames
 from ftweb.relay import stream as module
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.stream import Stream
 from ftweb.relay.wire import Prepared
 from tests.app.hiding import CHANGES, SECRET, VALUES, mark, operation
@@ -53,8 +53,8 @@ class Page:
         self.epoch = self.index = 0
         self.connection = self.connect()
 
-    def connect(self) -> Connection:
-        self.connection = Connection(
+    def connect(self) -> RelayConnection:
+        self.connection = RelayConnection(
             wire=self,
             client_id=f"{self.device_id} {self.presenter}",
             device_id=self.device_id,
@@ -90,7 +90,7 @@ class Room:
         )
         self.machine = Machine()
         self.machine.state, self.machine.applied_index = state, 1
-        self.stream.restored(1, self.machine)
+        self.stream.on_restored(1, self.machine)
         self.pages = [Page(device_id, presenter=presenter) for device_id, presenter in PEOPLE]
         for page in self.pages:
             self.join(page)
@@ -105,7 +105,7 @@ class Room:
         machine.applied_index += 1
         machine.state = patch.apply(machine.state, list(operations))
         changed = Changed(index=machine.applied_index, patch=list(operations))
-        self.stream.applied(machine.applied_index, [changed])
+        self.stream.on_applied(machine.applied_index, [changed])
 
     def flush(self) -> None:
         if self.loop.ring is not None:

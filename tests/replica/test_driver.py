@@ -114,11 +114,11 @@ class Cluster:
             def send(self, frame: frames.Frame) -> None:
                 cluster.relay(frame)
 
-            def applied(self, index: int, effects: Sequence[Effect]) -> None:
+            def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
                 member.effects.append((index, effects))
                 cluster.changed.set()
 
-            def restored(self) -> None:
+            def on_restored(self) -> None:
                 member.restored += 1
                 cluster.changed.set()
 

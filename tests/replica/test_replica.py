@@ -29,10 +29,10 @@ class Paper(Listener):
     def send(self, frame: frames.Frame) -> None:
         self.sent.append(frame)
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         pass
 
-    def restored(self) -> None:
+    def on_restored(self) -> None:
         self.restorations += 1
 
     def status(self, status: NodeStatus) -> None:

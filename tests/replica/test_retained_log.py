@@ -44,7 +44,7 @@ def serials(pieces: list[frames.Recalled]) -> list[int]:
 
 def test_it_answers_with_what_the_bridge_does_not_have() -> None:
     memory = RetainedLog()
-    memory.left(7, [vote(index) for index in range(1, 6)])
+    memory.close_epoch(7, [vote(index) for index in range(1, 6)])
     (piece,) = memory.answer(asked(index=2))
     assert serials([piece]) == [3, 4, 5]
     assert piece.last
@@ -56,7 +56,7 @@ def test_it_answers_with_what_the_bridge_does_not_have() -> None:
 def test_entries_of_a_later_term_are_sent_even_at_lower_indexes() -> None:
     """The bridge's own last entries were never committed, and have been overwritten."""
     memory = RetainedLog()
-    memory.left(7, [vote(1), vote(2), noop(3, term=4), vote(4, term=4)])
+    memory.close_epoch(7, [vote(1), vote(2), noop(3, term=4), vote(4, term=4)])
     (piece,) = memory.answer(asked(term=3, index=6))
     assert serials([piece]) == [4]
     assert piece.whole
@@ -64,8 +64,8 @@ def test_entries_of_a_later_term_are_sent_even_at_lower_indexes() -> None:
 
 def test_what_was_compacted_is_remembered() -> None:
     memory = RetainedLog()
-    memory.compacted([vote(1), vote(2), vote(3)])
-    memory.left(7, [vote(4)])
+    memory.add_compacted([vote(1), vote(2), vote(3)])
+    memory.close_epoch(7, [vote(4)])
     (piece,) = memory.answer(asked(index=1))
     assert serials([piece]) == [2, 3, 4]
     assert piece.whole
@@ -74,8 +74,8 @@ def test_what_was_compacted_is_remembered() -> None:
 def test_a_gap_is_reported() -> None:
     """A snapshot took the place of entries."""
     memory = RetainedLog()
-    memory.compacted([vote(1), vote(2)])
-    memory.left(7, [vote(5), vote(6)])
+    memory.add_compacted([vote(1), vote(2)])
+    memory.close_epoch(7, [vote(5), vote(6)])
     (piece,) = memory.answer(asked(index=1))
     assert serials([piece]) == [2, 5, 6]
     assert not piece.whole
@@ -83,9 +83,9 @@ def test_a_gap_is_reported() -> None:
 
 def test_only_the_previous_epoch_is_remembered() -> None:
     memory = RetainedLog()
-    memory.left(7, [vote(1)])
+    memory.close_epoch(7, [vote(1)])
     assert list(memory.answer(asked(epoch=8))) == []
-    memory.left(8, [vote(9)])
+    memory.close_epoch(8, [vote(9)])
     assert list(memory.answer(asked(epoch=7))) == []
     assert len(list(memory.answer(asked(epoch=8)))) == 1
 
@@ -95,8 +95,8 @@ def test_it_is_bounded(monkeypatch: pytest.MonkeyPatch, busy) -> None:
     monkeypatch.setattr(retained_log, "REMEMBERED_CHARS", 2_000)
     memory = RetainedLog()
     for index in range(1, 100):
-        memory.compacted([vote(index, request="x" * 300)], busy=index in busy)
-    memory.left(7, [])
+        memory.add_compacted([vote(index, request="x" * 300)], busy=index in busy)
+    memory.close_epoch(7, [])
     kept = serials(list(memory.answer(asked(index=0))))
     assert kept == list(range(kept[0], 100))
     assert 2 <= len(kept) <= 6
@@ -105,17 +105,17 @@ def test_it_is_bounded(monkeypatch: pytest.MonkeyPatch, busy) -> None:
 def test_retained_entries_take_little_memory() -> None:
     memory = RetainedLog()
     tracemalloc.start()
-    memory.compacted(vote(index) for index in range(1, 5001))
+    memory.add_compacted(vote(index) for index in range(1, 5001))
     held, _ = tracemalloc.get_traced_memory()
     tracemalloc.stop()
     assert held < 5000 * 100
-    memory.left(7, [])
+    memory.close_epoch(7, [])
     assert serials(list(memory.answer(asked(index=0)))) == list(range(1, 5001))
 
 
 def test_a_large_answer_is_split_to_fit_into_frames() -> None:
     memory = RetainedLog()
-    memory.left(7, [vote(index, request="x" * 30_000) for index in range(1, 9)])
+    memory.close_epoch(7, [vote(index, request="x" * 30_000) for index in range(1, 9)])
     pieces = list(memory.answer(asked(index=1)))
     assert serials(pieces) == list(range(2, 9))
     assert [piece.last for piece in pieces] == [False] * (len(pieces) - 1) + [True]
@@ -139,7 +139,7 @@ def lineage(*serials: int) -> Lineage:
 def test_a_whole_branch_is_its_journal_and_then_its_unapplied_entries() -> None:
     memory = RetainedLog()
     entries = [noop(7, term=3), vote(8), vote(9)]
-    memory.left(7, entries, branch(lineage(3, 4, 8), entries[2:]))
+    memory.close_epoch(7, entries, branch(lineage(3, 4, 8), entries[2:]))
     (piece,) = memory.answer(asked(term=0, index=0))
     assert serials([piece]) == [3, 4, 8, 9]
     assert piece.whole

@@ -185,7 +185,9 @@ def tabs_without_a_journal_pass_through_an_epoch_and_end(stage: Stage) -> None:
 def fail_to_join(stage: Stage) -> None:
     """The bridge catches up with the tabs, cannot save that, and then overrules their host."""
     life = stage.bridge.relay.life
-    with mock.patch.object(life._storage, "arrive", side_effect=StorageError("Full.")) as arrive:
+    with mock.patch.object(
+        life._storage, "commit_switch", side_effect=StorageError("Full.")
+    ) as arrive:
         stage.unite()
         stage.until("the bridge has caught up", lambda: arrive.called)
         stage.pause(500.0)
@@ -257,7 +259,7 @@ def frames_of_the_old_epoch_wait_as_the_bridge_leaves_it(stage: Stage) -> None:
 
 
 def the_socket_of_a_moved_node_stays(patch: Patch) -> None:
-    patch.delattr(BridgeRelay, "moved")
+    patch.delattr(BridgeRelay, "on_node_moved")
 
 
 @race(the_socket_of_a_moved_node_stays, "the node is known", bridges=2, channels=False)
@@ -315,13 +317,13 @@ def a_voter_reports_before_it_is_known_to_vote(stage: Stage) -> None:
     stage.vote(voter)
     stage.divide({voter, host})
     replica, departures = stage.bridge.node.replica, stage.bridge.relay.departures
-    stage.until("the host reports", lambda: departures.wanted([]))
+    stage.until("the host reports", lambda: departures.list_needed([]))
     host.vanish()  # any news of it would bring the other report along
     stage.until("the epoch is firm", lambda: not replica.machine.lineage.provisional, 2_000.0)
 
 
 def the_first_round_trip_is_the_estimate(patch: Patch) -> None:
-    told = Progress.heard
+    told = Progress.record_response
 
     def heard(self: Progress, sent_at: float, now: float) -> None:
         first = self.rtt == 0.0 and sent_at > self.answered_at
@@ -329,7 +331,7 @@ def the_first_round_trip_is_the_estimate(patch: Patch) -> None:
         if first:
             self.rtt, self.rtt_variation = now - sent_at, (now - sent_at) / 2
 
-    patch.setattr(Progress, "heard", heard)
+    patch.setattr(Progress, "record_response", heard)
 
 
 @race(the_first_round_trip_is_the_estimate, "steps down", channels=False, election_timeout=1_500.0)

@@ -15,7 +15,7 @@ from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.rejoin.genesis import AppIdentity
-from ftweb.rejoin.restart import prepare
+from ftweb.rejoin.restart import prepare_startup
 from ftweb.relay.identity import LIMITS
 from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
@@ -51,7 +51,7 @@ class Bridge(Listener):
         storage = SqliteStorage(folder / "replica.sqlite")
         genesis = AppIdentity(guid="a" * 32, name="test", bundle="b" * 64, initial_state=state)
         records, keeper = RecordFiles(storage, genesis, folder), FolderKeeper(storage, folder)
-        node_id = prepare(storage, records, keeper, has_app=True).node_id
+        node_id = prepare_startup(storage, records, keeper, has_app=True).node_id
         self.replica = Replica(node_id=node_id, storage=storage, clock=CLOCK, listener=self)
         self.storage = storage
         self.effects: list[Effect] = []
@@ -129,11 +129,11 @@ class Bridge(Listener):
     def send(self, frame: frames.Frame) -> None:
         self.to_tab(frame)
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         self.effects.extend(effects)
         self._changed.set()
 
-    def restored(self) -> None:
+    def on_restored(self) -> None:
         self._changed.set()
 
     def status(self, status: NodeStatus) -> None:

@@ -37,7 +37,7 @@ import msgspec
 from ftweb.app import commands
 from ftweb.app.machine import archive, trust
 from ftweb.app.state import payload
-from ftweb.epochs import GAP, Fork, Mark, Position, Work, one_more
+from ftweb.epochs import GAP, Fork, Position, Work, WorkMark, increment_count
 from ftweb.limits import (
     JOURNAL_CHARS,
     JOURNAL_REQUESTS,
@@ -275,9 +275,9 @@ class Lineage:
                     finished = last if archive.is_used(command.change) else work.finished
                     self.work = replace(work, last=last, finished=finished)
             case commands.Runs() if any(run.change or run.writes for run in command.runs):
-                self.work = replace(work, runs=one_more(work.runs))
+                self.work = replace(work, runs=increment_count(work.runs))
             case commands.Genesis():
-                self.work = Work(last=Mark(position, command.at))
+                self.work = Work(last=WorkMark(position, command.at))
                 self.apply_bridges(command.bridges, [])
             case commands.Bridges():
                 self.apply_bridges(command.joined, command.heard, command.left)

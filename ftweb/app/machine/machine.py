@@ -36,7 +36,7 @@ from ftweb.app.machine.effects import (
 from ftweb.app.machine.lineage import Lineage
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
 from ftweb.app.state import patch, payload
-from ftweb.epochs import Mark, Position, Work
+from ftweb.epochs import Position, Work, WorkMark
 from ftweb.errors import CODES, FrameError, StorageError
 from ftweb.limits import WRITES_CHARS
 from ftweb.protocol.frames import Failure, Helper
@@ -432,7 +432,9 @@ class Machine:
 def _unrecorded_work(sessions: Sessions, lineage: Lineage, index: Index) -> Work:
     """Estimate a history's work from a snapshot of ftweb 1.1 or earlier, which lacks it."""
     own = (number for number in sessions.with_requests() if not lineage.is_foreign(number, index))
-    return Work(last=Mark(at=sessions.clock), unrecorded=index, last_session=max(own, default=0))
+    return Work(
+        last=WorkMark(at=sessions.clock), unrecorded=index, last_session=max(own, default=0)
+    )
 
 
 def _make_changed(

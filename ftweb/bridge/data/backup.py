@@ -37,7 +37,7 @@ from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS
 from ftweb.raft.snapshot import build
-from ftweb.rejoin.genesis import end_of, last_configurations, replayed
+from ftweb.rejoin.genesis import apply_log, end_of, last_configurations
 from ftweb.rejoin.restart import may_have_continued
 from ftweb.replica.storage import Saved
 
@@ -94,7 +94,7 @@ def write_backup(
     with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
         with SqliteStorage.in_memory(database) as storage:
             saved = storage.load() or Saved(epoch=0)
-            machine = replayed(saved, Machine())
+            machine = apply_log(saved, Machine())
             if shared:
                 _drop_log(storage, saved, machine)
             storage.copy_to(clean := Path(folder, DATABASE_FILE))  # without its free pages

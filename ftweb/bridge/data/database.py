@@ -24,7 +24,7 @@ from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.replica.bootstrap import last_epoch, own_nodes
 from ftweb.bridge.replica.sqlite import WAL_BYTES, DamageError, SqliteStorage, read_save_count
 from ftweb.errors import StorageError
-from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.genesis import apply_log
 from ftweb.replica.storage import Saved
 
 _ATTEMPTS: Final = 100
@@ -77,13 +77,13 @@ def _read(path: Path, copy: Path) -> Database:
     try:
         with SqliteStorage(copy) as storage:
             saved, saves = storage.load(), storage.saves
-            storage.replays()
+            storage.load_backlog()
     except DamageError as error:
         return Database(copy=copy, loss=f"is damaged ({error.complaint}){all_of_it}")
     except StorageError as error:
         raise StorageError(error.message.replace(str(copy), str(path)), code=error.code) from error
     try:
-        machine = None if saved is None else replayed(saved, Machine())
+        machine = None if saved is None else apply_log(saved, Machine())
     except StorageError as error:
         return Database(copy=copy, loss=f"is damaged ({error.__cause__}){all_of_it}")
     loss = ""

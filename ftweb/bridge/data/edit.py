@@ -23,7 +23,7 @@ from ftweb.bridge.data.upgrade import mark_as_settled_work, save_upgrade_copy
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol.stamps import Stamp
-from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.genesis import apply_log
 
 
 def edit_disk(
@@ -50,7 +50,7 @@ def edit_disk(
     with SqliteStorage(config.data_dir / DATABASE_FILE) as storage:
         old = Machine()
         if (saved := storage.load()) is not None:
-            check_not_newer(replayed(saved, old).version, config.version)
+            check_not_newer(apply_log(saved, old).version, config.version)
         disk = change(old.disk.copy())
         if disk.files == old.disk.files:
             return False, None

@@ -43,7 +43,7 @@ from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.limits import PENDING_CHARS
 from ftweb.rejoin.aside import Keeper, OwnWork, Reason
-from ftweb.rejoin.genesis import replayed as apply_log
+from ftweb.rejoin.genesis import apply_log
 
 _log = logging.getLogger(__name__)
 
@@ -169,7 +169,7 @@ class FolderKeeper(Keeper):
         self.records = read_set_aside_records(data_dir)
         self._saved_keys: set[tuple[object, ...]] | None = None
 
-    def keep_copy(self) -> None:
+    def back_up_replica(self) -> None:
         with self._convert_os_errors(), tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
             database = Path(folder, DATABASE_FILE)
             self._storage.copy_to(database)
@@ -234,7 +234,7 @@ class FolderKeeper(Keeper):
             self._export_disk(folder)
             self._save_record(folder, record)
 
-    def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
+    def set_aside_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
         if self._saved_keys is None:
             earlier = (one for folder in self.records for one in read_requests(folder))
             self._saved_keys = {_make_key(one.reason, one.request) for one in earlier}

@@ -33,7 +33,7 @@ from ftweb.bridge.data.migrate import run_migrations
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft.snapshot import checksum
-from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.genesis import apply_log
 from ftweb.replica.storage import Saved
 
 _log = logging.getLogger(__name__)
@@ -60,7 +60,7 @@ def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> R
     saved = storage.load()
     if disk_for and not (saved and (saved.snapshot or saved.entries)):
         storage.save(saved := records.build_next_epoch(records.new_node_id()))
-    if saved is not None and (old := replayed(saved, Machine())).guid:
+    if saved is not None and (old := apply_log(saved, Machine())).guid:
         check_not_newer(old.version, config.version)
         if old.disk.files and not disk_for:
             _log.warning(

@@ -27,11 +27,11 @@ from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.data.restore import read_catch_up, set_catch_up
 from ftweb.bridge.finding.collection import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.member import Member
-from ftweb.epochs import Mark, Work
+from ftweb.epochs import Work, WorkMark
 from ftweb.limits import REMNANT_CHANGES, SETTLE_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.aside import Keeper
-from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.genesis import apply_log
 from ftweb.rejoin.references import prepare_footprints
 from ftweb.rejoin.tab_copy import TabCopy
 from ftweb.rejoin.verdict import Stake, own_work, stake
@@ -60,7 +60,7 @@ class CatchUp(ReplicaCollector):
         )
         self._offer_deadlines: dict[str, float] = {}
 
-    def _last_work(self) -> Mark:
+    def _last_work(self) -> WorkMark:
         return (self._member.relay.life.summary().work or Work()).last
 
     @property
@@ -118,14 +118,14 @@ class CatchUp(ReplicaCollector):
         """
         if self.best is None or (own := storage.load()) is None:
             return
-        copy, replays = self.best.copy, storage.replays()
-        work = own_work(TabCopy(own, replayed(own, Machine())).summary, copy.summary)
+        copy, replays = self.best.copy, storage.load_backlog()
+        work = own_work(TabCopy(own, apply_log(own, Machine())).summary, copy.summary)
         if work.changes:
             keeper.set_aside(work, replayed=True)
             requests = prepare_footprints(list(requests_in(own.entries)))
             replays += (msgspec.json.encode(one).decode() for one in requests)
         else:
-            keeper.keep_copy()
+            keeper.back_up_replica()
         storage.replace(copy.saved, replays)
         set_catch_up(self._config.data_dir, after=None)
         _log.warning("This laptop's data was behind. %s", self.best.report(self._config.data_dir))

@@ -395,7 +395,7 @@ class Dialer:
             await asyncio.sleep(YIELD_SECONDS)
         failures = 0
         while True:
-            if target.bridge is not None and self._links.linked(target.bridge):
+            if target.bridge is not None and self._links.is_linked(target.bridge):
                 failures = 0
                 await asyncio.sleep(YIELD_SECONDS)
                 continue
@@ -475,7 +475,7 @@ async def _read_link(links: Links, link: Link, wire: TlsWire) -> None:
         if not bucket.take(clock()):
             raise FrameError("Too many frames a second over a link.", code="rate_limited")
         try:
-            links.received(link, codec.decode(text), text)
+            links.receive(link, codec.decode(text), text)
         except LimitError as error:  # the envelope can make a phone's frame one level too deep
             _log.debug("Dropped a frame that came over a link: %s", error)
         handled += 1

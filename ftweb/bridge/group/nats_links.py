@@ -93,7 +93,7 @@ class NatsLinks:
         task.add_done_callback(self._tasks.discard)
 
     def _on_beacon(self, beacon: Beacon) -> None:
-        if self._links.linked(beacon.bridge) or beacon.sender in self._dialed:
+        if self._links.is_linked(beacon.bridge) or beacon.sender in self._dialed:
             return
         if self._links.bridge <= beacon.bridge:
             self._dialed.add(beacon.sender)

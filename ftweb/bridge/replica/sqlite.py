@@ -304,7 +304,7 @@ class SqliteStorage(Durable):
             self._db.execute("DELETE FROM replays")
             self._add_replays(0, replays)
 
-    def remember(self, replays: Sequence[str]) -> None:
+    def append_backlog(self, replays: Sequence[str]) -> None:
         with self._transaction():
             (last,) = self._db.execute("SELECT coalesce(max(idx), -1) FROM replays").fetchone()
             self._add_replays(last + 1, replays)
@@ -315,7 +315,7 @@ class SqliteStorage(Durable):
             ((i, value, _checksum(f"replay {i}", value)) for i, value in enumerate(replays, first)),
         )
 
-    def replays(self) -> list[str]:
+    def load_backlog(self) -> list[str]:
         found = []
         with self._detect_damage():
             for idx, value, checksum in self._db.execute(
@@ -325,7 +325,7 @@ class SqliteStorage(Durable):
                 found.append(value)
         return found
 
-    def replayed(self, count: int) -> None:
+    def trim_backlog(self, count: int) -> None:
         with self._transaction():
             self._db.execute(
                 "DELETE FROM replays WHERE idx IN (SELECT idx FROM replays ORDER BY idx LIMIT ?)",

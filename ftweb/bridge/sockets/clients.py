@@ -51,7 +51,7 @@ from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.bucket import FrameRate
-from ftweb.relay.connection import CLOSED, GOING_AWAY, SILENT, Connection, Registry, fail
+from ftweb.relay.connection import CLOSED, GOING_AWAY, SILENT, Registry, RelayConnection, fail
 from ftweb.relay.wire import Wire
 
 _log = logging.getLogger(__name__)
@@ -130,7 +130,7 @@ class Sockets:
 
     async def _join(
         self, wire: SocketWire, scope: Scope, address: str, receive: Receive
-    ) -> tuple[Connection, frames.Hello] | None:
+    ) -> tuple[RelayConnection, frames.Hello] | None:
         nonce = challenge(wire, self._gate)
         try:
             async with asyncio.timeout(HELLO_SECONDS):
@@ -163,7 +163,7 @@ class Sockets:
         # A tunnel that adds no header looks like this machine. Its visitors are no presenters.
         local = self._hosts.is_local(scope) and (source.presenter or self._config.proxy is None)
         own = dict.fromkeys(urlsplit(origin).hostname or "" for origin in self._relay.info.urls)
-        connection = Connection(
+        connection = RelayConnection(
             wire=BatchingWire(wire),
             client_id=source.client_id,
             device_id=source.device_id,
@@ -199,7 +199,7 @@ class Sockets:
         return seal(voucher), seal(msgspec.structs.replace(voucher, may_host=True))
 
     async def _serve(
-        self, wire: SocketWire, connection: Connection, hello: frames.Hello, receive: Receive
+        self, wire: SocketWire, connection: RelayConnection, hello: frames.Hello, receive: Receive
     ) -> None:
         try:
             self._relay.join(connection, hello)
@@ -210,7 +210,7 @@ class Sockets:
 
     # --- reading ----------------------------------------------------------------------------
 
-    async def _read(self, wire: SocketWire, connection: Connection, receive: Receive) -> None:
+    async def _read(self, wire: SocketWire, connection: RelayConnection, receive: Receive) -> None:
         rate = FrameRate()
         handled = 0
         while True:
@@ -224,7 +224,7 @@ class Sockets:
                     rate.count(now, replica=connection.node is not None)
                 elif not rate.admits_live(now):
                     await asyncio.sleep(1 / LIVE_PER_SECOND)
-                self._relay.received(connection, codec.decode(text), text)
+                self._relay.receive(connection, codec.decode(text), text)
             except FrameError as error:
                 _log.debug("Closed the socket of client %s: %s", connection.client_id, error)
                 connection.fail(error.code, error.message)

@@ -21,14 +21,14 @@ from ftweb.protocol import codec
 from ftweb.protocol.frames import LinkLive, LiveValue
 from ftweb.protocol.live import Outlet
 from ftweb.relay.links import Links
-from ftweb.relay.live.table import Table
+from ftweb.relay.live.table import LiveTable
 from ftweb.relay.live.turns import Turns
 
 CHECK_SECONDS: Final = LINK_SILENCE_SECONDS
 
 
 class _Partner:
-    def __init__(self, bridge: str, start: int, links: Links, own: Table) -> None:
+    def __init__(self, bridge: str, start: int, links: Links, own: LiveTable) -> None:
         self.bridge, self.start = bridge, start
         self._links = links
         self._own = own
@@ -64,12 +64,12 @@ class LiveBridges:
     """Puts the other bridges' values into ``table``."""
 
     def __init__(
-        self, *, links: Links, table: Table, turns: Turns, loop: asyncio.AbstractEventLoop
+        self, *, links: Links, table: LiveTable, turns: Turns, loop: asyncio.AbstractEventLoop
     ) -> None:
         self._links = links
         self._table = table
         self._turns = turns
-        self._own = Table()
+        self._own = LiveTable()
         self._partners: dict[str, _Partner] = {}
         self._alarm = Alarm(loop, self._check)
 
@@ -97,14 +97,14 @@ class LiveBridges:
                 self._partners.pop(bridge).outlet.changed.clear()
                 self._withdraw(bridge)
         if not self._partners:  # a bridge that is alone needs no second table
-            self._own = self._table.copy() if starts else Table()
+            self._own = self._table.copy() if starts else LiveTable()
         for bridge, start in starts.items():
             if bridge not in self._partners:
                 self._partners[bridge] = _Partner(bridge, start, self._links, self._own)
                 self._turns.add(self._partners[bridge])
                 self._alarm.set_if_idle(CHECK_SECONDS)
 
-    def arrived(self, frame: LinkLive) -> None:
+    def receive(self, frame: LinkLive) -> None:
         partner = self._partners.get(frame.bridge)
         if partner is None:
             return

@@ -28,10 +28,10 @@ from ftweb.limits import (
 from ftweb.protocol import live
 from ftweb.protocol.frames import Failure, Live, LiveRefusal, LiveValue
 from ftweb.protocol.live import Channel, Current, Outlet
-from ftweb.relay.connection import Connection
+from ftweb.relay.connection import RelayConnection
 from ftweb.relay.links import Links
 from ftweb.relay.live.bridges import LiveBridges
-from ftweb.relay.live.table import Table, visible
+from ftweb.relay.live.table import LiveTable, visible
 from ftweb.relay.live.turns import Turns
 from ftweb.relay.reach import Reach
 from ftweb.replica.replica import Replica
@@ -40,7 +40,7 @@ DOUBT_SECONDS: Final = 1.0
 
 
 class _LiveClient:
-    def __init__(self, connection: Connection, table: Table) -> None:
+    def __init__(self, connection: RelayConnection, table: LiveTable) -> None:
         self.connection = connection
         self._table = table
         self.outlet = Outlet(self._view, receiver=connection.client_id)
@@ -79,8 +79,8 @@ class LiveClients:
         self._reach = reach
         self._loop = loop
         self.topics = replica.machine.agenda.topics
-        self._table = Table()
-        self._clients: dict[Connection, _LiveClient] = {}
+        self._table = LiveTable()
+        self._clients: dict[RelayConnection, _LiveClient] = {}
         self._audience: dict[Channel, dict[_LiveClient, None]] = {}
         self._rate = LIVE_FRAMES_PER_SECOND if links else LIVE_TAB_FRAMES_PER_SECOND
         self._turns = Turns(loop, rate=self._rate, audience=lambda to: self._audience.get(to, ()))
@@ -91,7 +91,7 @@ class LiveClients:
         )
         self._doubt_alarm = Alarm(loop, self._check_doubts)
         self._behind = False
-        self._ahead: dict[Connection, int] = {}
+        self._ahead: dict[RelayConnection, int] = {}
         """The clients that wait for the replica, and at how many checks in a row."""
         self._senders: set[str] = set()
         self._senders_before = self._second = 0
@@ -104,7 +104,7 @@ class LiveClients:
 
     # --- clients ------------------------------------------------------------------------------
 
-    def received(self, connection: Connection, frame: Live) -> None:
+    def receive(self, connection: RelayConnection, frame: Live) -> None:
         """Handle a client's ``live`` frame.
 
         Raises:
@@ -139,13 +139,13 @@ class LiveClients:
             share = self._rate // 2 // max(1, self._senders_before, len(self._senders))
             connection.send(Live(seen=frame.ask, rate=max(1, min(LIVE_PER_SECOND, share))))
 
-    def _count(self, sender: Connection) -> None:
+    def _count(self, sender: RelayConnection) -> None:
         if (second := int(self._loop.time())) != self._second:
             self._senders_before = len(self._senders) if second == self._second + 1 else 0
             self._second, self._senders = second, set()
         self._senders.add(sender.client_id)
 
-    def leave(self, connection: Connection) -> None:
+    def leave(self, connection: RelayConnection) -> None:
         if (client := self._clients.pop(connection, None)) is not None:
             self._ahead.pop(connection, None)
             client.watched = []
@@ -175,7 +175,7 @@ class LiveClients:
         self._set(client, channel, None)
         client.refuse(channel, error)
 
-    def _refusal(self, sender: Connection, channel: Channel) -> Failure | None:
+    def _refusal(self, sender: RelayConnection, channel: Channel) -> Failure | None:
         member = self._replica.machine.agenda.groups.has(channel[1], sender.device_id)
         member = member and sender not in self._ahead
         return live.refusal(self.topics, channel, presenter=sender.presenter, member=member)
@@ -212,7 +212,7 @@ class LiveClients:
 
     # --- the replica and the links ------------------------------------------------------------
 
-    def applied(self, effects: Sequence[Effect]) -> None:
+    def on_applied(self, effects: Sequence[Effect]) -> None:
         for effect in effects:
             if type(effect) is Changed and effect.regrouped:
                 self._regroup(set(effect.regrouped))
@@ -224,11 +224,11 @@ class LiveClients:
         self._behind = behind
         self._admit()
 
-    def _is_ahead(self, who: Connection) -> bool:
+    def _is_ahead(self, who: RelayConnection) -> bool:
         replica = self._replica
         return self._behind or who.came_from > (replica.epoch, replica.machine.applied_index)
 
-    def _admit(self, overdue: Sequence[Connection] = ()) -> None:
+    def _admit(self, overdue: Sequence[RelayConnection] = ()) -> None:
         for who in list(self._ahead):
             if who in overdue or not self._is_ahead(who):
                 del self._ahead[who]

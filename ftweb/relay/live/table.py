@@ -13,7 +13,7 @@ from ftweb.protocol.frames import LiveValue
 from ftweb.protocol.live import Channel, Current
 
 
-class Table:
+class LiveTable:
     """The current live values, by channel and device."""
 
     def __init__(self) -> None:
@@ -46,8 +46,8 @@ class Table:
             del self.channels[channel]
         return None
 
-    def copy(self) -> Table:
-        other = Table()
+    def copy(self) -> LiveTable:
+        other = LiveTable()
         for offers in self._offers.values():
             for origin, value in offers.items():
                 other.put(origin, value.item)

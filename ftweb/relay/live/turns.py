@@ -18,7 +18,7 @@ from ftweb.protocol import codec
 from ftweb.protocol.frames import Live, LiveValue
 from ftweb.protocol.live import Channel, Current, Outlet, size_of
 from ftweb.relay.bucket import TokenBucket
-from ftweb.relay.connection import Connection
+from ftweb.relay.connection import RelayConnection
 from ftweb.relay.wire import Prepared
 
 _AT_ONCE: Final = 16
@@ -36,7 +36,7 @@ class Receiver(Protocol):
 
 
 class Client(Receiver, Protocol):
-    connection: Connection
+    connection: RelayConnection
 
 
 class Turns:

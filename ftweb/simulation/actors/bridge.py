@@ -24,10 +24,10 @@ from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.rejoin.aside import Keeper, OwnWork, Reason
 from ftweb.rejoin.genesis import AppIdentity
-from ftweb.rejoin.restart import Records, Startup, prepare
+from ftweb.rejoin.restart import Records, Startup, prepare_startup
 from ftweb.rejoin.tab_copy import TabCopy
 from ftweb.relay.bridge_relay import BridgeRelay
-from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.news import News
 from ftweb.relay.wire import Prepared, Wire
@@ -118,14 +118,14 @@ class _CrashingStorage(SwitchableStorage):
         super().__init__(durable)
         self._process = process
 
-    def leave(self) -> None:
+    def begin_switch(self) -> None:
         self._process.reach("leave")
-        super().leave()
+        super().begin_switch()
         self._process.reach("left")
 
-    def arrive(self, replays: Sequence[str]) -> None:
+    def commit_switch(self, replays: Sequence[str]) -> None:
         self._process.reach("arrive")
-        super().arrive(replays)
+        super().commit_switch(replays)
         self._process.reach("arrived")
 
 
@@ -142,7 +142,7 @@ class Bridge(Listener, Place, Records, Keeper):
         """What tabs have offered, while a new laptop waits to take this one's place."""
         self.process = Process(self.world, self.name, self.crash)
         self.process.alive = False
-        self.sockets: dict[Socket, Connection] = {}
+        self.sockets: dict[Socket, RelayConnection] = {}
         self.cables: list[Socket] = []
         """The sockets to other bridges."""
         self.hosts: list[tuple[int, int, str]] = []
@@ -208,7 +208,7 @@ class Bridge(Listener, Place, Records, Keeper):
     def _prepare(self) -> Startup:
         self.starts += 1
         self._load()
-        return prepare(self.disk, self, self, has_app=not self._number)
+        return prepare_startup(self.disk, self, self, has_app=not self._number)
 
     def _info(self, server: Server) -> RelayInfo:
         setting = self._setting
@@ -292,13 +292,13 @@ class Bridge(Listener, Place, Records, Keeper):
             running=running,
         )
 
-    def keep_copy(self) -> None:
+    def back_up_replica(self) -> None:
         self.world.counts["epochs given up"] += 1
 
     def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
         self.world.counts["data set aside"] += 1
 
-    def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
+    def set_aside_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
         self.world.counts[f"requests kept: {reason}"] += len(requests)
 
     # --- the disk ---------------------------------------------------------------------------
@@ -309,7 +309,7 @@ class Bridge(Listener, Place, Records, Keeper):
         if not self.damage_next:
             return
         self.damage_next = False
-        before, replays = disk.load(), disk.replays()
+        before, replays = disk.load(), disk.load_backlog()
         if before is None or not (how := disk.damage(self.world.random.random)):
             return
         self.world.counts[how] += 1
@@ -382,8 +382,8 @@ class Bridge(Listener, Place, Records, Keeper):
     def send(self, frame: frames.Frame) -> None:
         self.relay.send(frame)
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        self.relay.applied(index, effects)
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
+        self.relay.on_applied(index, effects)
         for effect in effects:
             if type(effect) is Ran and not self._number:
                 failed = "" if effect.error is None else f", and failed ({effect.error.code})"
@@ -391,8 +391,8 @@ class Bridge(Listener, Place, Records, Keeper):
         if Changed in map(type, effects):
             self._setting.app.watch(self.state())
 
-    def restored(self) -> None:
-        self.relay.restored()
+    def on_restored(self) -> None:
+        self.relay.on_restored()
 
     def status(self, status: NodeStatus) -> None:
         self.relay.status(status)
@@ -437,7 +437,7 @@ class Bridge(Listener, Place, Records, Keeper):
                 frame.sender, frame.to
             ):
                 return
-            self.relay.received(connection, frame, text)
+            self.relay.receive(connection, frame, text)
         except FrameError as error:
             connection.fail(error.code, error.message)
 
@@ -452,7 +452,7 @@ class Bridge(Listener, Place, Records, Keeper):
         if not isinstance(hello, frames.Hello):
             socket.close_bridge(4400)
             return
-        connection = Connection(
+        connection = RelayConnection(
             wire=SimulatedWire(socket, self),
             client_id=page.signer_of(hello),
             device_id=page.device,

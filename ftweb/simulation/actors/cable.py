@@ -47,7 +47,7 @@ class Plug(Wire, End):
 
     def _take(self, text: str) -> None:
         if self._link is not None:
-            self._bridge.relay.links.received(self._link, codec.decode(text), text)
+            self._bridge.relay.links.receive(self._link, codec.decode(text), text)
 
     def on_close(self, socket: Socket, code: int) -> None:
         self.closing = True

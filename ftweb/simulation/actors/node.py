@@ -210,19 +210,19 @@ class SimulatedNode(Listener, Wakeups):
         if mute is None or not mute(self):
             self._listener.send(frame)
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         self.process.reach("applied")
-        self._listener.applied(index, effects)
+        self._listener.on_applied(index, effects)
         self.process.reach("released")
 
-    def restored(self) -> None:
+    def on_restored(self) -> None:
         self.process.reach("restored")
-        self._listener.restored()
+        self._listener.on_restored()
 
     def status(self, status: NodeStatus) -> None:
         self._listener.status(status)
 
-    def refused(self, sender: str, error: FrameError) -> None:
+    def on_refused(self, sender: str, error: FrameError) -> None:
         raise Violation("honest words count", f"{self.id} refused what {sender} sent: {error}")
 
     def handler_begins(self, forward: frames.Forward) -> None:

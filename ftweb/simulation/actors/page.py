@@ -308,7 +308,7 @@ class SimulatedPage:
         for link in list(self.net.handles):
             if relay is not None and link in relay._opened:
                 relay.outbox.close(link, GOING_AWAY)
-                relay.closed(link, lost=False)
+                relay.on_channel_closed(link, lost=False)
 
     def go_to(self, bridge: Bridge) -> None:
         """Let its name lead to this bridge, and no other answer until it has arrived."""

@@ -28,8 +28,8 @@ from ftweb.bridge.member import Member
 from ftweb.bridge.replica.bootstrap import next_start, own_nodes
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.files import Manifest, find_manifests
-from ftweb.rejoin.genesis import replayed
-from ftweb.rejoin.restart import Startup, prepare
+from ftweb.rejoin.genesis import apply_log
+from ftweb.rejoin.restart import Startup, prepare_startup
 from ftweb.relay.identity import RelayInfo
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
@@ -87,7 +87,7 @@ class Laptop(Bridge):
     def saved_machine(self) -> Machine:
         """What it would start from."""
         saved = self.disk.load()
-        return Machine() if saved is None else replayed(saved, Machine())
+        return Machine() if saved is None else apply_log(saved, Machine())
 
     # --- while it runs ------------------------------------------------------------------------
 
@@ -119,18 +119,20 @@ class Laptop(Bridge):
         check_database(folder)
         self.disk = storage = _Database(folder / DATABASE_FILE, self._look)
         records = open_records(storage, config, "bundle")
-        return prepare(storage, records, FolderKeeper(storage, folder), has_app=self.has_app)
+        return prepare_startup(
+            storage, records, FolderKeeper(storage, folder), has_app=self.has_app
+        )
 
     def _info(self, server: Server) -> RelayInfo:
         return replace(super()._info(server), has_app=self.has_app, sets_clock=self.has_app)
 
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        super().applied(index, effects)
+    def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
+        super().on_applied(index, effects)
         if any(type(one) is Changed and archive.is_touched(one.patch) for one in effects):
             self._archiving.set(0)
 
-    def restored(self) -> None:
-        super().restored()
+    def on_restored(self) -> None:
+        super().on_restored()
         self._archiving.set(0)
 
     def _archive(self) -> None:

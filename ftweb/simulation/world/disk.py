@@ -43,11 +43,11 @@ class MemoryDisk(MemoryStorage, Disk):
         self._saved, self._entries = saved, list(saved.entries)
         self._replays = list(replays)
 
-    def remember(self, replays: Sequence[str]) -> None:
+    def append_backlog(self, replays: Sequence[str]) -> None:
         self._replays += replays
 
-    def replays(self) -> list[str]:
+    def load_backlog(self) -> list[str]:
         return list(self._replays)
 
-    def replayed(self, count: int) -> None:
+    def trim_backlog(self, count: int) -> None:
         del self._replays[:count]

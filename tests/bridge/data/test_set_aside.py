@@ -44,25 +44,25 @@ def serials_in(folder):
 
 
 def test_one_merge_is_one_case_even_over_a_crash(start, tmp_path, clock):
-    start().keep_requests("changed", requests(1, 2, 2))
+    start().set_aside_requests("changed", requests(1, 2, 2))
     (folder,) = read_set_aside_records(tmp_path)
     with (folder / REQUESTS_FILE).open("ab") as file:
         file.write(b'{"reason":"la')
-    start().keep_requests("changed", requests(2, 3))
-    start().keep_requests("late", requests(4))
+    start().set_aside_requests("changed", requests(2, 3))
+    start().set_aside_requests("late", requests(4))
     clock.now += DAY
-    start().keep_requests("late", requests(4))
+    start().set_aside_requests("late", requests(4))
     (case,) = read_set_aside_records(tmp_path).values()
     assert (case.changed, case.left_out, serials_in(folder)) == (3, 1, [1, 2, 3, 4])
-    start().keep_requests("late", requests(5))
+    start().set_aside_requests("late", requests(5))
     assert len(read_set_aside_records(tmp_path)) == 2
 
 
 def test_a_flood_is_only_counted_and_leaves_room_for_what_matters_more(start, monkeypatch):
     monkeypatch.setitem(set_aside.ROOM, "late", 1)
     keeper = start()
-    keeper.keep_requests("late", requests(*range(1, 100)))
-    keeper.keep_requests("incomplete", requests(100))
+    keeper.set_aside_requests("late", requests(*range(1, 100)))
+    keeper.set_aside_requests("incomplete", requests(100))
     ((folder, case),) = keeper.records.items()
     assert (case.unsaved, serials_in(folder)) == (98, [1, 100])
 
@@ -70,7 +70,7 @@ def test_a_flood_is_only_counted_and_leaves_room_for_what_matters_more(start, mo
 @pytest.mark.parametrize("reason", ["changed", "late"])
 def test_only_dismissed_changed_answers_expire(start, clock, reason):
     keeper = start()
-    keeper.keep_requests(reason, requests(1))
+    keeper.set_aside_requests(reason, requests(1))
     (folder,) = keeper.records
     clock.now += 100 * DAY
     keeper.tidy()
@@ -83,10 +83,10 @@ def test_only_dismissed_changed_answers_expire(start, clock, reason):
 
 def test_more_requests_bring_a_notice_back_and_a_deleted_folder_ends_it(start):
     keeper = start()
-    keeper.keep_requests("changed", requests(1))
+    keeper.set_aside_requests("changed", requests(1))
     (folder,) = keeper.records
     keeper.dismiss(folder)
-    keeper.keep_requests("late", requests(2))
+    keeper.set_aside_requests("late", requests(2))
     assert not keeper.records[folder].dismissed
     shutil.rmtree(folder)
     keeper.dismiss(folder)
@@ -103,17 +103,17 @@ def test_a_full_disk_leaves_nothing_half_done(start, tmp_path, monkeypatch):
         with pytest.raises(StorageError, match="disk is full"):
             keeper.set_aside(OwnWork(changes=1, after=0, last=0), replayed=False)
         with pytest.raises(StorageError, match="disk is full"):
-            keeper.keep_requests("late", requests(1))
+            keeper.set_aside_requests("late", requests(1))
     assert not list((tmp_path / "set-aside").iterdir())
-    keeper.keep_requests("late", requests(1))
+    keeper.set_aside_requests("late", requests(1))
     assert serials_in(*keeper.records) == [1]
 
 
 def test_the_list_is_printed_without_cookies_or_escape_codes(start):
     post = {"method": "POST", "path": "/note", "headers": [["cookie", "hush"]], "body": "aGk="}
     keeper = start()
-    keeper.keep_requests("changed", requests(1, request="Zoë\x9b2J", reply=7, at=1000 * NOW))
-    keeper.keep_requests("incomplete", requests(2, request={"http": post}, at=2**53 - 1))
+    keeper.set_aside_requests("changed", requests(1, request="Zoë\x9b2J", reply=7, at=1000 * NOW))
+    keeper.set_aside_requests("incomplete", requests(2, request={"http": post}, at=2**53 - 1))
     (folder,) = keeper.records
     printed = CliRunner().invoke(cli, ["open", str(folder)], catch_exceptions=False).output
     for words in ("Jan 2027", r"Zoë\x9b2J", "first answer: 7", '"/note", "body": "hi"'):

@@ -15,7 +15,7 @@ from ftweb.bridge.data.restore import restore
 from ftweb.cli.data.audit import audit
 from ftweb.errors import AppLoadError, StorageError
 from ftweb.protocol import frames
-from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.genesis import apply_log
 from tests.bridge.conftest import Bridge, eventually
 
 APP = """
@@ -51,7 +51,7 @@ def version_of(config, version, step=STEP):
 
 def saved(data_dir):
     with read_database(data_dir) as database:
-        return replayed(database.saved, Machine())
+        return apply_log(database.saved, Machine())
 
 
 async def lesson(bridge, *messages):

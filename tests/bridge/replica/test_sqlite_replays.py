@@ -26,49 +26,49 @@ def test_switching_epochs_is_atomic(tmp_path: Path) -> None:
     with SqliteStorage(path) as durable:
         switching = SwitchableStorage(durable)
         switching.save(Saved(epoch=7, hard_state=HardState(term=3, vote=None)))
-        switching.leave()
+        switching.begin_switch()
         new = saved(5)
         switching.save(Saved(epoch=5, hard_state=new.hard_state, entries=new.entries))
         assert switching.load() == new
     with SqliteStorage(path) as durable:  # killed in between
         found = durable.load()
         assert found is not None
-        assert (found.epoch, durable.replays()) == (7, [])
+        assert (found.epoch, durable.load_backlog()) == (7, [])
         switching = SwitchableStorage(durable)
-        switching.leave()
+        switching.begin_switch()
         switching.save(Saved(epoch=5, hard_state=new.hard_state, entries=new.entries))
-        switching.arrive(["first", "second", "third"])
+        switching.commit_switch(["first", "second", "third"])
         switching.save(Saved(epoch=5, hard_state=HardState(term=2, vote=None)))
     with SqliteStorage(path) as durable:
         found = durable.load()
         assert found is not None
         assert (found.epoch, found.entries) == (5, new.entries)
-        assert durable.replays() == ["first", "second", "third"]
-        durable.replayed(2)
+        assert durable.load_backlog() == ["first", "second", "third"]
+        durable.trim_backlog(2)
         durable.save(Saved(epoch=9))  # another epoch, as after a restart: the replay outlives it
-        assert durable.replays() == ["third"]
+        assert durable.load_backlog() == ["third"]
 
 
 def test_new_replays_are_appended(tmp_path: Path) -> None:
     path = tmp_path / "replica.sqlite3"
     with SqliteStorage(path) as durable:
         durable.save(Saved(epoch=5))
-        durable.remember(["first", "second"])
-        durable.replayed(1)
-        durable.remember(["third"])
-        durable.remember([])
-        assert durable.replays() == ["second", "third"]
+        durable.append_backlog(["first", "second"])
+        durable.trim_backlog(1)
+        durable.append_backlog(["third"])
+        durable.append_backlog([])
+        assert durable.load_backlog() == ["second", "third"]
     with SqliteStorage(path) as durable:
-        assert durable.replays() == ["second", "third"]
+        assert durable.load_backlog() == ["second", "third"]
 
 
 def test_an_abandoned_switch_restores_the_old_epoch(tmp_path: Path) -> None:
     with SqliteStorage(tmp_path / "replica.sqlite3") as durable:
         switching = SwitchableStorage(durable)
         switching.save(Saved(epoch=7))
-        switching.leave()
+        switching.begin_switch()
         switching.save(Saved(epoch=5))
-        switching.give_up()
+        switching.abort_switch()
         found = switching.load()
         assert found is not None
         assert found.epoch == 7
@@ -83,7 +83,7 @@ def test_a_damaged_replay_is_refused(tmp_path: Path) -> None:
     db.close()
     storage = SqliteStorage(path)
     with pytest.raises(StorageError, match="checksum of replay 0") as caught:
-        storage.replays()
+        storage.load_backlog()
     assert caught.value.code == "storage_untrusted"
 
 
@@ -98,4 +98,4 @@ def test_a_file_of_the_first_version_is_still_read(tmp_path: Path) -> None:
     with SqliteStorage(path) as durable:
         found = durable.load()
         assert found is not None
-        assert (found.epoch, durable.replays()) == (3, [])
+        assert (found.epoch, durable.load_backlog()) == (3, [])

@@ -184,11 +184,11 @@ def test_the_values_of_a_lost_bridge_are_withdrawn():
 def test_a_bridge_of_an_earlier_release_is_sent_nothing():
     room, arrived = Class(bridges=2), []
     old = room.bob.bridge.relay
-    describe, take = old.describe, old.arrived
+    describe, take = old.describe, old.on_routed
     old.describe = lambda: msgspec.structs.replace(describe(), live=False)
     old.links.tell()
     room.pause(500)
-    old.arrived = lambda to, frame, text: (arrived.append(text), take(to, frame, text))
+    old.on_routed = lambda to, frame, text: (arrived.append(text), take(to, frame, text))
     room.ada.live.set("pen", 1)
     room.pause(3_000)
     assert arrived

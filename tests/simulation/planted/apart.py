@@ -120,8 +120,8 @@ def both_sides_keep(patch: Patch) -> None:
 
 @bug(*LOST, within=150, aim=killed_on_arrival)
 def pending_replay_not_durable(patch: Patch) -> None:
-    original = SwitchableStorage.arrive
-    patch.setattr(SwitchableStorage, "arrive", lambda self, replays: original(self, ()))
+    original = SwitchableStorage.commit_switch
+    patch.setattr(SwitchableStorage, "commit_switch", lambda self, replays: original(self, ()))
 
 
 @bug(*LOST, within=20, aim=reloaded_apart)

@@ -225,7 +225,7 @@ def learners_count(patch: Patch) -> None:
     def advance_commit(self: Replication) -> None:
         state = self._state
         members = state.configuration.members
-        index = quorum.reached(
+        index = quorum.majority_value(
             state.log.saved_index if node == state.node_id else self.peers[node].match_index
             for node in members
         )
@@ -240,11 +240,11 @@ def learners_count(patch: Patch) -> None:
 def majority_sorted_as_text(patch: Patch) -> None:
     """Index 10 comes before 9, as JavaScript's sort() has it (raft.js)."""
 
-    def reached(values: Any) -> Any:
+    def majority_value(values: Any) -> Any:
         ranked = sorted(values, key=str, reverse=True)
         return ranked[quorum.majority(len(ranked)) - 1]
 
-    patch.setattr(quorum, "reached", reached)
+    patch.setattr(quorum, "majority_value", majority_value)
 
 
 # --- membership -----------------------------------------------------------------------------
@@ -456,7 +456,7 @@ def sends_before_saving(patch: Patch) -> None:
                 self.runner.stop()
                 self.machine.restore(ready.snapshot.data)
                 self._compacted = ready.snapshot.last_index
-                self.listener.restored()
+                self.listener.on_restored()
             for entry in ready.committed:
                 self._apply(entry)
             self.runner.review(self.node, self.machine, self.epoch)
@@ -476,12 +476,12 @@ def _killed(plan: Plan) -> Plan:
 @bug("exactly once", aim=_killed)
 def restart_forgets_what_is_not_in_the_snapshot(patch: Patch) -> None:
     """The log that was saved after the snapshot is not replayed."""
-    original = genesis.replayed
+    original = genesis.apply_log
 
     def replay(saved: Any, *more: Any) -> Any:
         return original(replace(saved, entries=saved.entries[: len(saved.entries) // 2]), *more)
 
-    patch.setattr(genesis, "replayed", replay)
+    patch.setattr(genesis, "apply_log", replay)
 
 
 def _damaged_disk(plan: Plan) -> Plan:

@@ -48,7 +48,7 @@ def a_new_address_is_not_passed_on(patch):
 
 @bug("exactly once", within=5, aim=tabs_close)
 def browsers_keep_no_requests(patch):
-    patch.setattr(TabStorage, "start_keeping", lambda *_: None)
+    patch.setattr(TabStorage, "start_persisting", lambda *_: None)
 
 
 @bug("no needless epoch", within=60, aim=host_is_lost)

@@ -39,7 +39,7 @@ def entries_of_earlier_terms_counted(patch: Patch) -> None:
 
     def advance_commit(self: Replication) -> None:
         state = self._state
-        index = quorum.reached(
+        index = quorum.majority_value(
             state.log.saved_index if voter == state.node_id else self.peers[voter].match_index
             for voter in state.configuration.voters
         )
@@ -74,7 +74,7 @@ def leader_that_no_longer_is_one_acknowledges(patch: Patch) -> None:
     def advance_commit(self: Replication) -> None:
         state = self._state
         present = [voter for voter in state.configuration.voters if self.is_answering(voter)]
-        index = quorum.reached(
+        index = quorum.majority_value(
             state.log.saved_index if voter == state.node_id else self.peers[voter].match_index
             for voter in present
         )
@@ -88,10 +88,10 @@ def leader_that_no_longer_is_one_acknowledges(patch: Patch) -> None:
 def bridge_counts_half_as_a_majority(patch: Patch) -> None:
     """A bridge that counts for itself is content with one acknowledgement too few."""
 
-    def reached(values: Any) -> Any:
+    def majority_value(values: Any) -> Any:
         return sorted(values, reverse=True)[max(0, len(values) // 2 - 1)]
 
-    patch.setattr("ftweb.raft.tally.quorum", SimpleNamespace(reached=reached))
+    patch.setattr("ftweb.raft.tally.quorum", SimpleNamespace(majority_value=majority_value))
 
 
 # --- membership -----------------------------------------------------------------------------

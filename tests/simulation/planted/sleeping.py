@@ -89,7 +89,7 @@ def forgery_in_a_snapshot(plan: Plan) -> Plan:
 
 @bug("answered in time", "convergence", within=10, aim=polite)
 def resignations_ignored(patch: Patch) -> None:
-    patch.setattr(resignation, "sufficient", lambda own, resigned: None)
+    patch.setattr(resignation, "find_proof", lambda own, resigned: None)
 
 
 @bug("final reply", "exactly once", within=60, aim=cut_off)

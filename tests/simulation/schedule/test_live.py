@@ -22,6 +22,6 @@ def test_every_page_ends_with_the_values_that_it_may_see(draw, seeds):
 
 
 def test_a_relay_that_ignores_changes_of_group_is_found(monkeypatch):
-    monkeypatch.setattr(LiveClients, "applied", lambda self, effects: None)
+    monkeypatch.setattr(LiveClients, "on_applied", lambda self, effects: None)
     results = (run(draw_plan(seed), app=Tables()) for seed in range(5))
     assert any("live values" in str(result.violation) for result in results)
