@@ -481,7 +481,7 @@ BENCH_SECONDS: Final = 600.0
 """How long a device is barred from membership after its result differed from the bridge's. The ban
 expires because the app may be at fault."""
 
-ARCHIVE_BYTES: Final = 256 * 1024 * 1024
+AUDIT_LOG_BYTES: Final = 256 * 1024 * 1024
 """Log entries that a bridge keeps for an audit, if it is asked to: some 300,000 votes."""
 
 HOST_DEATHS_PER_REQUEST: Final = 2

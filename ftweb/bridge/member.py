@@ -17,8 +17,8 @@ from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.protocol.proof import Verifier
-from ftweb.rejoin.aside import Keeper
 from ftweb.rejoin.restart import Records, prepare_startup
+from ftweb.rejoin.set_aside import Keeper
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import RelayInfo

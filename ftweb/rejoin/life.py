@@ -64,13 +64,13 @@ from ftweb.limits import (
 )
 from ftweb.protocol import frames
 from ftweb.rejoin import resignation
-from ftweb.rejoin.aside import Conflict, OwnWork
 from ftweb.rejoin.departures import Departures
 from ftweb.rejoin.genesis import unsent_messages
 from ftweb.rejoin.history import ReplicaHistory
 from ftweb.rejoin.recall import RecallSource, RequestRecovery
 from ftweb.rejoin.replay import Replay
 from ftweb.rejoin.restart import Startup
+from ftweb.rejoin.set_aside import Conflict, OwnWork
 from ftweb.rejoin.verdict import (
     Verdict,
     choose_goal,

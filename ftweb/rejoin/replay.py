@@ -6,7 +6,7 @@
 3. Only requests with a valid proof are replayed (:mod:`ftweb.app.host.provenance`).
 4. The backlog is saved, so a replay survives restarts and further merges.
 5. No request is dropped silently. One whose answer has changed, that came too late, or that cannot
-   be replayed is set aside before it leaves the backlog (:mod:`ftweb.rejoin.aside`). Forgeries,
+   be replayed is set aside before it leaves the backlog (:mod:`ftweb.rejoin.set_aside`). Forgeries,
    refused requests and those that both branches ran are not.
 6. A bridge that lacks an HTTP request (:mod:`ftweb.rejoin.withheld`) gives the other bridges time
    to replay it, which keeps the order.
@@ -41,10 +41,10 @@ from ftweb.limits import (
 )
 from ftweb.protocol import codec, frames
 from ftweb.rejoin import withheld
-from ftweb.rejoin.aside import Reason, RequestKeeper
 from ftweb.rejoin.backlog import Backlog
 from ftweb.rejoin.recall import RecallSource
 from ftweb.rejoin.references import prepare_footprints
+from ftweb.rejoin.set_aside import Reason, RequestKeeper
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import SavedBacklog
 

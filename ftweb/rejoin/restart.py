@@ -20,8 +20,8 @@ from ftweb.app import Machine
 from ftweb.app.machine.lineage import OpenEpoch
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import HardState, NodeId
-from ftweb.rejoin.aside import Keeper
 from ftweb.rejoin.genesis import last_configurations, open_epoch_of
+from ftweb.rejoin.set_aside import Keeper
 from ftweb.replica.storage import Durable, Saved, SwitchableStorage
 
 

@@ -34,7 +34,7 @@ from typing import Final
 
 from ftweb.epochs import LEAP, TERMS, Fork, Summary, Work, WorkMark, common_ancestor, generation_of
 from ftweb.limits import REMNANT_CHANGES, REMNANT_SECONDS
-from ftweb.rejoin.aside import OwnWork
+from ftweb.rejoin.set_aside import OwnWork
 
 
 class Stake(enum.IntEnum):

@@ -32,7 +32,8 @@ from ftweb.limits import DEVICE_CHARS, LINK_DEVICES, STATUS_PER_SECOND
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import Startup
-from ftweb.relay import cover, signaling
+from ftweb.relay import redundancy as cover
+from ftweb.relay import signaling
 from ftweb.relay.balance import Balance
 from ftweb.relay.connection import CLOSE_CODES, SILENT, Registry, RelayConnection
 from ftweb.relay.disputes import Disputes

@@ -32,7 +32,8 @@ from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.rejoin import tab_epochs
-from ftweb.relay import cover, signaling
+from ftweb.relay import redundancy as cover
+from ftweb.relay import signaling
 from ftweb.relay.connection import REPLACED, Registry, RelayConnection
 from ftweb.relay.directory import NodeDirectory
 from ftweb.relay.door import DoorWatch

@@ -16,9 +16,9 @@ from ftweb.app import Effect
 from ftweb.app.host.provenance import ProofVerifier
 from ftweb.app.machine.lineage import Replayable
 from ftweb.protocol import frames
-from ftweb.rejoin.aside import Reason, RequestKeeper
 from ftweb.rejoin.recall import RecallSource, read_items
 from ftweb.rejoin.replay import Replay
+from ftweb.rejoin.set_aside import Reason, RequestKeeper
 from ftweb.relay.requests import Requests
 from ftweb.replica.replica import Replica
 

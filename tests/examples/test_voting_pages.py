@@ -254,7 +254,7 @@ TEST_ID_PATTERNS = [
     r'\bhandle(?:\(|:\s|\s?=\s?)"([\w-]+)"',  # handle("timer"), handle="archive", handle: "claim"
     r'\bbutton\("([\w-]+)"',  # button("paced-back", …)
     r'\baction\(t\("\w+"\), "([\w-]+)"',  # action(t("delete"), "delete-student", …)
-    r'<Fold name="([\w-]+)"',
+    r'<AlertBox name="([\w-]+)"',
     r'<StepButton step="([\w-]+)"',
 ]
 TEST_ID_EXPRESSIONS = [

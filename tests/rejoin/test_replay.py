@@ -14,8 +14,8 @@ from ftweb.epochs import GAP
 from ftweb.errors import FrameError, StorageError
 from ftweb.limits import PAYLOAD_BYTES, SESSION_HOLES
 from ftweb.protocol import frames
-from ftweb.rejoin.aside import RequestKeeper
 from ftweb.rejoin.replay import OTHERS_SECONDS, Replay
+from ftweb.rejoin.set_aside import RequestKeeper
 
 HOUR = 3_600_000
 NOW = 500_000 * HOUR

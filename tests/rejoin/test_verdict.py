@@ -10,7 +10,7 @@ from ftweb.app import commands
 from ftweb.app.machine.lineage import Lineage
 from ftweb.epochs import TERMS, Fork, Summary, Work, first_index, next_epoch
 from ftweb.limits import LINEAGE, REMNANT_CHANGES, REMNANT_SECONDS, SETTLE_SECONDS
-from ftweb.rejoin.aside import OwnWork
+from ftweb.rejoin.set_aside import OwnWork
 from ftweb.rejoin.verdict import LEAVES, Verdict, is_plausible, judge, own_work
 
 JOIN, ASIDE, STAY, APART = Verdict.JOIN, Verdict.ASIDE, Verdict.STAY, Verdict.APART

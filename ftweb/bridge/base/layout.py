@@ -18,7 +18,7 @@ from enum import Enum, auto
 from pathlib import Path
 from typing import Final
 
-from ftweb.limits import ARCHIVE_BYTES
+from ftweb.limits import AUDIT_LOG_BYTES
 
 COPY_EXPIRY_DAYS: Final = 30
 
@@ -68,7 +68,7 @@ class Expiry(Enum):
     FINAL = "once all responses are final"
     MONTH = f"after {COPY_EXPIRY_DAYS} days"
     OUTDATED = f"{COPY_EXPIRY_DAYS} days after another version came"
-    OVER_QUOTA = f"the oldest, beyond {ARCHIVE_BYTES >> 20} MiB"
+    OVER_QUOTA = f"the oldest, beyond {AUDIT_LOG_BYTES >> 20} MiB"
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)

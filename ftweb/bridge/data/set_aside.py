@@ -42,8 +42,8 @@ from ftweb.bridge.data.restore import copy_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.limits import PENDING_CHARS
-from ftweb.rejoin.aside import Keeper, OwnWork, Reason
 from ftweb.rejoin.genesis import apply_log
+from ftweb.rejoin.set_aside import Keeper, OwnWork, Reason
 
 _log = logging.getLogger(__name__)
 
@@ -150,7 +150,7 @@ def copy_all_but_database(data_dir: Path, target: Path) -> None:
 class FolderKeeper(Keeper):
     """Saves what a merge leaves out in the data directory.
 
-    :class:`~ftweb.rejoin.aside.Keeper` describes the methods that a merge calls.
+    :class:`~ftweb.rejoin.set_aside.Keeper` describes the methods that a merge calls.
 
     Args:
         clock: returns seconds since 1970.

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Final
 
 from ftweb.bridge.data.set_aside import CHANGED_DAYS, SetAsideRecord
-from ftweb.rejoin.aside import OwnWork
+from ftweb.rejoin.set_aside import OwnWork
 
 CONFLICT: Final = (
     "The laptops were used apart, and have different results. Nothing changes until you choose "

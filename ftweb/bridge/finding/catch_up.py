@@ -25,14 +25,14 @@ import msgspec
 from ftweb.app import Machine
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.data.restore import read_catch_up, set_catch_up
-from ftweb.bridge.finding.collection import ReplicaCollector, ReplicaOffer
+from ftweb.bridge.finding.collector import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.member import Member
 from ftweb.epochs import Work, WorkMark
 from ftweb.limits import REMNANT_CHANGES, SETTLE_SECONDS
 from ftweb.protocol import frames
-from ftweb.rejoin.aside import Keeper
 from ftweb.rejoin.genesis import apply_log
 from ftweb.rejoin.references import prepare_footprints
+from ftweb.rejoin.set_aside import Keeper
 from ftweb.rejoin.tab_copy import TabCopy
 from ftweb.rejoin.verdict import Stake, own_work, stake
 from ftweb.replica.retained_log import requests_in

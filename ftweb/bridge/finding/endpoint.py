@@ -25,7 +25,7 @@ from starlette.routing import Route
 from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.access.vouchers import Voucher, Vouchers
 from ftweb.bridge.base.proxy import PROXIED
-from ftweb.bridge.finding.collection import ReplicaCollector
+from ftweb.bridge.finding.collector import ReplicaCollector
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import COPIES_AT_ONCE, COPY_BYTES
 from ftweb.mdns.addresses import is_loopback, shown_addresses, url

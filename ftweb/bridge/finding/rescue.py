@@ -22,7 +22,7 @@ from ftweb.bridge.access.security import AllowedHosts, SecurityMiddleware
 from ftweb.bridge.access.vouchers import Voucher
 from ftweb.bridge.base.config import Identity, save_identity
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.finding.collection import ReplicaCollector, ReplicaOffer
+from ftweb.bridge.finding.collector import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.finding.endpoint import FindEndpoint
 from ftweb.bridge.group.join import save_bridges
 from ftweb.bridge.replica.sqlite import SqliteStorage

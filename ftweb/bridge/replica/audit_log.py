@@ -5,7 +5,7 @@ what the app has deleted.
 
 - Before a snapshot or a new epoch replaces entries, they are written to a numbered file, with the
   snapshot that they follow. So each file can be checked by itself.
-- The oldest files are deleted when all together exceed ARCHIVE_BYTES.
+- The oldest files are deleted when all together exceed AUDIT_LOG_BYTES.
 - A file that cannot be written does not stop the class. The audit reports the gap.
 """
 
@@ -23,7 +23,7 @@ import msgspec
 from ftweb.bridge.base.private import DIRECTORY_MODE, write_private
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
-from ftweb.limits import ARCHIVE_BYTES
+from ftweb.limits import AUDIT_LOG_BYTES
 from ftweb.raft import Snapshot
 from ftweb.replica.storage import Saved
 
@@ -72,7 +72,7 @@ class AuditLogStorage(SqliteStorage):
             size = len(data)
             for path in reversed(older):
                 size += path.stat().st_size
-                if size > ARCHIVE_BYTES:
+                if size > AUDIT_LOG_BYTES:
                     path.unlink()
         except OSError as error:
             _log.warning("Log entries could not be kept for the audit: %s.", error)

@@ -23,7 +23,7 @@ from ftweb.bridge.data.set_aside import FolderKeeper, list_exports
 from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.errors import StorageError
 from ftweb.protocol import codec, frames
-from ftweb.rejoin.aside import Conflict, OwnWork
+from ftweb.rejoin.set_aside import Conflict, OwnWork
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.notices import NOTICES
 

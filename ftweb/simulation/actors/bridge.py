@@ -22,9 +22,9 @@ from ftweb.epochs import SALTS, generation_of, next_epoch
 from ftweb.errors import FrameError, StorageError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
-from ftweb.rejoin.aside import Keeper, OwnWork, Reason
 from ftweb.rejoin.genesis import AppIdentity
 from ftweb.rejoin.restart import Records, Startup, prepare_startup
+from ftweb.rejoin.set_aside import Keeper, OwnWork, Reason
 from ftweb.rejoin.tab_copy import TabCopy
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Registry, RelayConnection

@@ -359,7 +359,7 @@ export class Standby {
     this.failover.review();
   }
 
-  /** Tell the bridge whom this tab could go on with (ftweb/relay/cover.py). */
+  /** Tell the bridge whom this tab could go on with (ftweb/relay/redundancy.py). */
   private reportReachable(): void {
     const successors = this.deps.status.facts.status?.successors ?? [];
     const reached = new Set(this.peers.open.map(({ node }) => node));

@@ -18,7 +18,7 @@ from ftweb.bridge.data.set_aside import (
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.cli.commands import cli
 from ftweb.errors import StorageError
-from ftweb.rejoin.aside import OwnWork
+from ftweb.rejoin.set_aside import OwnWork
 
 DAY = 86_400
 NOW = 1_800_000_000

@@ -14,7 +14,8 @@ from ftweb.bridge.base.config import load_bridge_id, load_identity
 from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.restore import restore
-from ftweb.bridge.finding import catch_up, collection, rescue
+from ftweb.bridge.finding import catch_up, rescue
+from ftweb.bridge.finding import collector as collection
 from ftweb.bridge.group.join import load_bridges
 from ftweb.errors import FtwebError
 from ftweb.protocol import frames

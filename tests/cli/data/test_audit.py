@@ -98,7 +98,7 @@ async def test_a_part_that_was_kept_twice_counts_once_and_a_missing_one_is_notic
 async def test_the_archive_is_bounded(
     config: BridgeConfig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(audit_log, "ARCHIVE_BYTES", 1)
+    monkeypatch.setattr(audit_log, "AUDIT_LOG_BYTES", 1)
     await lesson(config)
     assert len(list(audit_log.read_audit_log(config.data_dir))) == 1
     report = await report_of(config)
