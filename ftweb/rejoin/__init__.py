@@ -24,5 +24,5 @@ Merging two epochs::
     replay       runs the requests of another epoch again
     references   finds the new database rows that such requests refer to
     withheld     completes HTTP requests whose content is not in the log
-    aside        the interface for saving what a merge leaves out
+    set_aside    the interface for saving what a merge leaves out
 """

@@ -7,7 +7,7 @@ from urllib.parse import urljoin
 import pytest
 from playwright.sync_api import expect
 
-from ftweb.testing.classroom import opened
+from ftweb.testing.classroom import open_classroom
 from tests.e2e.classroom import APPS, PATIENCE
 from tests.lan.diagnosis import sync_chromium
 
@@ -27,7 +27,7 @@ def room(tmp_path_factory):
     with sync_chromium() as browser:
         context, complaints = browser.new_context(), []
         context.on("console", lambda said: said.type == "error" and complaints.append(said.text))
-        with opened(APPS / "html_alone", tmp_path_factory.mktemp("data"), context) as made:
+        with open_classroom(APPS / "html_alone", tmp_path_factory.mktemp("data"), context) as made:
             made.present()
             has_text(made.join().page, "#n", "0")
             yield made

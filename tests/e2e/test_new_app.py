@@ -20,7 +20,7 @@ from urllib.parse import urlsplit
 import pytest
 from playwright.sync_api import expect, sync_playwright
 
-from ftweb.testing.classroom import opened
+from ftweb.testing.classroom import open_classroom
 from tests.docs.test_tutorial import first_version
 from tests.e2e.classroom import APPS, PATIENCE, ROOT
 from tests.lan.browsers import LAUNCH_FLAGS, find_chromium
@@ -155,7 +155,7 @@ def test_react_and_svelte_draw_the_state(tmp_path: Path) -> None:
     build(app)
     with sync_chromium() as browser:
         context = browser.new_context(bypass_csp=True)
-        with opened(app, tmp_path / "data", context) as room:
+        with open_classroom(app, tmp_path / "data", context) as room:
             page, other = room.join().page, room.join().page
             expect(other.get_by_text("0 in Svelte")).to_be_visible()
             page.get_by_role("button", name="0 in React").click()

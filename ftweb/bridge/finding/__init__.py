@@ -1,10 +1,10 @@
 """Lets pages find a bridge at a new address, and give their lesson to a laptop that lacks it.
 
 Every page carries a *voucher* from its last bridge (:mod:`ftweb.bridge.access.vouchers`), and a
-standby also has a replica of the lesson.
+tab that is a member also has a replica of the lesson.
 
 - :mod:`.endpoint` answers pages that look for their bridge, and accepts their vouchers.
-- :mod:`.collection` collects the replicas that pages send, and chooses the best.
+- :mod:`.collector` collects the replicas that pages send, and chooses the best.
 - :mod:`.rescue` uses that on a laptop that has no data, and :mod:`.catch_up` on one with old data.
 - :mod:`.moved` tells the presenter when phones have not found the new address.
 """

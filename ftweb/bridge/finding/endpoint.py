@@ -6,7 +6,7 @@ Such a page comes from an origin that may be unknown here. It takes two steps:
    (:mod:`ftweb.protocol.whereabouts`). It answers only those who know the class's key, so another
    website learns no address.
 2. ``POST /ftweb/voucher``: the page shows its voucher, and its origin is accepted from then on. If
-   the bridge is collecting replicas (:mod:`.collection`), the body is a copy of the tab's. The
+   the bridge is collecting replicas (:mod:`.collector`), the body is a copy of the tab's. The
    answer is 204 if the page may join, and 202 if it has to wait.
 """
 

@@ -1,7 +1,7 @@
 """Gets a running class onto a laptop that has only the app and the presenter's link.
 
 For ``ftweb rescue``, the laptop listens and announces itself like a bridge. But it only proves its
-address and collects what pages send: their vouchers hold the keys, and a standby sends its replica.
+address and collects what pages send: their vouchers hold the keys, and a member sends its replica.
 Both are saved in a data directory, from which a bridge then starts as usual.
 """
 

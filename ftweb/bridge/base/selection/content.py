@@ -158,7 +158,7 @@ _LESSON_LINE: Final = re.compile(
     r"\r?$|##? |>|- |  ->|  >|!\[|\[picture \d|<!--|(?:answer|distractor|explanation|kind|marking"
     r"|time|unit): "
 )
-"""The lines that ``static/src/questions/markdown.ts`` writes."""
+"""The lines that ``static/src/questions/export/markdown.ts`` writes."""
 
 _LESSON_KEY: Final = re.compile(r"(?m)^(?:- \[x\] |answer: |  -> |kind: )")
 
