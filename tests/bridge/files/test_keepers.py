@@ -31,7 +31,7 @@ class Room:
         self.now = 0.0
         self.files = {one.id: one for one in files}
         self.lacking: set[str] = set()
-        store = SimpleNamespace(missing=lambda one: [0] if one.id in self.lacking else [])
+        store = SimpleNamespace(list_missing=lambda one: [0] if one.id in self.lacking else [])
         self.keepers = Keepers(store)
 
     def report(
