@@ -9,6 +9,8 @@ import { normalizeName } from "../model/names";
 import { connection, state } from "../model/server";
 import { showNotice } from "../ui/notice";
 import type { MarkedRun } from "./marks";
+import { buildColumn, buildTerm } from "./term";
+import type { Term } from "./term";
 
 /** The pause between two loads, since every vote is a change. */
 const RELOAD_PAUSE_MS = 300;
@@ -25,6 +27,23 @@ export async function loadMarkedRun(id: string): Promise<MarkedRun> {
 }
 
 export type ProgressCallback = (done: number, all: number) => void;
+
+export async function loadTerm(
+  name: string,
+  onProgress: ProgressCallback,
+): Promise<{ term: Term; problems: string[] }> {
+  const { runs, list, problems } = await loadClass(name, onProgress);
+  const columns = [];
+  for (const run of runs) {
+    // oxlint-disable-next-line no-await-in-loop -- the page reacts between two lessons
+    const [ready] = await Promise.all([
+      addRightAnswers(run),
+      new Promise((resolve) => setTimeout(resolve)),
+    ]);
+    columns.push(buildColumn(ready, list));
+  }
+  return { term: buildTerm(columns, list), problems };
+}
 
 interface Props<Value> {
   /** For another job, give the component another key. */

@@ -2,46 +2,20 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { loadClass } from "../classes/class-store";
-import { formatDate, addRightAnswers } from "../classes/runs";
+import { formatDate } from "../classes/runs";
 import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
 import { RichText } from "../ui/text";
 import { translateHeadings, saveCsv, saveXlsx } from "./export";
 import { sanitizeFileName } from "./file-names";
-import { Loader } from "./loading";
-import type { ProgressCallback } from "./loading";
+import { Loader, loadTerm } from "./loading";
 import { showRun } from "./run-results";
 import { formatNumber, TableHead, formatFraction, useShowMore } from "./table-parts";
-import {
-  buildColumn,
-  rankByDifficulty,
-  toPercent,
-  tabulateHardest,
-  buildTerm,
-  tabulateTerm,
-} from "./term";
+import { rankByDifficulty, toPercent, tabulateHardest, tabulateTerm } from "./term";
 import type { Term } from "./term";
 
 const PLOTTED = 5;
 const DAY = { day: "numeric", month: "short" } as const;
-
-export async function loadTerm(
-  name: string,
-  onProgress: ProgressCallback,
-): Promise<{ term: Term; problems: string[] }> {
-  const { runs, list, problems } = await loadClass(name, onProgress);
-  const columns = [];
-  for (const run of runs) {
-    // oxlint-disable-next-line no-await-in-loop -- the page reacts between two lessons
-    const [ready] = await Promise.all([
-      addRightAnswers(run),
-      new Promise((resolve) => setTimeout(resolve)),
-    ]);
-    columns.push(buildColumn(ready, list));
-  }
-  return { term: buildTerm(columns, list), problems };
-}
 
 export function TermView({ name }: { name: string }): VNode {
   return (
