@@ -18,6 +18,8 @@ export interface LessonColumn {
   possible: number;
   /** By student. Whoever is missing was absent. */
   totals: Map<string, Total>;
+  /** The students whose absence is excused. */
+  excused: Set<string>;
   /** `share` is the mean credit of those who answered. */
   questions: { run: ArchivedRun; number: number; text: string; share: number; answers: number }[];
   nameless: number;
@@ -26,7 +28,10 @@ export interface LessonColumn {
 export interface StudentLine extends Total {
   id: string;
   name: string;
+  /** By lesson. Undefined where the student was absent or is excused. */
   cells: (Total | undefined)[];
+  /** By lesson. An excused lesson is left out of the student's possible marks. */
+  excused: boolean[];
   attended: number;
   /** In the lessons that the student attended. */
   possible: number;
@@ -35,6 +40,7 @@ export interface StudentLine extends Total {
 export interface Term {
   columns: LessonColumn[];
   lines: StudentLine[];
+  list: StudentList;
   possible: number;
   nameless: number;
 }
@@ -53,6 +59,7 @@ export function buildColumn(run: ArchivedRun, list: StudentList): LessonColumn {
     run,
     possible: sumPossibleMarks(all),
     totals,
+    excused: new Set(),
     questions,
     nameless: listNamelessDevices(run).length,
   };
@@ -73,6 +80,7 @@ export function buildTerm(all: LessonColumn[], list: StudentList): Term {
       id,
       name,
       cells,
+      excused: columns.map(({ excused }) => excused.has(id)),
       attended: cells.filter(Boolean).length,
       points: sum(cells.map((cell) => cell?.points ?? 0)),
       marks: sum(cells.map((cell) => cell?.marks ?? 0)),
@@ -82,6 +90,7 @@ export function buildTerm(all: LessonColumn[], list: StudentList): Term {
   return {
     columns,
     lines: lines.sort((a, b) => compareNames(a.name, b.name)),
+    list,
     possible: sum(columns.map((column) => column.possible)),
     nameless: sum(all.map((column) => column.nameless)),
   };
