@@ -120,13 +120,26 @@ export interface Total {
   marks: number;
 }
 
+/** A student's result in one round. Without an answer or a key, there is no `credit`. */
+export interface QuestionMark {
+  credit: number | undefined;
+  points: number;
+  /** It is this round that adds to the student's totals. */
+  counts: boolean;
+}
+
+export function markQuestion({ poll, counts }: AskedQuestion, devices: string[]): QuestionMark {
+  const { credit, points } = mark(poll, devices);
+  return { credit, points, counts };
+}
+
 export function sumMarks(questions: AskedQuestion[], devices: string[]): Total {
   const sum = { points: 0, marks: 0 };
-  for (const { poll, counts } of questions) {
+  for (const question of questions) {
+    const { credit = 0, points, counts } = markQuestion(question, devices);
     if (!counts) continue;
-    const { credit = 0, points } = mark(poll, devices);
     sum.points += points;
-    sum.marks += credit * (poll.weight ?? 1);
+    sum.marks += credit * (question.poll.weight ?? 1);
   }
   return sum;
 }
