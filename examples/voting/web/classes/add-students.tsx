@@ -3,10 +3,20 @@
 import type { VNode } from "preact";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { NAME_CHARS } from "../model/names";
+import { normalizeName, NAME_CHARS } from "../model/names";
+import type { StudentList } from "../model/names";
 import { showDialog } from "../ui/dialog";
+import { editClass, loadClass } from "./class-store";
+import type { LoadedClass } from "./class-store";
+import { addStudents } from "./list-edits";
 import { NameImport } from "./name-import";
-import { hasLastNameFirst, listUsedColumns, shortenName, cleanText } from "./spreadsheet";
+import {
+  hasLastNameFirst,
+  listUsedColumns,
+  shortenName,
+  cleanText,
+  MOST_NAMES,
+} from "./spreadsheet";
 import type { NameEntry, Remark } from "./spreadsheet";
 
 /** The most columns that make one name: a first name and two last names. */
@@ -28,6 +38,24 @@ export function askForNames(
   const intake = new NameImport(known);
   return showDialog(<AddStudentsForm intake={intake} />, t("listAdd"), async () =>
     add(await intake.collectNames()),
+  );
+}
+
+const isListed = (list: StudentList, name: string): boolean =>
+  Object.values(list).some((one) => normalizeName(one.name) === normalizeName(name));
+
+/** Asks for students, and adds them to a class. Resolves to whether it did. */
+export function askToAddStudents(group: LoadedClass): Promise<boolean> {
+  return askForNames(
+    (name) => isListed(group.list, name),
+    async (names) => {
+      // Students may have joined while the dialog was open.
+      const now = await loadClass(group.name);
+      const added = names.filter((name) => !isListed(now.list, name));
+      const count = Object.values(now.list).filter(({ deleted }) => !deleted).length;
+      if (count + added.length > MOST_NAMES) throw new Error(t("listFull", MOST_NAMES));
+      await editClass(now, addStudents(now.list, added));
+    },
   );
 }
 
