@@ -4,8 +4,8 @@
   the file, so nothing is lost with a host.
 - Every bridge does this, and the first report counts. All write the same file, since that bridge
   may stop before the others have mirrored it.
-- The log holds what the app has deleted. So it is dropped when an item leaves the archive, and
-  every FORGET_SECONDS.
+- The log holds what the app has deleted. So it is dropped when an item leaves the archive or
+  gets another file, and every FORGET_SECONDS.
 """
 
 from __future__ import annotations
@@ -59,13 +59,14 @@ class Archivist:
         news, replica = self._member.archive_changed, self._member.replica
         loop = asyncio.get_running_loop()
         due = loop.time() + FORGET_SECONDS
-        keys: set[str] = set()
+        files: dict[str, Json] = {}
         while True:
             news.clear()
-            before = keys
+            before = files
             if replica.machine.guid:  # one that is joining an epoch has no state yet
-                keys = set(archive.items(replica.machine.state))
-            if before - keys or loop.time() >= due:
+                items = archive.items(replica.machine.state)
+                files = {key: item.get(archive.FILE) for key, item in items.items()}
+            if _has_dropped(before, files) or loop.time() >= due:
                 replica.forget_log()
                 due = loop.time() + FORGET_SECONDS
             pause = self._round() or max(REPEAT_SECONDS, due - loop.time())
@@ -112,3 +113,8 @@ class Archivist:
             manifest=manifest.to_dict(),
             index=machine.applied_index,
         )
+
+
+def _has_dropped(before: dict[str, Json], after: dict[str, Json]) -> bool:
+    """Whether an item has gone, or its file has. Both arguments have each item's file, or None."""
+    return any(key not in after or file not in (None, after[key]) for key, file in before.items())

@@ -326,6 +326,9 @@ def test_the_archives_app_hides_and_forgets(tmp_path: Path) -> None:
     with play(write(tmp_path, app="\n".join(blocks("docs/archive.md", "python")))) as room:
         ada, teacher = room.join("ada"), room.join("laptop", presenter=True)
         teacher.send({"type": "finish", "day": "Monday"})
+        new = describe("archive.sealed", "text/plain", [b"new"], chunk_bytes=65536).to_dict()
+        teacher.send({"type": "replace", "day": "Monday", "manifest": new})
+        assert teacher.state["_archive"]["Monday"]["file"] == new
         teacher.send({"type": "forget", "day": "Monday"})
         ada.send({"type": "answer", "text": "Paris"})
         teacher.send({"type": "hide"})

@@ -32,7 +32,7 @@ from ftweb.bridge.files.ranges import Span, decide, lay_out_parts
 from ftweb.bridge.files.request import FileRequest, Headers
 from ftweb.bridge.files.store import READ_BYTES, FileStore
 from ftweb.bridge.replica.chunks import Chunks
-from ftweb.bridge.replica.inventory import Inventory, RequiredFile
+from ftweb.bridge.replica.inventory import SEALED_NAME, Inventory, RequiredFile
 from ftweb.errors import FileError, FrameError
 from ftweb.files import Manifest, find_manifests, parse_manifest
 from ftweb.limits import FILE_DOWNLOADS, FILE_UPLOAD_SECONDS, FILE_UPLOADS
@@ -279,6 +279,8 @@ class Files:
             self.store.add_manifest(manifest)
         finally:
             incoming.close()
+        if manifest.name == SEALED_NAME:  # it may be about to replace an archived value's only file
+            await asyncio.to_thread(self.store.flush, manifest, index)
 
     # --- downloads --------------------------------------------------------------------------
 

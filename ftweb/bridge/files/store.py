@@ -11,7 +11,7 @@
   partial chunks, and two clients may send the same one.
 - Chunks are not flushed to the disk. After each start a chunk is checked before its first byte is
   sent. If a power cut damaged it, it is moved away, and others send it again. A file of the
-  archive has no other source, so :meth:`FileStore.save` does flush.
+  archive has no other source, so :meth:`FileStore.save` and :meth:`FileStore.flush` do flush.
 - Space is reserved before the first byte is written. :mod:`ftweb.limits` has the quota, the number
   of files, and the space that must stay free.
 - A file that the app's state no longer names is deleted later, see :meth:`FileStore.sweep`.
@@ -181,6 +181,25 @@ class FileStore:
             self._used += len(part) - self._chunks.get(sha256, 0)
             self._chunks[sha256] = len(part)
         self._manifests[manifest.id], self._touched[manifest.id] = manifest, time.time()
+
+    def flush(self, manifest: Manifest, index: int) -> None:
+        """Make a received chunk and its manifest survive a power cut. This may run in a thread.
+
+        Raises:
+            FileError: ``files_full``.
+        """
+        paths = (
+            self.path(manifest.chunks[index]),
+            self._folder / "manifests" / f"{manifest.id}.json",
+        )
+        try:
+            for path in paths:
+                with path.open("r+b") as file:  # Windows flushes only what is open for writing
+                    os.fsync(file.fileno())
+        except OSError as error:
+            raise _full(error) from error
+        for folder in (self._folder / "chunks", *(path.parent for path in paths)):
+            _flush_names(folder)
 
     def spare(self, file_id: str) -> None:
         """Protect a file from :meth:`sweep` for FILES_ARCHIVED_SECONDS.
