@@ -17,6 +17,7 @@ from typing import Annotated, Any
 
 import attending
 import ballots
+import catch_up  # noqa: F401
 import classes
 import digest
 import lessons

@@ -8,6 +8,7 @@
    the finale. Until the finale, any presenter's page can take over from there.
 4. Putting anything on the screen interrupts it (``lessons.present``). Its polls keep ``_paced``,
    also in the archive, and starting again continues.
+5. A catch-up (``catch_up.py``) has its own steps. It cannot be led, and ending it archives it.
 """
 
 from __future__ import annotations
@@ -69,6 +70,12 @@ def end_paced(run: str | None = None) -> None:
     """Close all questions at once. In the finale, phones can then look through them."""
     with server.change() as state:
         runs.check_current(state, run)
+        lesson_id, is_catch_up = state["lesson"], _is_catch_up(state)
+    if is_catch_up:
+        runs.finish(server)
+        runs.resume(server, lesson_id)
+        return
+    with server.change() as state:
         if (paced := state["run"].get("paced")) is None:
             raise Refusal("not_paced", "This lesson is not self-paced now.")
         paced["ended"] = True
@@ -84,6 +91,8 @@ def stop_paced(run: str | None = None) -> None:
     """Let the teacher lead again, without marks. Steps that nobody reached are unasked."""
     with server.change() as state:
         runs.check_current(state, run)
+        if _is_catch_up(state):
+            raise Refusal("bad_run", "A catch-up is always self-paced. End it first.")
         if "paced" not in state["run"]:
             return
         order, polls = list(state["run"]["paced"]["order"]), state["polls"]
@@ -96,12 +105,18 @@ def stop_paced(run: str | None = None) -> None:
                 del polls[poll_id]
 
 
+def _is_catch_up(state: Any) -> bool:
+    return "_catch_up" in students.names_of(state)
+
+
 def _steps(state: Any) -> list[str]:
     """Return what students go through, as in ``web/paced/steps.ts``.
 
     That is the latest round of each question. A quick poll was asked aloud, and is left out.
     """
     questions, lesson, latest = state["_questions"], state["lessons"][state["lesson"]], {}
+    if _is_catch_up(state):
+        return [one for one in lesson["_order"] if one in state["polls"]]
     for poll_id in lesson["_order"]:
         first = questions[poll_id].get("first", poll_id)
         question = questions[first]
@@ -114,7 +129,8 @@ def _steps(state: Any) -> list[str]:
 def _check(state: Any, room: int) -> None:
     """Refuse the teacher now, rather than her students halfway through."""
     questions, names = state["_questions"], students.names_of(state)
-    if any("_flag" in questions[one] for one in state["lessons"][state["lesson"]]["_order"]):
+    order = state["lessons"][state["lesson"]]["_order"]
+    if not _is_catch_up(state) and any("_flag" in questions[one] for one in order):
         raise Refusal("flagged", "Look at this lesson's flagged questions first.")
     if not (steps := _steps(state)):
         raise Refusal("bad_question", "This lesson has nothing for the phones.")

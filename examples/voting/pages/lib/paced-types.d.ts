@@ -6,6 +6,11 @@ interface Paced {
   ended?: true;
 }
 
+interface Names {
+  /** In a catch-up, the id of the run that its students have missed (catch_up.py). */
+  _catch_up?: string;
+}
+
 interface Poll {
   /** It was opened in a self-paced lesson that has not been ended. */
   _paced?: true;

@@ -4,18 +4,24 @@ import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
 import { sendStepMessage } from "../model/actions";
 import { openSolution } from "../model/keys";
+import { showResults } from "../model/results-tab";
 import { send, state } from "../model/server";
 import { isUnrevealed } from "../model/steps";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { showNotice } from "../ui/notice";
-import { paced, progress } from "./state";
+import { isCatchUp, paced, progress } from "./state";
 
 /**
  * Asks, and then interrupts a self-paced lesson. Call it before putting anything on the screen.
- * Resolves to false if the students are to go on.
+ * Resolves to false if the students are to go on. A catch-up can only be ended, and then leaves no
+ * class to show anything to.
  */
 export async function leavePaced(): Promise<boolean> {
+  if (isCatchUp.value) {
+    await endCatchUp();
+    return false;
+  }
   const run = state.value.run.id;
   return (
     !paced.value ||
@@ -26,9 +32,15 @@ export async function leavePaced(): Promise<boolean> {
 const EndFields = (): VNode => (
   <>
     <h2>{t("pacedFinished", progress.value.finished, progress.value.students)}</h2>
-    <p>{t("pacedEndSure")}</p>
+    <p>{t(isCatchUp.value ? "catchUpEndSure" : "pacedEndSure")}</p>
   </>
 );
+
+async function endCatchUp(): Promise<void> {
+  const run = state.value.run.id;
+  if (await showDialog(<EndFields />, t("catchUpEnd"), () => send("end_paced", { run })))
+    showResults("lesson");
+}
 
 async function endPaced(): Promise<void> {
   const run = state.value.run.id;
@@ -54,6 +66,13 @@ async function revealPoll(poll_id: string): Promise<void> {
 
 /** The buttons that stand in place of Back and Next, which a clicker would press. */
 export function PacedButtons(): VNode {
+  if (isCatchUp.value) {
+    return (
+      <Button class="primary" data-testid="end-catch-up" onPress={endCatchUp}>
+        {t("catchUpEnd")}
+      </Button>
+    );
+  }
   const ended = paced.value?.ended;
   return (
     <>

@@ -10,13 +10,14 @@ import { showNotice } from "../ui/notice";
 import { hasAnswered, listPacedSteps, wantsAnswer } from "./steps";
 
 export const paced = computed(() => state.value.run.paced);
+export const isCatchUp = computed(() => !!lesson.value.names._catch_up);
 
 const storedQuestions = computed(() => state.value._questions);
 export const questionNumbers = computed(() =>
   numberQuestions(lesson.value._order, storedQuestions.value),
 );
 export const flaggedIds = computed(() =>
-  lesson.value._order.filter((id) => storedQuestions.value[id]?._flag),
+  lesson.value._order.filter((id) => !isCatchUp.value && storedQuestions.value[id]?._flag),
 );
 export const steps = computed(() => listPacedSteps(state.value, lesson.value));
 
@@ -70,10 +71,25 @@ export const unsentSteps = computed(() => {
   return has === wants ? "" : `${has} ${wants}`;
 });
 
+/** The id of a catch-up that is not self-paced, as after it was reopened or paused. */
+const haltedCatchUp = computed(() => isCatchUp.value && !paced.value && state.value.run.id);
+
+const showError = (error: unknown): void => showNotice(explain(error));
+
 /**
- * Gives the phones the rest of a long lesson, and its edits. Returns a function that stops this.
+ * Gives the phones the rest of a long lesson, and its edits, and lets a halted catch-up go on.
+ * Returns a function that stops this.
  */
-export const watchPaced = (): (() => void) =>
-  unsentSteps.subscribe((due) => {
-    if (due) send("fill_paced").catch((error) => showNotice(explain(error)));
-  });
+export function watchPaced(): () => void {
+  const stops = [
+    unsentSteps.subscribe((due) => {
+      if (due) send("fill_paced").catch(showError);
+    }),
+    haltedCatchUp.subscribe((run) => {
+      if (run) send("start_paced", { run }).catch(showError);
+    }),
+  ];
+  return () => {
+    for (const stop of stops) stop();
+  };
+}

@@ -1,7 +1,11 @@
 // Works out which questions a self-paced lesson has, and which of them a student has answered.
 
 /** Returns the ids of what students go through, as paced.py does. */
-export function listPacedSteps({ _questions: questions }: VotingState, lesson: Lesson): string[] {
+export function listPacedSteps(
+  { _questions: questions, polls }: VotingState,
+  lesson: Lesson,
+): string[] {
+  if (lesson.names._catch_up) return lesson._order.filter((id) => polls[id]);
   const latest = new Map<string, string>();
   for (const id of lesson._order) {
     const first = questions[id]?.first ?? id;

@@ -11,6 +11,7 @@ import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 import { describeExcessLength } from "../ui/text";
+import { CatchUpButton } from "./catch-up";
 import { SaveButtons } from "./export";
 import { showRun } from "./run-results";
 
@@ -60,6 +61,7 @@ function RunRow({ run }: { run: RunSummary }): VNode {
           {t("viewResults")}
         </Button>
         <SaveButtons id={run.id} handles="archive" />
+        <CatchUpButton run={run} />
         <Button class="quiet" data-testid="move-run" onPress={move}>
           {t("changeClass")}
         </Button>

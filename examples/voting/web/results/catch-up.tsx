@@ -1,0 +1,63 @@
+// Starts a catch-up, in which absent students answer an earlier lesson's questions (catch_up.py).
+
+import type { VNode } from "preact";
+import { t } from "/lib/words.js";
+import { describeRun, hasBegun } from "../classes/runs";
+import { CodeField, suggestCode } from "../handover/code-field";
+import { scheduleCodeChange, scheduleList } from "../handover/pending";
+import type { CodeChoice } from "../handover/pending";
+import { chosenLesson, goTo } from "../model/place";
+import { createTag, send, state } from "../model/server";
+import { Button } from "../ui/controls";
+import { showDialog } from "../ui/dialog";
+import { listCatchUpSteps, loadOriginal, sendCatchUp } from "./catch-up-steps";
+
+/** Archives the results so far, and gives the phones an earlier run's questions. */
+async function startCatchUp(
+  run: ArchivedRun,
+  code: CodeChoice,
+  withSlides: boolean,
+): Promise<void> {
+  const before = state.peek();
+  // This archives the original too, if it is still in the state.
+  await send("start_run", { lesson_id: before.lesson, tag: createTag() });
+  await scheduleCodeChange(code, before.run.id);
+  scheduleList(await sendCatchUp(run, withSlides), run.name);
+}
+
+function CatchUpFields({ run }: { run: ArchivedRun }): VNode {
+  const hasSlides = listCatchUpSteps(run, true).length > listCatchUpSteps(run, false).length;
+  const endsClass = hasBegun(state.value) || Object.keys(state.value._paused).length > 0;
+  return (
+    <>
+      <h2>{t("catchUpTitle", describeRun(run))}</h2>
+      <p>{t("catchUpHow")}</p>
+      {hasSlides && (
+        <label class="switch">
+          <input type="checkbox" name="slides" data-testid="catch-up-slides" />
+          {t("catchUpSlides")}
+        </label>
+      )}
+      {endsClass && <p>{t("toArchive")}</p>}
+      <CodeField suggested={suggestCode(run.name, "same")} />
+    </>
+  );
+}
+
+async function askForCatchUp(id: string): Promise<void> {
+  const run = await loadOriginal(id);
+  const start = (form: FormData): Promise<void> =>
+    startCatchUp(run, form.get("code") as CodeChoice, form.has("slides"));
+  if (!(await showDialog(<CatchUpFields run={run} />, t("catchUpStart"), start))) return;
+  // The button may be in a dialog, which would go on showing marks.
+  for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+  chosenLesson.value = undefined;
+  goTo("present");
+}
+
+/** The button that asks, and then starts a catch-up on a run. */
+export const CatchUpButton = ({ run }: { run: Pick<Run, "id"> }): VNode => (
+  <Button class="quiet" data-testid="catch-up" onPress={() => askForCatchUp(run.id)}>
+    {t("catchUp")}
+  </Button>
+);
