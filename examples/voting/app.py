@@ -20,14 +20,13 @@ import ballots
 import catch_up  # noqa: F401
 import classes
 import digest
+import filing  # noqa: F401 - this and the other three have further handlers
 import lessons
-import names
-import paced  # noqa: F401 - this and the other two have further handlers
+import paced  # noqa: F401
 import preparing  # noqa: F401
 import runs
 import scores
 import slides  # noqa: F401
-import students
 from ballots import Choice
 from lessons import find_poll, lesson_of
 from msgspec import Meta
@@ -44,7 +43,6 @@ from serving import (
     server,
     update,
 )
-from students import Code, Id, Student
 
 from ftweb import Refusal, Source
 
@@ -60,8 +58,7 @@ def vote(source: Source, poll_id: str, choice: Choice, run: str | None = None) -
         if poll["status"] != "open" and not (source.replayed and was_in_time(poll)):
             raise Refusal("poll_closed", "This poll is not open for votes.")
         classes.note_activity(state, server.accepted_at())
-        students.names_of(state).get("_late", {}).pop(source.device_id, None)
-        attending.attend(state, source.device_id, take_over=True)
+        attending.note_vote(state, source.device_id, poll_id)
         ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice))
         tell_soon(poll_id, poll)
         if "first" in poll and poll["voters"] == 1:
@@ -70,54 +67,6 @@ def vote(source: Source, poll_id: str, choice: Choice, run: str | None = None) -
             share = max(0, 1 - max(0, server.accepted_at() - poll["_asked"]) / poll["seconds"])
             poll.setdefault("_left", {})[source.device_id] = round(share, 3)
     return {"accepted": True}
-
-
-@server.on("set_name")
-def set_name(source: Source, name: str, run: str | None = None, code: Code | None = None) -> None:
-    """Give a device its name for this run. Only a presenter can take it away.
-
-    The phone draws a new student's code, so that a merge after a network split keeps it.
-    """
-    with server.change() as state:
-        runs.check_current(state, run)
-        classes.note_arrival(state, source.device_id, server.accepted_at())
-        names.give(state, source.device_id, name, code)
-
-
-@server.on("attend")
-def attend(source: Source, run: str | None = None, take_over: bool = False) -> None:
-    """Give a device that the class's list knows its student's name."""
-    with server.change() as state:
-        runs.check_current(state, run)
-        if source.device_id in students.cards(students.names_of(state)):
-            classes.note_arrival(state, source.device_id, server.accepted_at())
-            attending.attend(state, source.device_id, take_over=take_over)
-
-
-@server.on("enter_code")
-def enter_code(source: Source, code: Answer, run: str | None = None) -> Reply:
-    """Come back as the student who has this personal code."""
-    with server.change() as state:
-        runs.check_current(state, run)
-        if accepted := attending.enter_code(state, source.device_id, code):
-            classes.note_activity(state, server.accepted_at())
-        return {"accepted": accepted}
-
-
-@server.on("not_me")
-def not_me(source: Source, run: str | None = None) -> None:
-    """Say that this device was taken for another student."""
-    with server.change() as state:
-        runs.check_current(state, run)
-        attending.disown(state, source.device_id)
-
-
-@server.on("claim_name")
-def claim_name(source: Source, name: str, run: str | None = None) -> None:
-    """Ask for one's name and points back, from another address or browser."""
-    with server.change() as state:
-        runs.check_current(state, run)
-        names.claim(state, source.device_id, name)
 
 
 @server.on("tally")
@@ -257,27 +206,6 @@ def mark_answered(poll_id: str, answer: Answer, answered: bool = True) -> None:
         digest.renew(poll)
 
 
-@server.on("remove_name", presenter=True)
-def remove_name(device_id: str) -> None:
-    """Take a name away. The student is asked for another, and keeps the points."""
-    with server.change() as state:
-        names.remove(state, device_id)
-
-
-@server.on("approve_name", presenter=True)
-def approve_name(device_id: str) -> None:
-    """Let the class see a name that waits for approval."""
-    with server.change() as state:
-        names.approve(state, device_id)
-
-
-@server.on("answer_claim", presenter=True)
-def answer_claim(device_id: str, name: str, allow: bool, ballots: bool = True) -> None:
-    """Give a device the name that it has claimed, with that name's ballots, or refuse."""
-    with server.change() as state:
-        names.answer(state, device_id, name, allow=allow, with_ballots=ballots)
-
-
 @server.on("settings", presenter=True)
 def settings(
     names: bool | None = None,
@@ -317,13 +245,6 @@ def restart_lesson(lesson_id: str, name: Title = "", tag: Tag | None = None) -> 
         runs.restart(server, lesson_id)
 
 
-@server.on("rename_run", presenter=True)
-def rename_run(name: Title, run_id: str | None = None) -> None:
-    """Change the name of the class in progress, or of an earlier one."""
-    with server.change() as state:
-        runs.rename(state, run_id, name)
-
-
 @server.on("end_idle_run", presenter=True)
 def end_idle_run() -> None:
     """Archive a class that was left open, before the phones of the next one get its names."""
@@ -331,44 +252,6 @@ def end_idle_run() -> None:
         lesson_id, is_idle = state["lesson"], classes.is_idle(state, server.accepted_at())
     if is_idle:
         start_run(lesson_id)
-
-
-@server.on("put_students", presenter=True)
-def put_students(
-    run: str, changes: dict[Id, Student], sealed: Sealed | None = None, edits: int | None = None
-) -> None:
-    """Change the list of the class in progress. The last part of a whole list has ``edits``."""
-    runs.make_room(server)
-    with server.change() as state:
-        runs.check_current(state, run)
-        students.put(students.names_of(state), changes)
-        if sealed is not None:
-            classes.add_edit(state, state["run"]["_name"], sealed, applied=True)
-        if edits is not None:
-            classes.finish_list(state, edits, server.accepted_at())
-        scores.publish(state)
-
-
-@server.on("edit_class", presenter=True)
-def edit_class(name: Title, sealed: Sealed) -> None:
-    """Keep a sealed change to the list of a class that is not in progress."""
-    runs.check_room(server)
-    with server.change() as state:
-        classes.add_edit(state, name, sealed, applied=False)
-
-
-@server.on("delete_class", presenter=True)
-def delete_class(name: Title) -> None:
-    """Delete a class that is not in progress, with its list and all its results."""
-    key = students.id_of(name)
-    with server.change() as state:
-        if students.id_of(state["run"]["_name"]) == key:
-            raise Refusal("bad_run", "This class is in progress: end it first.")
-        named = {run_id: item["about"]["name"] for run_id, item in state["_archive"].items()}
-        named |= {run["id"]: run["name"] for run in state["_paused"].values()}
-        for run_id in [one for one in named if students.id_of(named[one]) == key]:
-            runs.delete(state, run_id)
-        state.get("_classes", {}).pop(key, None)
 
 
 @server.on("correct_run", presenter=True)

@@ -1,95 +1,290 @@
-"""Students who come back: on a phone that the class's list knows, or with their personal code.
+"""How a student gets in: by her name, by her personal code, or on a device that is recognised.
 
-A student has one device at a time. Another one takes over the name and the ballots, also those of
-anonymous polls, so nobody counts twice.
+1. A listed name is given at once, unless another device has typed it or answered under it today.
+2. A recognised device is only a guess. It loses the student to whoever types her name, and can
+   say "Not me" until it answers.
+3. No vote takes a student from another device.
 """
 
 from __future__ import annotations
 
 import re
 import unicodedata
-from typing import Any, Final
+from typing import Final
 
-import names
+import ballots
+import claims
+import classes
+import runs
 import scores
-import students
-from students import cards, names_of
+import seats
+from cards import can_disown, is_fresh, publish_names
+from matching import fold_name, rate_likeness
+from roll import (
+    NAMES,
+    Code,
+    Offer,
+    Proof,
+    Roll,
+    State,
+    Student,
+    Students,
+    copy_owners,
+    copy_seats,
+    copy_students,
+    find_student,
+    follow_merges,
+    get_roll,
+    normalize_name,
+)
+from serving import Answer, Reply, server
+from students import add_student, check_name
 
-from ftweb import Refusal
+from ftweb import Refusal, Source
 
 GUESSES: Final = 5
 GUESSERS: Final = 200
 """Wrong codes of one device in a run, and such devices. After that the teacher must consent."""
+OFFERED: Final = 4
+OFFERS: Final = 10
+"""The most names in one offer, and offers to one device. Each shows a part of the list."""
 
 
-def attend(state: Any, device_id: str, *, take_over: bool) -> None:
-    """Give a known device its student's name. Two open pages must not take it in turns."""
-    roll = names_of(state)
-    if device_id in roll["_of"] or device_id not in cards(roll):
-        return
-    student = roll["_students"][cards(roll)[device_id]["id"]]
-    holder = _holder(roll, student["name"])
-    if student.get("deleted") or (holder and not take_over):
-        return
-    if holder:
-        # Without a card it has only typed the name, and may be somebody else.
-        if holder in cards(roll):
-            names.move_ballots(state, holder, device_id)
-        else:
-            students.forget(roll, holder)
-        names.unseat(roll, holder)
-    names.seat(state, device_id, student["name"], approved=not student.get("unapproved"))
-    if holder or student.get("into") or scores.revealed(state):
+@server.on("set_name")
+def set_name(
+    source: Source, name: str, run: str | None = None, code: Code | None = None, ask: bool = False
+) -> None:
+    """Give a device a name for this run. With ``ask``, a near match is offered instead.
+
+    The phone draws a new student's code, so that a merge after a network split keeps it.
+    """
+    with server.change() as state:
+        runs.check_current(state, run)
+        roll, typed, device_id = get_roll(state), check_name(name), source.device_id
+        _check_nameless(roll, device_id)
+        if roll.get("codes_required"):
+            raise Refusal("code_required", "Type your personal code. Your teacher has it.")
+        if len(roll["_of"]) >= NAMES:
+            raise Refusal("too_many_names", "This lesson has no room for more names.")
+        student_id = _match_name(roll, typed)
+        if student_id is None and ask and _offer_names(roll, device_id, typed):
+            return
+        late = classes.note_arrival(state, device_id, server.accepted_at())
+        by: Proof = "name" if student_id else "new"
+        student_id = student_id or _enrol(state, typed, code)
+        claims.drop_claims(roll, roll["_students"][student_id]["name"])
+        _replace_holder(state, device_id, student_id, by, late=late)
+
+
+@server.on("attend")
+def attend(source: Source, run: str | None = None, take_over: bool = False) -> None:
+    """Give a recognised device its student's name. Two open pages must not take it in turns."""
+    with server.change() as state:
+        runs.check_current(state, run)
+        if student_id := _recognise(get_roll(state), source.device_id, take_over=take_over):
+            late = classes.note_arrival(state, source.device_id, server.accepted_at())
+            _replace_holder(state, source.device_id, student_id, "device", late=late)
+
+
+@server.on("enter_code")
+def enter_code(source: Source, code: Answer, run: str | None = None) -> Reply:
+    """Come back as the student who has this personal code. A refusal could not count guesses."""
+    with server.change() as state:
+        runs.check_current(state, run)
+        roll, device_id = get_roll(state), source.device_id
+        _check_nameless(roll, device_id)
+        student_id = _match_code(roll, device_id, code)
+        if student_id is None:
+            return {"accepted": False}
+        classes.note_activity(state, server.accepted_at())
+        if _needs_consent(state, device_id, student_id):
+            claims.add_claim(roll, device_id, roll["_students"][student_id]["name"])
+            return {"accepted": True}
+        seats.fetch_parked(state, student_id, device_id)
+        if holder := seats.find_holder(roll, student_id):
+            seat = roll["_seats"].pop(holder)
+            if seat.get("answered"):
+                seats.move_ballots(state, holder, device_id)
+            if seat["by"] == "name":
+                seats.drop_hints(roll, holder)
+        seats.take_seat(state, device_id, student_id, "code", late=False)
+        scores.publish(state)
+    return {"accepted": True}
+
+
+@server.on("not_me")
+def not_me(source: Source, run: str | None = None) -> None:
+    """Say that this device was taken for another student."""
+    with server.change() as state:
+        runs.check_current(state, run)
+        roll, device_id = get_roll(state), source.device_id
+        seat, disowned = copy_seats(roll).get(device_id), roll.setdefault("_disowned", {})
+        has_card = device_id in roll.get("cards", {"_of": {}})["_of"]
+        if (
+            not has_card
+            or len(disowned) >= NAMES
+            or (seat and not can_disown(roll, device_id, seat))
+        ):
+            raise Refusal("bad_name", "Only your teacher can change your name now.")
+        if seat and not is_fresh(roll, seat):
+            seats.leave_seat(state, device_id)
+        elif seat and seat["by"] != "device":
+            disowned[device_id] = roll.get("_sitting", 0)
+        seats.withdraw_name(roll, device_id)
         scores.publish(state)
 
 
-def enter_code(state: Any, device_id: str, code: str) -> bool:
-    """Return whether the code is a student's. A refusal could not count the wrong ones."""
-    roll = names_of(state)
-    names.check_nameless(roll, device_id)
+def note_vote(state: State, device_id: str, poll_id: str) -> None:
+    """Confirm the seat of a device that is about to vote. Its ballot replaces a parked one."""
+    roll = get_roll(state)
+    if student_id := _recognise(roll, device_id, take_over=False):
+        _replace_holder(state, device_id, student_id, "device", late=False)
+    seat = roll.get("_seats", {}).get(device_id)
+    if seat is None:
+        return
+    if not (seat.get("answered") and is_fresh(roll, seat)):
+        if not is_fresh(roll, seat):
+            seat.update({"sitting": roll["_sitting"], "by": "device"})
+        seat["answered"] = True
+        if seat.pop("late", None):
+            scores.publish(state)
+        if card := roll.get("cards", {"_of": {}})["_of"].get(device_id):
+            card.pop("canDisown", None)
+    if device_id not in roll.get("_amendments", {}).get("owners", {}):
+        parked = seats.get_parking_key(seat["student"])
+        ballots.hand_over(state["polls"][poll_id], parked, device_id)
+
+
+def _check_nameless(roll: Roll, device_id: str) -> None:
+    if device_id in roll["_of"]:
+        raise Refusal("bad_name", "You have a name already.")
+
+
+def _recognise(roll: Roll, device_id: str, *, take_over: bool) -> str | None:
+    """Return the student as whom a nameless device can be seated."""
+    card = roll.get("cards", {"_of": {}})["_of"].get(device_id)
+    if card is None or device_id in roll["_of"] or roll.get("codes_required"):
+        return None
+    is_known = device_id in roll["_students"].get(card["id"], {}).get("devices", ())
+    return (
+        card["id"] if is_known and (take_over or not seats.find_holder(roll, card["id"])) else None
+    )
+
+
+def _match_name(roll: Roll, typed: str) -> str | None:
+    """Return the listed student who is meant, if there is no doubt. Refuse a name that is taken."""
+    students = copy_students(roll)
+    exact = find_student(students, typed)
+    removed = set(map(normalize_name, roll.get("_removed", ())))
+    if normalize_name(typed) in removed or (exact and not _is_free(roll, students, exact)):
+        raise Refusal("name_taken", "That name is taken.")
+    if exact or "_listed" not in roll:
+        return exact
+    alike = [key for key, one in students.items() if fold_name(one["name"]) == fold_name(typed)]
+    is_clear = len({follow_merges(students, key) for key in alike}) == 1
+    if is_clear and normalize_name(students[alike[0]]["name"]) not in removed:
+        return alike[0] if _is_free(roll, students, alike[0]) else None
+    return None
+
+
+def _is_free(roll: Roll, students: Students, student_id: str) -> bool:
+    counted = follow_merges(students, student_id)
+    return not students[counted].get("deleted") and counted not in _list_confirmed(roll, students)
+
+
+def _list_confirmed(roll: Roll, students: Students) -> set[str]:
+    """Return the students who are certain to be on a device. Without a list, that is all."""
+    owners, has_list = copy_owners(roll), "_listed" in roll
+    held = [
+        seat["student"]
+        for device, seat in copy_seats(roll).items()
+        if "left" not in seat and device not in owners
+        if seats.is_confirmed(roll, seat) or (not has_list and is_fresh(roll, seat))
+    ]
+    return {follow_merges(students, key) for key in [*held, *owners.values()] if key in students}
+
+
+def _offer_names(roll: Roll, device_id: str, typed: str) -> bool:
+    """Offer a device the listed names that are close to what it typed. Return if there are any."""
+    offers = roll.get("offers", {"_of": {}})["_of"]
+    tries = offers[device_id]["tries"] if device_id in offers else 0
+    if "_listed" not in roll or tries >= OFFERS or len(offers) >= NAMES:
+        return False
+    students = copy_students(roll)
+    new = {seat["student"] for seat in copy_seats(roll).values() if seat["by"] == "new"}
+    confirmed = _list_confirmed(roll, students)
+    ranked: list[tuple[bool, float, str]] = []
+    for key, student in students.items():
+        counted = students[counted_id := follow_merges(students, key)]
+        # While a class types its list for the first time, "Anna K" is no misspelt "Anna".
+        is_unlikely = key in new and fold_name(student["name"]) != fold_name(typed)
+        if is_unlikely or counted.get("deleted") or counted.get("unapproved"):
+            continue
+        if rating := rate_likeness(typed, student["name"]):
+            ranked.append((counted_id in confirmed, -rating, counted["name"]))
+    names = list(dict.fromkeys(name for *_, name in sorted(ranked)))[:OFFERED]
+    if names:
+        offer = Offer(typed=typed, names=names, tries=tries + 1)
+        roll.setdefault("offers", {"_of": {}})["_of"][device_id] = offer
+    return bool(names)
+
+
+def _enrol(state: State, name: str, code: str | None) -> str:
+    """Add a student who has typed a name that the list lacks. Return her id."""
+    roll, student = get_roll(state), Student(name=name)
+    if code and normalize_name(state["run"]["_name"]):
+        student["code"] = code
+    if state["settings"]["moderated"]:
+        student["unapproved"] = True
+    if "_listed" in roll and _has_listed_students(roll):
+        student["unlisted"] = True
+    return add_student(roll, student)
+
+
+def _has_listed_students(roll: Roll) -> bool:
+    new = {seat["student"] for seat in copy_seats(roll).values() if seat["by"] == "new"}
+    return any(
+        key not in new and not one.get("deleted") for key, one in copy_students(roll).items()
+    )
+
+
+def _replace_holder(
+    state: State, device_id: str, student_id: str, by: Proof, *, late: bool
+) -> None:
+    """Seat a device without moving any answer to it."""
+    roll = get_roll(state)
+    if holder := seats.find_holder(roll, student_id):
+        late = late and roll["_seats"][holder].get("late", False)
+        seats.leave_seat(state, holder)
+    was_seated = device_id in roll.get("_seats", {})
+    seats.take_seat(state, device_id, student_id, by, late=late)
+    revealed = scores.revealed(state)
+    has_points = by != "new" or any(device_id in poll["_of"] for poll in revealed)
+    if was_seated or (revealed and has_points):
+        scores.publish(state)
+    else:
+        publish_names(roll)
+
+
+def _match_code(roll: Roll, device_id: str, code: str) -> str | None:
+    """Return the student who has this code, or count a wrong guess."""
     guesses = roll.get("_guesses", {})
     if guesses.get(device_id, 0) >= GUESSES or len(guesses) >= GUESSERS:
         raise Refusal("too_many_guesses", "Too many wrong codes. Type your name instead.")
     typed = re.sub(r"[\W_]", "", unicodedata.normalize("NFKC", code)).upper()
     typed = "".join(str(unicodedata.digit(one, one)) for one in typed)
-    found = [one for one in students.listed(roll).values() if one.get("code") == typed]
-    if not found or found[0].get("deleted"):
-        roll.setdefault("_guesses", {})[device_id] = guesses.get(device_id, 0) + 1
-        return False
-    name = found[0]["name"]
-    holder = _holder(roll, name)
+    for key, student in copy_students(roll).items():
+        if student.get("code") == typed and not student.get("deleted"):
+            return key
+    roll.setdefault("_guesses", {})[device_id] = guesses.get(device_id, 0) + 1
+    return None
+
+
+def _needs_consent(state: State, device_id: str, student_id: str) -> bool:
+    """Return whether a right code is not enough, since the answers at stake may not be hers."""
     # Otherwise a student could answer in four windows, and adopt the one that was right.
-    is_marked = any(device_id in poll["_of"] for poll in state["polls"].values() if "right" in poll)
-    if is_marked or (holder and holder not in cards(roll)):
-        names.claim(state, device_id, name)
+    if any(device_id in poll["_of"] for poll in state["polls"].values() if "right" in poll):
         return True
-    if holder:
-        names.move_ballots(state, holder, device_id)
-        names.unseat(roll, holder)
-    students.forget(roll, device_id)
-    names.seat(state, device_id, name, approved=not found[0].get("unapproved"))
-    students.enrol(roll, device_id, proven=True)
-    scores.publish(state)
-    return True
-
-
-def disown(state: Any, device_id: str) -> None:
-    """Let a school's tablet change hands, until it has answered by name.
-
-    Only once, or a prankster could put one name after another on the projector.
-    """
-    roll, polls = names_of(state), state["polls"].values()
-    done = roll.setdefault("disowned", {"_of": {}})["_of"]
-    is_free = device_id in cards(roll) and device_id not in done and len(done) < students.NAMES
-    if not is_free or any(poll.get("named") and device_id in poll["_of"] for poll in polls):
-        raise Refusal("bad_name", "Only your teacher can change your name now.")
-    done[device_id] = True
-    if "_new" in cards(roll)[device_id]:
-        students.withdraw(roll, device_id)
-    students.forget(roll, device_id)
-    names.unseat(roll, device_id)
-    scores.publish(state)
-
-
-def _holder(roll: Any, name: str) -> str | None:
-    return next((device for device, held in roll["_of"].copy().items() if held == name), None)
+    roll = get_roll(state)
+    seat = roll["_seats"][holder] if (holder := seats.find_holder(roll, student_id)) else None
+    return bool(seat and seat["by"] == "name" and seat.get("answered") and is_fresh(roll, seat))

@@ -17,8 +17,8 @@ import lessons
 import msgspec
 import paced
 import runs
-import students
 from questions import SOLVED, Kind
+from roll import get_roll
 from serving import Tag, Title, server
 
 from ftweb import Refusal
@@ -58,7 +58,7 @@ def start_catch_up(run_id: str, parts: int, tag: Tag | None = None) -> None:
     server.move("/_reopening/run/polls", "/polls")
     with server.change() as state:
         del state["_reopening"]
-        students.names_of(state)["_catch_up"] = run_id
+        get_roll(state)["_catch_up"] = run_id
         for poll_id, question in sent["polls"].items():
             state["polls"][poll_id].update(_build_ballot_box(question))
         lessons.bring_back(state, {**sent, "polls": state["polls"].copy()})

@@ -18,7 +18,7 @@ from typing import Any, Final
 import lessons
 import msgspec
 import runs
-import students
+from roll import get_roll
 from serving import Reply, ask, server
 
 from ftweb import Refusal
@@ -106,7 +106,7 @@ def stop_paced(run: str | None = None) -> None:
 
 
 def _is_catch_up(state: Any) -> bool:
-    return "_catch_up" in students.names_of(state)
+    return "_catch_up" in get_roll(state)
 
 
 def _steps(state: Any) -> list[str]:
@@ -128,7 +128,7 @@ def _steps(state: Any) -> list[str]:
 
 def _check(state: Any, room: int) -> None:
     """Refuse the teacher now, rather than her students halfway through."""
-    questions, names = state["_questions"], students.names_of(state)
+    questions, names = state["_questions"], get_roll(state)
     order = state["lessons"][state["lesson"]]["_order"]
     if not _is_catch_up(state) and any("_flag" in questions[one] for one in order):
         raise Refusal("flagged", "Look at this lesson's flagged questions first.")

@@ -20,8 +20,9 @@ import digest
 import lessons
 import msgspec
 import scores
-import students
 import verdicts
+from roll import list_attendees
+from roll_upgrade import convert_roll
 
 from ftweb import Refusal, Server
 
@@ -108,7 +109,8 @@ def pause(server: Server) -> None:
         # Even an unused list is archived, since only that takes its names out of the log.
         used = bool(state["polls"] or lesson["names"]["_of"] or lesson["names"].get("_students"))
         if used:
-            state["_paused"][lesson_id] = paused(lesson_id, run["id"], run["_name"], run["_date"])
+            label = paused(lesson_id, run["id"], run["_name"], run["_date"])
+            state["_paused"][lesson_id] = label | {"class_id": run["_class"]}
     if used:
         server.move("/polls", f"/_paused/{lesson_id}/polls")
         server.move(f"/lessons/{lesson_id}/names", f"/_paused/{lesson_id}/names")
@@ -137,6 +139,7 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
         if run is None:
             state["run"] = {"id": _new_id(state, tag), "_name": name, "_date": None}
             lesson.update(names={"_of": {}}, scores={"leaders": []})
+            classes.apply_class(state)
             return
         run_id = _new_id(state, tag) if run["id"] in state["_archive"] else run["id"]
         state["run"] = {"id": run_id, "_name": run["name"], "_date": run["date"]}
@@ -151,7 +154,7 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
             digest.renew(poll)
         if state["run"]["_date"] is not None:
             classes.note_activity(state, server.accepted_at())
-        classes.check_list(state)
+        classes.apply_class(state)
         scores.publish(state)
 
 
@@ -184,6 +187,10 @@ def reopen(server: Server, run_id: str, parts: int) -> None:
         _archived(state, run_id)
         del state["_archive"][run_id]
         lesson_id = run["lesson_id"]
+        run["class_id"] = classes.register_class(state, run["name"])
+        convert_roll(run["names"], run["polls"])
+        if "_seats" in run["names"]:
+            run["names"]["_sitting"] = run["names"].get("_sitting", 0) + 1
         if state["_paused"].get(lesson_id, {}).get("id") == run_id:
             del state["_paused"][lesson_id]
     finish(server)
@@ -192,19 +199,6 @@ def reopen(server: Server, run_id: str, parts: int) -> None:
         del state["_reopening"]
         lessons.bring_back(state, state["_paused"][lesson_id])
     resume(server, lesson_id)
-
-
-def rename(state: Any, run_id: str | None, name: str) -> None:
-    """Say which class a run belongs to. An archived one's file stays as it is."""
-    if run_id in (None, state["run"]["id"]):
-        state["run"]["_name"] = name
-        classes.check_list(state)
-        if scores.revealed(state):
-            scores.publish(state)
-        return
-    paused_runs = [run for run in state["_paused"].values() if run["id"] == run_id]
-    for run in paused_runs or [about_archived(state, str(run_id))]:
-        run["name"] = name
 
 
 def about_archived(state: Any, run_id: str) -> Any:
@@ -267,11 +261,13 @@ def _complete(state: Any, run: Any) -> dict[str, Any]:
     numbers = {one: at for one, at in lessons.numbers(state, lesson).items() if one in polls}
     if max(numbers.values(), default=0) > len(numbers):
         run["numbers"] = numbers
-    about = {name: run[name] for name in ("lesson_id", "title", "name", "date")}
+    about = {name: run[name] for name in ("lesson_id", "title", "name", "date", "class_id")}
+    if "_catch_up" in run["names"]:
+        about["catch_up"] = run["names"]["_catch_up"]
     if not (polls or run["names"]["_of"]):
         about["unused"] = True
     voters = [poll["voters"] for poll in polls.values()]
-    came = max([len(students.present(run["names"])), *voters])
+    came = max([len(list_attendees(run["names"])), *voters])
     return about | {"students": came, "questions": len(numbers)}
 
 

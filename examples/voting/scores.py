@@ -16,9 +16,10 @@ import re
 from typing import Any, Final
 
 import msgspec
-import students
 from ballots import spelling
+from cards import publish_names
 from questions import ARRANGED, SOLVED
+from roll import copy_students, list_attendees
 
 from ftweb import Refusal
 
@@ -97,8 +98,10 @@ def revealed(state: Any) -> list[Any]:
 def publish(state: Any) -> None:
     """Tell each named student their points and, if the leaderboard is on, their place."""
     lesson, settings = state["lessons"][state["lesson"]], state["settings"]
-    present = students.present(lesson["names"])
-    _show_names(lesson["names"], present)
+    publish_names(lesson["names"])
+    students, attendees = copy_students(lesson["names"]), list_attendees(lesson["names"])
+    present = {students[key]["name"]: devices for key, devices in attendees.items()}
+    waiting = {one["name"] for one in students.values() if one.get("unapproved")}
     is_due = state["run"].get("finale") or not settings.get("at_end")
     polls = [poll.copy() for poll in revealed(state) if is_due and settings.get("points", True)]
     totals = {name: sum(points(poll, present[name]) for poll in polls) for name in present if polls}
@@ -109,8 +112,7 @@ def publish(state: Any) -> None:
         for place, name in enumerate(sorted(totals, key=lambda one: (-totals[one], one)), 1):
             own[name]["place"] = places.setdefault(totals[name], place)
             if place <= LEADERS and totals[name]:
-                waits = present[name][0] in lesson["names"].get("_unapproved", ())
-                leaders.append({"name": "…" if waits else name, **own[name]})
+                leaders.append({"name": "…" if name in waiting else name, **own[name]})
     by_device = {device: own[name] for name in own for device in present[name]}
     lesson["scores"] = {"leaders": leaders, "_of": by_device}
     lesson.pop("gained", None)
@@ -118,13 +120,3 @@ def publish(state: Any) -> None:
         won = {name: points(poll, devices) for name, devices in present.items()}
         gained = {device: won[name] for name in won if won[name] for device in present[name]}
         lesson["gained"] = {"poll_id": state["current"], "_of": gained}
-
-
-def _show_names(names: Any, present: dict[str, list[str]]) -> None:
-    """Tell the phones of merged and deleted students whose points they have."""
-    if "_students" in names:
-        counted = {device: name for name, devices in present.items() for device in devices}
-        late = names.get("_late", {}).copy()
-        own = [(device, name) for device, name in names["_of"].copy().items() if device not in late]
-        shown = {one: counted.get(one, "") for one, name in own if counted.get(one) != name}
-        names["shown"] = {"_of": shown}

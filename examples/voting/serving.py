@@ -8,6 +8,7 @@ import ballots
 import classes
 import digest
 import lessons
+import roll_upgrade
 import runs
 import upgrades
 from lessons import lesson_of
@@ -33,18 +34,20 @@ START: Final = {
     "lesson": "l0",
     "lessons": {"l0": lessons.empty("") | {"names": {"_of": {}}, "scores": {"leaders": []}}},
     "settings": {"names": False, "board": True, "moderated": False},
-    "run": {"id": "r1", "_name": "", "_date": None},
+    "run": {"id": "r1", "_name": "", "_class": classes.NO_CLASS, "_date": None},
     "_runs": 1,
     "_paused": {},
     "_archive": {},
+    "_classes": {},
 }
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=5)
+server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=6)
 server.upgrade(2)(upgrades.to_lessons)
 server.upgrade(3)(upgrades.to_runs)
 server.upgrade(4)(upgrades.to_numbers)
 server.upgrade(5)(upgrades.to_aliases)
+server.upgrade(6)(roll_upgrade.add_ids)
 
 
 @server.on("open_poll", presenter=True)

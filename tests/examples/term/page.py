@@ -13,7 +13,7 @@ VOTING = EXAMPLES / "voting"
 
 
 class School(ExitStack):
-    def __init__(self, script, state=None, version=5):
+    def __init__(self, script, state=None, version=6):
         super().__init__()
         self._script, self.files = script, {}
         self._start(state, version)
@@ -31,7 +31,7 @@ class School(ExitStack):
         state, now = self.room.state, self.do("clock")
         self.files |= self.room.archived
         self.close()
-        self._start(state, 4)
+        self._start(state, 6)
         self.room.wait(max(0, now - self.do("clock")))
 
     def do(self, type_, /, **members):

@@ -80,7 +80,7 @@ export function createName(connection) {
   let carried = "";
   connection.onState(({ lessons, lesson: id, polls, current, settings, run }) => {
     const { names, quiz } = lessons[id] ?? {};
-    const [name, claimed] = [names?.shown?.mine ?? names?.mine, names?.claims?.mine];
+    const [name, claimed] = [names?.mine, names?.claims?.mine];
     const card = name === "" ? undefined : names?.cards?.mine;
     const isNewRun = before.run !== run.id;
     const hasAnswered = Object.values(polls).some((poll) => poll.named && poll.mine);
@@ -109,7 +109,7 @@ export function createName(connection) {
     setText(known, name ?? "");
     setText(code, card?.code ?? "");
     codeFold.hidden = !name || !card?.code;
-    notMe.hidden = !card || hasAnswered || !!names?.disowned?.mine;
+    notMe.hidden = !card?.canDisown;
     setChildren(who, [name ? known : goOn, notMe, codeFold]);
     const wanted = polls[current ?? ""]?.named ?? (settings.names || quiz || hasList);
     setChildren(element, wanted ? [name || card ? who : form, news] : [news]);

@@ -101,7 +101,7 @@ export class Pace {
   step(state) {
     const { run, lessons, lesson } = state;
     const names = lessons[lesson]?.names;
-    const name = names?.shown?.mine ?? names?.mine;
+    const name = names?.mine;
     const running = run.paced && !run.paced.ended;
     const steps = (this.#steps = running && !name ? [] : stepsOf(state));
     const visit = running && steps.length > 0 ? `${run.id} ${name} ` : "";

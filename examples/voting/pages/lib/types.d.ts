@@ -82,42 +82,6 @@ interface Score {
   place?: number;
 }
 
-/** An entry in a class's list (students.py). */
-interface Student {
-  /** Empty once a deletion is final. */
-  name: string;
-  code?: string;
-  /** The latest last. Missing until the student has joined. */
-  devices?: string[];
-  /** The id of the student that this one was merged into. */
-  into?: string | null;
-  deleted?: boolean;
-  unapproved?: boolean;
-}
-
-interface Names {
-  mine?: string;
-  _of: Record<string, string>;
-  /** The names that a presenter has removed, by device. */
-  _former?: Record<string, string>;
-  /** The names that devices have asked to get back. */
-  claims?: { mine?: string; _of: Record<string, string> };
-  /** The class's list, by id. */
-  _students?: Record<string, Student>;
-  /** Whose list that is, how many of the class's edits it has, and since when. */
-  _listed?: { class: string; edits: number; at: number };
-  /** What a phone has if the list knows it. */
-  cards?: { mine?: { id: string; code?: string } };
-  /** This phone has said "Not me" already. */
-  disowned?: { mine?: true };
-  /** The name that stands for a merged student's own, or "" for a deleted one's. */
-  shown?: { mine?: string; _of: Record<string, string> };
-  /** The devices whose names wait for approval. */
-  _unapproved?: Record<string, true>;
-  /** The devices that came when the lesson was over. */
-  _late?: Record<string, true>;
-}
-
 /** Only the current lesson has more than a title and an order. */
 interface Lesson {
   names: Names;
@@ -136,6 +100,7 @@ interface Run {
   id: string;
   lesson_id: string;
   name: string;
+  class_id: string;
   date: number | null;
   polls: Record<string, Poll>;
   names: Names;
@@ -150,7 +115,7 @@ interface ArchivedRun extends Run {
 
 /** `waiting` is there until a bridge has saved `file`, which holds the run as a sealed value. */
 interface ArchiveItem {
-  about: Pick<ArchivedRun, "lesson_id" | "title" | "name" | "date"> & { students: number; questions: number; unused?: true; corrections?: Record<string, string> };
+  about: Pick<ArchivedRun, "lesson_id" | "title" | "name" | "class_id" | "date"> & { students: number; questions: number; unused?: true; catch_up?: string; corrections?: Record<string, string>; amendments?: string[] };
   waiting?: ArchivedRun;
   file?: import("/ftweb/files.js").Manifest;
 }
@@ -160,9 +125,8 @@ interface VotingState {
    * `kept_open` is the poll that takes questions from the class during the whole lesson. `review` has
    * the steps of a self-paced lesson that has ended.
    */
-  run: { id: string; finale?: true; paced?: Paced; review?: string[]; pages?: Record<string, SharedPage>; kept_open?: string; _name: string; _date: number | null; _active?: number };
-  /** Each edit is a sealed change to the class's list. */
-  _classes?: Record<string, { name: string; edits: string[] }>;
+  run: { id: string; finale?: true; paced?: Paced; review?: string[]; pages?: Record<string, SharedPage>; kept_open?: string; _name: string; _class: string; _date: number | null; _active?: number };
+  _classes: Record<string, SchoolClass>;
   /** By lesson. */
   _paused: Record<string, Run>;
   _archive: Record<string, ArchiveItem>;

@@ -49,8 +49,8 @@ export function Claims(): VNode {
 }
 
 function Claim({ device, name }: { device: string; name: string }): VNode {
-  const { _of, _former = {}, _unapproved = {} } = names.value;
-  const now = device in _unapproved ? undefined : _of[device];
+  const { _of, _former = {}, _seats = {}, _students = {} } = names.value;
+  const now = _students[_seats[device]?.student ?? ""]?.unapproved ? undefined : _of[device];
   const removed = Object.values(_former).includes(name) && !Object.values(_of).includes(name);
   const facts = [
     t("claimPhone", `\u2066${deviceNumber(device)}\u2069`),

@@ -5,29 +5,33 @@
 import { computed } from "@preact/signals";
 import { newCode } from "/lib/codes.js";
 import { explain, t } from "/lib/words.js";
-import { hashClassName, normalizeName } from "../model/names";
+import { matchName, normalizeName } from "../model/names";
 import type { StudentList } from "../model/names";
 import { connection, lesson, send, state } from "../model/server";
-import { findListChanges, buildList } from "./list";
+import { buildList, findListChanges, omitGradebook } from "./list";
 import type { ListEdit } from "./list";
 import { describeRun, listPastRuns, loadRun, unsealChange } from "./runs";
 
 /** This many students fit into one message, both sealed and plain. */
-const STUDENTS_PER_MESSAGE = 50;
+const STUDENTS_PER_MESSAGE = 25;
 
 export interface LoadedClass {
+  /** Empty for a class that is only a name so far. */
+  id: string;
   name: string;
   list: StudentList;
   /** The oldest first. */
   runs: ArchivedRun[];
-  edits: number;
+  edits: ListEdit[];
+  codesRequired: boolean;
   /** Why lessons are left out. */
   problems: string[];
 }
 
 const archive = computed(() => state.value._archive);
 const paused = computed(() => state.value._paused);
-const classEdits = computed(() => state.value._classes ?? {});
+const classes = computed(() => state.value._classes);
+const currentClass = computed(() => state.value.run._class);
 const currentName = computed(() => state.value.run._name);
 
 /** The runs that are not in progress, the latest first. A vote does not change this signal. */
@@ -37,7 +41,7 @@ export const pastRuns = computed(() =>
 
 /** The names of all classes, the latest first. */
 export const classNames = computed(() => {
-  const all = [{ name: currentName.value }, ...pastRuns.value, ...Object.values(classEdits.value)];
+  const all = [{ name: currentName.value }, ...pastRuns.value, ...Object.values(classes.value)];
   const spellings = new Map<string, string>();
   for (const { name } of all)
     if (normalizeName(name) && !spellings.has(normalizeName(name)))
@@ -49,9 +53,15 @@ export const isInProgress = (name: string): boolean =>
   normalizeName(name) === normalizeName(currentName.value);
 
 export const lacksList = computed(() => {
-  const edits = classEdits.value[hashClassName(currentName.value)]?.edits.length ?? 0;
+  const edits = classes.value[currentClass.value]?.edits.length ?? 0;
   return !!normalizeName(currentName.value) && lesson.value.names._listed?.edits !== edits;
 });
+
+/** Returns the id of the class that has a name. */
+export const findClassId = (name: string): string | undefined =>
+  Object.entries(classes.peek()).find(
+    ([, one]) => normalizeName(one.name) === normalizeName(name),
+  )?.[0];
 
 const getSortDate = ({ id, date }: Run): number =>
   date ?? (id === state.peek().run.id ? Infinity : 0);
@@ -63,9 +73,8 @@ export async function loadClass(
   name: string,
   onProgress?: (done: number, all: number) => void,
 ): Promise<LoadedClass> {
-  const wanted = pastRuns
-    .peek()
-    .filter((run) => normalizeName(name) && normalizeName(run.name) === normalizeName(name));
+  const id = findClassId(name) ?? "";
+  const wanted = pastRuns.peek().filter(({ class_id }) => class_id === id);
   const runs: ArchivedRun[] = [];
   const problems: string[] = [];
   for (const [done, listed] of wanted.entries()) {
@@ -77,12 +86,14 @@ export async function loadClass(
       problems.push(`${describeRun(listed)}: ${explain(error)}`);
     }
   }
+  const { edits: sealedEdits = [], codes_required: codesRequired = false } =
+    classes.peek()[id] ?? {};
   const edits: ListEdit[] = [];
-  for (const sealed of classEdits.peek()[hashClassName(name)]?.edits ?? [])
-    edits.push(await unsealChange(sealed));
+  for (const sealed of sealedEdits) edits.push(await unsealChange(sealed));
   if (isInProgress(name)) runs.push(await loadRun(state.peek().run.id));
   runs.sort((a, b) => getSortDate(a) - getSortDate(b));
-  return { name, list: buildList(runs, edits), runs, edits: edits.length, problems };
+  const list = buildList(runs, edits);
+  return { id, name, list, runs, edits, codesRequired, problems };
 }
 
 function splitEdit(edit: ListEdit): ListEdit[] {
@@ -96,12 +107,38 @@ function splitEdit(edit: ListEdit): ListEdit[] {
 export async function sendList(): Promise<void> {
   const { id: run, _name: name } = state.peek().run;
   if (!normalizeName(name)) return;
-  const { list, edits } = await loadClass(name);
+  const { list, runs, edits } = await loadClass(name);
   if (!isInProgress(name)) return;
+  const isFirst = !lesson.peek().names._listed;
   for (const changes of splitEdit(findListChanges(list, lesson.peek().names)))
     await send("put_students", { run, changes });
-  await send("put_students", { run, changes: {}, edits });
-  await sendEditToRun(run, name, createMissingCodes(list));
+  await send("put_students", { run, changes: {}, edits: edits.length });
+  const codes = createMissingCodes(list);
+  await sendEditToRun(run, name, codes);
+  if (!isFirst) return;
+  const listed = buildList(
+    runs.filter(({ id }) => id !== run),
+    edits,
+  );
+  await sendEditToRun(run, name, placeEarlyArrivals(listed, lesson.peek().names));
+}
+
+/**
+ * Returns the edit for those who typed a name before the run had its list, and whom that lacks. The
+ * server would have matched them, or pointed them out.
+ */
+function placeEarlyArrivals(listed: StudentList, { _seats = {}, _students = {} }: Names): ListEdit {
+  const edit: ListEdit = {};
+  if (Object.values(listed).every(({ deleted }) => deleted)) return edit;
+  const seated = new Set(
+    Object.values(_seats).flatMap(({ student, late }) => (late ? [] : student)),
+  );
+  for (const id of seated) {
+    if (id in listed) continue;
+    const into = matchName(listed, _students[id]?.name ?? "");
+    edit[id] = into && !seated.has(into) ? { into } : { unlisted: true };
+  }
+  return edit;
 }
 
 /** Returns an edit that gives a personal code to everybody who has none. */
@@ -133,7 +170,9 @@ async function sendEditToRun(run: string, name: string, edit: ListEdit): Promise
   for (const changes of splitEdit(edit)) {
     await send("put_students", {
       run,
-      changes,
+      changes: Object.fromEntries(
+        Object.entries(changes).map(([id, change]) => [id, omitGradebook(change)]),
+      ),
       sealed: normalizeName(name) ? await connection.seal(changes) : null,
     });
   }

@@ -1,24 +1,25 @@
-// Makes a class's list from its runs and its edits. students.py says why the server cannot.
+// Makes a class's list from its runs and its edits. roll.py says why the server cannot.
 //
 // 1. The run that was given the list last has it whole, with the edits up to then.
 // 2. Later edits are laid over that.
-// 3. Whoever has a name in any run is added, since a lesson may have been held without the list.
+// 3. Whoever has a seat in any run is added, since a lesson may have been held without the list.
+// 4. No run has the students' ids for a gradebook, so they come from all edits.
 
 import { same } from "/lib/polls.js";
-import { hashClassName, createIdFinder, hashName } from "../model/names";
+import { createIdFinder, hashName } from "../model/names";
 import type { StudentList } from "../model/names";
 
 /** A change to a list: by student, the members that change. */
 export type ListEdit = Record<string, Partial<Student>>;
 
-/** How many devices a student can have, as in students.py. */
+/** How many devices a student can have, as in roll.py. */
 const MOST_DEVICES = 3;
 
 /** Builds a class's list from its edits and its `runs`, the oldest first. */
 export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
-  const listed = runs.filter(({ name, names }) => names._listed?.class === hashClassName(name));
+  const listed = runs.filter(({ class_id, names }) => names._listed?.class === class_id);
   const base = listed.sort((a, b) => (a.names._listed?.at ?? 0) - (b.names._listed?.at ?? 0)).pop();
-  const list = { ...base?.names._students };
+  const list = copyListed(base?.names);
   const later = edits.slice(base?.names._listed?.edits).flatMap((edit) => Object.entries(edit));
   for (const [id, change] of later) list[id] = { name: "", ...list[id], ...change };
   const owners = new Map(
@@ -29,27 +30,44 @@ export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
 
   for (const { names } of runs) {
     const find = createIdFinder(names, list);
-    for (const [device, name] of Object.entries(names._of)) {
-      const id = find(name);
-      if (names._late?.[device] || base?.names._students?.[id]?.name === "") continue;
-      if (!list[id]?.name) {
-        const waits = names._unapproved?.[device] && { unapproved: true };
-        list[id] = { ...waits, ...names._students?.[id], ...list[id], name };
-      }
-      if (settled.has(id)) continue;
+    for (const [device, { student, late, left }] of Object.entries(names._seats ?? {})) {
+      const [id, own] = [find(student), names._students?.[student]];
+      if (!own || late || base?.names._students?.[id]?.name === "") continue;
+      if (!list[id]?.name) list[id] = { ...own, ...list[id], name: own.name };
+      if (settled.has(id) || left) continue;
       const devices = [...new Set(list[id].devices).add(device)].slice(-MOST_DEVICES);
       list[id] = { ...list[id], devices };
       if (!settled.has(owners.get(device) ?? "")) owners.set(device, id);
     }
   }
+  for (const [id, { gradebook }] of edits.flatMap((edit) => Object.entries(edit)))
+    if (gradebook && list[id]) list[id] = { ...list[id], gradebook };
   return repairList(list, owners);
+}
+
+/** Returns a roll's students, without those who enrolled when the lesson was over. */
+function copyListed(names: Names | undefined): StudentList {
+  const list = { ...names?._students };
+  for (const { student, by, late } of Object.values(names?._seats ?? {}))
+    if (late && by === "new") delete list[student];
+  return list;
+}
+
+/** Returns a change as the state may have it. Phones that stand by get the state. */
+export function omitGradebook(change: Partial<Student>): Partial<Student> {
+  const { gradebook: _, ...rest } = change;
+  return rest;
 }
 
 /** Gives each device one student, and repairs what edits from two sides of a split can cause. */
 function repairList(list: StudentList, owners: Map<string, string>): StudentList {
   const tidied: StudentList = {};
   const taken = new Set<string>();
-  for (const [id, given] of Object.entries(list)) {
+  // Of two namesakes, a deleted one gives way.
+  const entries = Object.entries(list).sort(
+    ([, a], [, b]) => Number(!!a.deleted) - Number(!!b.deleted),
+  );
+  for (const [id, given] of entries) {
     if (!given.name && !given.deleted) continue; // its only lesson has been deleted
     const student = (tidied[id] = { ...given });
     if (given.devices) student.devices = given.devices.filter((one) => owners.get(one) === id);
@@ -71,7 +89,7 @@ function repairList(list: StudentList, owners: Map<string, string>): StudentList
 export function findListChanges(list: StudentList, { _students: has = {} }: Names): ListEdit {
   const changes: ListEdit = {};
   for (const [id, student] of Object.entries(list)) {
-    const wanted = Object.entries(student.deleted ? { deleted: true } : student);
+    const wanted = Object.entries(student.deleted ? { deleted: true } : omitGradebook(student));
     const changed = wanted.filter(([key, value]) => !same(value, has[id]?.[key as keyof Student]));
     if (changed.length) changes[id] = Object.fromEntries(changed);
   }

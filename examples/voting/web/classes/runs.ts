@@ -6,7 +6,10 @@ import type { Manifest } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { applyCorrections, addUnrevealedAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
-import { hashClassName, attendees } from "../model/names";
+import { applyAmendment } from "../model/amendments";
+import type { SealedAmendment } from "../model/amendments";
+import { attendees } from "../model/names";
+import { detachRoll, upgradeRoll } from "../model/roll-upgrade";
 import { connection, send, state } from "../model/server";
 import { splitIntoParts, removeMine } from "./reopen-parts";
 
@@ -19,10 +22,10 @@ export type RunSummary = ArchiveItem["about"] & { id: string; paused?: true };
 function findRunInState(now: VotingState, lesson_id: string): ArchivedRun | undefined {
   const lesson = now.lessons[lesson_id];
   if (!lesson) return undefined;
-  const { id, _name: name, _date: date } = now.run;
+  const { id, _name: name, _class: class_id, _date: date } = now.run;
   const run =
     lesson_id === now.lesson
-      ? { id, lesson_id, name, date, polls: now.polls, names: lesson.names }
+      ? { id, lesson_id, name, class_id, date, polls: now.polls, names: lesson.names }
       : now._paused[lesson_id];
   return run && { ...run, title: lesson._title, order: lesson._order };
 }
@@ -32,6 +35,7 @@ export function summarizeRun({
   lesson_id,
   title,
   name,
+  class_id,
   date,
   polls,
   names,
@@ -43,6 +47,7 @@ export function summarizeRun({
     lesson_id,
     title,
     name,
+    class_id,
     date,
     students,
     questions: all.filter(({ first }) => !first).length,
@@ -140,20 +145,27 @@ export async function loadRun(id: string): Promise<ArchivedRun> {
   const {
     file,
     waiting,
-    about: { name, corrections = {} },
+    about: { name, class_id, corrections = {}, amendments = [] },
   } = item;
   const saved = waiting
     ? removeMine(waiting)
     : file &&
       (await cacheResult(JSON.stringify(file), async () => tryUnseal(await fetchFile(file))));
-  const run = { ...(saved as ArchivedRun), name };
+  const run = { ...(saved as ArchivedRun), name, class_id };
   if (run.id !== id || !run.polls || !run.names || !run.order) throw new Error(t("runUnreadable"));
-  if (run.names._listed && run.names._listed.class !== hashClassName(name))
-    run.names = { ...run.names, _students: {} };
+  const changes = await Promise.all(amendments.map(unsealChange<SealedAmendment>));
+  run.names = changes.reduce(applyAmendment, readRoll(run, changes));
   const opened = Object.entries(corrections).map(
     async ([poll, sealed]): Promise<[string, Correction]> => [poll, await unsealChange(sealed)],
   );
   return applyCorrections(run, await Promise.all(opened));
+}
+
+/** Returns a file's roll in today's form, with the ids that its first amendment goes by. */
+function readRoll({ names, polls, class_id }: ArchivedRun, changes: SealedAmendment[]): Names {
+  const roll = upgradeRoll(names, polls);
+  const filedUnder = changes.find(({ filed }) => filed)?.filed?.from ?? class_id;
+  return roll._listed && roll._listed.class !== filedUnder ? detachRoll(roll) : roll;
 }
 
 /** Gives a run the right answers of all its quiz questions, revealed or not. */

@@ -1,5 +1,5 @@
 // Compares students' names, derives their ids, and finds who took part in a run. It must agree with
-// students.py.
+// roll.py.
 
 /** A class's students, by id. */
 export type StudentList = Record<string, Student>;
@@ -21,6 +21,41 @@ export function normalizeName(name: string): string {
     .trim();
 }
 
+const ACCENTS =
+  /[\u0300-\u036f\u0591-\u05bd\u05bf-\u05c7\u064b-\u065f\u0670]|[\u0640'`\u02bb\u02bc\u2018]/g;
+const SEPARATORS = /[\s,.;\-\u2010-\u2015\u00b7\u05be\u060c\u3001\u30fb]+/;
+const PLAIN: Record<string, string> = {
+  ø: "o",
+  ł: "l",
+  đ: "d",
+  ð: "d",
+  ħ: "h",
+  ı: "i",
+  æ: "ae",
+  œ: "oe",
+};
+
+/** Returns what a name's spellings share, in any order and with or without accents (matching.py). */
+export function foldName(name: string): string {
+  const bare = normalizeName(name).normalize("NFD").replace(ACCENTS, "").normalize();
+  const words = Array.from(bare, (sign) => PLAIN[sign] ?? sign)
+    .join("")
+    .split(SEPARATORS);
+  return words.filter(Boolean).sort().join(" ") || name;
+}
+
+/** Returns the id of the student who is meant by a name, if there is no doubt. */
+export function matchName(list: StudentList, name: string): string | undefined {
+  const live = Object.entries(list).filter(([, { deleted }]) => !deleted);
+  const findAll = (fold: (name: string) => string): string[] => {
+    const wanted = fold(name);
+    return live.flatMap(([id, student]) => (fold(student.name) === wanted ? id : []));
+  };
+  const [exact] = findAll(normalizeName);
+  const alike = exact ? [exact] : findAll(foldName);
+  return new Set(alike.map((id) => resolveMergedId(list, id))).size === 1 ? alike[0] : undefined;
+}
+
 const encoder = new TextEncoder();
 
 /** Returns the id that a name gives a student: its FNV-1a hash. */
@@ -32,7 +67,7 @@ export function hashName(name: string): string {
   return `s${number.toString(16)}`;
 }
 
-/** Returns the key of a class. Runs whose names have the same key belong to one class. */
+/** Returns a key that is the same for two spellings of a class's name. */
 export const hashClassName = hashName;
 
 export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
@@ -46,41 +81,77 @@ export function resolveMergedId(list: StudentList, id: string): string {
 export interface Attendee {
   id: string;
   name: string;
-  /** The student's own comes before those of merged students. */
+  /** Where her ballots are, in the order in which they count. */
   devices: string[];
+  /** Those of them that are devices. The others hold answers that are parked (seats.py). */
+  phones: string[];
   approved: boolean;
+  unlisted: boolean;
+  /** She has typed her name on a device that the list did not know. */
+  newPhone: boolean;
 }
 
-/** Returns a function that gives the id that a name of a run has in a list. */
-export function createIdFinder(names: Names, list: StudentList): (name: string) => string {
-  const own = new Map(Object.entries(names._students ?? {}).map(([id, { name }]) => [name, id]));
-  let today: Map<string, string> | undefined;
-  return (name) => {
-    const id = own.get(name) ?? hashName(name);
-    if (id in list) return id;
-    today ??= new Map(
+/** The answers that the teacher has given to a student count after those of her own devices. */
+const GIVEN_RANK = 1000;
+
+/**
+ * Returns a function that gives the id in a list for an id of a run's roll. They differ only if the
+ * run was held without that list.
+ */
+export function createIdFinder(names: Names, list: StudentList): (id: string) => string {
+  let byName: Map<string, string> | undefined;
+  return (id) => {
+    const name = names._students?.[id]?.name;
+    if (id in list || !name) return id;
+    byName ??= new Map(
       Object.entries(list).map(([key, student]) => [normalizeName(student.name), key]),
     );
-    return today.get(normalizeName(name)) ?? id;
+    return byName.get(normalizeName(name)) ?? id;
   };
 }
+
+/** Whether a device's answers are somebody's. */
+export const isOwned = ({ _seats, _amendments }: Names, device: string): boolean =>
+  !!(_seats?.[device] ?? _amendments?.owners?.[device]);
+
+/** Returns each device that counts, with its student's id in the roll and its rank among hers. */
+function placeDevices({ _seats = {}, _amendments }: Names): Map<string, [string, number]> {
+  const places = new Map<string, [string, number]>();
+  for (const [device, { student, left = 0, late }] of Object.entries(_seats))
+    if (!late) places.set(device, [student, left]);
+  for (const [device, owner] of Object.entries(_amendments?.owners ?? {}))
+    if (owner) places.set(device, [owner, GIVEN_RANK]);
+  return places;
+}
+
+const compareTexts = (a: string, b: string): number => Number(a > b) - Number(a < b);
 
 /**
  * Returns who took part in a run, in the order of arrival. `list` may be newer than the run's own.
  */
 export function attendees(names: Names, list = names._students ?? {}): Attendee[] {
   const find = createIdFinder(names, list);
-  const found = new Map<string, Attendee>();
-  const ranks = new Map<string, string>();
-  for (const [device, given] of Object.entries(names._of)) {
+  const found = new Map<string, { student: Student; ranked: [string, number, string][] }>();
+  for (const [device, [given, rank]] of placeDevices(names)) {
     const own = find(given);
     const id = resolveMergedId(list, own);
-    const { name = given, deleted } = list[id] ?? {};
-    if (deleted || names._late?.[device]) continue;
-    ranks.set(device, own === id ? "" : own);
-    const devices = [...(found.get(id)?.devices ?? []), device];
-    devices.sort((a, b) => ((ranks.get(a) ?? "") < (ranks.get(b) ?? "") ? -1 : 1));
-    found.set(id, { id, name, devices, approved: !names._unapproved?.[devices[0] ?? ""] });
+    const student = list[id] ?? names._students?.[given];
+    if (!student || student.deleted) continue;
+    const ranked = found.get(id)?.ranked ?? [];
+    ranked.push([own === id ? "" : own, rank, device]);
+    found.set(id, { student, ranked });
   }
-  return [...found.values()];
+  return Array.from(found, ([id, { student, ranked }]) => {
+    ranked.sort((a, b) => compareTexts(a[0], b[0]) || a[1] - b[1] || compareTexts(a[2], b[2]));
+    const devices = ranked.map((place) => place[2]);
+    return {
+      id,
+      name: student.name,
+      devices,
+      phones: devices.filter((device) => !names._seats?.[device]?.left),
+      approved: !student.unapproved,
+      unlisted: !!student.unlisted,
+      newPhone: names._seats?.[devices[0] ?? ""]?.by === "name",
+    };
+  });
 }

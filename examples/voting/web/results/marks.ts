@@ -2,7 +2,7 @@
 
 import { credit as creditOf, isArranged, isTyped, mark } from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
-import { compareNames, attendees } from "../model/names";
+import { compareNames, attendees, isOwned } from "../model/names";
 import type { StudentList } from "../model/names";
 import { findMarkedRound, numberQuestions, listRounds } from "../model/rounds";
 import type { Headings } from "./headings";
@@ -93,16 +93,16 @@ export function listNamelessDevices({ polls, names }: Run): string[] {
   const voters = Object.values(polls).flatMap((poll) =>
     poll.named ? Object.keys(poll._of ?? {}) : [],
   );
-  return [...new Set(voters)].filter((device) => !(device in names._of));
+  return [...new Set(voters)].filter((device) => !isOwned(names, device));
 }
 
 /**
  * Returns everybody who has or had a name, then those without one. An anonymous poll adds nobody.
  */
 export function listPeople(run: MarkedRun, w: Headings): Person[] {
-  const { _of, _former = {} } = run.names;
+  const { _former = {} } = run.names;
   const removed = Object.entries(_former).flatMap(([device, name]): Person[] =>
-    device in _of ? [] : [{ name, devices: [device], removed: true }],
+    isOwned(run.names, device) ? [] : [{ name, devices: [device], removed: true }],
   );
   const others = listNamelessDevices(run).filter((device) => !(device in _former));
   return [

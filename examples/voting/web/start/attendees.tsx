@@ -17,14 +17,19 @@ const names = computed(() => lesson.value.names);
  * Everybody who gave a name. Those who came after the lesson get no marks, but their names may need
  * removing too.
  */
-const arrived = computed(() => attendees({ ...names.value, _late: {} }));
+const arrived = computed(() => {
+  const seats = Object.entries(names.value._seats ?? {}).map(
+    ([device, seat]) => [device, { ...seat, late: false }] as const,
+  );
+  return attendees({ ...names.value, _seats: Object.fromEntries(seats) });
+});
 
 async function sendForEachDevice(type: string, devices: string[]): Promise<void> {
   // oxlint-disable-next-line no-await-in-loop -- a page may have only so many requests pending
   for (const device_id of devices) await send(type, { device_id });
 }
 
-async function removeStudent({ name, devices }: Attendee): Promise<void> {
+async function removeStudent({ name, phones: devices }: Attendee): Promise<void> {
   if (!(await showDialog(t("removePhoneSure", name), t("removePhone")))) return;
   await Promise.all(devices.map((device) => remove(connection, device)));
   await sendForEachDevice("remove_name", devices);

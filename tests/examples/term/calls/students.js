@@ -1,6 +1,9 @@
 // What the buttons under Students call.
 
 import { editClass, loadClass } from "web/classes/class-store";
+import { fileRun } from "web/classes/filing";
+import { amendRun } from "web/classes/amending";
+import { foldName } from "web/model/names";
 import * as edits from "web/classes/list-edits";
 
 async function edit(name, make) {
@@ -10,6 +13,9 @@ async function edit(name, make) {
 }
 
 export default {
+  amendRun,
+  fileRun,
+  foldName,
   add: (name, names) => edit(name, (list) => edits.addStudents(list, names)),
   rename: (name, one, to) => edit(name, (_, id) => edits.renameStudent(id(one), to)),
   merge: (name, one, into) => edit(name, (_, id) => edits.mergeStudent(id(one), into && id(into))),

@@ -1,0 +1,77 @@
+"""Tells each phone who it is taken for. All of that follows from the roll."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from roll import Card, Roll, Seat, Students, copy_owners, copy_seats, copy_students, follow_merges
+
+CARDS_PER_CHANGE: Final = 300
+"""More might not fit into one state change. The rest follows with the next name or reveal."""
+
+
+def publish_names(roll: Roll) -> None:
+    """Bring the phones' names and cards up to date."""
+    students, owners = copy_students(roll), copy_owners(roll)
+    seats = {device: seat for device, seat in copy_seats(roll).items() if "left" not in seat}
+    owners = {device: key for device, key in owners.items() if key in students}
+    names = _look_up_names(students, {one: seats[one]["student"] for one in seats} | owners)
+    _update(roll["_of"], names, len(names))
+    if "cards" not in roll:
+        return
+    hints = {
+        device: key
+        for key, student in students.items()
+        for device in student.get("devices", ())
+        if not roll.get("codes_required") and device not in seats and device not in owners
+    }
+    cards = {
+        device: _make_card(roll, device, seat, names[device], students)
+        for device, seat in reversed(seats.items())
+        if device in names and device not in owners
+    }
+    for device, name in _look_up_names(students, hints).items():
+        cards[device] = Card(id=hints[device], name=name, canDisown=True)
+    _update(roll["cards"]["_of"], cards, CARDS_PER_CHANGE)
+
+
+def is_fresh(roll: Roll, seat: Seat) -> bool:
+    """Return whether a seat was taken or used since the run was last reopened."""
+    return seat.get("sitting", 0) == roll.get("_sitting", 0)
+
+
+def can_disown(roll: Roll, device_id: str, seat: Seat) -> bool:
+    """Return whether a device may still say that it is somebody else.
+
+    A name that it has typed can be taken back only once, or a prankster could put one name after
+    another on the projector.
+    """
+    if not is_fresh(roll, seat):
+        return True
+    has_retyped = roll.get("_disowned", {}).get(device_id) == roll.get("_sitting", 0)
+    return not seat.get("answered") and (seat["by"] == "device" or not has_retyped)
+
+
+def _make_card(roll: Roll, device_id: str, seat: Seat, name: str, students: Students) -> Card:
+    card, student = Card(id=seat["student"], name=name), students[seat["student"]]
+    # On any later day, another pupil may hold the device.
+    if seat["by"] == "new" and is_fresh(roll, seat) and "code" in student:
+        card["code"] = student["code"]
+    if can_disown(roll, device_id, seat):
+        card["canDisown"] = True
+    return card
+
+
+def _look_up_names(students: Students, ids: dict[str, str]) -> dict[str, str]:
+    """Return the name under which each device counts. A deleted student's device has none."""
+    counted = {device: students[follow_merges(students, key)] for device, key in ids.items()}
+    return {device: one["name"] for device, one in counted.items() if not one.get("deleted")}
+
+
+def _update[Value](published: dict[str, Value], wanted: dict[str, Value], most: int) -> None:
+    """Write only what differs, since each write goes to every replica."""
+    before = published.copy()
+    for device in [one for one in before if one not in wanted][: max(most, CARDS_PER_CHANGE)]:
+        del published[device]
+    for device in [one for one in wanted if before.get(one) != wanted[one]][:most]:
+        published[device] = wanted[device]

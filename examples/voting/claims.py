@@ -1,0 +1,132 @@
+"""What the teacher decides about names: approving one, removing one, and who gets a disputed one.
+
+A device can *claim* a name that another has. If the teacher agrees, it gets the name and the
+ballots. But the name may have been taken by another student, who keeps their own ballots.
+"""
+
+from __future__ import annotations
+
+import runs
+import scores
+import seats
+from cards import is_fresh
+from roll import NAMES, Roll, State, Student, copy_students, find_student, get_roll, normalize_name
+from serving import server
+from students import add_student, check_name
+
+from ftweb import Refusal, Source
+
+
+@server.on("approve_name", presenter=True)
+def approve_name(device_id: str) -> None:
+    """Let the class see a name that waits for approval."""
+    with server.change() as state:
+        roll = get_roll(state)
+        seat = roll.get("_seats", {}).get(device_id)
+        if seat and roll["_students"][seat["student"]].pop("unapproved", None):
+            scores.publish(state)
+
+
+@server.on("remove_name", presenter=True)
+def remove_name(device_id: str) -> None:
+    """Take a name away. The student is asked for another, and keeps the points."""
+    with server.change() as state:
+        roll = get_roll(state)
+        roll.get("_amendments", {}).get("owners", {}).pop(device_id, None)
+        seat = roll.get("_seats", {}).get(device_id)
+        if seat and "left" not in seat:
+            name = roll["_students"][seat["student"]]["name"]
+            seats.withdraw_name(roll, device_id)
+            roll.setdefault("_removed", []).append(name)
+            roll.setdefault("_former", {})[device_id] = name
+            roll.setdefault("_answered", {})[device_id] = seats.list_answered(state, device_id)
+        scores.publish(state)
+
+
+@server.on("claim_name")
+def claim_name(source: Source, name: str, run: str | None = None) -> None:
+    """Ask the teacher for a name that another device has, or had."""
+    with server.change() as state:
+        runs.check_current(state, run)
+        roll, wanted = get_roll(state), normalize_name(check_name(name))
+        known = [*(one["name"] for one in copy_students(roll).values()), *roll.get("_removed", ())]
+        spelled = next((one for one in known if normalize_name(one) == wanted), None)
+        if spelled is None or roll["_of"].get(source.device_id) == spelled:
+            raise Refusal("bad_name", "No other device has that name.")
+        add_claim(roll, source.device_id, spelled)
+
+
+@server.on("answer_claim", presenter=True)
+def answer_claim(device_id: str, name: str, allow: bool, ballots: bool = True) -> None:
+    """Decide a claim. It is named, so that nobody can swap it just before the click."""
+    with server.change() as state:
+        if _get_claims(get_roll(state)).pop(device_id, None) != name:
+            raise Refusal("bad_name", "That device is not asking for this name any more.")
+        if allow:
+            _grant_name(state, device_id, name, with_ballots=ballots)
+            scores.publish(state)
+
+
+def add_claim(roll: Roll, device_id: str, name: str) -> None:
+    """Put a device's request for a name before the teacher."""
+    claims = roll.setdefault("claims", {"_of": {}})["_of"]
+    if len(claims) >= NAMES:
+        raise Refusal("too_many_names", "Too many students are waiting for a name.")
+    claims[device_id] = name
+
+
+def drop_claims(roll: Roll, name: str) -> None:
+    """Drop the claims to a name that a newcomer has taken. They meant an earlier holder."""
+    claims = _get_claims(roll)
+    for claimant, claimed in claims.copy().items():
+        if normalize_name(claimed) == normalize_name(name):
+            del claims[claimant]
+
+
+def _grant_name(state: State, device_id: str, name: str, *, with_ballots: bool) -> None:
+    roll = get_roll(state)
+    own = roll.get("_seats", {}).get(device_id)
+    if own and not is_fresh(roll, own):
+        seats.leave_seat(state, device_id)
+    student_id = find_student(copy_students(roll), name)
+    holder = student_id and seats.find_holder(roll, student_id)
+    former = [device for device, held in roll.get("_former", {}).items() if held == name]
+    earlier_devices = [*([holder] if holder and holder != device_id else []), *former]
+    same = [one for one in earlier_devices if with_ballots and _is_same(state, one, device_id)]
+    if student_id and with_ballots:
+        seats.fetch_parked(state, student_id, device_id)
+    for earlier in earlier_devices:
+        if earlier in same:
+            seats.move_ballots(state, earlier, device_id)
+        seat = roll.get("_seats", {}).pop(earlier, None)
+        if seat and seat["by"] == "new" and earlier not in same:
+            roll["_students"][seat["student"]].pop("code", None)  # a stranger has seen it
+        if seat:
+            seats.drop_hints(roll, earlier)
+        seats.forget_removal(roll, earlier)
+    if holder != device_id:
+        seats.withdraw_name(roll, device_id)
+    roll.get("_amendments", {}).get("owners", {}).pop(device_id, None)
+    student_id = student_id or add_student(roll, Student(name=name))
+    roll["_students"][student_id].update({"deleted": False, "unapproved": False})
+    seats.take_seat(state, device_id, student_id, "code", late=False)
+
+
+def _is_same(state: State, earlier: str, device_id: str) -> bool:
+    """Return whether a claimant may be the one who has used the name on the earlier device."""
+    roll, answered = get_roll(state), seats.list_answered(state, earlier)
+    polls = [state["polls"][poll_id] for poll_id in answered]
+    both = sum(
+        poll.get("named", False) and poll["kind"] != "questions" and device_id in poll["_of"]
+        for poll in polls
+    )
+    if earlier in roll.get("_seats", {}):
+        # Somebody who changes browser may answer the open question twice, but no second one.
+        return earlier not in roll.get("_former", {}) and both <= 1
+    # The presenter has removed the name, so any sign that its device is still in use decides.
+    since = set(answered) - set(roll.get("_answered", {}).get(earlier, answered))
+    return not (both or since or earlier in _get_claims(roll))
+
+
+def _get_claims(roll: Roll) -> dict[str, str]:
+    return roll.get("claims", {"_of": {}})["_of"]

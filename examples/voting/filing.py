@@ -1,0 +1,138 @@
+"""The teacher's messages about classes, their lists, and the runs that are filed under them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import classes
+import runs
+import scores
+import students
+from questions import Sealed
+from roll import Amendments, Id, Roll, State, Student, get_roll, normalize_name
+from serving import Title, server
+
+from ftweb import Refusal
+
+
+@server.on("put_students", presenter=True)
+def put_students(
+    run: str, changes: dict[Id, Student], sealed: Sealed | None = None, edits: int | None = None
+) -> None:
+    """Change the list of the class in progress. The last part of a whole list has ``edits``."""
+    runs.make_room(server)
+    with server.change() as state:
+        runs.check_current(state, run)
+        students.put_students(get_roll(state), changes)
+        if sealed is not None:
+            classes.add_edit(state, state["run"]["_name"], sealed, applied=True)
+        if edits is not None:
+            classes.finish_list(state, edits, server.accepted_at())
+        scores.publish(state)
+
+
+@server.on("edit_class", presenter=True)
+def edit_class(name: Title, sealed: Sealed) -> None:
+    """Store a sealed change to the list of a class that is not in progress."""
+    runs.check_room(server)
+    with server.change() as state:
+        classes.add_edit(state, name, sealed, applied=False)
+
+
+@server.on("rename_class", presenter=True)
+def rename_class(name: Title, to: Title) -> None:
+    """Give a class another name. Its students, lessons and marks stay as they are."""
+    with server.change() as state:
+        classes.drop_empty_classes(state)
+        entry, class_id = classes.open_class(state, name), classes.find_class(state, name)
+        if not normalize_name(to):
+            raise Refusal("bad_name", "Give the class a name.")
+        if classes.find_class(state, to) not in (None, class_id):
+            raise Refusal("name_taken", "Another class has that name.")
+        entry["name"] = to
+        if state["run"]["_class"] == class_id:
+            state["run"]["_name"] = to
+        archived = [item["about"] for item in state["_archive"].values()]
+        for label in [*archived, *state["_paused"].values()]:
+            if label["class_id"] == class_id:
+                label["name"] = to
+
+
+@server.on("require_codes", presenter=True)
+def require_codes(name: Title, on: bool) -> None:
+    """Say whether a class's students get in only with their personal codes."""
+    with server.change() as state:
+        classes.open_class(state, name)["codes_required"] = on
+        classes.apply_class(state)
+        scores.publish(state)
+
+
+@server.on("delete_class", presenter=True)
+def delete_class(name: Title) -> None:
+    """Delete a class that is not in progress, with its list and all its results."""
+    with server.change() as state:
+        class_id = classes.find_class(state, name)
+        if state["run"]["_class"] == class_id:
+            raise Refusal("bad_run", "This class is in progress: end it first.")
+        if class_id is not None:
+            for run_id in classes.list_runs(state, class_id):
+                runs.delete(state, run_id)
+            state["_classes"].pop(class_id, None)
+
+
+@server.on("rename_run", presenter=True)
+def rename_run(name: Title, run_id: str | None = None, sealed: Sealed | None = None) -> None:
+    """File a run under a class. ``sealed`` says who an archived run's students are there."""
+    with server.change() as state:
+        if run_id in (None, state["run"]["id"]):
+            state["run"]["_name"] = name
+            classes.apply_class(state)
+            scores.publish(state)
+            return
+        label = _find_paused(state, run_id) or runs.about_archived(state, str(run_id))
+        label.update(name=name, class_id=classes.register_class(state, name))
+        if sealed is not None:
+            runs.about_archived(state, str(run_id)).setdefault("amendments", []).append(sealed)
+        classes.drop_empty_classes(state)
+
+
+@server.on("amend_run", presenter=True)
+def amend_run(
+    run_id: str, amendments: Amendments | None = None, sealed: Sealed | None = None
+) -> None:
+    """Store the teacher's corrections: in a run's roll, or sealed beside it once it is archived."""
+    runs.check_room(server)
+    with server.change() as state:
+        paused = _find_paused(state, run_id)
+        if run_id != state["run"]["id"] and paused is None:
+            about = runs.about_archived(state, run_id)
+            if sealed is None:
+                raise Refusal("bad_run", "This class has ended meanwhile. Try again.")
+            about.setdefault("amendments", []).append(sealed)
+        elif amendments is None:
+            raise Refusal("bad_run", "This class has been reopened meanwhile. Try again.")
+        else:
+            _apply_amendments(paused["names"] if paused else get_roll(state), amendments)
+            scores.publish(state)
+
+
+def _find_paused(state: State, run_id: str | None) -> Any:
+    return next((run for run in state["_paused"].values() if run["id"] == run_id), None)
+
+
+def _apply_amendments(roll: Roll, amendments: Amendments) -> None:
+    stored = roll.setdefault("_amendments", {})
+    if "owners" in amendments:
+        _merge(stored.setdefault("owners", {}), amendments["owners"])
+    if "marks" in amendments:
+        _merge(stored.setdefault("marks", {}), amendments["marks"])
+    if "rounds" in amendments:
+        _merge(stored.setdefault("rounds", {}), amendments["rounds"])
+
+
+def _merge[Value](stored: dict[str, Value], changes: dict[str, Value]) -> None:
+    for key, value in changes.items():
+        if value is None:
+            stored.pop(key, None)
+        else:
+            stored[key] = value

@@ -1,0 +1,72 @@
+/** Classes, students, and who sat at which device in a run. roll.py has the rules. */
+
+interface SchoolClass {
+  name: string;
+  /** Each is a sealed change to the class's list. */
+  edits: string[];
+  codes_required?: boolean;
+}
+
+/** An entry in a class's list. */
+interface Student {
+  /** Empty once a deletion is final. */
+  name: string;
+  code?: string;
+  /** The latest last. Missing until the student has joined. */
+  devices?: string[];
+  /** The id of the student that this one was merged into. */
+  into?: string | null;
+  deleted?: boolean;
+  unapproved?: boolean;
+  /** She typed a name that the list lacked, and the teacher has not looked at it yet. */
+  unlisted?: boolean;
+  /** What a school's gradebook knows her by. It is only in sealed edits, never in a roll. */
+  gradebook?: { id?: string; sisId?: string; username?: string; email?: string; section?: string };
+}
+
+/** Whose answers a device's are. */
+interface Seat {
+  student: string;
+  /** It was recognised, typed a listed name, typed a new one, or had the code or consent. */
+  by: "device" | "name" | "new" | "code";
+  sitting?: number;
+  answered?: boolean;
+  /** The student has left this device. The higher the number, the later its answers count. */
+  left?: number;
+  /** It came when the lesson was over. */
+  late?: boolean;
+}
+
+/** The teacher's corrections on top of the ballots. In a change, null undoes one. */
+interface Amendments {
+  /** By device, the student who gets its answers. */
+  owners?: Record<string, string | null>;
+  /** By student, what stands in place of the lesson's marks. */
+  marks?: Record<string, number | "excused" | "absent" | null>;
+  /** By a question's first round, the one that counts. */
+  rounds?: Record<string, string | null>;
+}
+
+/** A run's roll. */
+interface Names {
+  _students?: Record<string, Student>;
+  _seats?: Record<string, Seat>;
+  _amendments?: Amendments;
+  /** Whose list that is, how many of the class's edits it has, and since when. */
+  _listed?: { class: string; edits: number; at: number };
+  codes_required?: true;
+
+  /** The names that devices have asked to get back. */
+  claims?: { mine?: string; _of: Record<string, string> };
+  /** The names that a presenter has removed, by device. */
+  _former?: Record<string, string>;
+  _removed?: string[];
+  /** The listed names that are close to what a phone has typed. */
+  offers?: { mine?: { typed: string; names: string[]; tries: number } };
+
+  /** The name under which a device counts. */
+  mine?: string;
+  _of: Record<string, string>;
+  /** Who a phone is taken for, where the class has a list. */
+  cards?: { mine?: { id: string; name: string; code?: string; canDisown?: true } };
+}

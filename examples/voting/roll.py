@@ -1,0 +1,233 @@
+"""The model of who is who: classes, students, and the *roll* of a run.
+
+1. Classes and students are known by ids. Their names are labels, which the teacher can change.
+2. A ballot belongs to a device. A *seat* says which student that device was in this run.
+3. The devices in a student's entry are only hints at who sits there today.
+4. Merging, deleting and the teacher's *amendments* change no ballot or seat, so all can be undone.
+5. A phone that stands by has the whole state, so only the roll of the class in progress is in it.
+   A presenter's page makes the next run's list from the archive and from the class's sealed
+   *edits* (``web/classes/list.ts``), and sends it with ``put_students``.
+
+``pages/lib/types.d.ts`` has the same types, and ``web/model/names.ts`` the same rules.
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Container
+from functools import lru_cache
+from typing import Annotated, Any, Final, Literal, NotRequired, TypedDict
+
+from msgspec import Meta
+
+from ftweb import Refusal
+
+NAMES: Final = 1_000
+"""The most names in a run. Everybody's points must fit into one state change."""
+DEVICES: Final = 3
+"""How many devices are remembered for a student who proves each with her code."""
+
+type Id = Annotated[str, Meta(pattern=r"^s[0-9a-f]{1,16}x{0,50}\Z")]
+type Code = Annotated[str, Meta(pattern=r"^[A-Z2-9]{6}\Z")]
+type ShortId = Annotated[str, Meta(max_length=128)]
+type Proof = Literal["device", "name", "new", "code"]
+"""A device was recognised, typed a listed name, typed a new one, or had the code or consent."""
+
+
+class Student(TypedDict, total=False):
+    """An entry in a class's list, or the members of one that change."""
+
+    name: str
+    code: Code
+    devices: Annotated[list[Annotated[str, Meta(max_length=64)]], Meta(max_length=DEVICES)]
+    into: Id | None
+    deleted: bool
+    unapproved: bool
+    unlisted: bool
+    """She typed a name that the list lacked, and the teacher has not looked at it yet."""
+
+
+type Students = dict[str, Student]
+
+
+class Seat(TypedDict):
+    """Whose answers a device's are."""
+
+    student: str
+    by: Proof
+    sitting: NotRequired[int]
+    """How often the run had been reopened when the device last named itself or answered."""
+    answered: NotRequired[bool]
+    left: NotRequired[int]
+    """This is no device, but the place of the answers that she gave on one that she has left."""
+    late: NotRequired[bool]
+    """It came when the lesson was over, and may be early for the next class."""
+
+
+class Amendments(TypedDict, total=False):
+    """The teacher's corrections on top of the ballots. In a message, None undoes one."""
+
+    owners: dict[ShortId, Id | None]
+    """By device, the student who gets its answers."""
+    marks: dict[Id, Annotated[float, Meta(ge=0, le=100_000)] | Literal["excused", "absent"] | None]
+    rounds: dict[ShortId, ShortId | None]
+    """By a question's first round, the one that counts."""
+
+
+class Card(TypedDict):
+    """What a phone is told about the student that it is taken for."""
+
+    id: str
+    name: str
+    code: NotRequired[str]
+    canDisown: NotRequired[bool]
+
+
+class Offer(TypedDict):
+    """The listed names that are close to what a phone has typed."""
+
+    typed: str
+    names: list[str]
+    tries: int
+
+
+class ByDevice[Value](TypedDict):
+    """Values of which each phone gets only its own."""
+
+    _of: dict[str, Value]
+
+
+ListOrigin = TypedDict("ListOrigin", {"class": str, "edits": int, "at": float})
+"""Whose list a roll has, with how many of the class's edits, and since when."""
+
+
+class Roll(TypedDict, total=False):
+    """A run's students and their devices. It is stored as the lesson's ``names``."""
+
+    _students: Students
+    _seats: dict[str, Seat]
+    _amendments: Amendments
+    _listed: ListOrigin
+    _sitting: int
+    """How often the run has been reopened. Tablets change hands between two sittings."""
+    _catch_up: str
+    codes_required: bool
+
+    # Disputes (claims.py), and limits on what a phone may try (attending.py).
+    claims: ByDevice[str]
+    _removed: list[str]
+    _former: dict[str, str]
+    """By device, the name that the teacher has removed."""
+    _answered: dict[str, list[str]]
+    """By device, the polls that it had answered by then."""
+    offers: ByDevice[Offer]
+    _guesses: dict[str, int]
+    _disowned: dict[str, int]
+
+    # These follow from the rest (cards.py).
+    _of: dict[str, str]
+    cards: ByDevice[Card]
+
+
+class SchoolClass(TypedDict):
+    """What is stored of a class between its lessons."""
+
+    name: str
+    edits: list[str]
+    codes_required: NotRequired[bool]
+
+
+class State(TypedDict):
+    """The parts of the state that classes and students have to do with."""
+
+    run: dict[str, Any]
+    lesson: str
+    lessons: dict[str, Any]
+    polls: dict[str, Any]
+    settings: dict[str, bool]
+    _classes: dict[str, SchoolClass]
+    _paused: dict[str, Any]
+    _archive: dict[str, Any]
+
+
+def get_roll(state: State) -> Roll:
+    """Return the roll of the run in progress."""
+    roll: Roll = state["lessons"][state["lesson"]]["names"]
+    return roll
+
+
+def copy_students(roll: Roll) -> Students:
+    """Return a copy of the list, which is quicker to read than a draft."""
+    return roll.get("_students", {}).copy()
+
+
+def copy_seats(roll: Roll) -> dict[str, Seat]:
+    """Return a copy of the seats, which is quicker to read than a draft."""
+    return roll.get("_seats", {}).copy()
+
+
+def copy_owners(roll: Roll) -> dict[str, str]:
+    """Return the students whom the teacher has given a device's answers, by device."""
+    owners = roll.get("_amendments", {}).get("owners", {}).copy()
+    return {device: owner for device, owner in owners.items() if owner}
+
+
+@lru_cache(maxsize=4096)  # each new name is compared with all others
+def normalize_name(name: str) -> str:
+    """Return a name without its case, width, kind of apostrophe and invisible characters."""
+    plain = unicodedata.normalize("NFKC", name).replace("\u2019", "'").casefold()
+    return re.sub("[\xad\u1160\u200b-\u200f\u2060-\u2064\u2800\ufe0f\ufeff]", "", plain).strip()
+
+
+def make_id(name: str, taken: Container[str] = ()) -> str:
+    """Return the id for a new class or student: the FNV-1a hash of its name, unless that is taken.
+
+    So both sides of a split make the same id, and a lesson that was held without a list finds its
+    students after a renaming too.
+    """
+    number = 0xCBF29CE484222325
+    for byte in normalize_name(name).encode():
+        number = (number ^ byte) * 0x100000001B3 % 2**64
+    made = f"s{number:x}"
+    while made in taken:
+        made += "x"
+    return made
+
+
+def find_student(students: Students, name: str) -> str | None:
+    """Return the id of the student who has this name."""
+    wanted = normalize_name(name)
+    return next(
+        (key for key, one in students.items() if normalize_name(one["name"]) == wanted), None
+    )
+
+
+def follow_merges(students: Students, student_id: str) -> str:
+    """Return the id of the student that this one was merged into, or else her own."""
+    for _ in students:
+        into = students[student_id].get("into")
+        if into is None or into not in students:
+            return student_id
+        student_id = into
+    raise Refusal("bad_name", "A student cannot be merged into themselves.")
+
+
+def list_attendees(roll: Roll) -> dict[str, list[str]]:
+    """Return each present student's devices by her id, in the order in which their ballots count.
+
+    Her own come first, then those that the teacher gave her, then those of merged students.
+    """
+    students, owners = copy_students(roll), copy_owners(roll)
+    places = {
+        device: (seat["student"], seat.get("left", 0))
+        for device, seat in copy_seats(roll).items()
+        if not seat.get("late")
+    }
+    places |= {device: (owner, NAMES) for device, owner in owners.items() if owner in students}
+    found: dict[str, list[tuple[str, int, str]]] = {}
+    for device, (own, rank) in places.items():
+        counted = follow_merges(students, own)
+        if not students[counted].get("deleted"):
+            found.setdefault(counted, []).append(("" if own == counted else own, rank, device))
+    return {key: [device for *_, device in sorted(ranked)] for key, ranked in found.items()}

@@ -1,0 +1,123 @@
+"""Seats a device as a student, and moves or parks her answers when she goes on with another.
+
+A student has one device at a time. Only her code or the teacher's consent moves her answers to the
+next one, which then shows them. Otherwise they are *parked*: they stay hers, under a key that no
+device has.
+"""
+
+from __future__ import annotations
+
+import ballots
+import digest
+from cards import is_fresh
+from roll import DEVICES, Proof, Roll, Seat, State, copy_owners, copy_seats, copy_students, get_roll
+
+
+def get_parking_key(student_id: str) -> str:
+    """Return the key under which a student's answers are parked."""
+    return f"~{student_id}"
+
+
+def find_holder(roll: Roll, student_id: str) -> str | None:
+    """Return the device that a student is on, unless the teacher has given it to another."""
+    owners = copy_owners(roll)
+    for device, seat in copy_seats(roll).items():
+        if seat["student"] == student_id and "left" not in seat and device not in owners:
+            return device
+    return None
+
+
+def is_confirmed(roll: Roll, seat: Seat) -> bool:
+    """Return whether somebody has typed this name today, or answered under it."""
+    return is_fresh(roll, seat) and (seat["by"] != "device" or seat.get("answered", False))
+
+
+def list_answered(state: State, device_id: str) -> list[str]:
+    """Return the ids of the polls that have a ballot of this device."""
+    return [poll_id for poll_id, poll in state["polls"].items() if device_id in poll["_of"]]
+
+
+def take_seat(state: State, device_id: str, student_id: str, by: Proof, *, late: bool) -> None:
+    """Seat a device as a student who has no other."""
+    roll, seat = get_roll(state), Seat(student=student_id, by=by)
+    if "_sitting" in roll:
+        seat["sitting"] = roll["_sitting"]
+    if by != "device" and list_answered(state, device_id):
+        seat["answered"] = True
+    if late:
+        seat["late"] = True
+    roll.setdefault("_seats", {})[device_id] = seat
+    student = roll["_students"][student_id]
+    if not state["settings"]["moderated"]:
+        student.pop("unapproved", None)
+    if student["name"] in roll.get("_removed", ()):
+        roll["_removed"].remove(student["name"])
+    forget_removal(roll, device_id)
+    roll.get("claims", {"_of": {}})["_of"].pop(device_id, None)
+    roll.get("offers", {"_of": {}})["_of"].pop(device_id, None)
+    if by != "device" and not late:
+        _add_hint(roll, device_id, seat)
+
+
+def leave_seat(state: State, device_id: str) -> None:
+    """Free a device. What was answered on it, and having been there, stays with its student."""
+    roll = get_roll(state)
+    seat = roll["_seats"].pop(device_id)
+    if seat.get("answered") or not (is_fresh(roll, seat) or seat.get("late")):
+        key = get_parking_key(seat["student"])
+        move_ballots(state, device_id, key)
+        roll["_seats"][key] = Seat(student=seat["student"], by=seat["by"], left=1)
+
+
+def withdraw_name(roll: Roll, device_id: str) -> None:
+    """Take a device's name, but leave it its ballots. A name that it made up leaves the list."""
+    seat = roll.get("_seats", {}).pop(device_id, None)
+    drop_hints(roll, device_id)
+    if seat is None or seat["by"] != "new":
+        return
+    student_id = seat["student"]
+    in_use = [
+        *(one.get("into") for one in copy_students(roll).values()),
+        *(one["student"] for one in copy_seats(roll).values()),
+        *copy_owners(roll).values(),
+    ]
+    if student_id in in_use:
+        roll["_students"][student_id].pop("code", None)  # the device has seen it
+    else:
+        del roll["_students"][student_id]
+
+
+def fetch_parked(state: State, student_id: str, device_id: str) -> None:
+    """Move a student's parked answers to a device that has proved to be hers."""
+    key = get_parking_key(student_id)
+    if get_roll(state).get("_seats", {}).pop(key, None):
+        move_ballots(state, key, device_id)
+
+
+def move_ballots(state: State, earlier: str, device_id: str) -> None:
+    """Move all ballots of one device to another."""
+    for poll in state["polls"].values():
+        ballots.hand_over(poll, earlier, device_id)
+        digest.renew(poll)
+
+
+def drop_hints(roll: Roll, device_id: str) -> None:
+    """Stop recognising a device."""
+    for key, student in copy_students(roll).items():
+        if device_id in student.get("devices", ()):
+            roll["_students"][key]["devices"].remove(device_id)
+
+
+def forget_removal(roll: Roll, device_id: str) -> None:
+    """Forget that the teacher has removed a device's name."""
+    roll.get("_former", {}).pop(device_id, None)
+    roll.get("_answered", {}).pop(device_id, None)
+
+
+def _add_hint(roll: Roll, device_id: str, seat: Seat) -> None:
+    """Remember a device for next week. One that she has left without a code may be a tablet."""
+    if "_listed" in roll:
+        drop_hints(roll, device_id)
+        student = roll["_students"][seat["student"]]
+        others = student.get("devices", []) if seat["by"] == "code" else []
+        student["devices"] = [*others, device_id][-DEVICES:]

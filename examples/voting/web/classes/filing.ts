@@ -1,0 +1,111 @@
+// Files a lesson under another class. Its students go along as they are today: renamed, merged or
+// deleted.
+
+import { t } from "/lib/words.js";
+import type { Filing } from "../model/amendments";
+import { createIdFinder, matchName, normalizeName, resolveMergedId } from "../model/names";
+import type { StudentList } from "../model/names";
+import { connection, send } from "../model/server";
+import { isInState } from "./amending";
+import { editClass, loadClass } from "./class-store";
+import type { LoadedClass } from "./class-store";
+import { findFreeId } from "./list";
+import type { ListEdit } from "./list";
+import { loadRun } from "./runs";
+
+/** Files a run under the class with this name, which may be new or blank. */
+export async function fileRun(runId: string, name: string): Promise<void> {
+  const run = await loadRun(runId);
+  if (isInState(runId) || normalizeName(run.name) === normalizeName(name)) {
+    await send("rename_run", { run_id: runId, name });
+    return;
+  }
+  const origin = normalizeName(run.name) ? await loadWholeClass(run.name) : undefined;
+  const target = normalizeName(name) ? await loadWholeClass(name) : undefined;
+  if (origin) await editClass(origin, pinMergeTargets(origin.list));
+  const { filed, added } = planFiling(run, origin?.list, target?.list ?? {});
+  // An interruption leaves at most students without a lesson, whom the next try finds.
+  if (target) await editClass(target, added);
+  else filed.students = listDifferences(added, run.names);
+  await send("rename_run", { run_id: runId, name, sealed: await connection.seal({ filed }) });
+}
+
+const listDifferences = (list: StudentList, { _students = {} }: Names): StudentList =>
+  Object.fromEntries(
+    Object.entries(list).flatMap(([id, { name, deleted = false }]) =>
+      deleted || name !== _students[id]?.name ? [[id, { name, deleted }]] : [],
+    ),
+  );
+
+/** Loads a class, or rejects if a lesson is missing, since that may have its list. */
+async function loadWholeClass(name: string): Promise<LoadedClass> {
+  const group = await loadClass(name);
+  if (group.problems[0]) throw new Error(t("termLacks", group.problems[0]));
+  return group;
+}
+
+/** Returns the edit that keeps those on a list into whom others are merged, whichever run leaves. */
+const pinMergeTargets = (list: StudentList): ListEdit =>
+  Object.fromEntries(
+    Object.values(list).flatMap(({ into }) =>
+      into && list[into] ? [[into, { name: list[into].name }]] : [],
+    ),
+  );
+
+/** Returns the ids in a roll that have answers or corrections. */
+const listUsedIds = ({ _seats = {}, _amendments }: Names): string[] => [
+  ...Object.values(_seats).flatMap(({ student, late }) => (late ? [] : student)),
+  ...Object.values(_amendments?.owners ?? {}).flatMap((id) => id ?? []),
+  ...Object.keys(_amendments?.marks ?? {}),
+];
+
+/** Finds each student of a run in the target's list, or else adds her to it. */
+function planFiling(
+  { names, class_id }: Run,
+  classList: StudentList | undefined,
+  target: StudentList,
+): { filed: Filing; added: StudentList } {
+  const origin = { ...names._students, ...classList };
+  const find = createIdFinder(names, classList ?? origin);
+  const counted = new Map(listUsedIds(names).map((id) => [id, resolveMergedId(origin, find(id))]));
+  const students = [...new Set(counted.values())].flatMap((id): [string, Student][] =>
+    origin[id] ? [[id, origin[id]]] : [],
+  );
+  const placed = matchStudents(students, target);
+  const hasList = Object.values(target).some(({ deleted }) => !deleted);
+  const added: StudentList = {};
+  for (const [id, student] of students) {
+    if (placed.has(id)) continue;
+    const free =
+      id in target || id in added ? findFreeId({ ...target, ...added }, student.name) : id;
+    // Without a class, nobody was ever compared with a list.
+    const unlisted = hasList && (!classList || !!student.unlisted);
+    added[free] = student.deleted ? { name: "", deleted: true } : { ...student, unlisted };
+    placed.set(id, free);
+  }
+  const filed: Filing = { from: class_id, ids: {}, merged: [] };
+  for (const [id, own] of counted) {
+    const there = placed.get(own) ?? id;
+    if (there !== id) filed.ids[id] = there;
+    if (own !== find(id)) filed.merged.push(id);
+  }
+  return { filed, added };
+}
+
+/** Returns the ids in a list of those students whom it has. No two of them get the same. */
+function matchStudents(students: [string, Student][], list: StudentList): Map<string, string> {
+  const matches = students.flatMap(([id, { name, deleted }]) => {
+    const match = deleted ? list[id]?.deleted && id : matchName(list, name);
+    const isExact = !!match && normalizeName(list[match]?.name ?? "") === normalizeName(name);
+    return match ? { id, match, isExact } : [];
+  });
+  const [placed, taken] = [new Map<string, string>(), new Set<string>()];
+  for (const { id, match, isExact } of matches.sort(
+    (a, b) => Number(b.isExact) - Number(a.isExact),
+  )) {
+    // "Zoe" and "Zoë" of one lesson stay two students.
+    if (isExact || !taken.has(resolveMergedId(list, match))) placed.set(id, match);
+    taken.add(resolveMergedId(list, match));
+  }
+  return placed;
+}
