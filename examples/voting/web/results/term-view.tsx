@@ -3,12 +3,21 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { formatDate } from "../classes/runs";
+import { tab } from "../model/results-tab";
 import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
 import { RichText } from "../ui/text";
+import { showNamelessPhones } from "./by-student";
+import { addChangeWords, describeChanges, isCorrected, toCellValue } from "./cell-changes";
+import type { CellChanges } from "./cell-changes";
+import { askCellCorrection } from "./cell-dialog";
+import { useCellGrid } from "./cell-grid";
 import { translateHeadings, saveCsv, saveXlsx } from "./export";
 import { sanitizeFileName } from "./file-names";
+import { GradebookButtons } from "./gradebook";
+import type { Headings } from "./headings";
 import { Loader, loadTerm } from "./loading";
+import type { Total } from "./marks";
 import { showRun } from "./run-results";
 import { formatNumber, TableHead, formatFraction, useShowMore } from "./table-parts";
 import { rankByDifficulty, toPercent, tabulateHardest, tabulateTerm } from "./term";
@@ -16,6 +25,13 @@ import type { Term } from "./term";
 
 const PLOTTED = 5;
 const DAY = { day: "numeric", month: "short" } as const;
+
+interface TermProps {
+  term: Term;
+  name: string;
+  /** No lesson is missing. */
+  whole: boolean;
+}
 
 export function TermView({ name }: { name: string }): VNode {
   return (
@@ -25,7 +41,8 @@ export function TermView({ name }: { name: string }): VNode {
           {problems.map((problem) => (
             <p class="problem">{t("termLacks", problem)}</p>
           ))}
-          {term.nameless > 0 && <p class="soft small">{t("termNameless", term.nameless)}</p>}
+          <NamelessNotice term={term} />
+          <UnlistedNotice term={term} />
           {term.columns.length ? (
             <TermTable term={term} name={name} whole={!problems.length} />
           ) : (
@@ -38,10 +55,36 @@ export function TermView({ name }: { name: string }): VNode {
   );
 }
 
-function TermTable({ term, name, whole }: { term: Term; name: string; whole: boolean }): VNode {
+function NamelessNotice({ term }: { term: Term }): VNode | null {
+  if (!term.withNameless.length) return null;
+  const count = term.withNameless.reduce((all, { nameless }) => all + nameless, 0);
+  return (
+    <div class="row small to-mend" data-testid="term-nameless">
+      {t("termNameless", count)}
+      {term.withNameless.map(({ run, nameless }) => (
+        <button key={run.id} type="button" class="quiet" onClick={() => showNamelessPhones(run)}>
+          {formatDate(run.date, DAY)} <bdi>{run.title}</bdi> ({formatNumber(nameless)})
+        </button>
+      ))}
+    </div>
+  );
+}
+
+function UnlistedNotice({ term: { lines, list } }: { term: Term }): VNode | null {
+  const count = lines.filter(({ id }) => list[id]?.unlisted).length;
+  if (!count) return null;
+  return (
+    <div class="row small to-mend" data-testid="term-unlisted">
+      {t("termUnlisted", count)}
+      <button type="button" class="quiet" onClick={() => (tab.value = "students")}>
+        {t("termCheckUnlisted")}
+      </button>
+    </div>
+  );
+}
+
+function TermButtons({ term, name, whole }: TermProps): VNode {
   const w = translateHeadings();
-  const [search, found] = useSearch(t("findName"), term.lines, (line) => line.name);
-  const [lines, more] = useShowMore(found);
   const file = [
     sanitizeFileName(name),
     t("term"),
@@ -58,6 +101,32 @@ function TermTable({ term, name, whole }: { term: Term; name: string; whole: boo
       ],
       file,
     );
+  return (
+    <>
+      <Button class="primary" data-testid="term-xlsx" onPress={toExcel}>
+        {t("saveXlsx")}
+      </Button>
+      <Button
+        class="quiet"
+        data-testid="term-csv"
+        onPress={() => saveCsv(tabulateTerm(term), file)}
+      >
+        CSV
+      </Button>
+      <GradebookButtons term={term} name={name} />
+    </>
+  );
+}
+
+function TermTable({ term, name, whole }: TermProps): VNode {
+  const w = translateHeadings();
+  const [search, found] = useSearch(t("findName"), term.lines, (line) => line.name);
+  const [lines, more] = useShowMore(found);
+  const totals = [w.colName, w.colAttended, w.colMarks, w.colPercentPresent, w.colPoints];
+  const grid = useCellGrid(totals.length, (row, at) => {
+    const [line, column] = [lines[row], term.columns[at]];
+    if (line && column) void askCellCorrection({ ...column.run, list: term.list }, line.id);
+  });
   const lessons = term.columns.map(({ run }) => (
     <button type="button" class="quiet" onClick={() => showRun(run)}>
       {formatDate(run.date, DAY)} <bdi class="clamped">{run.title}</bdi>
@@ -66,58 +135,82 @@ function TermTable({ term, name, whole }: { term: Term; name: string; whole: boo
   return (
     <>
       <div class="row">
-        <Button class="primary" data-testid="term-xlsx" onPress={toExcel}>
-          {t("saveXlsx")}
-        </Button>
-        <Button
-          class="quiet"
-          data-testid="term-csv"
-          onPress={() => saveCsv(tabulateTerm(term), file)}
-        >
-          CSV
-        </Button>
+        <TermButtons term={term} name={name} whole={whole} />
         {search}
       </div>
       <div class="tables" tabIndex={0} role="region" aria-label={t("term")}>
-        <table class="by-student term" data-testid="term-table">
-          <TableHead
-            cells={[
-              w.colName,
-              w.colAttended,
-              w.colMarks,
-              w.colPercentPresent,
-              w.colPoints,
-              ...lessons,
-            ]}
-          />
-          <tbody>
+        <table
+          class="by-student term"
+          role="grid"
+          aria-describedby="term-hint"
+          data-testid="term-table"
+        >
+          <TableHead cells={[...totals, ...lessons]} />
+          <tbody {...grid}>
             {lines.map((line) => (
               <tr key={line.id}>
                 <th scope="row">
                   <bdi>{line.name}</bdi>
+                  {term.list[line.id]?.unlisted && (
+                    <span class="cell-note">{t("termNotListed")}</span>
+                  )}
                 </th>
                 <td>{formatFraction(line.attended, term.columns.length)}</td>
-                <td>{formatFraction(line.marks, term.possible)}</td>
+                <td>{formatFraction(line.marks, line.possibleInTerm)}</td>
                 <td>
                   <b>{line.possible ? `${toPercent(line.marks, line.possible)}%` : "–"}</b>
                 </td>
                 <td>{formatNumber(line.points)}</td>
-                {term.columns.map(({ possible }, at) => {
-                  const cell = line.cells[at];
-                  if (!cell || !possible)
-                    return <td class="soft small">{cell ? w.cellPresent : w.cellAbsent}</td>;
-                  return (
-                    <td class="heat" style={{ "--share": cell.marks / possible }}>
-                      {formatFraction(cell.marks, possible)}
-                    </td>
-                  );
-                })}
+                {term.columns.map(({ possible, changes }, at) =>
+                  drawCell(line.cells[at], possible, changes.get(line.id), w),
+                )}
               </tr>
             ))}
           </tbody>
         </table>
         {more}
       </div>
+      <p id="term-hint" class="soft small">
+        {t("termHint")}
+      </p>
+    </>
+  );
+}
+
+/** Draws a student's result in a lesson. It is no component, since a term has thousands. */
+function drawCell(
+  total: Total | undefined,
+  possible: number,
+  changes: CellChanges | undefined,
+  w: Headings,
+): VNode {
+  const value = toCellValue(total, possible, changes, w);
+  const signs = changes && <ChangeSigns changes={changes} w={w} />;
+  if (typeof value === "string")
+    return (
+      <td class="soft small">
+        {value}
+        {signs}
+      </td>
+    );
+  return (
+    <td class="heat" style={{ "--share": Math.min(1, value / possible) }}>
+      {formatFraction(value, possible)}
+      {signs}
+    </td>
+  );
+}
+
+function ChangeSigns({ changes, w }: { changes: CellChanges; w: Headings }): VNode {
+  const text = describeChanges(changes, w);
+  return (
+    <>
+      {isCorrected(changes) && (
+        <b role="img" aria-label={text} title={text} data-testid="corrected">
+          {"\u00a0✎"}
+        </b>
+      )}
+      {changes.caughtUp && <span class="cell-note">{addChangeWords(w).cellCaughtUp}</span>}
     </>
   );
 }

@@ -1,25 +1,28 @@
 // Computes a class's marks for the term, as a table of students by lessons.
 
-import { mark } from "/lib/marks.js";
 import { compareNames, resolveMergedId, attendees } from "../model/names";
 import type { StudentList } from "../model/names";
+import { applyHandMark, describeChanges, findCellChanges, toCellValue } from "./cell-changes";
+import type { CellChanges } from "./cell-changes";
 import { HEADINGS } from "./headings";
+import type { Headings } from "./headings";
 import {
   listAskedQuestions,
   listNamelessDevices,
+  markQuestion,
   sumPossibleMarks,
   roundToHundredths,
   sumMarks,
 } from "./marks";
-import type { Total } from "./marks";
+import type { AskedQuestion, Total } from "./marks";
 
 export interface LessonColumn {
   run: ArchivedRun;
   possible: number;
-  /** By student. Whoever is missing was absent. */
+  /** By student. Whoever is missing was absent, or is excused. */
   totals: Map<string, Total>;
-  /** The students whose absence is excused. */
-  excused: Set<string>;
+  /** By student. `totals` has these corrections in it. */
+  changes: Map<string, CellChanges>;
   /** `share` is the mean credit of those who answered. */
   questions: { run: ArchivedRun; number: number; text: string; share: number; answers: number }[];
   nameless: number;
@@ -35,6 +38,8 @@ export interface StudentLine extends Total {
   attended: number;
   /** In the lessons that the student attended. */
   possible: number;
+  /** In all lessons but the excused ones. */
+  possibleInTerm: number;
 }
 
 export interface Term {
@@ -42,49 +47,75 @@ export interface Term {
   lines: StudentLine[];
   list: StudentList;
   possible: number;
-  nameless: number;
+  /** The lessons in which phones answered without a name. Not each of them is a column. */
+  withNameless: LessonColumn[];
 }
 
 export function buildColumn(run: ArchivedRun, list: StudentList): LessonColumn {
   const [all, came] = [listAskedQuestions(run), attendees(run.names, list)];
-  const questions = all.flatMap(({ poll, number, counts }) => {
-    const credits = counts ? came.flatMap(({ devices }) => mark(poll, devices).credit ?? []) : [];
-    const answers = credits.length;
-    return answers
-      ? { run, number, text: poll.question, share: sum(credits) / answers, answers }
-      : [];
-  });
   const totals = new Map(came.map(({ id, devices }) => [id, sumMarks(all, devices)]));
+  const changes = findCellChanges(run, list);
+  for (const [id, { hand }] of changes) {
+    const total = applyHandMark(totals.get(id), hand);
+    if (total) totals.set(id, total);
+    else totals.delete(id);
+  }
   return {
     run,
     possible: sumPossibleMarks(all),
     totals,
-    excused: new Set(),
-    questions,
+    changes,
+    questions: rateQuestions(run, all, came),
     nameless: listNamelessDevices(run).length,
   };
+}
+
+/** Returns how well each question went. Of its rounds, each student has the one that counts. */
+function rateQuestions(
+  run: ArchivedRun,
+  all: AskedQuestion[],
+  came: { devices: string[] }[],
+): LessonColumn["questions"] {
+  const rated = new Map<string, { number: number; text: string; credits: number[] }>();
+  for (const question of all) {
+    const { id, number, poll } = question;
+    const entry = rated.get(poll.first ?? id) ?? { number, text: poll.question, credits: [] };
+    rated.set(poll.first ?? id, entry);
+    for (const { devices } of came) {
+      const { credit, counts } = markQuestion(question, devices);
+      if (counts && credit !== undefined) entry.credits.push(credit);
+    }
+  }
+  return [...rated.values()].flatMap(({ number, text, credits }) => {
+    const answers = credits.length;
+    return answers ? { run, number, text, share: sum(credits) / answers, answers } : [];
+  });
 }
 
 const sum = (values: number[]): number => values.reduce((all, value) => all + value, 0);
 
 /**
  * Adds up the lessons for each student. Nobody has missed a lesson in which nothing was shown, or
- * which had no names.
+ * which had no names. A corrected lesson stays, so that its corrections can be undone.
  */
 export function buildTerm(all: LessonColumn[], list: StudentList): Term {
-  const columns = all.filter(({ run, totals }) => totals.size && Object.keys(run.polls).length);
+  const columns = all.filter(
+    ({ run, totals, changes }) => changes.size || (totals.size && Object.keys(run.polls).length),
+  );
   const lines = Object.entries(list).flatMap(([id, { name, deleted }]) => {
     if (deleted || resolveMergedId(list, id) !== id) return [];
     const cells = columns.map(({ totals }) => totals.get(id));
+    const excused = columns.map(({ changes }) => changes.get(id)?.hand === "excused");
     return {
       id,
       name,
       cells,
-      excused: columns.map(({ excused }) => excused.has(id)),
+      excused,
       attended: cells.filter(Boolean).length,
       points: sum(cells.map((cell) => cell?.points ?? 0)),
       marks: sum(cells.map((cell) => cell?.marks ?? 0)),
       possible: sum(columns.map((column, at) => (cells[at] ? column.possible : 0))),
+      possibleInTerm: sum(columns.map((column, at) => (excused[at] ? 0 : column.possible))),
     };
   });
   return {
@@ -92,7 +123,7 @@ export function buildTerm(all: LessonColumn[], list: StudentList): Term {
     lines: lines.sort((a, b) => compareNames(a.name, b.name)),
     list,
     possible: sum(columns.map((column) => column.possible)),
-    nameless: sum(all.map((column) => column.nameless)),
+    withNameless: all.filter((column) => column.nameless),
   };
 }
 
@@ -105,18 +136,29 @@ export const rankByDifficulty = ({ columns }: Term): LessonColumn["questions"] =
 const formatLessonLabel = ({ title, date }: ArchivedRun): string =>
   date === null ? title : `${new Date(date * 1000).toLocaleString("sv").slice(0, 16)} ${title}`;
 
+/** Names a student's corrections, lesson by lesson. */
+const writeNote = ({ columns }: Term, id: string, w: Headings): string =>
+  columns
+    .flatMap(({ run, changes }) => {
+      const own = changes.get(id);
+      return own ? `${formatLessonLabel(run)}: ${describeChanges(own, w)}` : [];
+    })
+    .join("; ");
+
 /**
  * Returns the term as a table for spreadsheets. A lesson's cell has the marks, and its heading
- * those that were possible.
+ * those that were possible. Only a term with corrections has a last column for notes.
  */
 export function tabulateTerm(term: Term, w = HEADINGS): Table {
   const { columns, lines } = term;
+  const hasNotes = columns.some(({ changes }) => changes.size);
   const header = [
     [w.colName, w.colAttended, w.colLessons, w.colMarks, w.colPossible],
     [w.colPercent, w.colPercentPresent, w.colPoints],
     columns.map(
       (column) => `${formatLessonLabel(column.run)} (${roundToHundredths(column.possible)})`,
     ),
+    hasNotes ? [w.colNote] : [],
   ];
   const rows = lines.map((line) => [
     [
@@ -124,12 +166,13 @@ export function tabulateTerm(term: Term, w = HEADINGS): Table {
       line.attended,
       columns.length,
       roundToHundredths(line.marks),
-      roundToHundredths(term.possible),
+      roundToHundredths(line.possibleInTerm),
     ],
-    [toPercent(line.marks, term.possible), toPercent(line.marks, line.possible), line.points],
-    line.cells.map((cell, at) =>
-      !cell ? w.cellAbsent : columns[at]?.possible ? roundToHundredths(cell.marks) : w.cellPresent,
+    [toPercent(line.marks, line.possibleInTerm), toPercent(line.marks, line.possible), line.points],
+    columns.map(({ possible, changes }, at) =>
+      toCellValue(line.cells[at], possible, changes.get(line.id), w),
     ),
+    hasNotes ? [writeNote(term, line.id, w)] : [],
   ]);
   return [header, ...rows].map((row) => row.flat());
 }

@@ -1,0 +1,125 @@
+// Finds what the teacher has corrected in a lesson for each student, and says it in words.
+
+import { readAmendments } from "../model/amendments";
+import { attendees, createIdFinder, resolveMergedId } from "../model/names";
+import type { StudentList } from "../model/names";
+import type { Headings } from "./headings";
+import { roundToHundredths } from "./marks";
+import type { Total } from "./marks";
+
+declare global {
+  interface Seat {
+    caughtUp?: true;
+  }
+}
+
+export type HandMark = number | "excused" | "absent";
+
+/** Why a student's cell is not simply what her own phone earned in the lesson. */
+export interface CellChanges {
+  hand?: HandMark;
+  /** The devices whose answers were given to her. */
+  given: string[];
+  /** The devices that were taken for her, and whose answers were given to somebody else. */
+  taken: string[];
+  caughtUp?: true;
+}
+
+/** The English words for changes. CSV files keep them in every language, like `HEADINGS`. */
+const CHANGE_WORDS = {
+  cellExcused: "excused",
+  cellByHand: "marks set by hand",
+  cellCountedAbsent: "counted as absent",
+  cellGiven: "given a phone's answers",
+  cellTaken: "answers given to another student",
+  cellCaughtUp: "caught up",
+};
+
+export const addChangeWords = (w: Headings): Headings & typeof CHANGE_WORDS => ({
+  ...CHANGE_WORDS,
+  ...w,
+});
+
+/** Returns the student that each device was taken for, before any correction. */
+export function findSeatedStudents(names: Names, list: StudentList): Map<string, string> {
+  const seated = attendees({ ...names, _amendments: {} }, list);
+  return new Map(seated.flatMap(({ id, devices }) => devices.map((device) => [device, id])));
+}
+
+/** Returns a run's changes by student. Most students have none, and are left out. */
+export function findCellChanges(run: ArchivedRun, list: StudentList): Map<string, CellChanges> {
+  const found = new Map<string, CellChanges>();
+  function getEntry(id: string): CellChanges {
+    const entry = found.get(id) ?? { given: [], taken: [] };
+    // A deleted student has no row.
+    if (list[id] && !list[id].deleted) found.set(id, entry);
+    return entry;
+  }
+  const { owners, marks } = readAmendments(run, list);
+  for (const [id, hand] of Object.entries(marks)) getEntry(id).hand = hand;
+
+  const moved = Object.entries(owners);
+  const seated = moved.length ? findSeatedStudents(run.names, list) : undefined;
+  for (const [device, id] of moved) {
+    const before = seated?.get(device);
+    if (id === before) continue;
+    getEntry(id).given.push(device);
+    if (before) getEntry(before).taken.push(device);
+  }
+
+  const findId = createIdFinder(run.names, list);
+  for (const [device, seat] of Object.entries(run.names._seats ?? {})) {
+    if (!seat.caughtUp) continue;
+    const id = owners[device] ?? findId(seat.student);
+    getEntry(resolveMergedId(list, id)).caughtUp = true;
+  }
+  return found;
+}
+
+/** Whether the teacher has had a hand in a cell. Catching up is the student's doing. */
+export const isCorrected = ({ hand, given, taken }: CellChanges): boolean =>
+  hand !== undefined || given.length > 0 || taken.length > 0;
+
+/**
+ * Returns what counts of a lesson, or undefined for an absence. A mark by hand replaces the marks
+ * that were `earned`, and leaves the points.
+ */
+export function applyHandMark(
+  earned: Total | undefined,
+  hand: HandMark | undefined,
+): Total | undefined {
+  if (hand === undefined) return earned;
+  return typeof hand === "number" ? { points: earned?.points ?? 0, marks: hand } : undefined;
+}
+
+/** Returns a cell as a spreadsheet has it: the marks, or a word. */
+export function toCellValue(
+  total: Total | undefined,
+  possible: number,
+  changes: CellChanges | undefined,
+  w: Headings,
+): number | string {
+  if (total) return possible || total.marks ? roundToHundredths(total.marks) : w.cellPresent;
+  return changes?.hand === "excused" ? addChangeWords(w).cellExcused : w.cellAbsent;
+}
+
+export function describeHandMark(hand: HandMark, w: Headings): string {
+  const { cellByHand, cellExcused, cellCountedAbsent } = addChangeWords(w);
+  if (typeof hand === "number") return cellByHand;
+  return hand === "excused" ? cellExcused : cellCountedAbsent;
+}
+
+export function describeChanges(
+  { hand, given, taken, caughtUp }: CellChanges,
+  w: Headings,
+): string {
+  const { cellGiven, cellTaken, cellCaughtUp } = addChangeWords(w);
+  return [
+    caughtUp && cellCaughtUp,
+    given.length > 0 && cellGiven,
+    taken.length > 0 && cellTaken,
+    hand !== undefined && describeHandMark(hand, w),
+  ]
+    .filter(Boolean)
+    .join(", ");
+}

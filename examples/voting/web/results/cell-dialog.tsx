@@ -1,0 +1,190 @@
+// The dialog that corrects one student's result in one lesson, and undoes such corrections.
+
+import type { ComponentChildren, VNode } from "preact";
+import { useMemo, useState } from "preact/hooks";
+import { showNumber } from "/lib/numbers.js";
+import { t } from "/lib/words.js";
+import { describeRun } from "../classes/runs";
+import { attendees } from "../model/names";
+import { Button, Problems } from "../ui/controls";
+import { showDialog } from "../ui/dialog";
+import { getList, parseMark, returnAnswers, saveCell, setHandMark } from "./amend-cell";
+import { CatchUpButton } from "./catch-up";
+import { addChangeWords, describeHandMark, findCellChanges } from "./cell-changes";
+import type { CellChanges, HandMark } from "./cell-changes";
+import { translateHeadings } from "./export";
+import { askWhoseAnswers } from "./give-dialog";
+import {
+  listAskedQuestions,
+  listNamelessDevices,
+  listPeople,
+  roundToHundredths,
+  sumPossibleMarks,
+} from "./marks";
+import type { MarkedRun, Person } from "./marks";
+import { describeEarned, GivingWarnings, PhoneAnswers } from "./phone-answers";
+import { formatNumber, useShowMore } from "./table-parts";
+
+interface Cell {
+  run: MarkedRun;
+  /** The student. */
+  id: string;
+}
+
+export const askCellCorrection = (run: MarkedRun, id: string): Promise<boolean> =>
+  showDialog(<CellFields run={run} id={id} />, t("save"), (form) => saveCell(run, id, form));
+
+/** Returns the rows of a lesson that belong to no student, under the names that its table has. */
+export function listNamelessPhones(run: MarkedRun): Person[] {
+  const nameless = new Set(listNamelessDevices(run));
+  const people = listPeople(run, translateHeadings());
+  return people.filter(({ devices }) => devices.some((device) => nameless.has(device)));
+}
+
+/** The dialog shows the lesson as it was when it opened, so it ends with any change. */
+const closeDialog = ({ target }: Event): void => (target as Element).closest("dialog")?.close();
+
+function CellFields({ run, id }: Cell): VNode {
+  const [list, w] = [getList(run), translateHeadings()];
+  const name = list[id]?.name ?? "";
+  const devices = attendees(run.names, list).find((one) => one.id === id)?.devices;
+  const changes = findCellChanges(run, list).get(id);
+  function giveAway(event: Event): void {
+    closeDialog(event);
+    void askWhoseAnswers(run, { id, name, devices: devices ?? [] });
+  }
+  return (
+    <div class="marking amending" data-testid="cell-dialog">
+      <div>
+        <h2>
+          <bdi>{name}</bdi>
+        </h2>
+        <p class="soft small">{describeRun(run)}</p>
+      </div>
+      <div class="line">
+        <p data-testid="cell-computed">
+          {t("cellComputed")} <b>{devices ? describeEarned(run, devices) : w.cellAbsent}</b>
+          {changes?.caughtUp && ` (${addChangeWords(w).cellCaughtUp})`}
+        </p>
+        {devices && (
+          <button type="button" class="quiet" data-testid="give-away" onClick={giveAway}>
+            {t("giveAway")}
+          </button>
+        )}
+        {!devices && (
+          <Problems>
+            <CatchUpButton run={run} />
+          </Problems>
+        )}
+      </div>
+      {changes && <Corrections run={run} id={id} changes={changes} />}
+      <Choices run={run} id={id} hand={changes?.hand} came={!!devices} />
+    </div>
+  );
+}
+
+const drawCorrection = (text: string, undo: () => Promise<void>): VNode => (
+  <div class="line" data-testid="cell-correction">
+    <p>✎ {text}</p>
+    <Button
+      class="quiet"
+      data-testid="undo-correction"
+      aria-label={`${t("undoCorrection")}: ${text}`}
+      onPress={(event) => undo().then(() => closeDialog(event))}
+    >
+      {t("undoCorrection")}
+    </Button>
+  </div>
+);
+
+/** Lists a cell's corrections, each with the button that undoes it. */
+function Corrections({ run, id, changes }: Cell & { changes: CellChanges }): VNode {
+  const [w, { hand, given, taken }] = [addChangeWords(translateHeadings()), changes];
+  const drawPhone = (text: string, device: string): VNode =>
+    drawCorrection(`${text} (${describeEarned(run, [device])})`, () =>
+      returnAnswers(run, [device]),
+    );
+  const value = typeof hand === "number" ? ` (${formatNumber(hand)})` : "";
+  return (
+    <Problems>
+      {given.map((device) => drawPhone(w.cellGiven, device))}
+      {taken.map((device) => drawPhone(w.cellTaken, device))}
+      {hand !== undefined &&
+        drawCorrection(describeHandMark(hand, w) + value, () => setHandMark(run, id, null))}
+    </Problems>
+  );
+}
+
+function Choices({
+  run,
+  id,
+  hand,
+  came,
+}: Cell & { hand: HandMark | undefined; came: boolean }): VNode {
+  const possible = roundToHundredths(sumPossibleMarks(listAskedQuestions(run)));
+  const [choice, setChoice] = useState(typeof hand === "string" ? hand : "marks");
+  const [typed, setTyped] = useState(
+    typeof hand === "number" ? showNumber(hand) : possible ? "" : "0",
+  );
+  const [phones, more] = useShowMore(useMemo(() => listNamelessPhones(run), [run]));
+  const drawChoice = (value: string, label: ComponentChildren): VNode => (
+    <label key={value} class="choice">
+      <input
+        type="radio"
+        name="choice"
+        value={value}
+        data-testid={`choose-${value.split(":")[0]}`}
+        checked={choice === value}
+        onChange={() => setChoice(value)}
+      />
+      <span>{label}</span>
+    </label>
+  );
+  function onType(text: string): void {
+    setTyped(text);
+    setChoice("marks");
+  }
+  return (
+    <div class="choices" role="radiogroup" aria-label={t("correctIt")}>
+      <div class="row">
+        {drawChoice("marks", t("chooseMarks"))}
+        <input
+          class="field"
+          name="marks"
+          data-testid="hand-marks"
+          aria-label={t("chooseMarks")}
+          inputMode="decimal"
+          autocomplete="off"
+          autofocus
+          value={typed}
+          onInput={(event) => onType(event.currentTarget.value)}
+        />
+        {t("ofPossible", possible)}
+      </div>
+      {choice === "marks" && (parseMark(typed) ?? 0) > possible && (
+        <label class="choice bonus">
+          <input type="checkbox" name="bonus" data-testid="bonus" />
+          {t("markBonus")}
+        </label>
+      )}
+      {drawChoice("excused", t("chooseExcused"))}
+      {(came || hand === "absent") && drawChoice("absent", t("chooseAbsent"))}
+      {phones.length > 0 && <h3>{t("choosePhone")}</h3>}
+      {phones.map(({ name, devices }) => (
+        <div key={devices[0]}>
+          {drawChoice(
+            `phone:${devices[0]}`,
+            <>
+              <bdi>{name}</bdi> <b>{describeEarned(run, devices)}</b>
+              <PhoneAnswers run={run} devices={devices} />
+            </>,
+          )}
+          {choice === `phone:${devices[0]}` && (
+            <GivingWarnings run={run} id={id} devices={devices} />
+          )}
+        </div>
+      ))}
+      {more}
+    </div>
+  );
+}
