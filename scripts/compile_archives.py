@@ -10,18 +10,18 @@ is only compressed. In an archive:
 2. Every entry has the same date and the entries are sorted, and the zip is written by Pyodide's
    own zlib: the output depends on the source alone, not on the machine that built it.
 3. The standard library loses docstrings and assertions (level 2, which it is tested with) and
-   modules that a tab cannot use (``_left_out``). ftweb loses its docstrings and its functions'
-   annotations, and other code keeps everything.
+   modules that a tab cannot use (``_left_out``). ftweb loses its docstrings. It and Pyodide's
+   stubs of JavaScript's types have annotations only in their classes' fields. Other code keeps
+   both. All code has line numbers, but no columns.
 4. anyio is not compiled, because its lazy imports read its own source.
 5. Wheels keep their data, licences and metadata. The README in the metadata, type stubs and
-   ``*.data`` (shell scripts) are dropped. ``RECORD`` is regenerated.
+   ``*.data`` (shell scripts) are dropped. ``RECORD`` is regenerated, without hashes: they do not
+   compress, and the lock file has one for the whole wheel.
 """
 
 from __future__ import annotations
 
 import ast
-import base64
-import hashlib
 import importlib.util
 import json
 import runpy
@@ -103,14 +103,32 @@ def _clear_annotations(tree: ast.Module) -> None:
             node.annotation = None
         elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
             node.returns = None
+    for statement in tree.body:
+        if isinstance(statement, ast.AnnAssign):
+            statement.simple = 0  # so the module does not store it
+
+
+def _clear_columns(tree: ast.Module) -> None:
+    """Reduce each position to its line, so that the line table has one entry for the line.
+
+    Python's own option (``in_pyodide.mjs``) leaves an entry for each expression.
+    """
+    for node in ast.walk(tree):
+        if "lineno" in node._attributes:
+            position = vars(node)
+            position.update(col_offset=-1, end_col_offset=-1)
+            if not isinstance(node, ast.Attribute):  # its line is that of its name, at the end
+                position["end_lineno"] = position["lineno"]
 
 
 def _compiled(source: bytes, path: str, *, optimize: int) -> bytes:
-    tree: bytes | ast.Module = source
-    if path.startswith(("site-packages/ftweb/", "site-packages/pyodide_app/")):
-        tree = ast.parse(source, path)
+    tree = ast.parse(source, path)
+    is_own = path.startswith(("site-packages/ftweb/", "site-packages/pyodide_app/"))
+    if is_own:
         _clear_docstrings(tree)  # level 2 would drop the assertions too
+    if is_own or path.endswith("/_pyodide/_core_docs.py"):
         _clear_annotations(tree)
+    _clear_columns(tree)
     code = compile(tree, path, "exec", dont_inherit=True, optimize=optimize)
     data: bytes = _code_to_hash_pyc(code, importlib.util.source_hash(source), False)
     return data
@@ -162,14 +180,9 @@ def compile_wheel(source: Path, target: Path) -> None:
                 data = _compiled(data, f"site-packages/{name}", optimize=optimize)
                 name = f"{name}c"
             files[name] = data
-    record = "".join(f"{name},{_record_hash(data)},{len(data)}\n" for name, data in files.items())
+    record = "".join(f"{name},,{len(data)}\n" for name, data in files.items())
     files[f"{info}RECORD"] = f"{record}{info}RECORD,,\n".encode()
     _write(target, files, compression=zipfile.ZIP_DEFLATED)
-
-
-def _record_hash(data: bytes) -> str:
-    digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=")
-    return f"sha256={digest.decode()}"
 
 
 def pack_binary(source: Path, target: Path) -> None:

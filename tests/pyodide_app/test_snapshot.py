@@ -36,6 +36,24 @@ raise SystemExit(json.dumps({
 }))
 """
 
+TRACES = """
+import configparser, ipaddress, json, sys, traceback
+
+def trace(function, argument):
+    try:
+        function(argument)
+    except Exception as error:
+        return [(frame.name, frame.lineno) for frame in traceback.extract_tb(error.__traceback__)]
+
+raise SystemExit(json.dumps({
+    "compiled": ipaddress.__file__.endswith(".pyc"),
+    "lines": [
+        trace(json.loads, "["),
+        trace(ipaddress.IPv4Address, "1.2.3.x"),
+        trace(configparser.ConfigParser().read_string, "[a]\\n[a]"),
+    ],
+}))
+"""
 
 IMPORTS_LATE = """
 import codecs, contextlib, importlib, io, json, sys, warnings
@@ -79,9 +97,11 @@ def snapshot(dist: Path) -> bytes:
     return subprocess.run(command, check=True, capture_output=True, cwd=ROOT).stdout
 
 
-async def probe(boot_worker: BootWorker, changed: dict[str, bytes | None]) -> dict[str, Any]:
+async def probe(
+    boot_worker: BootWorker, changed: dict[str, bytes | None], source: str = PROBE
+) -> dict[str, Any]:
     """What an app sees. It reports by failing, so no bridge is needed."""
-    worker = await boot_worker({"app.py": PROBE}, changed=changed)
+    worker = await boot_worker({"app.py": source}, changed=changed)
     message = (await worker.next())["message"]
     assert "SystemExit: " in message
     seen: dict[str, Any] = json.loads(message.partition("SystemExit: ")[2])
@@ -99,6 +119,14 @@ async def test_an_app_sees_what_it_sees_after_a_normal_boot(
     assert restored["same"] == booted["same"]
     assert restored["same"]["zone"][0] == -19800
     assert before < restored["now"] < booted["now"]
+
+
+async def test_a_traceback_has_the_line_numbers_of_the_source(boot_worker: BootWorker) -> None:
+    compiled = await probe(boot_worker, {}, TRACES)
+    stock = await probe(boot_worker, {"snapshot.bin.zst": None, "python_stdlib.zip": b""}, TRACES)
+    assert (compiled["compiled"], stock["compiled"]) == (True, False)
+    assert compiled["lines"] == stock["lines"]
+    assert all(len(frames) > 2 for frames in compiled["lines"])
 
 
 async def test_randomness_does_not_repeat(boot_worker: BootWorker) -> None:
