@@ -193,13 +193,13 @@ def _is_free(roll: Roll, students: Students, student_id: str) -> bool:
 
 
 def _list_confirmed(roll: Roll, students: Students) -> set[str]:
-    """Return the students who are certain to be on a device. Without a list, that is all."""
-    owners, has_list = copy_owners(roll), "_listed" in roll
+    """Return the students who are certain to be on a device."""
+    owners = copy_owners(roll)
     held = [
         seat["student"]
         for device, seat in copy_seats(roll).items()
         if "left" not in seat and device not in owners
-        if seats.is_confirmed(roll, seat) or (not has_list and is_fresh(roll, seat))
+        if seats.is_confirmed(roll, seat)
     ]
     return {follow_merges(students, key) for key in [*held, *owners.values()] if key in students}
 

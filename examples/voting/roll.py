@@ -112,6 +112,8 @@ class Roll(TypedDict, total=False):
     _sitting: int
     """How often the run has been reopened. Tablets change hands between two sittings."""
     _catch_up: str
+    _converting: bool
+    """Some devices in ``_of`` have no seat yet (roll_upgrade.py)."""
     codes_required: bool
 
     # Disputes (claims.py), and limits on what a phone may try (attending.py).

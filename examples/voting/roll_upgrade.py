@@ -5,50 +5,82 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Final
 
 import classes
+import msgspec
+import scores
 from cards import publish_names
-from roll import Proof, Seat, State, Student, Students, make_id
+from initial import server
+from roll import Proof, Seat, State, Student, Students, get_roll, make_id
+
+SEATS_PER_CHANGE: Final = 300
+"""More might not fit into one state change, so a job converts the rest."""
+SEAT_BYTES: Final = 300
+"""The most that converting adds for one name."""
+STATE_BYTES: Final = 4 * 1024 * 1024
 
 
 def add_ids(state: State) -> None:
-    """Register every class under the id that its name gave it, and convert the rolls."""
+    """Register every class under the id that its name gave it, and convert the current roll.
+
+    Other rolls follow when their runs are resumed. So does this one if the state is full.
+    """
     state.setdefault("_classes", {})
     archived = [item["about"] for item in state["_archive"].values()]
     for label in [*archived, *state["_paused"].values()]:
-        label.setdefault("class_id", classes.register_class(state, label["name"]))
-    state["run"].setdefault("_class", classes.register_class(state, state["run"]["_name"]))
-    convert_roll(state["lessons"][state["lesson"]]["names"], state["polls"])
-    for run in state["_paused"].values():
-        convert_roll(run["names"], run["polls"])
+        label["class_id"] = classes.register_class(state, label["name"])
+    state["run"]["_class"] = classes.register_class(state, state["run"]["_name"])
+    names = len(get_roll(state)["_of"])
+    has_room = len(msgspec.json.encode(state)) + names * SEAT_BYTES < STATE_BYTES
+    if _add_seats(state, names if has_room else 0):
+        publish_names(get_roll(state))
 
 
-def convert_roll(roll: Any, polls: dict[str, Any]) -> None:
-    """Give each named device a seat. A roll that has seats stays as it is."""
-    if "_seats" in roll or not (roll["_of"] or "cards" in roll):
-        return
-    students: Students = roll.get("_students", {}).copy()
+def convert_roll(state: State) -> None:
+    """Convert the roll of a run that has just been resumed, if an earlier release has saved it."""
+    if not _add_seats(state, SEATS_PER_CHANGE):
+        server.after(0, continue_converting)
+
+
+@server.job
+def continue_converting() -> None:
+    """Convert more of a large roll. The points get a change of their own."""
+    with server.change() as state:
+        if "_converting" in get_roll(state):
+            _add_seats(state, SEATS_PER_CHANGE)
+            server.after(0, continue_converting)
+        else:
+            scores.publish(state)
+
+
+def _add_seats(state: State, most: int) -> bool:
+    """Give up to ``most`` named devices a seat. Return whether all have one."""
+    roll: Any = get_roll(state)
+    if "_converting" not in roll and ("_seats" in roll or not (roll["_of"] or "cards" in roll)):
+        return True
+    students: Students = roll.setdefault("_students", {})
+    seats: dict[str, Seat] = roll.setdefault("_seats", {})
     ids = {student["name"]: key for key, student in students.items()}
-    cards = roll.get("cards", {}).get("_of", {}).copy()
-    late, waiting = roll.pop("_late", {}), roll.pop("_unapproved", {})
-    voters = {device for poll in polls.values() for device in poll["_of"]}
-    seats: dict[str, Seat] = {}
-    for device, name in roll["_of"].copy().items():
+    cards = roll.get("cards", {}).get("_of", {})
+    unseated = [(device, name) for device, name in roll["_of"].items() if device not in seats]
+    for device, name in unseated[:most]:
         key = ids.get(name, make_id(name))
         by: Proof = "device" if device in cards else "name"
         if key not in students or "_new" in cards.get(device, ()):
             by = "new"
-        student = students.setdefault(key, Student(name=name))
+        seat, student = Seat(student=key, by=by), students.get(key, Student(name="")).copy()
         student["name"] = student["name"] or name
-        if device in waiting:
+        if device in roll.get("_unapproved", ()):
             student["unapproved"] = True
-        seats[device] = Seat(student=key, by=by)
-        if device in voters:
-            seats[device]["answered"] = True
-        if device in late:
-            seats[device]["late"] = True
-    for member in ("shown", "disowned"):
+        if any(device in poll["_of"] for poll in state["polls"].values()):
+            seat["answered"] = True
+        if device in roll.get("_late", ()):
+            seat["late"] = True
+        students[key], seats[device] = student, seat
+    if len(unseated) > most:
+        roll["_converting"] = True
+        return False
+    for member in ("_converting", "_late", "_unapproved", "shown", "disowned"):
         roll.pop(member, None)
-    roll.update(_students=students, _seats=seats)
-    publish_names(roll)
+    return True

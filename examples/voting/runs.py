@@ -154,6 +154,7 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
             digest.renew(poll)
         if state["run"]["_date"] is not None:
             classes.note_activity(state, server.accepted_at())
+        convert_roll(state)
         classes.apply_class(state)
         scores.publish(state)
 
@@ -188,8 +189,7 @@ def reopen(server: Server, run_id: str, parts: int) -> None:
         del state["_archive"][run_id]
         lesson_id = run["lesson_id"]
         run["class_id"] = classes.register_class(state, run["name"])
-        convert_roll(run["names"], run["polls"])
-        if "_seats" in run["names"]:
+        if "_listed" in run["names"]:
             run["names"]["_sitting"] = run["names"].get("_sitting", 0) + 1
         if state["_paused"].get(lesson_id, {}).get("id") == run_id:
             del state["_paused"][lesson_id]
@@ -267,7 +267,8 @@ def _complete(state: Any, run: Any) -> dict[str, Any]:
     if not (polls or run["names"]["_of"]):
         about["unused"] = True
     voters = [poll["voters"] for poll in polls.values()]
-    came = max([len(list_attendees(run["names"])), *voters])
+    roll = run["names"]
+    came = max([len(list_attendees(roll) if "_seats" in roll else roll["_of"]), *voters])
     return about | {"students": came, "questions": len(numbers)}
 
 

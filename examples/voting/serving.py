@@ -1,4 +1,4 @@
-"""The server, and the steps that its handlers share: showing, asking and closing a question."""
+"""The steps that the server's handlers share: showing, asking and closing a question."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ import lessons
 import roll_upgrade
 import runs
 import upgrades
+from initial import server as server
 from lessons import lesson_of
 from msgspec import Meta
 from questions import SOLVED, WRITTEN
 
-import ftweb
 from ftweb import Refusal
 
 type Title = Annotated[str, Meta(max_length=80)]
@@ -26,23 +26,6 @@ type Reply = dict[str, Any]
 GRACE_SECONDS: Final = 1.0
 """A vote that is cast just in time needs a moment to arrive."""
 
-START: Final = {
-    "created": 0,
-    "current": None,
-    "polls": {},
-    "_questions": {},
-    "lesson": "l0",
-    "lessons": {"l0": lessons.empty("") | {"names": {"_of": {}}, "scores": {"leaders": []}}},
-    "settings": {"names": False, "board": True, "moderated": False},
-    "run": {"id": "r1", "_name": "", "_class": classes.NO_CLASS, "_date": None},
-    "_runs": 1,
-    "_paused": {},
-    "_archive": {},
-    "_classes": {},
-}
-
-# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=6)
 server.upgrade(2)(upgrades.to_lessons)
 server.upgrade(3)(upgrades.to_runs)
 server.upgrade(4)(upgrades.to_numbers)

@@ -60,7 +60,11 @@ def test_who_took_anothers_name_keeps_their_own_ballots(voting: Room, story: str
     claim(voting, "anna", "Anna")
     assert voting.state["polls"] == polls
     assert scores(voting, "anna")["mine"]["points"] == 1000 * story.count("both")
-    assert str(voting.state["lessons"]["l0"]["names"]).count("Anna") == 1
+    roll = voting.state["lessons"]["l0"]["names"]
+    assert [device for device, held in roll["_of"].items() if held == "Anna"] == [
+        voting.join("anna").device_id
+    ]
+    assert "Anna" not in str([roll.get(member) for member in ("_former", "_removed", "claims")])
 
 
 def test_a_former_name_that_1_1_has_saved_moves_nothing() -> None:

@@ -238,7 +238,7 @@ def test_the_parts_of_a_run_bring_it_back_whole(voting: Room, tmp_path: Path, fi
     for poll_id, box in boxes.items():
         state["polls"][poll_id] |= box
     names = {device: f"Student {device[:8]}" for device in crowd(400 if boxes else 1)}
-    state["lessons"]["l0"]["names"]["_of"] = names
+    state["lessons"]["l0"]["names"] = {"_of": names}
     with play(PAGES.parent, state=state, version=3) as room:
         boss, whole = teacher(room), archived(room)
         seen = json.loads(json.dumps(whole))

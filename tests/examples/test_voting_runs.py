@@ -38,12 +38,13 @@ def test_the_next_class_gets_nothing_of_the_first_whose_results_are_archived(vot
     do(voting, "rename_run", name="7a")
     quiz, written = first_class(voting)
     assert secrets_in(ada(voting).state) == list(SECRETS)
-    polls, date = voting.state["polls"], voting.time
+    polls, date, class_id = voting.state["polls"], voting.time, voting.state["run"]["_class"]
     voting.wait(3600)
     do(voting, "start_run", lesson_id="l0", name="7b")
     assert secrets_in(voting.state) == []
     assert voting.state["_archive"]["r1"]["about"] == {
         "lesson_id": "l0", "title": "", "name": "7a", "date": date, "students": 1, "questions": 3,
+        "class_id": class_id,
     }  # fmt: skip
     run = voting.archived["r1"]
     assert (run["order"], run["polls"][written]) == (list(polls), polls[written])
@@ -143,7 +144,27 @@ def test_a_full_semester_of_1_0_opens_whole_and_then_leaves_for_the_archive():
         assert len(json.dumps(room.state)) < 50_000
         runs = room.archived.values()
         assert {key: poll for run in runs for key, poll in run["polls"].items()} == saved["polls"]
-        assert all(run["names"] == saved["lessons"][run["lesson_id"]]["names"] for run in runs)
+        for run in runs:
+            assert run["names"]["_of"] == saved["lessons"][run["lesson_id"]]["names"]["_of"]
+
+
+@pytest.mark.parametrize("spare", [20_000, 2_000_000])
+def test_the_largest_classes_of_1_0_are_resumed_with_all_their_names(spare):
+    saved = saved_by_1_0(lessons=2, students=1000)
+    for poll in saved["polls"].values():
+        poll["commitment"] = committed()["commitment"]
+    size = len(json.dumps(saved, separators=(",", ":")))
+    saved["lessons"]["l0"]["_title"] = "x" * (STATE_BYTES - size - spare)
+    with play(EXAMPLES / "voting", state=saved) as room:
+        assert room.state["lessons"]["l0"]["names"]["_of"] == saved["lessons"]["l0"]["names"]["_of"]
+        do(room, "rename_lesson", lesson_id="l0", title="")
+        for lesson_id, poll_id in (("l1", "p1-0"), ("l0", "p0-0")):
+            do(room, "select_poll", poll_id=poll_id)
+            room.wait(1)
+            do(room, "reveal", poll_id=poll_id, key=KEY)
+            lesson = room.state["lessons"][lesson_id]
+            assert lesson["names"]["_of"] == saved["lessons"][lesson_id]["names"]["_of"]
+            assert [one["points"] for one in lesson["scores"]["_of"].values()] == [1000] * 1000
 
 
 def test_a_script_that_only_switches_lessons_never_fills_the_state():

@@ -139,7 +139,10 @@ def test_a_restart_archives_all_lessons_as_in_1_1(
         then(room)
         runs = {key: room.archived[key] | {"date": 0} for key in room.state["_archive"]}
         for poll in (poll for one in runs.values() for poll in one["polls"].values()):
-            poll.pop("_interrupted", None)  # the one member that 1.1 lacks
+            poll.pop("_interrupted", None)  # a member that 1.1 lacks, as are those below
+        for one in runs.values():
+            one.pop("class_id", None)
+            one["names"] = {"_of": one["names"]["_of"]}
         return runs, room.state["run"]["id"]
 
     compare("1.1-final", tmp_path, script)
@@ -147,7 +150,8 @@ def test_a_restart_archives_all_lessons_as_in_1_1(
 
 def test_a_full_archive_stops_no_script_for_1_0_and_loses_no_class() -> None:
     with play(TODAY) as room:
-        full = {f"old{number}": {"about": {}, "file": {}} for number in range(500)}
+        about = {"name": "", "class_id": room.state["run"]["_class"]}
+        full = {f"old{number}": {"about": about, "file": {}} for number in range(500)}
         state = room.state | {"_archive": full}
     with play(TODAY, state=state, version=3) as room:
         restart_another(room)

@@ -30,12 +30,16 @@ export async function fileRun(runId: string, name: string): Promise<void> {
   await send("rename_run", { run_id: runId, name, sealed: await connection.seal({ filed }) });
 }
 
-const listDifferences = (list: StudentList, { _students = {} }: Names): StudentList =>
-  Object.fromEntries(
-    Object.entries(list).flatMap(([id, { name, deleted = false }]) =>
-      deleted || name !== _students[id]?.name ? [[id, { name, deleted }]] : [],
-    ),
+/** Returns the entries that say more than a roll's seats do. All might not fit into a message. */
+function listDifferences(list: StudentList, { _seats = {}, _students = {} }: Names): StudentList {
+  const seated = new Set(Object.values(_seats).map(({ student }) => student));
+  return Object.fromEntries(
+    Object.entries(list).flatMap(([id, { name, into = null, deleted = false }]) => {
+      const isPlain = seated.has(id) && name === _students[id]?.name && !into && !deleted;
+      return isPlain ? [] : [[id, { name, into, deleted }]];
+    }),
   );
+}
 
 /** Loads a class, or rejects if a lesson is missing, since that may have its list. */
 async function loadWholeClass(name: string): Promise<LoadedClass> {
@@ -67,29 +71,37 @@ function planFiling(
 ): { filed: Filing; added: StudentList } {
   const origin = { ...names._students, ...classList };
   const find = createIdFinder(names, classList ?? origin);
-  const counted = new Map(listUsedIds(names).map((id) => [id, resolveMergedId(origin, find(id))]));
-  const students = [...new Set(counted.values())].flatMap((id): [string, Student][] =>
+  const used = new Set(listUsedIds(names).map(find));
+  const findKept = (id: string): string => (origin[id]?.deleted ? id : resolveMergedId(origin, id));
+  const kept = [...new Set(Array.from(used, findKept))].flatMap((id): [string, Student][] =>
     origin[id] ? [[id, origin[id]]] : [],
   );
-  const placed = matchStudents(students, target);
-  const hasList = Object.values(target).some(({ deleted }) => !deleted);
+  const placed = matchStudents(kept, target);
   const added: StudentList = {};
-  for (const [id, student] of students) {
-    if (placed.has(id)) continue;
+  function add(id: string, student: Student): void {
     const free =
       id in target || id in added ? findFreeId({ ...target, ...added }, student.name) : id;
-    // Without a class, nobody was ever compared with a list.
-    const unlisted = hasList && (!classList || !!student.unlisted);
-    added[free] = student.deleted ? { name: "", deleted: true } : { ...student, unlisted };
+    added[free] = student.deleted ? { name: "", deleted: true } : student;
     placed.set(id, free);
   }
-  const filed: Filing = { from: class_id, ids: {}, merged: [] };
-  for (const [id, own] of counted) {
-    const there = placed.get(own) ?? id;
-    if (there !== id) filed.ids[id] = there;
-    if (own !== find(id)) filed.merged.push(id);
+
+  const hasList = Object.values(target).some(({ deleted }) => !deleted);
+  for (const [id, student] of kept) {
+    // Without a class, nobody was ever compared with a list.
+    const unlisted = hasList && (!classList || !!student.unlisted);
+    if (!placed.has(id)) add(id, { ...student, unlisted });
   }
-  return { filed, added };
+  for (const id of used) {
+    const [name, into] = [origin[id]?.name ?? "", placed.get(findKept(id))];
+    if (placed.has(id) || !into) continue;
+    const alias = matchName(target, name);
+    const isMergedThere = alias && resolveMergedId(target, alias) === resolveMergedId(target, into);
+    if (isMergedThere && alias !== into) placed.set(id, alias);
+    else add(id, { name, into });
+  }
+  const ids = listUsedIds(names).map((id) => [id, placed.get(find(id)) ?? id] as const);
+  const changed = Object.fromEntries(ids.filter(([id, there]) => id !== there));
+  return { filed: { from: class_id, ids: changed }, added };
 }
 
 /** Returns the ids in a list of those students whom it has. No two of them get the same. */

@@ -27,7 +27,9 @@ function findRunInState(now: VotingState, lesson_id: string): ArchivedRun | unde
     lesson_id === now.lesson
       ? { id, lesson_id, name, class_id, date, polls: now.polls, names: lesson.names }
       : now._paused[lesson_id];
-  return run && { ...run, title: lesson._title, order: lesson._order };
+  if (!run) return undefined;
+  const names = upgradeRoll(run.names, run.polls);
+  return { ...run, names, title: lesson._title, order: lesson._order };
 }
 
 export function summarizeRun({

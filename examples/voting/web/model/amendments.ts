@@ -9,17 +9,12 @@ export interface Filing {
   from: string;
   /** By id in the roll, the id in the new class, where that differs. */
   ids: Record<string, string>;
-  /** The ids in the roll whose answers count after the others of their student. */
-  merged: string[];
-  /** If it goes to no class, whose list could say so: those who were renamed or deleted. */
+  /** If it goes to no class, whose list could say so: the entries that its seats do not give. */
   students?: StudentList;
 }
 
 /** One of the sealed changes beside an archived run. They apply in order. */
 export type SealedAmendment = Amendments & { filed?: Filing };
-
-/** Where a merged student's seats rank once she has no entry of her own. */
-const MERGED_RANK = 2000;
 
 function mergeChanges<Value>(
   stored: Record<string, Value | null> = {},
@@ -44,26 +39,19 @@ export function applyAmendment(roll: Names, { filed, ...change }: SealedAmendmen
 /** Returns a roll with the ids of another class, and without the list of its own. */
 function refileRoll(saved: Names, filed: Filing): Names {
   const { _listed, cards: _, ...roll } = saved;
-  const { ids, merged } = filed;
-  const translate = (id: string): string => ids[id] ?? id;
+  const translate = (id: string): string => filed.ids[id] ?? id;
   const students: StudentList = {};
   const seats: Record<string, Seat> = {};
   for (const [device, seat] of Object.entries(roll._seats ?? {})) {
-    const [student, isMerged] = [translate(seat.student), merged.includes(seat.student)];
-    const own = { name: roll._students?.[seat.student]?.name ?? "" };
-    students[student] = isMerged ? (students[student] ?? own) : own;
-    seats[device] = { ...seat, student, ...(isMerged && { left: MERGED_RANK + (seat.left ?? 0) }) };
+    seats[device] = { ...seat, student: translate(seat.student) };
+    students[translate(seat.student)] = { name: roll._students?.[seat.student]?.name ?? "" };
   }
   const { owners = {}, marks = {}, rounds = {} } = roll._amendments ?? {};
-  // A student's own mark comes last, and so replaces that of one who was merged into her.
-  const byHand = Object.entries(marks).sort(
-    ([a], [b]) => Number(merged.includes(b)) - Number(merged.includes(a)),
-  );
   const _amendments = {
     owners: Object.fromEntries(
       Object.entries(owners).map(([device, id]) => [device, id && translate(id)]),
     ),
-    marks: Object.fromEntries(byHand.map(([id, mark]) => [translate(id), mark])),
+    marks: Object.fromEntries(Object.entries(marks).map(([id, mark]) => [translate(id), mark])),
     rounds,
   };
   return { ...roll, _students: { ...students, ...filed.students }, _seats: seats, _amendments };

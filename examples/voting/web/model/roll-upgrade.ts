@@ -8,19 +8,29 @@ interface SavedRoll extends Omit<Names, "cards"> {
   cards?: { _of?: Record<string, { _new?: true }> };
   _late?: Record<string, true>;
   _unapproved?: Record<string, true>;
+  _converting?: true;
   shown?: unknown;
   disowned?: unknown;
 }
 
-/** Gives each named device a seat. A roll that has seats stays as it is. */
+/** Gives each named device a seat. A roll of today stays as it is. */
 export function upgradeRoll(saved: Names, polls: Record<string, Poll>): Names {
-  if (saved._seats) return saved;
-  const { cards, _late, _unapproved, shown: _, disowned: __, ...rest } = saved as SavedRoll;
+  if (saved._seats && !("_converting" in saved)) return saved;
+  const {
+    cards,
+    _late,
+    _unapproved,
+    shown: _,
+    disowned: __,
+    _converting,
+    ...rest
+  } = saved as SavedRoll;
   const students = { ...rest._students };
   const ids = new Map(Object.entries(students).map(([id, { name }]) => [name, id]));
   const voters = new Set(Object.values(polls).flatMap(({ _of = {} }) => Object.keys(_of)));
-  const seats: Record<string, Seat> = {};
+  const seats = { ...rest._seats };
   for (const [device, name] of Object.entries(rest._of)) {
+    if (device in seats) continue;
     const [id, card] = [ids.get(name) ?? hashName(name), cards?._of?.[device]];
     seats[device] = {
       student: id,

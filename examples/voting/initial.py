@@ -1,0 +1,28 @@
+"""The server, and the state with which it starts."""
+
+from __future__ import annotations
+
+from typing import Final
+
+import classes
+import lessons
+
+import ftweb
+
+START: Final = {
+    "created": 0,
+    "current": None,
+    "polls": {},
+    "_questions": {},
+    "lesson": "l0",
+    "lessons": {"l0": lessons.empty("") | {"names": {"_of": {}}, "scores": {"leaders": []}}},
+    "settings": {"names": False, "board": True, "moderated": False},
+    "run": {"id": "r1", "_name": "", "_class": classes.NO_CLASS, "_date": None},
+    "_runs": 1,
+    "_paused": {},
+    "_archive": {},
+    "_classes": {},
+}
+
+# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
+server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=6)
