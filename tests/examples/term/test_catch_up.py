@@ -4,10 +4,13 @@ import json
 
 import pytest
 
+from ftweb.testing import play
 from tests.examples.conftest import refused
+from tests.examples.term.page import School
 from tests.examples.test_voting_app import create, vote
-
-RIGHT, WRONG = "1", "0"
+from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
+from tests.examples.test_voting_lessons import do, name
+from tests.versions.releases import unpack
 
 
 def ask(school, question, right=(False, True, False), **more):
@@ -44,11 +47,22 @@ class Lesson:
         assert self.school.page("catchUp", self.id, *options) is None
         return self.school.room.state["run"]["id"]
 
-    def answer(self, phone, name, *choices):
-        if name:
-            self.school.tap(phone, "set_name", name=name)
+    def answer(self, phone, typed, *choices):
+        if typed:
+            self.school.tap(phone, "set_name", name=typed)
         for poll_id, choice in zip((self.one, self.two), choices, strict=False):
             vote(self.school.room, poll_id, choice, phone)
+
+    def read_marks(self, group="9a"):
+        """Return the lesson's column, which must be the term's only one."""
+        table = self.school.table("term", group)
+        assert {row["Lessons"] for row in table.values()} == {1}
+        [heading] = [one for one in next(iter(table.values())) if one.endswith(")") and ":" in one]
+        return {one: row[heading] for one, row in table.items()}
+
+    def amend(self, run_id, **marks):
+        by_id = {self.school.page("idOf", one): mark for one, mark in marks.items()}
+        self.school.page("amendRun", run_id, {"marks": by_id})
 
     def list_steps(self):
         state = self.school.phone("cem").state
@@ -111,6 +125,132 @@ def test_a_lesson_without_a_class_or_without_answers_is_not_offered(school):
     ask(school, "Two", open=True)
     assert school.page("catchUp", empty) == "catchUpNothing"
     assert school.room.state["run"]["id"] == empty
+
+
+BEFORE = {"Ada": 3, "Ben": 2, "Cem": "absent", "Dua": "absent"}
+
+
+def test_her_marks_go_into_the_lessons_column_and_nobody_elses_change(school, missed):
+    bars = school.page("byQuestion", missed.id)
+    catch_up = missed.catch_up()
+    missed.answer("cem", "Cem", RIGHT, WRONG)
+    missed.answer("ben", None, RIGHT, RIGHT)
+    missed.answer("dua", "Dua")
+    assert missed.read_marks() == BEFORE | {"Cem": 1}
+    school.room.wait(4 * 3600)
+    school.do("end_idle_run")
+    assert school.room.state["_archive"][catch_up]["about"]["catch_up"] == missed.id
+    school.do("rename_class", name="9a", to="10a")
+    assert missed.read_marks("10a") == BEFORE | {"Cem": 1}
+    assert school.page("catchUpNotes", catch_up) == [missed.id, "Ben present"]
+    assert school.page("byQuestion", missed.id) == bars
+    assert school.table("byStudent", missed.id)["Cem"]["Marks"] == 1
+
+
+def test_a_typed_answer_is_marked_but_is_not_among_the_classs(school, missed):
+    made = school.page("makeKey", ["Mars"])
+    typed = create(school.room, kind="short", options=[], key=made["key"])
+    vote(school.room, typed, "Venus", "ada")
+    school.do("close_poll", poll_id=typed)
+    bars = school.page("byQuestion", missed.id)
+    missed.catch_up()
+    missed.answer("cem", "Cem")
+    vote(school.room, typed, "mars", "cem")
+    assert missed.read_marks()["Cem"] == 1
+    assert school.page("byQuestion", missed.id) == bars
+
+
+def test_a_shared_tablet_keeps_both_students_answers(school, missed):
+    missed.catch_up()
+    school.tap("ada", "not_me")
+    missed.answer("ada", "Cem", WRONG, RIGHT)
+    assert missed.read_marks() == BEFORE | {"Cem": 2}
+
+
+def test_the_first_catch_up_counts_and_can_be_reopened(school, missed):
+    first = missed.catch_up()
+    missed.answer("cem", "Cem", RIGHT)
+    second = missed.catch_up()
+    missed.answer("cem", None, WRONG, WRONG)
+    missed.answer("dua", "Dua", RIGHT, RIGHT)
+    assert missed.read_marks() == BEFORE | {"Cem": 1, "Dua": 3}
+    assert school.page("catchUpNotes", second) == [missed.id, "Cem repeated"]
+    school.page("reopen", first)
+    school.do("start_paced")
+    assert missed.list_steps() == ["One", "Two"]
+    vote(school.room, missed.two, RIGHT, "cem")
+    assert missed.read_marks() == BEFORE | {"Cem": 3, "Dua": 3}
+
+
+def test_a_correction_of_the_lesson_marks_her_again_in_any_round(school, missed):
+    again = school.do("ask_again", poll_id=missed.two)["poll_id"]
+    missed.hold(again, missed.second_key, ada=RIGHT, ben=RIGHT)
+    catch_up = missed.catch_up()
+    missed.answer("cem", "Cem", WRONG, RIGHT)
+    school.do("end_paced")
+    fields = [("question", "One"), *(("option", one) for one in "abc"), ("right0", "on")]
+    school.page("correct", missed.id, missed.one, [*fields, ("weight", "5")])
+    for chosen in (missed.two, again):
+        school.page("amendRun", missed.id, {"rounds": {missed.two: chosen}})
+        assert missed.read_marks() == BEFORE | {"Ada": 2, "Ben": 7, "Cem": 7}
+    assert school.table("byStudent", catch_up)["Cem"]["Marks"] == 7
+    school.page("reopen", missed.id)
+    school.page("sendList")
+    assert school.table("byStudent", missed.id)["Cem"]["Marks"] == 7
+    assert school.room.state["polls"][missed.one]["voters"] == 2
+
+
+def test_a_catch_up_replaces_an_excuse_but_no_other_correction(school, missed):
+    missed.amend(missed.id, Ada="excused", Cem="excused", Dua=0.5)
+    catch_up = missed.catch_up()
+    missed.answer("ada", None, RIGHT)
+    missed.answer("cem", "Cem", WRONG, RIGHT)
+    missed.answer("dua", "Dua", RIGHT, RIGHT)
+    assert school.page("catchUpNotes", catch_up) == [missed.id, "Dua overruled"]
+    assert missed.read_marks() == {"Ada": 1, "Ben": 2, "Cem": 2, "Dua": 0.5}
+    missed.amend(missed.id, Dua=None)
+    missed.amend(catch_up, Ada="absent", Cem=2.5)
+    assert missed.read_marks() == {"Ada": "excused", "Ben": 2, "Cem": 2.5, "Dua": 3}
+
+
+def test_a_question_whose_options_have_moved_is_not_marked(school, missed):
+    catch_up = missed.catch_up()
+    key = school.page("makeKey", [True, False, False])["key"]
+    moved = {"kind": "single", "question": "One", "options": [*"bac"], "key": key}
+    school.do("edit_poll", poll_id=missed.one, **moved)
+    missed.answer("cem", "Cem", RIGHT, RIGHT)
+    assert missed.read_marks()["Cem"] == 2
+    assert school.page("catchUpNotes", catch_up) == [missed.id, "One"]
+
+
+def test_a_lesson_changes_class_with_its_catch_ups(school, missed):
+    catch_up = missed.catch_up()
+    missed.answer("cem", "Cem", RIGHT)
+    school.do("end_paced")
+    for one, group in ((missed.id, "9b"), (catch_up, "9c")):
+        school.page("fileWithCatchUps", one, group)
+        assert missed.read_marks(group) == {"Ada": 3, "Ben": 2, "Cem": 1}
+    school.do("delete_run", run_id=missed.id)
+    assert school.page("catchUpNotes", catch_up) == [None]
+    assert school.table("byStudent", catch_up)["Cem"]["Right"] == 1
+    assert {row["Lessons"] for row in school.table("term", "9c").values()} == {0}
+
+
+def test_a_lesson_of_an_earlier_release_can_be_caught_up_on(script, tmp_path):
+    with play(unpack("1.1-final", tmp_path) / "examples" / "voting") as room:
+        do(room, "start_run", lesson_id="l0", name="9a")
+        name(room, "ada")
+        quiz(room, ada=WRONG)
+        [poll_id] = room.state["polls"]
+        do(room, "start_run", lesson_id="l0", name="9b")
+        state, files = room.state, dict(room.archived)
+    with School(script, state, version=3) as school:
+        school.files |= files
+        assert school.page("catchUp", *files) is None
+        name(school.room, "cem")
+        vote(school.room, poll_id, RIGHT, "cem")
+        marks = {one: row["Marks"] for one, row in school.table("term", "9a").items()}
+        assert marks == {"Ada": 0, "Cem": 1}
 
 
 QUESTION = {"kind": "single", "question": "One", "options": ["a", "b"]}

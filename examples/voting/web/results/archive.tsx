@@ -12,6 +12,8 @@ import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 import { describeExcessLength } from "../ui/text";
 import { CatchUpButton } from "./catch-up";
+import { CatchUpResults } from "./catch-up-results";
+import { fileWithCatchUps, findOriginalId, listCatchUpIds } from "./catch-up-runs";
 import { SaveButtons } from "./export";
 import { showRun } from "./run-results";
 
@@ -33,19 +35,32 @@ export function Archive(): VNode {
   );
 }
 
+function showCatchUp(run: RunSummary): void {
+  void showDialog(
+    <div class="marking sheet">
+      <h2>{describeRun(run)}</h2>
+      <CatchUpResults id={run.id} />
+    </div>,
+  );
+}
+
+function askToDelete(run: RunSummary): Promise<boolean> {
+  const texts = [t("deleteRunSure", describeRun(run))];
+  if (listCatchUpIds(run.id).length) texts.push(t("catchUpDeleteToo"));
+  return showDialog(texts.join(" "), t("delete"), () => send("delete_run", { run_id: run.id }));
+}
+
 function RunRow({ run }: { run: RunSummary }): VNode {
+  const isCatchUp = !!findOriginalId(run.id);
   const facts = [
     formatDate(run.date),
     t("runStudents", run.students),
     t("runQuestions", run.questions),
     run.paused && t("runPaused"),
   ];
-  const remove = (): Promise<boolean> =>
-    showDialog(t("deleteRunSure", describeRun(run)), t("delete"), () =>
-      send("delete_run", { run_id: run.id }),
-    );
+  const view = (): void => (isCatchUp ? showCatchUp(run) : showRun(run));
   const move = (): Promise<boolean> =>
-    askClassName(run.name, (name) => send("rename_run", { run_id: run.id, name }));
+    askClassName(run.name, (name) => fileWithCatchUps(run.id, name));
   return (
     <li data-testid="archived-run" data-run-id={run.id}>
       <div>
@@ -53,22 +68,30 @@ function RunRow({ run }: { run: RunSummary }): VNode {
           <bdi>{run.title || t("untitled")}</bdi>
           {run.name && " · "}
           <bdi>{run.name}</bdi>
+          {isCatchUp && (
+            <>
+              {" "}
+              <span class="remark" data-testid="catch-up-label">
+                {t("catchUpLabel")}
+              </span>
+            </>
+          )}
         </h3>
         <p class="soft small">{facts.filter(Boolean).join(" · ")}</p>
       </div>
       <div class="row small" role="group" aria-label={describeRun(run)}>
-        <Button class="quiet" data-testid="archive-view" onPress={() => showRun(run)}>
+        <Button class="quiet" data-testid="archive-view" onPress={view}>
           {t("viewResults")}
         </Button>
         <SaveButtons id={run.id} handles="archive" />
-        <CatchUpButton run={run} />
+        {!isCatchUp && <CatchUpButton run={run} />}
         <Button class="quiet" data-testid="move-run" onPress={move}>
           {t("changeClass")}
         </Button>
         <Button class="quiet" data-testid="reopen-run" onPress={() => reopenClass(run)}>
           {t("reopenClass")}
         </Button>
-        <Button class="quiet" data-testid="delete-run" onPress={remove}>
+        <Button class="quiet" data-testid="delete-run" onPress={() => askToDelete(run)}>
           {t("delete")}
         </Button>
       </div>

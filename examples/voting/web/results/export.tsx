@@ -6,6 +6,7 @@ import { save } from "/ftweb/files.js";
 import type { Sheet } from "/ftweb/xlsx.js";
 import { t, words } from "/lib/words.js";
 import { Button } from "../ui/controls";
+import { countUnanswered } from "./catch-up-marks";
 import { toCsv } from "./csv";
 import { buildFileName } from "./file-names";
 import { HEADINGS } from "./headings";
@@ -29,7 +30,7 @@ export async function saveXlsx(sheets: Sheet[], name: string): Promise<void> {
 
 const buildSheets = (run: MarkedRun): Sheet[] => [
   { name: t("perQuestion"), rows: tabulateByQuestion(run, translateHeadings()) },
-  { name: t("perStudent"), rows: tabulateByStudent(run, translateHeadings()) },
+  { name: t("perStudent"), rows: tabulateByStudent(countUnanswered(run), translateHeadings()) },
 ];
 
 /** The buttons that save a run's results. `handles` is how their test ids begin. */
@@ -63,7 +64,10 @@ export function SaveButtons({
         class="quiet"
         data-testid={`${handles}-students`}
         onPress={using((run) =>
-          saveCsv(tabulateByStudent(run), `${buildFileName(run)}, ${t("students")}`),
+          saveCsv(
+            tabulateByStudent(countUnanswered(run)),
+            `${buildFileName(run)}, ${t("students")}`,
+          ),
         )}
       >
         {t("csvStudents")}

@@ -4,10 +4,14 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
 import { lacksList, loadClass } from "../classes/class-store";
+import type { LoadedClass } from "../classes/class-store";
 import { loadRun, addRightAnswers } from "../classes/runs";
 import { normalizeName } from "../model/names";
 import { connection, state } from "../model/server";
 import { showNotice } from "../ui/notice";
+import { canShareBallots, copyMarking, foldCatchUps, isCatchUpRun } from "./catch-up-marks";
+import type { Ignored } from "./catch-up-marks";
+import { findOriginalId, listCatchUpIds } from "./catch-up-runs";
 import type { MarkedRun } from "./marks";
 import { buildColumn, buildTerm } from "./term";
 import type { Term } from "./term";
@@ -15,15 +19,54 @@ import type { Term } from "./term";
 /** The pause between two loads, since every vote is a change. */
 const RELOAD_PAUSE_MS = 300;
 
-/** Loads a run with its right answers, and its students as they are called today. */
+/** Loads a run's class, unless it has none, or its files are out of reach. */
+async function tryLoadClass({ id, name }: Run): Promise<LoadedClass | undefined> {
+  const isStranded = !connection.status().bridges.length && !state.peek()._archive[id]?.file;
+  if (!normalizeName(name) || isStranded) return undefined;
+  const group = await loadClass(name);
+  if (group.problems.length) showNotice(group.problems.join(" "));
+  return group;
+}
+
+/**
+ * Loads a run with its right answers, its students as they are called today, and the answers of
+ * those who caught up.
+ */
 export async function loadMarkedRun(id: string): Promise<MarkedRun> {
+  if (findOriginalId(id)) return (await loadCatchUp(id)).run;
   const run = await addRightAnswers(await loadRun(id));
-  const { run: now, _archive } = state.peek();
-  const isStranded = !connection.status().bridges.length && !_archive[id]?.file;
-  if (!normalizeName(run.name) || isStranded || (id === now.id && !lacksList.peek())) return run;
-  const { list, problems } = await loadClass(run.name);
-  if (problems.length) showNotice(problems.join(" "));
-  return { ...run, list };
+  const isWhole = id === state.peek().run.id && !lacksList.peek() && !listCatchUpIds(id).length;
+  const group = isWhole ? undefined : await tryLoadClass(run);
+  return group ? { ...foldCatchUps(run, group.runs, group.list).run, list: group.list } : run;
+}
+
+export interface LoadedCatchUp {
+  run: MarkedRun;
+  /** Missing if the class does not have it. */
+  original?: ArchivedRun;
+  ignored: Ignored[];
+  /** The questions whose ballots do not fit the original's. */
+  changed: string[];
+}
+
+/** Loads a catch-up with its original's right answers, and finds what of it does not count. */
+export async function loadCatchUp(id: string): Promise<LoadedCatchUp> {
+  const run = await addRightAnswers(await loadRun(id));
+  const group = await tryLoadClass(run);
+  if (!group) return { run, ignored: [], changed: [] };
+  const { runs, list } = group;
+  const found = runs.find((one) => one.id === run.names._catch_up);
+  if (!found) return { run: { ...run, list }, ignored: [], changed: [] };
+  const original = await addRightAnswers(found);
+  return {
+    run: { ...copyMarking(run, original), list },
+    original,
+    ignored: foldCatchUps(original, runs, list).ignored.filter(({ catchUp }) => catchUp === id),
+    changed: Object.entries(run.polls).flatMap(([pollId, asked]) => {
+      const poll = original.polls[pollId];
+      return !asked.voters || (poll && canShareBallots(asked, poll)) ? [] : asked.question;
+    }),
+  };
 }
 
 export type ProgressCallback = (done: number, all: number) => void;
@@ -34,13 +77,13 @@ export async function loadTerm(
 ): Promise<{ term: Term; problems: string[] }> {
   const { runs, list, problems } = await loadClass(name, onProgress);
   const columns = [];
-  for (const run of runs) {
+  for (const run of runs.filter((one) => !isCatchUpRun(one))) {
     // oxlint-disable-next-line no-await-in-loop -- the page reacts between two lessons
     const [ready] = await Promise.all([
       addRightAnswers(run),
       new Promise((resolve) => setTimeout(resolve)),
     ]);
-    columns.push(buildColumn(ready, list));
+    columns.push(buildColumn(foldCatchUps(ready, runs, list).run, list));
   }
   return { term: buildTerm(columns, list), problems };
 }

@@ -14,6 +14,8 @@ import { Button } from "../ui/controls";
 import { useStableDuringPress } from "../ui/stable-value";
 import { Archive, askClassName } from "./archive";
 import { saveBackup } from "./backup";
+import { CatchUpResults } from "./catch-up-results";
+import { findOriginalId } from "./catch-up-runs";
 import { SaveButtons } from "./export";
 import { RunResults } from "./run-results";
 import { Students } from "./students";
@@ -72,7 +74,7 @@ export function Results(): VNode {
         {shown === "lesson" && (
           <>
             <h2>{describeRun(latestRun.value)}</h2>
-            <RunResults id={id} />
+            {findOriginalId(id) ? <CatchUpResults id={id} /> : <RunResults id={id} />}
           </>
         )}
         {(shown === "term" || shown === "students") && <ClassPane />}
