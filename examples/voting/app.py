@@ -20,6 +20,7 @@ import ballots
 import catch_up  # noqa: F401
 import classes
 import digest
+import erasing  # noqa: F401
 import filing  # noqa: F401 - this and the other three have further handlers
 import lessons
 import paced  # noqa: F401

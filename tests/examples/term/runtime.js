@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 
 globalThis.document = { documentElement: { lang: "en" }, addEventListener() {} };
 globalThis.location = new URL("http://localhost/");
-Object.defineProperty(globalThis, "navigator", { value: { language: "en" } });
+Object.defineProperty(globalThis, "navigator", { value: { language: "en", languages: [] } });
 globalThis.history = {};
 globalThis.addEventListener = () => {};
 
@@ -36,4 +36,8 @@ export const words = {};
 export function explain(error) {
   throw error;
 }
-export const [h, loadModule, save, share] = [];
+export function share(file) {
+  const done = file.text().then((text) => ask({ share: [file.name, text] }));
+  return { done, described: done.then((manifest) => ({ manifest })) };
+}
+export const [h, loadModule, save] = [];

@@ -1,0 +1,74 @@
+// Takes ballots out of a finished poll. It undoes what `cast` in ballots.py has done.
+
+import { isArranged } from "/lib/marks.js";
+import { fold, isWritten, listOf, rows } from "/lib/polls.js";
+
+const COUNTS = new Set(["counts", "_counts", "_all"]);
+/** The members that list written answers by their fold. */
+const VERDICTS = ["_hidden", "_approved", "answered"] as const;
+
+type SavedPoll = Poll & { _approved?: string[]; _held?: Record<string, true> };
+
+/** Returns a poll without the ballots of some devices, and without all that only they wrote. */
+export function eraseBallots(given: Poll, devices: Set<string>): Poll {
+  const poll: SavedPoll = structuredClone(given);
+  for (const device of devices) eraseBallot(poll, device);
+  if (poll.voters === given.voters) return poll;
+  // A poll without voters counts as skipped, which would change what the others could earn.
+  poll.voters = Math.max(1, poll.voters);
+  if (isWritten(poll)) eraseVerdicts(poll);
+  if (poll.digest) poll.digest.answers = rows(poll).length;
+  return poll;
+}
+
+function eraseBallot(poll: SavedPoll, device: string): void {
+  if (poll._of && Object.hasOwn(poll._of, device)) {
+    const chosen = listOf(poll._of[device]);
+    poll.voters -= 1;
+    if (poll._bytes) poll._bytes -= new TextEncoder().encode(chosen.join("")).length;
+    for (const counts of [poll.counts, poll._counts, poll._all])
+      if (counts) subtract(counts, weighBallot(poll, device, counts));
+  }
+  for (const [member, value] of Object.entries(poll) as [string, unknown][]) {
+    const isByDevice = member.startsWith("_") && !COUNTS.has(member) && !Array.isArray(value);
+    if (isByDevice && value && typeof value === "object") Reflect.deleteProperty(value, device);
+  }
+}
+
+/** Returns what a device's ballot has added to `counts`. */
+function weighBallot(
+  poll: SavedPoll,
+  device: string,
+  counts: Poll["counts"],
+): [name: string, votes: number][] {
+  const chosen = listOf(poll._of?.[device]);
+  if (poll.kind === "ranking") return chosen.map((id, place) => [id, chosen.length - place]);
+  if (isArranged(poll)) return chosen.map((id, at) => [`${at}:${id}`, 1]);
+  if (!isWritten(poll)) return chosen.map((id) => [id, 1]);
+  // The answers of a device that is held count once they are approved, and then everybody's do.
+  const written = Object.values(poll._of ?? {}).flatMap(listOf);
+  const isCounted = (text: string): boolean =>
+    !poll._held?.[device] || counts[`=${text}`] === written.filter((one) => one === text).length;
+  return chosen.filter(isCounted).map((text) => [`=${text}`, 1]);
+}
+
+function subtract(counts: Poll["counts"], change: [string, number][]): void {
+  for (const [name, votes] of change) {
+    const left = (counts[name] ?? 0) - votes;
+    if (left > 0) counts[name] = left;
+    else Reflect.deleteProperty(counts, name);
+  }
+}
+
+/** The widest fold, since a verdict may have been saved with that of any release. */
+const foldWidely = (text: string): string => fold(text, { kind: "short" });
+
+/** Drops the verdicts on answers that no ballot has, such as one that was hidden and rewritten. */
+function eraseVerdicts(poll: SavedPoll): void {
+  const texts = Object.values(poll._of ?? {}).flatMap(listOf);
+  const written = new Set(texts.map(foldWidely));
+  for (const member of VERDICTS) {
+    const keys = poll[member];
+    if (keys) poll[member] = keys.filter((key) => written.has(foldWidely(key)));
+  }
+}
