@@ -1,6 +1,7 @@
 """Deleting a student for good: nothing of hers is left, and nothing of the others' changes."""
 
 import copy
+import hashlib
 import json
 import re
 
@@ -251,12 +252,13 @@ def test_she_leaves_a_catch_up(school):
     school.page("add", "9a", [ADA, "Ben"])
     run_id = school.start("9a")
     sit(school, ben="Ben")
-    quiz(school.room, ben=RIGHT)
-    (poll_id,) = school.room.state["polls"]
+    key = {"sealed": b'"10:salt"'.hex(), "commitment": hashlib.sha256(b"10:salt").hexdigest()}
+    asked = school.do("create_poll", kind="single", question="?", options=["a", "b"], key=key)
+    school.tap("ben", "vote", **asked, choice="0")
     school.end()
     school.page("catchUp", run_id)
     sit(school, ada=ADA)
-    school.tap("ada", "vote", poll_id=poll_id, choice=RIGHT)
+    school.tap("ada", "vote", **asked, choice="0")
     school.end()
     school.page("setDeleted", "9a", ADA, True)
     before = school.results("9a")

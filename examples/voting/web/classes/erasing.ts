@@ -196,7 +196,7 @@ async function isStudentThere(run: ArchivedRun, ids: Set<string>): Promise<boole
   const placed = [...Object.keys({ ..._students, ...marks }), ...Object.values(owners)];
   if (!placed.some((id) => ids.has(id ?? "")) || !findClassId(run.name)) return false;
   const { list, runs, edits } = await loadClass(run.name);
-  const rolls = runs.flatMap(({ id, names }) => (id === run.id ? [] : (names._students ?? [])));
+  const rolls = runs.filter(({ id }) => id !== run.id).map(({ names }) => names._students ?? {});
   const today = [...ids].map(createIdFinder(run.names, list));
   return [...rolls, ...edits].some((entries) => today.some((id) => id in entries));
 }
