@@ -12,7 +12,6 @@ import re
 import unicodedata
 from typing import Final
 
-import ballots
 import claims
 import classes
 import runs
@@ -150,9 +149,7 @@ def note_vote(state: State, device_id: str, poll_id: str) -> None:
             scores.publish(state)
         if card := roll.get("cards", {"_of": {}})["_of"].get(device_id):
             card.pop("canDisown", None)
-    if device_id not in roll.get("_amendments", {}).get("owners", {}):
-        parked = seats.get_parking_key(seat["student"])
-        ballots.hand_over(state["polls"][poll_id], parked, device_id)
+    seats.fetch_parked_ballot(state, seat["student"], device_id, poll_id)
 
 
 def _check_nameless(roll: Roll, device_id: str) -> None:

@@ -27,6 +27,8 @@ NAMES: Final = 1_000
 """The most names in a run. Everybody's points must fit into one state change."""
 DEVICES: Final = 3
 """How many devices are remembered for a student who proves each with her code."""
+PARKED: Final = "~"
+"""Begins a key that holds ballots in place of a device (seats.py). No device's id has it."""
 
 type Id = Annotated[str, Meta(pattern=r"^s[0-9a-f]{1,16}x{0,50}\Z")]
 type Code = Annotated[str, Meta(pattern=r"^[A-Z2-9]{6}\Z")]
@@ -169,10 +171,10 @@ def copy_seats(roll: Roll) -> dict[str, Seat]:
     return roll.get("_seats", {}).copy()
 
 
-def copy_owners(roll: Roll) -> dict[str, str]:
-    """Return the students whom the teacher has given a device's answers, by device."""
+def copy_owners(roll: Roll, *, parked: bool = False) -> dict[str, str]:
+    """Return by device to whom the teacher has given its answers. ``parked`` adds such keys."""
     owners = roll.get("_amendments", {}).get("owners", {}).copy()
-    return {device: owner for device, owner in owners.items() if owner}
+    return {key: one for key, one in owners.items() if one and (parked or key[:1] != PARKED)}
 
 
 @lru_cache(maxsize=4096)  # each new name is compared with all others
@@ -220,7 +222,7 @@ def list_attendees(roll: Roll) -> dict[str, list[str]]:
 
     Her own come first, then those that the teacher gave her, then those of merged students.
     """
-    students, owners = copy_students(roll), copy_owners(roll)
+    students, owners = copy_students(roll), copy_owners(roll, parked=True)
     places = {
         device: (seat["student"], seat.get("left", 0))
         for device, seat in copy_seats(roll).items()

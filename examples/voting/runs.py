@@ -20,8 +20,10 @@ import digest
 import lessons
 import msgspec
 import scores
+import seats
 import verdicts
-from roll import list_attendees
+from cards import publish_names
+from roll import get_roll, list_attendees
 from roll_upgrade import convert_roll
 
 from ftweb import Refusal, Server
@@ -189,8 +191,6 @@ def reopen(server: Server, run_id: str, parts: int) -> None:
         del state["_archive"][run_id]
         lesson_id = run["lesson_id"]
         run["class_id"] = classes.register_class(state, run["name"])
-        if "_listed" in run["names"]:
-            run["names"]["_sitting"] = run["names"].get("_sitting", 0) + 1
         if state["_paused"].get(lesson_id, {}).get("id") == run_id:
             del state["_paused"][lesson_id]
     finish(server)
@@ -199,6 +199,9 @@ def reopen(server: Server, run_id: str, parts: int) -> None:
         del state["_reopening"]
         lessons.bring_back(state, state["_paused"][lesson_id])
     resume(server, lesson_id)
+    with server.change() as state:
+        seats.begin_sitting(state)
+        publish_names(get_roll(state))
 
 
 def about_archived(state: Any, run_id: str) -> Any:

@@ -10,12 +10,23 @@ from __future__ import annotations
 import ballots
 import digest
 from cards import is_fresh
-from roll import DEVICES, Proof, Roll, Seat, State, copy_owners, copy_seats, copy_students, get_roll
+from roll import (
+    DEVICES,
+    PARKED,
+    Proof,
+    Roll,
+    Seat,
+    State,
+    copy_owners,
+    copy_seats,
+    copy_students,
+    get_roll,
+)
 
 
 def get_parking_key(student_id: str) -> str:
     """Return the key under which a student's answers are parked."""
-    return f"~{student_id}"
+    return PARKED + student_id
 
 
 def find_holder(roll: Roll, student_id: str) -> str | None:
@@ -79,7 +90,7 @@ def withdraw_name(roll: Roll, device_id: str) -> None:
     in_use = [
         *(one.get("into") for one in copy_students(roll).values()),
         *(one["student"] for one in copy_seats(roll).values()),
-        *copy_owners(roll).values(),
+        *copy_owners(roll, parked=True).values(),
     ]
     if student_id in in_use:
         roll["_students"][student_id].pop("code", None)  # the device has seen it
@@ -87,10 +98,35 @@ def withdraw_name(roll: Roll, device_id: str) -> None:
         del roll["_students"][student_id]
 
 
+def begin_sitting(state: State) -> None:
+    """Make all devices of a reopened run free to change hands. The teacher's corrections hold."""
+    roll = get_roll(state)
+    if "_listed" not in roll:
+        return
+    roll["_sitting"] = roll.get("_sitting", 0) + 1
+    for device_id in copy_owners(roll):
+        key, owners = f"{PARKED}{roll['_sitting']}{device_id}", roll["_amendments"]["owners"]
+        move_ballots(state, device_id, key)
+        owners[key] = owners.pop(device_id)
+        if seat := roll.get("_seats", {}).pop(device_id, None):
+            roll["_seats"][key] = seat | {"left": 1}
+
+
+def fetch_parked_ballot(state: State, student_id: str, device_id: str, poll_id: str) -> None:
+    """Move a student's parked ballot in one poll to the device that is about to replace it."""
+    roll = get_roll(state)
+    owners = copy_owners(roll, parked=True)
+    given = [key for key in owners if key.startswith(PARKED) and owners[key] == student_id]
+    for key in [get_parking_key(student_id), *given]:
+        if owners.get(key, student_id) == student_id == owners.get(device_id, student_id):
+            ballots.hand_over(state["polls"][poll_id], key, device_id)
+
+
 def fetch_parked(state: State, student_id: str, device_id: str) -> None:
     """Move a student's parked answers to a device that has proved to be hers."""
     key = get_parking_key(student_id)
-    if get_roll(state).get("_seats", {}).pop(key, None):
+    roll = get_roll(state)
+    if key not in copy_owners(roll, parked=True) and roll.get("_seats", {}).pop(key, None):
         move_ballots(state, key, device_id)
 
 

@@ -27,10 +27,11 @@ def points(school, group="9a"):
     return {name: row["Points"] for name, row in school.table("term", group).items()}
 
 
-def test_a_phone_sees_only_its_own_entry_and_cannot_take_anothers(second_week):
-    assert second_week.sees("anna")["names"]["cards"]["mine"]["code"] == CODE
+def test_a_phone_sees_only_its_own_entry_and_cannot_take_one_that_is_in_use(second_week):
+    assert second_week.sees("anna")["names"]["cards"]["mine"]["name"] == "Anna"
     stranger = second_week.phone("stranger")
     assert not [secret for secret in (CODE, "Anna") if secret in str(stranger.state)]
+    quiz(second_week.room, anna=RIGHT)
     assert refused(stranger, {"type": "set_name", "name": "anna"}) == "name_taken"
     stranger.send({"type": "set_name", "name": "Ben", "code": CODE})
     assert second_week.code_of("9a", "Ben") is None
@@ -67,10 +68,11 @@ def test_a_new_code_shuts_the_old_one_and_its_phones_out(second_week):
         second_week.start("9a")
 
 
-def test_a_tablet_changes_hands_once(second_week):
+def test_a_typed_name_can_be_taken_back_once(second_week):
     second_week.tap("anna", "attend")
-    second_week.tap("anna", "not_me")
-    second_week.tap("anna", "set_name", name="Ben")
+    for typed in ("Bne", "Ben"):
+        second_week.tap("anna", "not_me")
+        second_week.tap("anna", "set_name", name=typed)
     assert refused(second_week.phone("anna"), {"type": "not_me"}) == "bad_name"
     quiz(second_week.room, anna=WRONG)
     assert [row[-2:] for row in second_week.page("term", "9a")[1:]] == [

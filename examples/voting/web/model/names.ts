@@ -91,6 +91,9 @@ export interface Attendee {
   newPhone: boolean;
 }
 
+/** Begins a key that holds ballots in place of a device. */
+const PARKED = "~";
+
 /** The answers that the teacher has given to a student count after those of her own devices. */
 const GIVEN_RANK = 1000;
 
@@ -148,7 +151,7 @@ export function attendees(names: Names, list = names._students ?? {}): Attendee[
       id,
       name: student.name,
       devices,
-      phones: devices.filter((device) => !names._seats?.[device]?.left),
+      phones: devices.filter((device) => !device.startsWith(PARKED)),
       approved: !student.unapproved,
       unlisted: !!student.unlisted,
       newPhone: names._seats?.[devices[0] ?? ""]?.by === "name",

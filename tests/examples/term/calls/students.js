@@ -4,16 +4,30 @@ import { editClass, loadClass } from "web/classes/class-store";
 import { fileRun } from "web/classes/filing";
 import { amendRun } from "web/classes/amending";
 import { foldName } from "web/model/names";
+import { loadRun } from "web/classes/runs";
+import { listRounds } from "web/model/rounds";
 import * as edits from "web/classes/list-edits";
+
+const findId = (list, name) => Object.keys(list).find((one) => list[one].name === name);
 
 async function edit(name, make) {
   const group = await loadClass(name);
-  const id = (student) => Object.keys(group.list).find((one) => group.list[one].name === student);
-  await editClass(group, make(group.list, id));
+  await editClass(
+    group,
+    make(group.list, (student) => findId(group.list, student)),
+  );
 }
 
 export default {
-  amendRun,
+  async setHandMark(runId, student, mark) {
+    const { list } = await loadClass((await loadRun(runId)).name);
+    await amendRun(runId, { marks: { [findId(list, student)]: mark } });
+  },
+  /** `number` is the round's, or null to undo the choice. */
+  async countRound(runId, first, number) {
+    const rounds = listRounds((await loadRun(runId)).polls, first);
+    await amendRun(runId, { rounds: { [first]: number && rounds[number - 1] } });
+  },
   fileRun,
   foldName,
   add: (name, names) => edit(name, (list) => edits.addStudents(list, names)),
