@@ -5,7 +5,7 @@ import re
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PHONE, check_page
-from tests.e2e.test_voting_stage import hall, named  # noqa: F401 - a fixture
+from tests.e2e.test_voting_stage import hall, named, vote  # noqa: F401 - a fixture
 
 LAPTOP = {"width": 1366, "height": 768}
 CONNECT = "async () => void (globalThis.c = await (await import('/ftweb/client.js')).connect())"
@@ -76,6 +76,69 @@ async def test_the_chosen_lesson_stays_when_the_class_before_is_ended(hall):  # 
     await expect(get("today-lesson")).to_have_value(other)
 
 
+async def test_a_class_that_is_only_typed_gets_its_lesson_and_ends_settled(hall):  # noqa: F811
+    await hall.do("settings", names=True)
+    page = await hall.open(presenter=True)
+    await page.evaluate(CONNECT)
+    await only_typed(hall, page)
+    await open_items(hall, page)
+    await after_another_class(hall, page)
+
+
+async def only_typed(made, page):
+    get = page.get_by_test_id
+    await get("today-class").fill("9a")
+    await made.crowd([[named(name)] for name in ("Samuel Roth", "Mia", "Omar")])
+    await expect(get("start-status")).to_have_text("“9a” has not started yet.")
+    await expect(page.locator("#class-heading")).to_have_text("No class started")
+    await get("quick").first.click()
+    await page.wait_for_function(f"() => {LISTED}")
+    await expect(get("run-name")).to_have_value("9a")
+    await expect(get("remove-name")).to_have_count(3)
+
+    await get("today-class").fill("9b")
+    await get("quick").first.click()
+    await page.get_by_role("radio", name="Go on with “9a”").check()
+    await get("confirm-delete").click()
+    await page.wait_for_function("() => Object.keys(c.state.polls).length === 2")
+    await expect(get("today-class")).to_have_value("9a")
+
+
+async def open_items(made, page):
+    get, inside = page.get_by_test_id, page.locator("dialog").get_by_test_id
+    await made.do("start_run", lesson_id="l0")
+    await page.get_by_role("group", name="Recent classes").get_by_text("9a").click()
+    await get("start-now").click()
+    await page.wait_for_function(f"() => {LISTED}")
+    poll = await made.ask("rating", "How was it?")
+    await made.crowd([[named("Sammy")], [named("Zoe")], [vote(poll, 3)]])
+    await get("end-class").click()
+    await expect(inside("absent").locator("li")).to_have_text(["Mia", "Omar", "Samuel Roth"])
+    await check_page(page, "voting-open-items", LAPTOP)
+    for answer in ("Sammy: This is Samuel Roth", "Zoe: New student"):
+        await inside("unlisted").get_by_label(answer).click()
+    await inside("nameless").get_by_label("This is Omar").click()
+    await inside("reveal-open").click()
+    await expect(inside("open-items")).to_have_count(0)
+    await expect(inside("absent").locator("li")).to_have_text(["Mia"])
+    await get("confirm-delete").click()
+
+
+async def after_another_class(made, page):
+    """The lesson is filed, but its list waits, since phones of the other class may be inside."""
+    get = page.get_by_test_id
+    await expect(get("run-name")).to_have_value("")
+    await made.do("start_run", lesson_id="l0", name="9b")
+    await made.ask("rating", "How was it?")
+    await made.do("start_run", lesson_id="l0")
+    await expect(get("archive")).to_have_text("Archive (3)")
+    await get("today-class").fill("9a")
+    await made.ask("rating", "Asked on the remote")
+    await expect(get("notice")).to_contain_text("filed under “9a”")
+    await expect(get("use-list")).to_be_visible()
+    assert "Omar" not in await page.evaluate("JSON.stringify(c.state.lessons)")
+
+
 async def is_in(page, place):
     await expect(page).to_have_url(re.compile(f"place={place}"))
     await expect(page.get_by_test_id(f"to-{place}")).to_have_attribute("aria-current", "page")
@@ -135,11 +198,12 @@ async def finished_class(made, page):
     await expect(main).to_have_text("Start the next class")
     for part in (main, get("join-qr").locator("svg")):
         await expect(part).to_be_in_viewport(ratio=0.99)
-    await main.click()
-    await expect(get("class-name")).to_have_value("9a")
-    await confirm(page, "same")
-    await expect(main).to_have_text("Go to the lesson")
     await page.evaluate(CONNECT)
+    code = await page.evaluate("c.joinCode")
+    await main.click()
+    await expect(main).to_have_text("Go to the lesson")
+    await expect(get("run-name")).to_have_value("9a")
+    assert await page.evaluate("c.joinCode") == code
     await page.wait_for_function(f"() => {LISTED}")
 
 
@@ -150,7 +214,6 @@ async def next_class(page):
     await page.evaluate(HOLD_THE_DOOR)
     await get("today-class").fill("9b")
     await get("today-class").press("Enter")
-    await confirm(page, "shut")
     await page.wait_for_function("() => globalThis.held")
     assert not await page.evaluate("c.send({ type: 'clock' }).then(() => globalThis.listed)")
     await page.reload()

@@ -4,10 +4,10 @@ import type { VNode } from "preact";
 import { useEffect, useId } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { classNames, loadClass } from "../classes/class-store";
-import { hashClassName } from "../model/names";
+import { isSameClass } from "./current-run";
 
 /** How many classes have a button. The field suggests all. */
-const RECENT_CLASSES = 6;
+export const RECENT_CLASSES = 6;
 
 interface Props {
   label: string;
@@ -19,7 +19,7 @@ interface Props {
 /** The field `name` of a form: a known class, or a new one. */
 export function ClassField({ label, handle, name, onName }: Props): VNode {
   const list = useId();
-  const known = classNames.value.find((one) => hashClassName(one) === hashClassName(name));
+  const known = classNames.value.find((one) => isSameClass(one, name));
   useEffect(() => {
     // Only to have it ready. Whoever needs the list reports a failure.
     if (known) loadClass(known).catch(() => undefined);

@@ -4,8 +4,8 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { listPastRuns, hasBegun } from "../classes/runs";
-import { hashClassName } from "../model/names";
 import { lesson, onlineCount, state } from "../model/server";
+import { isSameClass } from "./current-run";
 import { getAdmittedName, isAdmitted } from "./pending";
 import type { CodeChoice } from "./pending";
 
@@ -15,13 +15,24 @@ import type { CodeChoice } from "./pending";
  */
 export const isAccessDecided = (): boolean => isAdmitted() || "_listed" in lesson.value.names;
 
+/** Returns the classes that were here last, without and with those that have no name. */
+function listLastClasses(): (string | undefined)[] {
+  const earlier = listPastRuns(state.value);
+  return [earlier.find(({ name }) => name)?.name, earlier[0]?.name];
+}
+
 /** Returns the classes whose phones may be inside. One without a name could be any. */
 function listClassesInside(): (string | undefined)[] {
-  const [{ run }, earlier] = [state.value, listPastRuns(state.value)];
-  const lastNamed = earlier.find(({ name }) => name)?.name;
-  if (!run._name) return [hasBegun(state.value) ? "" : earlier[0]?.name, lastNamed];
+  const [{ run }, [lastNamed, last]] = [state.value, listLastClasses()];
+  if (!run._name) return [hasBegun(state.value) ? "" : last, lastNamed];
   return isAccessDecided() ? [run._name] : [run._name, getAdmittedName() ?? lastNamed];
 }
+
+const hasOtherClass = (classes: (string | undefined)[], name: string): boolean =>
+  classes.some((one) => one !== undefined && !isSameClass(one, name));
+
+/** Whether another class than this one was here before the run in progress. */
+export const followsOtherClass = (name: string): boolean => hasOtherClass(listLastClasses(), name);
 
 /**
  * Returns the choice to suggest for a class. Without a name it is a plain restart, after which
@@ -29,10 +40,7 @@ function listClassesInside(): (string | undefined)[] {
  */
 export function suggestCode(name: string, forSameClass: CodeChoice): CodeChoice {
   if (!name) return "same";
-  const another = listClassesInside().some(
-    (one) => one !== undefined && hashClassName(one) !== hashClassName(name),
-  );
-  return another ? "shut" : forSameClass;
+  return hasOtherClass(listClassesInside(), name) ? "shut" : forSameClass;
 }
 
 /** The field `code` of a form. It follows `suggested` until the teacher chooses. */

@@ -5,9 +5,14 @@ import { computed, signal } from "@preact/signals";
 import { pastRuns } from "../classes/class-store";
 import { isIdle } from "../classes/idle";
 import { hasBegun } from "../classes/runs";
+import { normalizeName } from "../model/names";
 import { state } from "../model/server";
+import { createSessionSignal } from "./session-signal";
 
 export const NAME_LENGTH = 80;
+
+export const isSameClass = (one: string, other: string): boolean =>
+  normalizeName(one) === normalizeName(other);
 
 export const runId = computed(() => state.value.run.id);
 export const runName = computed(() => state.value.run._name);
@@ -30,16 +35,22 @@ export const lastClassName = computed(
  * The class that the teacher has typed or picked, but not started yet. It is not tied to a run,
  * since choosing a lesson and ending a class both replace the run with an empty one.
  */
-export const typedClassName = signal<string | undefined>(undefined);
+export const typedClassName = createSessionSignal<string>("voting.class");
+
+/** The typed name, unless it is blank or that of the class in progress. */
+export const unstartedClassName = computed(() => {
+  const name = typedClassName.value?.trim() ?? "";
+  return isSameClass(name, "") || isSameClass(name, runName.value) ? "" : name;
+});
 
 /**
  * The lesson that the teacher chose under Start before ending a class and turning to its results.
  */
 export const plannedLesson = signal<string | undefined>(undefined);
 
-/** Resolves once another run is in progress. The state may lag behind a reply. */
-export async function waitForNextRun(id: string): Promise<void> {
+/** Resolves once a condition on signals holds. The state may lag behind a reply. */
+export async function waitUntil(holds: () => boolean): Promise<void> {
   let stop: (() => void) | undefined;
-  await new Promise<void>((resolve) => (stop = runId.subscribe((now) => now !== id && resolve())));
+  await new Promise<void>((resolve) => (stop = computed(holds).subscribe((is) => is && resolve())));
   stop?.();
 }

@@ -4,58 +4,43 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { sendList } from "../classes/class-store";
 import { describeRun, loadRun, reopenRun } from "../classes/runs";
 import type { RunSummary } from "../classes/runs";
-import { chosenLesson, place } from "../model/place";
+import { chosenLesson, goTo, place, viewedLessonId } from "../model/place";
 import { showResults } from "../model/results-tab";
 import { createTag, send, state } from "../model/server";
 import { leavePaced } from "../paced/running";
 import { showDialog } from "../ui/dialog";
-import { describeExcessLength } from "../ui/text";
+import { askForClass, checkClassName } from "./class-dialog";
 import { ClassField } from "./class-field";
-import { CodeField, isAccessDecided, suggestCode } from "./code-field";
+import { CodeField, suggestCode } from "./code-field";
 import {
+  isSameClass,
   runHasBegun,
   lastClassName,
-  NAME_LENGTH,
   plannedLesson,
   runId,
+  runIsOver,
   runLesson,
   runName,
   typedClassName,
+  unstartedClassName,
+  waitUntil,
 } from "./current-run";
+import { hasOpenItems, OpenItems } from "./open-items";
 import { isShuttingOut, scheduleCodeChange, scheduleList } from "./pending";
 import type { CodeChoice } from "./pending";
-
-interface ClassChoice {
-  name: string;
-  code: CodeChoice;
-}
-
-async function askForClass(
-  title: string,
-  fields: VNode,
-  yes: string,
-): Promise<ClassChoice | undefined> {
-  let answer: ClassChoice | undefined;
-  await showDialog([<h2>{title}</h2>, fields], yes, (form) => {
-    const name = ((form.get("name") ?? "") as string).trim();
-    if (describeExcessLength(name, NAME_LENGTH))
-      throw new Error(describeExcessLength(name, NAME_LENGTH));
-    answer = { name, code: form.get("code") as CodeChoice };
-  });
-  return answer;
-}
+import { adoptRun, askForIntent, hasPolls } from "./unstarted";
+import type { Intent } from "./unstarted";
 
 /** Archives the results so far, begins a run, and waits for the new code if it can come. */
 async function startRun(lesson_id: string, code: CodeChoice, name?: string): Promise<void> {
   const [after, tag] = [runId.value, createTag()];
   await send("start_run", { lesson_id, name: name ?? "", tag });
-  if (name !== undefined) typedClassName.value = plannedLesson.value = undefined;
+  if (name !== undefined) [typedClassName.value, plannedLesson.value] = [null, undefined];
   const changed = scheduleCodeChange(code, after);
   if (name !== undefined) scheduleList(`r${tag}`, name);
-  await changed;
+  await Promise.all([changed, waitUntil(() => runId.value !== after)]);
 }
 
 const ArchiveNote = (): VNode | null =>
@@ -70,6 +55,7 @@ function StartFields({ proposed }: { proposed: string }): VNode {
       <ClassField label={t("className")} handle="class-name" name={name} onName={setTyped} />
       <ArchiveNote />
       <CodeField suggested={suggestCode(name.trim(), goesOn ? "same" : "keep")} />
+      <OpenItems />
     </>
   );
 }
@@ -85,9 +71,62 @@ export async function startClass(
   return answer !== undefined;
 }
 
+/** Starts a class with the suggested join code, but asks while the one before has things open. */
+async function replaceRun(lessonId: string, name: string): Promise<boolean> {
+  if (hasOpenItems.value) return startClass(lessonId, name);
+  const forSameClass = isSameClass(name, lastClassName.value) ? "same" : "keep";
+  await startRun(lessonId, suggestCode(name, forSameClass), name);
+  return true;
+}
+
+/**
+ * Gives a lesson to a class, and asks only if a class under way would be archived. Students who came
+ * before the start keep their names. Resolves to whether the class has started.
+ */
+export async function startClassNow(lessonId: string, typed: string): Promise<boolean> {
+  const name = checkClassName(typed);
+  if (!runHasBegun.value || runIsOver.value) return replaceRun(lessonId, name);
+  if (!name || runName.value || lessonId !== runLesson.value) return startClass(lessonId, name);
+  const intent = hasPolls(state.value) ? await askForIntent(name, ["file", "start"]) : "file";
+  if (intent === "start") return replaceRun(lessonId, name);
+  if (intent) await adoptRun(name);
+  return intent !== undefined;
+}
+
+/** Whether the next question might go to another class than the one that is typed under Start. */
+export const isClassInDoubt = (): boolean =>
+  unstartedClassName.value !== "" && (runName.value !== "" || hasPolls(state.value));
+
+/**
+ * Asks whose lesson it is, if that is in doubt. Call it before asking the class anything. Resolves
+ * to whether to go on, which a class that has yet to scan its code cannot.
+ */
+export async function confirmClass(): Promise<boolean> {
+  if (!isClassInDoubt()) return true;
+  const name = checkClassName(unstartedClassName.value);
+  const goingOn: Intent[] = runName.value ? ["stay"] : ["file", "stay"];
+  // A hasty Enter must not archive a lesson that is under way.
+  const isUnderWay = hasPolls(state.value) && !runIsOver.value;
+  const intent = await askForIntent(
+    name,
+    isUnderWay ? [...goingOn, "start"] : ["start", ...goingOn],
+  );
+  if (intent === "stay") typedClassName.value = null;
+  if (intent === "file") await adoptRun(name);
+  if (intent === "start" && (await replaceRun(viewedLessonId.value, name))) goTo("start");
+  return intent === "stay" || intent === "file";
+}
+
 /** Asks, and then archives the class in progress. The join code stays. */
 export async function endClass(): Promise<void> {
-  if (!(await showDialog(t("endSure"), t("endClass")))) return;
+  // The focus would otherwise land on a button that settles something, such as Reveal.
+  const focus = hasOpenItems.value && { tabIndex: -1, autofocus: true };
+  const question = (
+    <p class="end-question" {...focus}>
+      {t("endSure")}
+    </p>
+  );
+  if (!(await showDialog([question, <OpenItems />], t("endClass")))) return;
   const planned = place.value === "start" ? chosenLesson.value : undefined;
   chosenLesson.value = undefined;
   showResults("lesson");
@@ -120,24 +159,8 @@ export async function reopenClass(listed: RunSummary): Promise<boolean> {
     await reopenRun(run);
     scheduleList(run.id, run.name);
   }
-  chosenLesson.value = undefined;
+  [chosenLesson.value, typedClassName.value] = [undefined, null];
   return true;
-}
-
-/** Gives the class in progress its list. Asks first if another class's phones may be inside. */
-export async function offerList(): Promise<void> {
-  const [id, name] = [runId.value, runName.value];
-  if (isAccessDecided()) return sendList();
-  const fields = (
-    <>
-      <p>{t("listPrivate")}</p>
-      <CodeField suggested={suggestCode(name, "same")} />
-    </>
-  );
-  const answer = await askForClass(t("startStudents"), fields, t("listUse"));
-  if (!answer) return;
-  void scheduleCodeChange(answer.code);
-  scheduleList(id, name);
 }
 
 /**
@@ -159,5 +182,5 @@ export async function viewLesson(lessonId: string): Promise<void> {
  */
 export const prepareClassFor = async (lessonId: string): Promise<boolean> =>
   runLesson.value === lessonId
-    ? leavePaced()
+    ? (await confirmClass()) && leavePaced()
     : canMoveClassSilently(lessonId) || startClass(lessonId);

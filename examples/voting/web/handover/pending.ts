@@ -5,14 +5,13 @@
 // run is archived. A phone that stands by gets the whole state, so the new code is made only once
 // that run has left it, and the list is sent only once those phones are out.
 
-import { signal } from "@preact/signals";
-import type { Signal } from "@preact/signals";
 import { newCode } from "/ftweb/door.js";
 import { explain } from "/lib/words.js";
 import { sendList } from "../classes/class-store";
 import { hasBegun, listUnsavedRuns } from "../classes/runs";
 import { connection, state, status } from "../model/server";
 import { showNotice } from "../ui/notice";
+import { createSessionSignal } from "./session-signal";
 
 /** How long the teacher waits for the new code before the class goes on without it. */
 const CODE_WAIT_MS = 20_000;
@@ -26,18 +25,6 @@ interface PendingCode {
   since: number;
   /** The old code, once the new one has been asked for. */
   replaces?: string;
-}
-
-/** Returns a signal that outlasts a reload. */
-function createSessionSignal<Value>(key: string): Signal<Value | null> {
-  const kept = signal<Value | null>(null);
-  try {
-    kept.value = JSON.parse(sessionStorage.getItem(key) ?? "null") as Value | null;
-    kept.subscribe((value) => sessionStorage.setItem(key, JSON.stringify(value)));
-  } catch {
-    // Storage is blocked, so a reload forgets.
-  }
-  return kept;
 }
 
 export const pendingCode = createSessionSignal<PendingCode>("voting.code");

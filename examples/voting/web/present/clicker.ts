@@ -1,8 +1,9 @@
 // Runs the lesson by arrow keys, or by a clicker, which sends Page Up and Page Down.
 
-import { actions, takeStep } from "../model/actions";
+import { actions } from "../model/actions";
 import { goTo, place } from "../model/place";
 import type { Step } from "../model/steps";
+import { pressStep } from "./stepping";
 
 export function keyToStep(key: string): Step | undefined {
   const [back, on] =
@@ -32,7 +33,7 @@ export function watchClicker(page: Document): () => void {
     if (page === document && hasOtherUse(event.key)) return;
     event.preventDefault();
     if (page === document && actions.value[step]) goTo("present");
-    void takeStep(step, true);
+    void pressStep(step, true);
   }
   page.addEventListener("keydown", press);
   return () => page.removeEventListener("keydown", press);

@@ -3,7 +3,7 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { actions, busySteps, takeStep } from "../model/actions";
+import { actions, busySteps } from "../model/actions";
 import { showResults } from "../model/results-tab";
 import { covered, inFinale, shownPoll, toggleCover } from "../model/scene";
 import { state } from "../model/server";
@@ -14,6 +14,7 @@ import { paced } from "../paced/state";
 import { focusStage, setPresenting } from "./full-screen";
 import { useHandle } from "./handles";
 import { Turnout } from "./progress";
+import { pressStep } from "./stepping";
 
 /** The buttons' handles, by label. The other buttons have their step as their handle. */
 const HANDLES: Record<string, string> = {
@@ -47,7 +48,7 @@ export function StepButton({ step, look = "plain" }: { step: Step; look?: string
       disabled={!action}
       aria-busy={working}
       aria-disabled={working}
-      onClick={({ detail }) => void takeStep(step, detail === 0)}
+      onClick={({ detail }) => void pressStep(step, detail === 0)}
     >
       {t(label)}
     </button>

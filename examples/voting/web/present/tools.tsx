@@ -3,6 +3,7 @@
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
+import { confirmClass } from "../handover/handover";
 import { stageOnly } from "../model/place";
 import { keptOpenId } from "../model/scene";
 import { lesson, createTag, send, state } from "../model/server";
@@ -45,7 +46,7 @@ export function Tools(): VNode {
         data-testid="start-paced"
         hidden={only || !!paced.value}
         disabled={!hasSteps.value}
-        onPress={startPaced}
+        onPress={async () => (await confirmClass()) && startPaced()}
       >
         {t("pacedStart")}
       </Button>

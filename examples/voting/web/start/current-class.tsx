@@ -4,35 +4,31 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { lacksList } from "../classes/class-store";
 import { formatDate } from "../classes/runs";
-import {
-  runHasBegun,
-  NAME_LENGTH,
-  runIsOver,
-  runDate,
-  runId,
-  runName,
-} from "../handover/current-run";
-import { endClass, offerList } from "../handover/handover";
-import { isListPending, isShuttingOut } from "../handover/pending";
+import { checkClassName } from "../handover/class-dialog";
+import { runHasBegun, runIsOver, runDate, runId, runName } from "../handover/current-run";
+import { endClass } from "../handover/handover";
+import { MissingListNote, needsList } from "../handover/naming";
+import { isAdmitted } from "../handover/pending";
 import { showResults } from "../model/results-tab";
 import { lesson, onlineCount, send } from "../model/server";
 import { Button, useAttempt } from "../ui/controls";
-import { describeExcessLength } from "../ui/text";
 import { AttendeeList } from "./attendees";
 
 const title = computed(() => lesson.value._title || t("untitled"));
-const listPending = computed(isListPending);
+const heading = computed(() => {
+  if (runIsOver.value) return t("startLast");
+  return t(runName.value || isAdmitted() ? "classNow" : "classNone");
+});
 
 export const CurrentClass = (): VNode => (
   <section id="runs" class="panel current" aria-labelledby="class-heading">
-    <h2 id="class-heading">{t(runIsOver.value ? "startLast" : "classNow")}</h2>
+    <h2 id="class-heading">{heading}</h2>
     <p class="soft small" data-testid="run-date">
       <bdi>{title}</bdi> · {runHasBegun.value ? formatDate(runDate.value) : t("notBegun")}
     </p>
     <ClassNameField key={runId.value} />
-    <MissingListNote />
+    {needsList.value && !runIsOver.value && <MissingListNote />}
     <p class="attendance">
       {t("startOnline")}{" "}
       <b id="participants" data-testid="participants">
@@ -56,9 +52,7 @@ function ClassNameField(): VNode {
   const { busy, attempt } = useAttempt();
 
   async function rename(name: string): Promise<void> {
-    if (describeExcessLength(name, NAME_LENGTH))
-      throw new Error(describeExcessLength(name, NAME_LENGTH));
-    await send("rename_run", { name: name.trim() });
+    await send("rename_run", { name: checkClassName(name) });
     setTyped((now) => (now === name ? undefined : now));
   }
 
@@ -77,21 +71,5 @@ function ClassNameField(): VNode {
         onChange={({ currentTarget }) => attempt(() => rename(currentTarget.value))}
       />
     </label>
-  );
-}
-
-function MissingListNote(): VNode | null {
-  if (!lacksList.value || listPending.value || runIsOver.value) return null;
-  return (
-    <div class="fold lacking small">
-      <p>{t("listLacking", runName.value)}</p>
-      {isShuttingOut() ? (
-        <p>{t("listAfterCode")}</p>
-      ) : (
-        <Button data-testid="use-list" onPress={offerList}>
-          {t("listUse")}
-        </Button>
-      )}
-    </div>
   );
 }

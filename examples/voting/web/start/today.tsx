@@ -5,22 +5,23 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
+import { classNames } from "../classes/class-store";
 import { ClassField } from "../handover/class-field";
 import {
+  isSameClass,
   runHasBegun,
   lastClassName,
   runIsOver,
   plannedLesson,
-  waitForNextRun,
-  runId,
   runLesson,
   runName,
   typedClassName,
+  unstartedClassName,
 } from "../handover/current-run";
-import { viewLesson, startClass } from "../handover/handover";
+import { viewLesson, startClass, startClassNow } from "../handover/handover";
 import { isAdmitted } from "../handover/pending";
+import { watchTypedClass } from "../handover/unstarted";
 import { FlagNote } from "../import/flag-note";
-import { hashClassName } from "../model/names";
 import { chosenLesson, goTo, place, viewedLessonId } from "../model/place";
 import { state } from "../model/server";
 import { startPaced } from "../paced/starting";
@@ -33,36 +34,44 @@ const underWay = computed(() =>
   runHasBegun.value ? !runIsOver.value : runName.value !== "" || isAdmitted(),
 );
 
+/**
+ * What the field shows. It proposes no class that has ended: a lesson is filed under a name in the
+ * field, and only the teacher knows who comes next.
+ */
+const className = computed(() => typedClassName.value ?? runName.value);
+
+const goesOn = computed(
+  () =>
+    underWay.value &&
+    viewedLessonId.value === runLesson.value &&
+    isSameClass(className.value, runName.value),
+);
+
+const startToday = (): Promise<boolean> => startClassNow(viewedLessonId.value, className.value);
+
+async function startSelfPaced(): Promise<void> {
+  const isFresh =
+    !runHasBegun.value && !className.value && viewedLessonId.value === runLesson.value;
+  if (goesOn.value || isFresh || (await startToday())) await startPaced();
+}
+
+function chooseJoinCode(): Promise<boolean> {
+  const proposed = underWay.value ? runName.value : lastClassName.value;
+  return startClass(viewedLessonId.value, typedClassName.value ?? proposed);
+}
+
 export function TodayForm(): VNode {
-  useLayoutEffect(() => {
-    // A class has been started or reopened, perhaps on another page.
-    if (runName.peek() || runHasBegun.peek()) typedClassName.value = undefined;
-  }, [runId.value]);
+  useLayoutEffect(watchTypedClass, []);
   useLayoutEffect(() => {
     if (place.value !== "start" || plannedLesson.value === undefined) return;
     chosenLesson.value = plannedLesson.value;
     plannedLesson.value = undefined;
   }, [place.value]);
   const { busy, attempt } = useAttempt();
-  const proposed = underWay.value ? runName.value : lastClassName.value;
-  const name = typedClassName.value ?? proposed;
-  const goesOn =
-    underWay.value &&
-    viewedLessonId.value === runLesson.value &&
-    hashClassName(name) === hashClassName(runName.value);
 
   function submit(event: Event): void {
     event.preventDefault();
-    attempt(() => startClass(viewedLessonId.value, name));
-  }
-
-  async function startSelfPaced(): Promise<void> {
-    const isFresh = !runHasBegun.value && !name && viewedLessonId.value === runLesson.value;
-    if (goesOn || isFresh) return startPaced();
-    const before = runId.value;
-    if (!(await startClass(viewedLessonId.value, name))) return;
-    await waitForNextRun(before);
-    await startPaced();
+    attempt(() => (goesOn.value ? goTo("present") : startToday()));
   }
 
   return (
@@ -71,32 +80,42 @@ export function TodayForm(): VNode {
       <ClassField
         label={t("startWhich")}
         handle="today-class"
-        name={name}
+        name={className.value}
         onName={(now) => (typedClassName.value = now)}
       />
       <LessonField />
       <FlagNote />
       <div class="row">
-        {goesOn && (
-          <Button class="primary" data-testid="go-on" onPress={() => goTo("present")}>
-            {t("startGoOn")}
-          </Button>
-        )}
-        {/* Scripts know this button by both handles. */}
-        <button class={goesOn ? "plain" : "primary"} data-testid="start-class" {...busy}>
-          <span data-testid="restart">{t(runIsOver.value ? "startNext" : "startClass")}</span>
+        <button class="primary" data-testid={goesOn.value ? "go-on" : "start-now"} {...busy}>
+          {t(goesOn.value ? "startGoOn" : runIsOver.value ? "startNext" : "startClass")}
         </button>
         <Button
           class="quiet"
           data-testid="today-paced"
-          hidden={goesOn && !!paced.value}
+          hidden={goesOn.value && !!paced.value}
           disabled={!lessons.value[viewedLessonId.value]?._order.length}
           onPress={startSelfPaced}
         >
           {t("pacedStart")}
         </Button>
+        {/* Scripts know this button by both handles. */}
+        <Button class="quiet" data-testid="start-class" onPress={chooseJoinCode}>
+          <span data-testid="restart">{t(goesOn.value ? "startAgain" : "startWithCode")}</span>
+        </Button>
       </div>
+      <StartStatus />
     </form>
+  );
+}
+
+/** Says what the field alone does not: that its class has not started, or that it lacks one. */
+function StartStatus(): VNode {
+  const unstarted = unstartedClassName.value;
+  const lacksClass = !className.value.trim() && classNames.value.length > 0;
+  return (
+    <p class={unstarted ? "small" : "soft small"} data-testid="start-status">
+      {unstarted ? <b>{t("notStarted", unstarted)}</b> : lacksClass && t("startNoClass")}
+    </p>
   );
 }
 

@@ -1,0 +1,112 @@
+// Shows what is in doubt about who has come to the class in progress, with buttons that settle it.
+// It may be projected, so a name that is not approved shows only in a collapsed list.
+
+import { computed } from "@preact/signals";
+import type { VNode } from "preact";
+import { deviceNumber, rollCall } from "/ftweb/door.js";
+import { t } from "/lib/words.js";
+import { amendRun } from "../classes/amending";
+import { listAbsentStudents, listNamelessPhones, sortByName } from "../classes/roll-call";
+import type { NamelessPhone } from "../classes/roll-call";
+import { offerIfFew, StudentPicker } from "../classes/student-picker";
+import { UnlistedChoice } from "../classes/unlisted-choice";
+import { students } from "../model/scene";
+import { connection, lesson, state } from "../model/server";
+import { Button } from "../ui/controls";
+import { useStableDuringPress } from "../ui/stable-value";
+import { runId, runName } from "./current-run";
+
+const names = computed(() => lesson.value.names);
+const approved = computed(() => sortByName(students.value.filter((one) => one.approved)));
+
+export const absentStudents = computed(() => listAbsentStudents(names.value));
+export const unlistedStudents = computed(() => approved.value.filter((one) => one.unlisted));
+export const namelessPhones = computed(() => listNamelessPhones(names.value, state.value.polls));
+
+export const describePhone = (device: string): string =>
+  t("claimPhone", `\u2066${deviceNumber(device)}\u2069`);
+
+export const RollCallButton = (): VNode => (
+  <Button class="quiet" onPress={() => rollCall(connection)}>
+    {t("showNumbers")}
+  </Button>
+);
+
+export function UnlistedStudents(): VNode | null {
+  const all = useStableDuringPress(unlistedStudents.value);
+  if (all.length === 0) return null;
+  return (
+    <section class="fold doubt" data-testid="unlisted">
+      <h3>{t("unlistedCount", all.length)}</h3>
+      <ul>
+        {all.map((student) => (
+          <li key={student.id}>
+            <b>
+              <bdi>{student.name}</bdi>
+            </b>
+            <UnlistedChoice
+              className={runName.value}
+              student={student}
+              candidates={absentStudents.value}
+            />
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+export function NamelessPhones(): VNode | null {
+  const all = useStableDuringPress(namelessPhones.value);
+  if (all.length === 0) return null;
+  const hasStudents = absentStudents.value.length + approved.value.length > 0;
+  return (
+    <section class="fold doubt" data-testid="nameless">
+      <h3>{t("namelessCount", all.length)}</h3>
+      <p class="soft">{t("namelessHow")}</p>
+      {hasStudents && (
+        <>
+          <ul class="scroller">
+            {all.map((phone) => (
+              <OwnerChoice key={phone.device} {...phone} />
+            ))}
+          </ul>
+          <RollCallButton />
+        </>
+      )}
+    </section>
+  );
+}
+
+function OwnerChoice({ device, answers }: NamelessPhone): VNode {
+  const run = runId.value;
+  return (
+    <li>
+      <b>{describePhone(device)}</b> · {t("namelessAnswers", answers)}
+      <StudentPicker
+        subject={describePhone(device)}
+        guesses={offerIfFew(absentStudents.value)}
+        students={[...absentStudents.value, ...approved.value]}
+        onPick={(id) => amendRun(run, { owners: { [device]: id } })}
+      />
+    </li>
+  );
+}
+
+/** Lists who of the class's list has not come. `heading` is the key of its title. */
+export function AbsentStudents(props: { heading: string; open: boolean }): VNode | null {
+  const all = absentStudents.value;
+  if (all.length === 0) return null;
+  return (
+    <details class="absent" data-testid="absent" open={props.open}>
+      <summary>{t(props.heading, all.length)}</summary>
+      <ul>
+        {all.map(({ id, name }) => (
+          <li key={id}>
+            <bdi>{name}</bdi>
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}

@@ -1,0 +1,18 @@
+// What Start and End class show about who has come.
+
+import { guessStudents, listAbsentStudents, listNamelessPhones } from "web/classes/roll-call";
+import { lesson, state } from "web/model/server";
+
+const listNames = (students) => students.map(({ name }) => name);
+
+export default {
+  absentNames: () => listNames(listAbsentStudents(lesson.value.names)),
+  namelessPhones: () => listNamelessPhones(lesson.value.names, state.value.polls),
+  guessNames: (typed, names) =>
+    listNames(
+      guessStudents(
+        typed,
+        names.map((name) => ({ name })),
+      ),
+    ),
+};
