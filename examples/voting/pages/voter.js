@@ -19,9 +19,10 @@ let shown;
 let aside = false;
 let step = "";
 let loading = 0;
+let couldDisown = false;
 /** @type {PhoneHooks} */
 const late = {};
-const [stayAwake, toggle] = [byId("stay-awake"), byId("toggle")];
+const [stayAwake, toggle, quiz] = [byId("stay-awake"), byId("toggle"), byId("quiz")];
 
 /** @param {string} run @param {string} poll_id @param {Poll} poll @param {MakeInputs} make */
 function open(run, poll_id, poll, make) {
@@ -49,7 +50,15 @@ function open(run, poll_id, poll, make) {
 
 function render() {
   if (!connection.state) return;
-  const { run, polls } = connection.state;
+  const { run, polls, lessons, lesson } = connection.state;
+  const names = lessons[lesson]?.names;
+  const card = names?.cards?.mine;
+  // "Not me": the next student gets no draft and no notice.
+  if (couldDisown && !card) {
+    ballots.clear();
+    warn("");
+  }
+  couldDisown = !!card?.canDisown;
   const current = late.step?.(connection.state) ?? connection.state.current;
   loading ||= setTimeout(loadRest);
   const kept = run.kept_open !== current && run.kept_open;
@@ -76,7 +85,10 @@ function render() {
   toggle.hidden = !kept;
   setText(toggle, t(aside ? "backToLesson" : "askTeacher"));
   setAttribute(toggle, "data-testid", aside ? "to-lesson" : "to-questions");
-  byId("quiz").hidden = aside;
+  const asked = polls[(aside ? kept : current) || ""];
+  setAttribute(quiz, "data-aside", aside);
+  setAttribute(quiz, "data-anonymous", asked && !asked.named && asked.kind !== "slide");
+  setAttribute(quiz, "data-name", names?.mine ?? card?.name);
   wait(t(run.finale ? "theEnd" : "joined"), t(run.finale ? "thanks" : "waiting"));
   setChildren(byId("place"), shown ? [shown.ballot.element] : []);
   byId("waiting").hidden = !!shown;

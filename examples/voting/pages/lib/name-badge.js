@@ -1,0 +1,76 @@
+// Shows the student that a phone is taken for, with "Not me", "Continue here" and a new code.
+
+import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { explain, t } from "./words.js";
+
+/** The state may lag behind the reply to `attend`. A phone without a name after this has lost it. */
+const STATE_LAGS_MS = 1000;
+
+/**
+ * Runs a button's work, and ignores further presses until it is done.
+ * @param {HTMLElement} button @param {() => Promise<unknown>} work
+ */
+export function runBusy(button, work) {
+  if (button.hasAttribute("aria-busy")) return;
+  setAttribute(button, "aria-busy", "true");
+  void work().finally(() => setAttribute(button, "aria-busy", null));
+}
+
+/** @param {(message: object) => Promise<unknown>} send @param {(text: string) => void} complain */
+export function createBadge(send, complain) {
+  /** @param {object} message */
+  const request = (message) => send(message).catch((error) => complain(explain(error)));
+  const label = h("p", { class: "own-name", dir: "auto" });
+  const notMe = h("button", { class: "plain", "data-testid": "not-me" }, t("notMe"));
+  const goOn = h("button", { class: "plain", "data-testid": "continue-here" }, t("continueHere"));
+  const elsewhere = h("p", { class: "elsewhere", role: "status", "data-testid": "elsewhere" });
+  // quiz.css shows this while the question on the screen is anonymous.
+  const anonymous = h("p", { class: "anonymous", "data-testid": "anonymous" }, t("isAnonymous"));
+  const code = h("b", { "data-testid": "my-code", dir: "ltr" });
+  // Folded, since neighbours look on.
+  const fold = h("details", {}, h("summary", {}, t("yourCode")), code, " ", t("codeWhy"));
+  const element = h("div", { class: "who" });
+  notMe.addEventListener("click", () => runBusy(notMe, () => request({ type: "not_me" })));
+  goOn.addEventListener("click", () =>
+    runBusy(goOn, () => request({ type: "attend", take_over: true })),
+  );
+
+  /** @type {Names | undefined} */
+  let names;
+  let hasAnswered = false;
+  let attending = 0;
+
+  function draw() {
+    const [name, card] = [names?.mine, names?.cards?.mine];
+    const isElsewhere = !name && !attending;
+    setText(label, name ?? card?.name ?? "");
+    setAttribute(label, "data-testid", name ? "my-name" : "taken-for");
+    setText(elsewhere, t(hasAnswered ? "elsewhereAnswered" : "elsewhere"));
+    if (code.textContent !== (card?.code ?? "")) fold.open = false;
+    setText(code, card?.code ?? "");
+    setChildren(element, [
+      label,
+      ...(isElsewhere ? [elsewhere, goOn] : []),
+      ...(card?.canDisown ? [notMe] : []),
+      ...(name && card?.code ? [fold] : []),
+      anonymous,
+    ]);
+  }
+
+  return {
+    element,
+    /** Asks for the seat of the student that the class's list knows this phone for. */
+    async attend() {
+      attending++;
+      await request({ type: "attend" });
+      await new Promise((resolve) => setTimeout(resolve, STATE_LAGS_MS));
+      attending--;
+      draw();
+    },
+    /** @param {Names | undefined} now @param {boolean} answered */
+    update(now, answered) {
+      [names, hasAnswered] = [now, answered];
+      draw();
+    },
+  };
+}
