@@ -1,0 +1,150 @@
+// Shows one student of a class's list, and lets the teacher rename, merge and delete her.
+
+import type { VNode } from "preact";
+import { t } from "/lib/words.js";
+import { editClass } from "../classes/class-store";
+import type { LoadedClass } from "../classes/class-store";
+import * as edits from "../classes/list-edits";
+import { compareNames, resolveMergedId, normalizeName, NAME_CHARS } from "../model/names";
+import type { StudentList } from "../model/names";
+import { Button } from "../ui/controls";
+import { showDialog } from "../ui/dialog";
+import { describeExcessLength } from "../ui/text";
+import { translateHeadings } from "./export";
+
+type StudentWithId = Student & { id: string };
+
+/**
+ * Returns a list's students by name. Deleted students come last, for as long as they can be brought
+ * back.
+ */
+export const listStudents = (list: StudentList): StudentWithId[] =>
+  Object.entries(list)
+    .flatMap(([id, student]) =>
+      student.name && resolveMergedId(list, id) === id ? Object.assign({ id }, student) : [],
+    )
+    .sort((a, b) => Number(!!a.deleted) - Number(!!b.deleted) || compareNames(a.name, b.name));
+
+export function StudentRow({
+  group,
+  student,
+  codes,
+}: {
+  group: LoadedClass;
+  student: StudentWithId;
+  codes: boolean;
+}): VNode {
+  const [{ list }, { id, name, deleted }] = [group, student];
+  const action = (label: string, handle: string, work: () => unknown): VNode => (
+    <Button
+      key={handle}
+      class="quiet"
+      data-testid={handle}
+      aria-label={`${label}: ${name}`}
+      onPress={work}
+    >
+      {label}
+    </Button>
+  );
+  const renew = (): Promise<boolean> =>
+    showDialog(t("renewCodeSure", name), t("renewCode"), () =>
+      editClass(group, edits.renewCode(list, id)),
+    );
+  const merged = edits.listMergedIds(list, id).filter((one) => one !== id);
+  return (
+    <li data-testid="student">
+      <div>
+        <b>
+          {deleted ? (
+            <s>
+              <bdi>{name}</bdi>
+            </s>
+          ) : (
+            <bdi>{name}</bdi>
+          )}
+        </b>{" "}
+        {codes && !deleted && (
+          <code dir="ltr" data-testid="student-code">
+            {student.code}
+          </code>
+        )}{" "}
+        <span class="soft small">
+          {deleted ? t("deletedUntil") : !student.devices && !merged.length && t("neverJoined")}
+        </span>
+      </div>
+      <div class="row small">
+        {deleted
+          ? action(t("restoreStudent"), "restore-student", () =>
+              editClass(group, edits.setDeleted(list, id, false)),
+            )
+          : [
+              ...merged.map((one) => (
+                <Button
+                  key={one}
+                  class="quiet"
+                  data-testid="undo-merge"
+                  onPress={() => editClass(group, edits.mergeStudent(one, null))}
+                >
+                  {t("undoMerge", `\u2068${list[one]?.name}\u2069`)}
+                </Button>
+              )),
+              codes && action(t("renewCode"), "renew-code", renew),
+              action(t("renameStudent"), "rename-student", () => askToRename(group, student)),
+              action(t("mergeStudent"), "merge-student", () => askToMerge(group, student)),
+              action(t("delete"), "delete-student", () =>
+                editClass(group, edits.setDeleted(list, id, true)),
+              ),
+            ]}
+      </div>
+    </li>
+  );
+}
+
+/** Returns new names cleaned, or throws what is wrong with one. */
+export function validateNames(list: StudentList, typed: string[], own = ""): string[] {
+  const taken = new Set(
+    Object.entries(list).flatMap(([id, { name }]) => (id === own ? [] : normalizeName(name))),
+  );
+  return typed.map(edits.cleanName).map((name) => {
+    const problem = !name
+      ? t("nameMissing")
+      : taken.has(normalizeName(name))
+        ? t("nameOnList", name)
+        : describeExcessLength(name, NAME_CHARS);
+    if (problem) throw new Error(problem);
+    taken.add(normalizeName(name));
+    return name;
+  });
+}
+
+function askToRename(group: LoadedClass, { id, name }: StudentWithId): Promise<boolean> {
+  const field = (
+    <label class="correction">
+      {translateHeadings().colName}
+      <input class="field" name="name" data-testid="student-name" dir="auto" defaultValue={name} />
+    </label>
+  );
+  return showDialog(field, t("renameStudent"), (form) => {
+    const [wanted = ""] = validateNames(group.list, [form.get("name") as string], id);
+    return editClass(group, edits.renameStudent(id, wanted));
+  });
+}
+
+function askToMerge(group: LoadedClass, { id, name }: StudentWithId): Promise<boolean> {
+  const others = listStudents(group.list).filter((other) => other.id !== id && !other.deleted);
+  const fields = (
+    <label class="correction">
+      <b>{t("mergeWho", `\u2068${name}\u2069`)}</b>
+      <select class="field" name="into" data-testid="merge-into" required>
+        <option value="" />
+        {others.map((other) => (
+          <option value={other.id}>{other.name}</option>
+        ))}
+      </select>
+      <span class="soft small">{t("mergeWhy")}</span>
+    </label>
+  );
+  return showDialog(fields, t("mergeStudent"), (form) =>
+    editClass(group, edits.mergeStudent(id, form.get("into") as string)),
+  );
+}
