@@ -4,6 +4,7 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { editClass } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
+import { askToErase, listErasable } from "../classes/erase";
 import * as edits from "../classes/list-edits";
 import { compareNames, resolveMergedId, normalizeName, NAME_CHARS } from "../model/names";
 import type { StudentList } from "../model/names";
@@ -74,9 +75,12 @@ export function StudentRow({
       </div>
       <div class="row small">
         {deleted
-          ? action(t("restoreStudent"), "restore-student", () =>
-              editClass(group, edits.setDeleted(list, id, false)),
-            )
+          ? [
+              action(t("restoreStudent"), "restore-student", () =>
+                editClass(group, edits.setDeleted(list, id, false)),
+              ),
+              action(t("eraseStudent"), "erase-student", () => askToErase(group, id)),
+            ]
           : [
               ...merged.map((one) => (
                 <Button
@@ -100,21 +104,42 @@ export function StudentRow({
   );
 }
 
-/** Returns new names cleaned, or throws what is wrong with one. */
-export function validateNames(list: StudentList, typed: string[], own = ""): string[] {
-  const taken = new Set(
-    Object.entries(list).flatMap(([id, { name }]) => (id === own ? [] : normalizeName(name))),
+/** The deleted students who cannot be brought back, but whom earlier lessons still have. */
+export function FormerStudents({ group }: { group: LoadedClass }): VNode | null {
+  const former = listErasable(group).filter(({ id }) => !group.list[id]?.name);
+  if (former.length === 0) return null;
+  return (
+    <details class="fold" data-testid="former-students">
+      <summary>{t("formerStudents", former.length)}</summary>
+      <ul class="records">
+        {former.map(({ id, name }) => (
+          <li key={id}>
+            <bdi>{name}</bdi>
+            <Button
+              class="quiet"
+              data-testid="erase-student"
+              aria-label={`${t("eraseStudent")}: ${name}`}
+              onPress={() => askToErase(group, id)}
+            >
+              {t("eraseStudent")}
+            </Button>
+          </li>
+        ))}
+      </ul>
+    </details>
   );
-  return typed.map(edits.cleanName).map((name) => {
-    const problem = !name
-      ? t("nameMissing")
-      : taken.has(normalizeName(name))
-        ? t("nameOnList", name)
-        : describeExcessLength(name, NAME_CHARS);
-    if (problem) throw new Error(problem);
-    taken.add(normalizeName(name));
-    return name;
-  });
+}
+
+/** Returns a student's new name cleaned, or throws what is wrong with it. */
+function validateName(list: StudentList, id: string, typed: string): string {
+  const name = edits.cleanName(typed);
+  const isTaken = Object.entries(list).some(
+    ([key, other]) => key !== id && normalizeName(other.name) === normalizeName(name),
+  );
+  if (!name) throw new Error(t("nameMissing"));
+  const problem = isTaken ? t("nameOnList", name) : describeExcessLength(name, NAME_CHARS);
+  if (problem) throw new Error(problem);
+  return name;
 }
 
 function askToRename(group: LoadedClass, { id, name }: StudentWithId): Promise<boolean> {
@@ -125,7 +150,7 @@ function askToRename(group: LoadedClass, { id, name }: StudentWithId): Promise<b
     </label>
   );
   return showDialog(field, t("renameStudent"), (form) => {
-    const [wanted = ""] = validateNames(group.list, [form.get("name") as string], id);
+    const wanted = validateName(group.list, id, form.get("name") as string);
     return editClass(group, edits.renameStudent(id, wanted));
   });
 }

@@ -14,7 +14,7 @@ import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 import { Loader } from "./loading";
 import { PersonalCodes } from "./personal-codes";
-import { listStudents, StudentRow } from "./student-row";
+import { FormerStudents, listStudents, StudentRow } from "./student-row";
 import { useShowMore } from "./table-parts";
 
 export const Students = ({ name }: { name: string }): VNode => (
@@ -61,6 +61,7 @@ function Roster({ group }: { group: LoadedClass }): VNode {
           <StudentRow key={student.id} group={group} student={student} codes={codes} />
         ))}
       </ul>
+      <FormerStudents group={group} />
       <div class="row">
         {more}
         {!isInProgress(group.name) && (
