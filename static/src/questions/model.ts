@@ -291,7 +291,8 @@ export interface Report {
 /** A sheet of a spreadsheet: the rows that are not empty, each with its number in the file. */
 export interface Sheet {
   name: string;
-  rows: { line: number; cells: string[] }[];
+  /** A row is `hidden` if Excel does not show it, as after filtering. */
+  rows: { line: number; cells: string[]; hidden?: true }[];
 }
 
 /**

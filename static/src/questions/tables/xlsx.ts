@@ -18,7 +18,13 @@ const BOOK = "xl/workbook.xml";
 /** Far more than a question needs. A stray cell in the last column must not cost memory, so it moves here. */
 const COLUMNS = 500;
 
-export function readSheets(files: InputFile[]): { name: string; hidden: boolean; rows: Row[] }[] {
+interface WorkbookSheet {
+  name: string;
+  hidden: boolean;
+  rows: (Row & { hidden?: true })[];
+}
+
+export function readSheets(files: InputFile[]): WorkbookSheet[] {
   const paths = readRelationships(files, BOOK);
   const book = readOfficePart(files, BOOK);
   const strings = findAll(readOfficePart(files, "xl/sharedStrings.xml"), "si").map(readString);
@@ -65,10 +71,12 @@ export function readSheets(files: InputFile[]): { name: string; hidden: boolean;
           if (cell.children.length > 0)
             cells[Math.min(column, Math.max(COLUMNS, cells.length))] = shown(cell);
         }
-        return {
+        const read: WorkbookSheet["rows"][number] = {
           line: Number(row.attributes["r"]) || index + 1,
           cells: Array.from(cells, (one?: string) => one ?? ""),
         };
+        if (/^(1|true)$/.test(row.attributes["hidden"] ?? "")) read.hidden = true;
+        return read;
       },
     ),
   }));
