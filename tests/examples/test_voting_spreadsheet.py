@@ -18,11 +18,16 @@ READ = (
     f"import {{ readCells }} from {json.dumps(str(CELLS))};"
     + """
     import * as table from "./web/classes/spreadsheet";
+    import { extractEntries } from "./web/classes/list-entries";
+    import { judgeEntries } from "./web/classes/list-matching";
     function names({ rows }) {
-        const entries = table.extractNames(rows, table.guessLayout(rows));
-        const remarks = table.checkNames(entries, name => name === "Known");
-        return entries.map(({ name, wanted }, at) =>
-            name + (!wanted ? " (left out)" : remarks[at] ? ` (${remarks[at]})` : ""));
+        const entries = extractEntries(rows, table.guessLayout(rows));
+        const verdicts = judgeEntries(entries, { s1: { name: "Known" } });
+        return entries.map(({ name, wanted, ids }, at) => {
+            const remark = wanted ? verdicts[at].remark : "left out";
+            const text = remark ? `${name} (${remark})` : name;
+            return withIds ? [text, ids] : text;
+        });
     }
     console.log(JSON.stringify(given.map(one => {
         if (typeof one === "string") return names({ rows: table.parsePastedRows(one) });
@@ -52,13 +57,53 @@ TABLES = [
     "1\t9a\tZoë\tMüller\tz@school.example\n2\t9a\tJosé\tNúñez\tj@school.example",
     "Nr;Leerling\n1;Zoë Müller\n2;José Núñez",
     'Name\tNote\nZoë Müller\t"two\nlines"\nJosé Núñez\t',
+    # A "name" that is a login.
+    "name\tlongName\tforeName\tklasse.name\nMuelleZoe\tMüller\tZoë\t9b\nNunezJos\tNúñez\tJosé\t9b",
+    "Name;Langname;Vorname\nzmueller;Müller;Zoë\njnunez;Núñez;José",
+    "Name;Student\nz.mueller;Zoë Müller\nj.nunez;José Núñez",
+    "MuelleZoe;Zoë;Müller\nNunezJos;José;Núñez",
+    # People who come several times.
+    "Name;Email\nZoë Müller;z@s.example\nJosé Núñez;j@s.example\nZoë Müller;Z@s.example",
+    "Full Name\tUser Action\tTimestamp\nZoë Müller\tJoined\t9:00\n"
+    "José Núñez (Guest)\tJoined\t9:01\nZoë Müller\tLeft\t9:40",
 ]
+CANVAS = """Student,ID,SIS User ID,SIS Login ID,Section,Quiz 1 (78)
+    Points Possible,,,,,10.00
+"Müller, Zoë",51,0017,zm,BIO 1,9
+"Núñez, José",52,0027,jn,BIO 1,8
+"Student, Test",99,,4be1c07d,BIO 1,
+"""
+TEAMS = """1. Summary
+Meeting title\tBiology
+Attended participants\t4
+Start time\t3/02/26, 9:00:00 AM
+
+2. Participants
+Name\tFirst Join\tLast Leave\tIn-Meeting Duration\tEmail\tParticipant ID (UPN)\tRole
+Eva Roth\t3/02/26, 9:00\t3/02/26, 9:45\t45m\troth@s.example\troth@s.example\tOrganizer
+Müller, Zoë\t3/02/26, 9:01\t3/02/26, 9:45\t40m\tz@s.example\tzm@s.example\tPresenter
+José Núñez\t3/02/26, 9:02\t3/02/26, 9:45\t43m\tj@s.example\tjn@s.example\tAttendee
+Ada (Unverified)\t3/02/26, 9:02\t3/02/26, 9:45\t43m\t\t\tAttendee
+
+3. In-Meeting Activities
+Name\tJoin Time\tLeave Time\tDuration\tEmail\tRole
+Eva Roth\t3/02/26, 9:00\t3/02/26, 9:45\t45m\troth@s.example\tOrganizer
+Müller, Zoë\t3/02/26, 9:01\t3/02/26, 9:20\t19m\tz@s.example\tPresenter
+Müller, Zoë\t3/02/26, 9:24\t3/02/26, 9:45\t21m\tz@s.example\tPresenter
+José Núñez\t3/02/26, 9:02\t3/02/26, 9:45\t43m\tj@s.example\tAttendee
+Ada (Unverified)\t3/02/26, 9:02\t3/02/26, 9:45\t43m\t\tAttendee
+
+4. Meeting Engagement
+Name\tEngagement Type\tTime
+José Núñez\tUnmuted\t3/02/26, 9:10
+"""
 
 
-def check(tmp_path: Path, cases: dict[Any, Any]) -> None:
+def check(tmp_path: Path, cases: dict[Any, Any], *, with_ids: bool = False) -> None:
     """A text is pasted, and bytes are a file."""
     given = [one if isinstance(one, str) else list(one) for one in cases]
-    for (case, expected), got in zip(cases.items(), run(tmp_path, READ, given), strict=True):
+    script = f"const withIds = {json.dumps(with_ids)}; {READ}"
+    for (case, expected), got in zip(cases.items(), run(tmp_path, script, given), strict=True):
         assert got == expected, case
 
 
@@ -114,6 +159,82 @@ def test_nothing_is_dropped_in_silence(tmp_path: Path) -> None:
     check(tmp_path, cases)
 
 
+def test_rows_that_a_filter_hides_are_not_listed(tmp_path: Path) -> None:
+    book, saved = openpyxl.Workbook(), io.BytesIO()
+    sheet = book.worksheets[0]
+    for row in ("Surname Forename Class", "Müller Zoë 9b", "Bo Al 9a", "Núñez José 9b"):
+        sheet.append(row.split())
+    sheet.row_dimensions[3].hidden = True
+    book.save(saved)
+    check(tmp_path, {saved.getvalue(): TWO})
+
+
+def test_rows_that_are_no_students_are_left_out(tmp_path: Path) -> None:
+    cases = {
+        CANVAS.encode(): ["Points Possible (left out)", *TWO, "Test Student (left out)"],
+        "Name;Roles\nEva Roth;Non-editing teacher\nAda;Student": ["Eva Roth (left out)", "Ada"],
+        "Name;Quiz\nAda;3\nOverall average;3": ["Ada", "Overall average (left out)"],
+        "Name;ID\nAda;71\nBen;72\nBest;": ["Ada", "Ben", "Best (odd)"],
+    }
+    check(tmp_path, cases)
+
+
+def test_a_meetings_report_lists_everybody_once(tmp_path: Path) -> None:
+    names = ["Eva Roth (left out)", *TWO, "Ada (odd)"]
+    check(tmp_path, {TEAMS: names, TEAMS.encode("utf-16"): names})
+
+
+def test_namesakes_stay_two_people(tmp_path: Path) -> None:
+    twice = ["Jo Öz (repeated)"] * 2
+    cases = {
+        "Name;Email\nJo Öz;jo1@s.example\nJo Öz;jo2@s.example": twice,
+        "Name;Student ID;Email\nJo Öz;17;office@s.example\nJo Öz;017;office@s.example": twice,
+        "Name;Join time;Email\nJo Öz;9:00;jo1@s.example\nJo Öz;9:01;jo2@s.example": twice,
+        "Name;Class\nJo Öz;9a\nJo Öz;9a": twice,
+    }
+    check(tmp_path, cases)
+
+
+def test_the_last_name_may_come_first(tmp_path: Path) -> None:
+    cases = {
+        "Name\tBorn\nKing, Jr., Sam\t2011\nKing, Al, III\t2011": ["Sam King Jr.", "Al King III"],
+        "de la Cruz, Ana María\nحداد، ليلى": ["Ana María de la Cruz", "ليلى حداد"],
+        "Last name;First name\nFitzGerald;Ann\nMcKay;Bo": ["Ann FitzGerald", "Bo McKay"],
+        "Name;Vorname\nFitzGerald;Ann": ["Ann FitzGerald"],
+    }
+    check(tmp_path, cases)
+
+
+def test_a_list_keeps_its_ids_exactly(tmp_path: Path) -> None:
+    padded, saved = openpyxl.Workbook(), io.BytesIO()
+    for row in (["Name", "Matrikelnummer"], ["Al Bo", 17], ["Cy Do", 123456789012345]):
+        padded.worksheets[0].append(row)
+    padded.worksheets[0]["B2"].number_format = "0000"
+    padded.save(saved)
+    cases = {
+        'Student,ID,SIS User ID,SIS Login ID,Section\n"Bo, Al",51,0017,ab,BIO 1': [
+            ["Al Bo", {"id": "51", "sisId": "0017", "username": "ab", "section": "BIO 1"}]
+        ],
+        'Student,ID,Section\n"Bo, Al",51,BIO 1': [["Al Bo", {"id": "51", "section": "BIO 1"}]],
+        "First name,Last name,ID number,Institution,Email address\nAl,Bo,007,,a@s.example": [
+            ["Al Bo", {"sisId": "007", "email": "a@s.example"}]
+        ],
+        # The school's "ID" is not Canvas's, and one that counts the rows is nobody's.
+        'ID;Name\n="051";Al Bo': [["Al Bo", {"sisId": "051"}]],
+        "ID;Name\n1;Al Bo\n2;Cy Do": [["Al Bo", {}], ["Cy Do", {}]],
+        "name;longName;foreName;klasse.name\nBohrAlb;Bo;Al;9b": [
+            ["Al Bo", {"username": "BohrAlb", "section": "9b"}]
+        ],
+        "Name;Participant ID (UPN)\nAl Bo;ab@s.example": [["Al Bo", {"username": "ab@s.example"}]],
+        "Name;Email (parent)\nAl Bo;p@s.example": [["Al Bo", {}]],
+        "Name;Email;Username\nAl Bo;-;=1+1": [["Al Bo", {}]],
+        "Al Bo <a@s.example>": [["Al Bo", {"email": "a@s.example"}]],
+        "Al\tBo\ta@s.example": [["Al Bo", {"email": "a@s.example"}]],
+        saved.getvalue(): [["Al Bo", {"sisId": "0017"}], ["Cy Do (rounded)", {}]],
+    }
+    check(tmp_path, cases, with_ids=True)
+
+
 def test_a_file_that_cannot_be_read_says_why(tmp_path: Path) -> None:
     ods = io.BytesIO()
     with zipfile.ZipFile(ods, "w") as archive:
@@ -136,7 +257,7 @@ def test_a_long_name_is_shortened_in_its_middle_first(tmp_path: Path) -> None:
         "𠮷" * 31: "𠮷" * 30,
     }
     script = """
-        import { shortenName } from "./web/classes/spreadsheet";
+        import { shortenName } from "./web/classes/list-matching";
         console.log(JSON.stringify(given.map(shortenName)));
     """
     assert run(tmp_path, script, list(cases)) == list(cases.values())

@@ -4,20 +4,18 @@ import type { VNode } from "preact";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { normalizeName, NAME_CHARS } from "../model/names";
-import type { StudentList } from "../model/names";
 import { showDialog } from "../ui/dialog";
 import { editClass, loadClass } from "./class-store";
 import type { LoadedClass } from "./class-store";
-import { addStudents } from "./list-edits";
+import { ID_FIELDS } from "./id-columns";
+import { cleanText } from "./list-cells";
+import { hasLastNameFirst } from "./list-entries";
+import type { NameEntry } from "./list-entries";
+import { mustBeCorrected, shortenName } from "./list-matching";
+import type { Verdict } from "./list-matching";
 import { NameImport } from "./name-import";
-import {
-  hasLastNameFirst,
-  listUsedColumns,
-  shortenName,
-  cleanText,
-  MOST_NAMES,
-} from "./spreadsheet";
-import type { NameEntry, Remark } from "./spreadsheet";
+import { listUsedColumns } from "./spreadsheet";
+import { IDENTIFIERS } from "./student-ids";
 
 /** The most columns that make one name: a first name and two last names. */
 const MOST_PARTS = 3;
@@ -27,36 +25,13 @@ interface Props {
   intake: NameImport;
 }
 
-/**
- * Shows the dialog. `add` gets names that are new, different and short enough. Resolves to whether
- * it took them.
- */
-export function askForNames(
-  known: (name: string) => boolean,
-  add: (names: string[]) => Promise<void>,
-): Promise<boolean> {
-  const intake = new NameImport(known);
-  return showDialog(<AddStudentsForm intake={intake} />, t("listAdd"), async () =>
-    add(await intake.collectNames()),
-  );
-}
-
-const isListed = (list: StudentList, name: string): boolean =>
-  Object.values(list).some((one) => normalizeName(one.name) === normalizeName(name));
-
 /** Asks for students, and adds them to a class. Resolves to whether it did. */
 export function askToAddStudents(group: LoadedClass): Promise<boolean> {
-  return askForNames(
-    (name) => isListed(group.list, name),
-    async (names) => {
-      // Students may have joined while the dialog was open.
-      const now = await loadClass(group.name);
-      const added = names.filter((name) => !isListed(now.list, name));
-      const count = Object.values(now.list).filter(({ deleted }) => !deleted).length;
-      if (count + added.length > MOST_NAMES) throw new Error(t("listFull", MOST_NAMES));
-      await editClass(now, addStudents(now.list, added));
-    },
-  );
+  const intake = new NameImport(group.list);
+  return showDialog(<AddStudentsForm intake={intake} />, t("listAdd"), async () => {
+    const now = await loadClass(group.name);
+    await editClass(now, await intake.buildEdit(now.list));
+  });
 }
 
 function AddStudentsForm({ intake }: Props): VNode {
@@ -102,14 +77,19 @@ function AddStudentsForm({ intake }: Props): VNode {
   );
 }
 
+function labelColumn(intake: NameImport, at: number): string {
+  const { headings, from } = intake.layout.value;
+  const first = intake.rows.value.find(({ line }) => line >= from)?.cells;
+  return headings[at] || `${at < 26 ? letter(at) : at + 1}: ${first?.[at] ?? ""}`;
+}
+
 function ColumnChoice({ intake }: Props): VNode {
   const [sheets, rows] = [intake.sheets.value, intake.rows.value];
-  const { headings, columns, from, sure } = intake.layout.value;
+  const { columns, ids, sure } = intake.layout.value;
   const all = listUsedColumns(rows);
-  const first = rows.find(({ line }) => line >= from)?.cells;
-  const label = (at: number) =>
-    headings[at] || `${at < 26 ? letter(at) : at + 1}: ${first?.[at] ?? ""}`;
-  const unused = all.filter((at) => !columns.includes(at)).map(label);
+  const label = (at: number) => labelColumn(intake, at);
+  const used = new Set([...columns, ...Object.values(ids)]);
+  const unused = all.filter((at) => !used.has(at)).map(label);
 
   function pick(part: number, column: number): void {
     const picked = [...columns.slice(0, part), column, ...columns.slice(part + 1)];
@@ -156,14 +136,49 @@ function ColumnChoice({ intake }: Props): VNode {
           ))}
         </fieldset>
       )}
+      {all.length > 1 && <IdChoice intake={intake} all={all} />}
       <QuotedTexts word="listUnused" texts={unused} />
     </>
+  );
+}
+
+function IdChoice({ intake, all }: Props & { all: number[] }): VNode {
+  const { ids } = intake.layout.value;
+  const chosen = ID_FIELDS.flatMap((field) => ids[field] ?? []);
+  return (
+    <details class="small" data-testid="names-ids">
+      <summary>
+        {t("listIds", chosen.length)}{" "}
+        <bdi>{chosen.map((at) => labelColumn(intake, at)).join(" · ")}</bdi>
+      </summary>
+      {ID_FIELDS.map((field) => (
+        <label>
+          {t(`ids_${field}`)}
+          <select
+            class="field"
+            data-testid="names-id-column"
+            value={ids[field] ?? ""}
+            onChange={({ currentTarget: { value } }) =>
+              intake.changeLayout({ ids: { ...ids, [field]: value ? Number(value) : undefined } })
+            }
+          >
+            <option value="">–</option>
+            {all.map((at) => (
+              <option value={at}>{labelColumn(intake, at)}</option>
+            ))}
+          </select>
+        </label>
+      ))}
+      <p class="soft">{t("listIdsPrivate")}</p>
+    </details>
   );
 }
 
 function LayoutOptions({ intake }: Props): VNode {
   const [rows, layout] = [intake.rows.value, intake.layout.value];
   const above = rows.filter(({ line }) => line < layout.from);
+  const hidden = rows.filter((row) => row.hidden && row.line >= layout.from).length;
+  const again = intake.entries.value.filter((entry) => entry.again).map(({ name }) => name);
   return (
     <>
       <QuotedTexts word="listAbove" texts={above.map(({ cells }) => cleanText(cells.join(" ")))} />
@@ -171,6 +186,18 @@ function LayoutOptions({ intake }: Props): VNode {
         <button type="button" class="quiet small" onClick={() => intake.changeLayout({ from: 1 })}>
           {t("listAboveToo")}
         </button>
+      )}
+      <QuotedTexts word="listAgain" texts={again} />
+      {hidden > 0 && (
+        <label class="switch">
+          <input
+            type="checkbox"
+            data-testid="names-hidden"
+            checked={layout.hidden}
+            onChange={() => intake.changeLayout({ hidden: !layout.hidden })}
+          />
+          {t("listHidden", hidden)}
+        </label>
       )}
       {hasLastNameFirst(rows, layout) && (
         <label class="switch">
@@ -206,14 +233,18 @@ function ignoreEnter(event: KeyboardEvent): void {
 }
 
 function FoundNames({ intake }: Props): VNode {
-  const [entries, remarks] = [intake.entries.value, intake.remarks.value];
-  const [fresh, long] = [
-    intake.newEntries.value.length,
-    entries.filter((_, at) => remarks[at] === "long"),
-  ];
-  const known = remarks.filter((one) => one === "known").length;
+  const [entries, verdicts] = [intake.entries.value, intake.verdicts.value];
+  const long = entries.filter((_, at) => verdicts[at]?.remark === "long");
+  const fresh = verdicts.filter(({ isNew }) => isNew).length;
+  const known = verdicts.filter(({ student }) => student).length;
+  const updated = verdicts.filter(({ remark }) => remark === "updated").length;
   const left = entries.length - fresh - known;
-  const counts = [t("listNew", fresh), known && t("listKnown", known), left && t("listLeft", left)];
+  const counts = [
+    t("listNew", fresh),
+    known && t("listKnown", known),
+    updated && t("listUpdated", updated),
+    left && t("listLeft", left),
+  ];
   const shortenAll = () =>
     long.forEach((one) => intake.correctEntry(one, { name: shortenName(one.name) }));
   return (
@@ -228,20 +259,29 @@ function FoundNames({ intake }: Props): VNode {
       )}
       <ul class="scroller" onKeyDown={ignoreEnter}>
         {entries.map((entry, at) => (
-          <NameRow key={entry.line} intake={intake} entry={entry} remark={remarks[at]} />
+          <NameRow key={entry.line} intake={intake} entry={entry} verdict={verdicts[at] ?? {}} />
         ))}
       </ul>
     </div>
   );
 }
 
+/** Says what is special about an entry. `listed` is its name in the class, if it is there. */
+function describeRemark({ remark }: Verdict, name: string, listed = ""): string {
+  if (remark === "updated") return t("list_updated", listed);
+  if (remark === "known" && normalizeName(listed) !== normalizeName(name))
+    return t("listKnownAs", listed);
+  return t(`list_${remark}`, NAME_CHARS);
+}
+
 function NameRow({
   intake,
   entry,
-  remark,
-}: Props & { entry: NameEntry; remark: Remark | undefined }): VNode {
-  const { line, name, wanted } = entry;
-  const wrong = remark === "repeated" || remark === "long";
+  verdict,
+}: Props & { entry: NameEntry; verdict: Verdict }): VNode {
+  const [{ line, name, ids, wanted }, { remark, student }] = [entry, verdict];
+  const wrong = mustBeCorrected(remark);
+  const listed = student && intake.list.value[student]?.name;
   const rename = (text: string) =>
     intake.correctEntry(entry, { name: text, wanted: true, odd: false });
   return (
@@ -265,7 +305,18 @@ function NameRow({
       />
       {remark && (
         <p id={`remark-${line}`} class={wrong ? "problem small" : "soft small"}>
-          {t("readRow", line, t(`list_${remark}`, NAME_CHARS))}{" "}
+          {t("readRow", line, describeRemark(verdict, name, listed))}{" "}
+          {wrong && <bdi>{IDENTIFIERS.flatMap((field) => ids[field] ?? []).join(" · ")} </bdi>}
+          {remark === "namesake" && (
+            <button
+              type="button"
+              class="quiet"
+              data-testid="same-student"
+              onClick={() => intake.correctEntry(entry, { confirmed: true })}
+            >
+              {t("listSame")}
+            </button>
+          )}
           {remark === "long" && (
             <button
               type="button"

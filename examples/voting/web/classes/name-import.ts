@@ -3,17 +3,18 @@
 import { computed, signal } from "@preact/signals";
 import type { Note, Sheet } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
-import { normalizeName, NAME_CHARS } from "../model/names";
+import { NAME_CHARS } from "../model/names";
+import type { StudentList } from "../model/names";
 import { loadReader } from "../model/question-reader";
-import {
-  extractNames,
-  guessLayout,
-  MOST_NAMES,
-  parsePastedRows,
-  checkNames,
-  cleanText,
-} from "./spreadsheet";
-import type { NameEntry, Layout } from "./spreadsheet";
+import type { ListEdit } from "./list";
+import { extractEntries } from "./list-entries";
+import type { NameEntry } from "./list-entries";
+import { buildImportEdit, judgeEntries, mustBeCorrected } from "./list-matching";
+import { guessLayout, parsePastedRows } from "./spreadsheet";
+import type { Layout } from "./spreadsheet";
+
+/** How many students a class can have, as in students.py. */
+const MOST_NAMES = 1000;
 
 function describeNote({ code, line, values }: Note): string {
   if (code === "saveAs" || code === "otherFile") return t("listOtherFile");
@@ -34,18 +35,16 @@ export class NameImport {
    * are corrected.
    */
   readonly entries = signal<NameEntry[]>([]);
-  readonly remarks = computed(() => checkNames(this.entries.value, this.known));
-  readonly newEntries = computed(() =>
-    this.entries.value.filter(
-      ({ name, wanted }, at) =>
-        wanted && normalizeName(cleanText(name)) && this.remarks.value[at] !== "known",
-    ),
-  );
+  /** The class's list, as it was last loaded. */
+  readonly list = signal<StudentList>({});
+  readonly verdicts = computed(() => judgeEntries(this.entries.value, this.list.value));
   /** The file that was chosen last, so that a slow file does not replace what came after it. */
   private latestFile: File | undefined;
   private reading = Promise.resolve();
 
-  constructor(private readonly known: (name: string) => boolean) {}
+  constructor(list: StudentList) {
+    this.list.value = list;
+  }
 
   paste(text: string): void {
     this.latestFile = undefined;
@@ -84,13 +83,18 @@ export class NameImport {
 
   changeLayout(changes: Partial<Layout>): void {
     this.layout.value = { ...this.layout.value, ...changes };
-    const found = extractNames(this.rows.value, this.layout.value);
+    const found = extractEntries(this.rows.value, this.layout.value);
     // Rows without a name are listed too, so they need a limit as well.
     const many =
       found.filter(({ wanted }) => wanted).length > MOST_NAMES || found.length > 2 * MOST_NAMES;
     this.problem.value = many ? t("listTooMany", found.length, MOST_NAMES) : "";
     const entries = many ? [] : found;
-    const remarks = checkNames(entries, () => false);
+    // A student who is known under this very name needs no second look.
+    const remarks = judgeEntries(entries, this.list.value).map(
+      ({ remark, student = "" }, at) =>
+        remark === "rounded" ||
+        (student ? this.list.value[student]?.name !== entries[at]?.name : remark),
+    );
     this.entries.value = [
       ...entries.filter((_, at) => remarks[at]),
       ...entries.filter((_, at) => !remarks[at]),
@@ -103,19 +107,24 @@ export class NameImport {
   }
 
   /**
-   * Resolves to the new names in the table's order. It rejects with what must be corrected first.
+   * Resolves to the edit of the list, which is loaded again since students may have joined
+   * meanwhile. It rejects with what must be corrected first.
    */
-  async collectNames(): Promise<string[]> {
+  async buildEdit(list: StudentList): Promise<ListEdit> {
     await this.reading;
-    const [entries, remarks, fresh] = [
-      this.entries.value,
-      this.remarks.value,
-      this.newEntries.value,
-    ];
-    const at = remarks.findIndex((one) => one === "repeated" || one === "long");
-    if (at >= 0) throw new Error(`${entries[at]?.name}: ${t(`list_${remarks[at]}`, NAME_CHARS)}`);
-    if (fresh.length === 0) throw new Error(t("listNoneNew"));
-    if (fresh.length > MOST_NAMES) throw new Error(t("listTooMany", fresh.length, MOST_NAMES));
-    return [...fresh].sort((a, b) => a.line - b.line).map(({ name }) => cleanText(name));
+    this.list.value = list;
+    const [entries, verdicts] = [this.entries.value, this.verdicts.value];
+    const at = verdicts.findIndex(({ remark }) => mustBeCorrected(remark));
+    if (at >= 0)
+      throw new Error(`${entries[at]?.name}: ${t(`list_${verdicts[at]?.remark}`, NAME_CHARS)}`);
+    const count = Object.values(list).filter(({ deleted }) => !deleted).length;
+    if (count + verdicts.filter(({ isNew }) => isNew).length > MOST_NAMES)
+      throw new Error(t("listFull", MOST_NAMES));
+    const edit = buildImportEdit(
+      [...entries].sort((a, b) => a.line - b.line),
+      list,
+    );
+    if (Object.keys(edit).length === 0) throw new Error(t("listNoneNew"));
+    return edit;
   }
 }

@@ -6,18 +6,6 @@
 import { resolveMergedId } from "../model/names";
 import type { StudentList } from "../model/names";
 
-declare global {
-  interface Student {
-    gradebook?: {
-      id?: string;
-      sisId?: string;
-      username?: string;
-      email?: string;
-      section?: string;
-    };
-  }
-}
-
 export type StudentIds = NonNullable<Student["gradebook"]>;
 export type IdField = keyof StudentIds;
 
@@ -32,10 +20,13 @@ export const compareIds = (one: StudentIds = {}, other: StudentIds = {}): boolea
 
 /** Returns a student's ids, completed by those of entries that were merged into hers. */
 export function collectIds(list: StudentList, id: string): StudentIds {
-  let ids = list[id]?.gradebook ?? {};
+  const own = list[id]?.gradebook;
+  const ids = { ...own };
   for (const [other, { into, gradebook }] of Object.entries(list)) {
     if (into && resolveMergedId(list, other) === id && compareIds(ids, gradebook).every(Boolean))
-      ids = { ...gradebook, ...ids };
+      Object.assign(ids, gradebook, own);
   }
   return ids;
 }
+
+export const hasIdentifier = (ids: StudentIds): boolean => IDENTIFIERS.some((field) => ids[field]);

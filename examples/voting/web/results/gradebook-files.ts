@@ -75,6 +75,8 @@ function readMarks(line: StudentLine, at: number, options: GradebookOptions): nu
 const guardText = (text: string): string =>
   /^\s*[=+\-@]/.test(text.normalize("NFKC")) ? `'${text}` : text;
 
+const labelKey = (key: string | undefined, at: number): string => `${at} ${key?.toLowerCase()}`;
+
 /**
  * Returns each student with the values that `pick` takes from her ids. A value that two students
  * have is emptied, since one of them would get the marks of both.
@@ -85,11 +87,12 @@ function identifyLines(
 ): { line: StudentLine; ids: StudentIds; keys: string[]; isShared: boolean }[] {
   const all = lines.map((line) => ({ line, ids: collectIds(list, line.id) }));
   const counts = new Map<string, number>();
-  const label = (key: string | undefined, at: number) => `${at} ${key?.toLowerCase()}`;
-  for (const one of all.flatMap(({ ids }) => pick(ids).map(label)))
+  for (const one of all.flatMap(({ ids }) => pick(ids).map(labelKey)))
     counts.set(one, (counts.get(one) ?? 0) + 1);
   return all.map(({ line, ids }) => {
-    const keys = pick(ids).map((key, at) => (key && counts.get(label(key, at)) === 1 ? key : ""));
+    const keys = pick(ids).map((key, at) =>
+      key && counts.get(labelKey(key, at)) === 1 ? key : "",
+    );
     return { line, ids, keys, isShared: pick(ids).some(Boolean) && !keys.some(Boolean) };
   });
 }
@@ -161,8 +164,10 @@ export function buildCanvasFile(term: Term, options: GradebookOptions): Gradeboo
   return { table, ...listUnidentified(all) };
 }
 
+const quoteCell = (cell: string): string =>
+  /[",;]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
+
 /** Formats a table with each cell exactly as it is. `toCsv` would mark "0017" and "-" for Excel. */
 export function formatGradebookCsv(table: Table): string {
-  const quote = (cell: string) => (/[",;]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell);
-  return `\uFEFF${table.map((row) => `${row.map(String).map(quote).join(",")}\r\n`).join("")}`;
+  return `\uFEFF${table.map((row) => `${row.map(String).map(quoteCell).join(",")}\r\n`).join("")}`;
 }
