@@ -8,6 +8,7 @@ from typing import Any, Final
 import digest
 import scores
 from questions import SOLVED
+from rounds import is_settled, prepare_opening
 
 from ftweb import Refusal, Server
 
@@ -24,7 +25,7 @@ WRITTEN_DOWN: Final = (
     *("commitment", "_sealed", "weight", "partial", "strict", "_explanation", "_flag"),
 )
 """What a teacher gives a question."""
-_ASKED: Final = (*WRITTEN_DOWN, "first", "round", "page")
+_ASKED: Final = (*WRITTEN_DOWN, "first", "round", "practice", "page")
 """The members that a poll has from its question."""
 
 _FORMULA_END: Final = re.compile(r"\S\$(?!\d)")
@@ -88,6 +89,11 @@ def rounds(state: Any, poll_id: str) -> list[str]:
     return [first, *(one for one in order if questions[one].get("first") == first)]
 
 
+def _find_rounds(state: Any, poll_id: str) -> dict[str, Any]:
+    """Return the polls of a question's rounds in the run in progress, by their ids."""
+    return {one: state["polls"][one] for one in rounds(state, poll_id) if one in state["polls"]}
+
+
 def add_round(state: Any, poll_id: str, tag: str | None) -> str:
     """A round is a poll of its own, so a late vote for the earlier one cannot land in it."""
     poll = find_poll(state, poll_id, presenter=False).copy()
@@ -98,6 +104,7 @@ def add_round(state: Any, poll_id: str, tag: str | None) -> str:
         raise Refusal("too_many_rounds", f"A question has up to {ROUNDS} rounds.")
     made, last = new_id(state, "p", tag), state["_questions"][earlier[-1]].copy()
     again = {"quick": True, "first": earlier[0], "round": last.get("round", 1) + 1}
+    again["practice"] = is_settled(_find_rounds(state, poll_id).values())
     # In a reopened class, the poll and the lesson's question may have been corrected apart.
     asked = {name: poll[name] for name in WRITTEN_DOWN if name in poll and name != "seconds"}
     limit = {"seconds": last["seconds"]} if "seconds" in last else {}
@@ -169,6 +176,8 @@ def keep_open(server: Server, state: Any, poll_id: str | None) -> None:
 def update(server: Server, state: Any, poll_id: str, **changes: Any) -> dict[str, Any]:
     """Change a poll, and return its standing. Closing it stops its timer."""
     poll = find_poll(state, poll_id)
+    if changes.get("status") == "open" and "commitment" in poll:
+        prepare_opening(_find_rounds(state, poll_id), poll_id)
     if "status" in changes:
         poll.pop("_interrupted", None)
     poll.update(changes)
@@ -204,6 +213,9 @@ def take_back(server: Server, state: Any, poll_id: str) -> None:
     poll = state["polls"].get(poll_id)
     if not poll or poll["voters"] or rounds(state, poll_id)[-1] != poll_id:
         return
+    *earlier, _ = _find_rounds(state, poll_id).values()
+    if is_settled([*earlier, poll]) and not is_settled(earlier):
+        return  # only this round says that the class has seen the right answer
     if "quick" in state["_questions"][poll_id]:
         remove(server, state, poll_id)
     else:

@@ -16,10 +16,11 @@ import re
 from typing import Any, Final
 
 import msgspec
+import rounds
 from ballots import spelling
 from cards import publish_names
 from questions import ARRANGED, SOLVED
-from roll import copy_students, list_attendees
+from roll import copy_students, get_roll, list_attendees
 
 from ftweb import Refusal
 
@@ -76,23 +77,49 @@ def credit(poll: Any, choice: Any) -> float:
     return max(0.0, hits / (len(right) or 1) - (len(choice) - hits) / (wrong or 1))
 
 
-def points(poll: Any, devices: list[str]) -> int:
-    """Return what a student scored in a revealed poll, with the first device that has voted."""
-    device = next((one for one in devices if one in poll["_of"]), None)
-    if device is None:
-        return 0
-    left: float = poll.get("_left", {}).get(device, 1)
-    weight: float = poll.get("weight", 1)
-    return round(POINTS * (1 + left) / 2 * credit(poll, poll["_of"][device]) * weight)
+def points(marked: list[Any], devices: list[str]) -> int:
+    """Return what a student scored in a question, with the last of these rounds that has an answer.
+
+    In a round, that is the answer of the first of the student's devices that has voted.
+    """
+    for poll in reversed(marked):
+        device = next((one for one in devices if one in poll["_of"]), None)
+        if device is not None:
+            left: float = poll.get("_left", {}).get(device, 1)
+            weight: float = poll.get("weight", 1)
+            return round(POINTS * (1 + left) / 2 * credit(poll, poll["_of"][device]) * weight)
+    return 0
+
+
+def _get_chosen_rounds(state: Any) -> dict[str, str]:
+    """Return the rounds that the teacher has chosen, by the id of each question's first."""
+    amendments = get_roll(state).get("_amendments", {})
+    return {first: one for first, one in amendments.get("rounds", {}).items() if one}
+
+
+def _list_scoring(state: Any) -> list[tuple[list[str], list[str]]]:
+    """Return each question that awards points, as the ids of its marked rounds and its key."""
+    polls, chosen, found = state["polls"], _get_chosen_rounds(state), []
+    for first, asked in rounds.group_rounds(polls).items():
+        marked = rounds.list_marked(asked, chosen.get(first))
+        if (right := rounds.find_shown_key(asked, marked)) is not None:
+            # A round may have been anonymous, before the question got its key.
+            found.append(([one for one in marked if "commitment" in polls[one]], list(right)))
+    return found
 
 
 def revealed(state: Any) -> list[Any]:
-    """Return the polls that award points. Of several rounds, that is the last one with votes."""
-    last: dict[str, Any] = {}
-    for poll_id, poll in sorted(state["polls"].items(), key=lambda one: one[1].get("round", 1)):
-        if poll["voters"] or "first" not in poll:
-            last[poll.get("first", poll_id)] = poll
-    return [poll for poll in last.values() if "right" in poll]
+    """Return the polls that award points."""
+    return [state["polls"][one] for marked, _ in _list_scoring(state) for one in marked]
+
+
+def _copy_scoring(state: Any) -> list[list[Any]]:
+    """Return the marked rounds of each question that awards points, each with the right answer."""
+    return [
+        [state["polls"][one].copy() | {"id": one, "right": right} for one in marked]
+        for marked, right in _list_scoring(state)
+        if marked
+    ]
 
 
 def publish(state: Any) -> None:
@@ -103,8 +130,8 @@ def publish(state: Any) -> None:
     present = {students[key]["name"]: devices for key, devices in attendees.items()}
     waiting = {one["name"] for one in students.values() if one.get("unapproved")}
     is_due = state["run"].get("finale") or not settings.get("at_end")
-    polls = [poll.copy() for poll in revealed(state) if is_due and settings.get("points", True)]
-    totals = {name: sum(points(poll, present[name]) for poll in polls) for name in present if polls}
+    asked = _copy_scoring(state) if is_due and settings.get("points", True) else []
+    totals = {name: sum(points(one, present[name]) for one in asked) for name in present if asked}
     own = {name: {"points": total} for name, total in totals.items()}
     leaders: list[dict[str, Any]] = []
     if settings["board"]:
@@ -115,8 +142,10 @@ def publish(state: Any) -> None:
                 leaders.append({"name": "…" if name in waiting else name, **own[name]})
     by_device = {device: own[name] for name in own for device in present[name]}
     lesson["scores"] = {"leaders": leaders, "_of": by_device}
+    if chosen := _get_chosen_rounds(state):
+        lesson["scores"]["chosen"] = chosen
     lesson.pop("gained", None)
-    if (poll := state["polls"].get(state["current"] or "", {}).copy()) in polls:
-        won = {name: points(poll, devices) for name, devices in present.items()}
+    if shown := [one for one in asked if any(poll["id"] == state["current"] for poll in one)]:
+        won = {name: points(shown[0], devices) for name, devices in present.items()}
         gained = {device: won[name] for name in won if won[name] for device in present[name]}
         lesson["gained"] = {"poll_id": state["current"], "_of": gained}

@@ -129,3 +129,27 @@ def test_which_spellings_of_a_number_are_one_answer(voting, tmp_path, kind, grou
     script = """import { rows } from "./lib/polls.js";
         console.log(JSON.stringify(rows(given).map(row => [row.id, row.votes])));"""
     assert dict(run(tmp_path, script, voting.state["polls"][poll_id])) == expected
+
+
+def test_the_export_by_student_has_the_marks_that_were_set_by_hand(school):
+    run = school.start("9a")
+    school.page("add", "9a", ["Ana", "Ben", "Cleo", "Dan", "Eve"])
+    poll_id = create(school.room, **QUESTION, key=school.page("makeKey", [0, True, 0])["key"])
+    for who in ("Ana", "Cleo", "Dan"):
+        school.tap(who, "set_name", name=who)
+        vote(school.room, poll_id, RIGHT, who)
+    assert "Marks" not in school.table("byStudent", run)["Ana"]
+    listed = school.room.state["lessons"]["l0"]["names"]["_students"]
+    ids = {one["name"]: key for key, one in listed.items()}
+    hand = {"Ana": 0.5, "Ben": 1, "Cleo": "absent", "Eve": "excused"}
+    school.page("amendRun", run, {"marks": {ids[who]: mark for who, mark in hand.items()}})
+    for _ in ("in progress", "archived"):
+        rows = school.table("byStudent", run).values()
+        assert [(row["Name"], row["Points"], row["Marks"], row["Note"]) for row in rows] == [
+            ("Ana", 1000, 0.5, "marks set by hand"),
+            ("Ben", 0, 1, "marks set by hand"),
+            ("Cleo", 0, "absent", "counted as absent"),
+            ("Dan", 1000, 1, ""),
+            ("Eve", 0, "excused", "excused"),
+        ]
+        school.start("")

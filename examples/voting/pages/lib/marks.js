@@ -1,4 +1,5 @@
-// The rule that marks a ballot. scores.py has the same.
+// The rules that mark a ballot, and that say which rounds count. scores.py and rounds.py have the
+// same.
 
 import { isNear, showRange } from "./numbers.js";
 import { describe, fold, same } from "./polls.js";
@@ -56,4 +57,39 @@ export function mark(poll, devices) {
   // Python rounds a half to the even number.
   const points = exact % 1 === 0.5 ? 2 * Math.round(exact / 2) : Math.round(exact);
   return { device, credit: share, points };
+}
+
+/**
+ * Returns the ids of all rounds of a question, given any of them.
+ *
+ * @param {Record<string, Question>} polls
+ * @param {string} id
+ */
+export function listRounds(polls, id) {
+  const first = polls[id]?.first ?? id;
+  const further = Object.keys(polls).filter((other) => polls[other]?.first === first);
+  return [first, ...further.sort((a, b) => (polls[a]?.round ?? 0) - (polls[b]?.round ?? 0))];
+}
+
+/**
+ * Returns the ids of the rounds whose answers count, the earliest first. Of these, a student's last
+ * answer is marked.
+ *
+ * @param {Record<string, Poll>} polls
+ * @param {string} id
+ * @param {Record<string, string | null>} chosen The teacher's choices, by the first round's id.
+ */
+export function listMarkedRounds(polls, id, chosen) {
+  const all = listRounds(polls, id);
+  const choice = chosen[polls[id]?.first ?? id];
+  if (choice && all.includes(choice)) return [choice];
+  /** @type {string[]} */
+  let marked = [];
+  for (const one of all) {
+    const { first, practice, voters } = polls[one] ?? {};
+    // ftweb 1.2 made this round.
+    if (first && practice === undefined) marked = voters ? [one] : marked;
+    else if (!practice) marked.push(one);
+  }
+  return marked;
 }

@@ -3,7 +3,7 @@
 
 import { loadStyles } from "/ftweb/client.js";
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { rightAnswer } from "./marks.js";
+import { listMarkedRounds, rightAnswer } from "./marks.js";
 import { createName } from "./name.js";
 import { Pace, verdictOf } from "./paced.js";
 import { same } from "./polls.js";
@@ -15,7 +15,7 @@ export async function addQuiz(connection, render) {
   // Better unstyled than missing.
   await loadStyles("/quiz.css").catch(() => {});
   const [verdict, pace] = [createVerdict(), new Pace(render)];
-  byId("quiz").append(verdict.element, createName(connection), createFinalScore(connection));
+  byId("quiz").append(verdict.element, verdict.note, createName(connection), createFinalScore(connection));
   return {
     step: (state) => pace.step(state),
     draw(state, current, shown, aside) {
@@ -29,19 +29,40 @@ export async function addQuiz(connection, render) {
 const standing = ({ points, place }) =>
   t("points", points) + (place ? ` · ${t("place", place)}` : "");
 
+/**
+ * Finds out whether a round counts and, if this phone has left it out, which earlier answer does.
+ *
+ * @param {Record<string, Poll>} polls
+ * @param {string} id
+ * @param {Lesson["scores"] & {chosen?: Record<string, string>} | undefined} scores
+ */
+function findStanding(polls, id, scores) {
+  const marked = listMarkedRounds(polls, id, scores?.chosen ?? {});
+  const { commitment, first, practice, mine } = polls[id] ?? {};
+  // A round that ftweb 1.2 made is marked from its first vote on.
+  const counts = !commitment || marked.includes(id) || (!!first && practice === undefined);
+  const before = mine ? [] : marked.slice(0, Math.max(0, marked.indexOf(id)));
+  return { counts, earlier: before.map((one) => polls[one]).filter((poll) => poll?.commitment && poll.mine).pop() };
+}
+
 /** Says whether the answer to a quiz question was right, and what it has won. */
 function createVerdict() {
   const element = h("div", { class: "card verdict", role: "status", "data-testid": "verdict" });
+  const note = h("p", { class: "soft", role: "status", "data-testid": "round-note", hidden: true });
   /** @type {string[]} */
   let drawn = [];
   /** @param {VotingState} state @param {string | null} current */
   function draw({ polls, lessons, lesson }, current) {
     const poll = polls[current ?? ""];
     const { scores, gained } = lessons[lesson] ?? {};
+    const { counts, earlier } = findStanding(polls, current ?? "", scores);
+    const remark = earlier ? t(poll?.right ? "earlierCounts" : "earlierStands", earlier.round ?? 1) : counts ? "" : t("roundUnmarked");
+    setText(note, remark);
+    note.hidden = !remark;
     /** @type {string[]} */
     let lines = [];
     if (poll?.right) {
-      const verdict = verdictOf(poll);
+      const verdict = verdictOf(earlier?.mine ? { ...poll, mine: earlier.mine } : poll);
       lines = [
         t(verdict),
         scores?.mine && gained?.poll_id === current ? t("gained", gained.mine ?? 0) : "",
@@ -60,7 +81,7 @@ function createVerdict() {
       );
     drawn = lines;
   }
-  return { element, draw };
+  return { element, note, draw };
 }
 
 /** @param {VotingConnection} connection */

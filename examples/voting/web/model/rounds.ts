@@ -1,14 +1,23 @@
 // Finds the rounds of a question that was asked more than once. Each round is a poll of its own
 // (lessons.py).
 
-type QuestionsById = Record<string, Question>;
+import { listRounds } from "/lib/marks.js";
 
-/** Returns the ids of all rounds of a question, given any of them. */
-export function listRounds(polls: QuestionsById, id: string): string[] {
-  const first = polls[id]?.first ?? id;
-  const further = Object.keys(polls).filter((other) => polls[other]?.first === first);
-  return [first, ...further.sort((a, b) => (polls[a]?.round ?? 0) - (polls[b]?.round ?? 0))];
+export { listRounds };
+
+declare global {
+  interface Question {
+    /** Whether a further round came after the right answer, and so is not marked (rounds.py). */
+    practice?: boolean;
+  }
+
+  interface Poll {
+    /** Across a network split, a vote was cast when the projector showed the right answer. */
+    _voted_after_reveal?: true;
+  }
 }
+
+type QuestionsById = Record<string, Question>;
 
 /** Returns each question's number, which its rounds share. A page of a PDF has none. */
 export function numberQuestions(order: string[], questions: QuestionsById): Record<string, number> {
@@ -17,11 +26,6 @@ export function numberQuestions(order: string[], questions: QuestionsById): Reco
   return Object.fromEntries(
     counted.map((id) => [id, firsts.indexOf(questions[id]?.first ?? id) + 1]),
   );
-}
-
-/** Returns the round that is marked: the last one with votes. */
-export function findMarkedRound(polls: Record<string, Poll>, id: string): string {
-  return listRounds(polls, id).reduce((last, one) => (polls[one]?.voters ? one : last));
 }
 
 /** Whether a class in the state has seen a question's right answer. */

@@ -1,10 +1,11 @@
 // Computes a run's marks from its ballots. A poll that has `right` is a quiz question.
 
-import { credit as creditOf, isArranged, isTyped, mark } from "/lib/marks.js";
+import { credit as creditOf, isArranged, isTyped, listMarkedRounds, mark } from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
 import { compareNames, attendees, isOwned } from "../model/names";
 import type { StudentList } from "../model/names";
-import { findMarkedRound, numberQuestions, listRounds } from "../model/rounds";
+import { numberQuestions, listRounds } from "../model/rounds";
+import { state } from "../model/server";
 import type { Headings } from "./headings";
 
 /** A run, and its class's list if that is newer than its own. */
@@ -17,21 +18,25 @@ export interface AskedQuestion {
   number: number;
   /** 0 unless it was asked several times. */
   round: number;
-  /** It adds to the totals. */
+  /** Its weight adds to the possible marks. That holds for at most one round of a question. */
   counts: boolean;
+  /** The question's rounds whose answers count, the earliest first. */
+  marked: Poll[];
 }
 
-export function listAskedQuestions({
-  order,
-  polls,
-  numbers = numberQuestions(order, polls),
-}: ArchivedRun): AskedQuestion[] {
+export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
+  const { order, polls, names } = run;
+  // Until a run is archived, its order has the pages that were not shown, too.
+  const numbers = run.numbers ?? numberQuestions(order, { ...state.peek()._questions, ...polls });
   return order.flatMap((id) => {
     const poll = polls[id];
     if (!poll || poll.kind === "slide") return [];
     const round = listRounds(polls, id).length > 1 ? (poll.round ?? 1) : 0;
-    const counts = !!poll.right && poll.weight !== 0 && findMarkedRound(polls, id) === id;
-    return { id, poll, number: numbers[poll.first ?? id] ?? 0, round, counts };
+    const marked = listMarkedRounds(polls, id, names._amendments?.rounds ?? {})
+      .flatMap((one) => polls[one] ?? [])
+      .filter(({ right, weight }) => right && weight !== 0);
+    const counts = poll === (marked.findLast(({ voters }) => voters) ?? marked[0]);
+    return { id, poll, number: numbers[poll.first ?? id] ?? 0, round, counts, marked };
   });
 }
 
@@ -83,6 +88,8 @@ export function tallyParts({ options, targets, right = [], _of = {} }: Poll): Re
 }
 
 export interface Person {
+  /** The student's id in the list. A phone that belongs to nobody has none. */
+  id?: string;
   name: string;
   devices: string[];
   removed?: true;
@@ -128,9 +135,14 @@ export interface QuestionMark {
   counts: boolean;
 }
 
-export function markQuestion({ poll, counts }: AskedQuestion, devices: string[]): QuestionMark {
+/** Marks a student's answer in a round. Of the marked rounds, the last that she answered counts. */
+export function markQuestion(
+  { poll, counts, marked }: AskedQuestion,
+  devices: string[],
+): QuestionMark {
   const { credit, points } = mark(poll, devices);
-  return { credit, points, counts };
+  const answered = marked.findLast((one) => mark(one, devices).credit !== undefined);
+  return { credit, points, counts: answered ? answered === poll : counts };
 }
 
 export function sumMarks(questions: AskedQuestion[], devices: string[]): Total {

@@ -1,19 +1,24 @@
 // Builds a run's results as tables for spreadsheets. Columns that only some runs need come last.
 
-import { mark } from "/lib/marks.js";
 import { share } from "/lib/polls.js";
+import { compareNames } from "../model/names";
+import { getList } from "./amend-cell";
+import { applyHandMark, describeChanges, findCellChanges, toCellValue } from "./cell-changes";
+import type { CellChanges } from "./cell-changes";
 import { HEADINGS } from "./headings";
+import type { Headings } from "./headings";
 import {
   describeAnswer,
   listAskedQuestions,
   listPeople,
+  markQuestion,
   sumPossibleMarks,
   tallyResults,
   roundToHundredths,
   sumMarks,
   describeCredit,
 } from "./marks";
-import type { AskedQuestion, MarkedRun } from "./marks";
+import type { AskedQuestion, MarkedRun, Person } from "./marks";
 
 const hasDefaultMarking = ({ poll, round }: AskedQuestion): boolean =>
   !round && !poll.partial && (poll.weight ?? 1) === 1;
@@ -45,6 +50,18 @@ export function tabulateByQuestion(run: ArchivedRun, w = HEADINGS): Table {
   return [header, ...lines.map((line) => line.flat().slice(0, header.length))];
 }
 
+/** Returns everybody who came, and among them the absent students whose marks were corrected. */
+function listRows(run: MarkedRun, changes: Map<string, CellChanges>, w: Headings): Person[] {
+  const [people, list] = [listPeople(run, w), getList(run)];
+  const came = new Set(people.map(({ id }) => id));
+  const absent = [...changes.keys()]
+    .filter((id) => !came.has(id))
+    .map((id) => ({ id, name: list[id]?.name ?? "", devices: [] }));
+  const named = [...people.filter(({ id, removed }) => id ?? removed), ...absent];
+  const nameless = people.filter(({ id, removed }) => !id && !removed);
+  return [...named.sort((a, b) => compareNames(a.name, b.name)), ...nameless];
+}
+
 /**
  * Returns a table with a row for each student: the answers, the totals, then each quiz question's
  * mark.
@@ -60,25 +77,29 @@ export function tabulateByStudent(run: MarkedRun, w = HEADINGS): Table {
     header.push(`${w.colResult} ${number}: ${one.poll.question}`, `${w.colPoints} ${number}`);
   }
   header.push(w.colNote);
-  if (!quiz.every(hasDefaultMarking)) header.push(w.colPartly, w.colMarks, w.colPossible);
-  const lines = listPeople(run, w).map(({ name, devices, removed }) => {
-    const sum = sumMarks(quiz, devices);
-    const marks = quiz.map(({ poll, counts }) => {
-      const { credit, points } = mark(poll, devices);
+  const [changes, possible] = [findCellChanges(run, getList(run)), sumPossibleMarks(quiz)];
+  const hasHandMarks = [...changes.values()].some(({ hand }) => hand !== undefined);
+  if (hasHandMarks || !quiz.every(hasDefaultMarking))
+    header.push(w.colPartly, w.colMarks, w.colPossible);
+  const lines = listRows(run, changes, w).map(({ id = "", name, devices, removed }) => {
+    const own = changes.get(id);
+    const total = applyHandMark(devices.length ? sumMarks(quiz, devices) : undefined, own?.hand);
+    const marks = quiz.map((question) => {
+      const { credit, points, counts } = markQuestion(question, devices);
       return { word: describeCredit(credit, w), points, counts };
     });
     const count = (wanted: string): number =>
       marks.filter(({ word, counts }) => counts && word === wanted).length;
     return [
-      [name, sum.points],
+      [name, total?.points ?? 0],
       named.map(({ poll }) => describeAnswer(poll, devices, w)),
       [w.cellRight, w.cellWrong, ""].map(count),
       marks.flatMap(({ word, points, counts }) => [word, counts ? points : ""]),
       [
-        removed ? w.cellRemoved : "",
+        removed ? w.cellRemoved : own ? describeChanges(own, w) : "",
         count(w.cellPartly),
-        roundToHundredths(sum.marks),
-        roundToHundredths(sumPossibleMarks(quiz)),
+        total ? roundToHundredths(total.marks) : toCellValue(total, possible, own, w),
+        roundToHundredths(possible),
       ],
     ];
   });

@@ -1,0 +1,101 @@
+"""Which rounds of a question are marked. ``pages/lib/marks.js`` has the same rules.
+
+1. Each student's last answer counts, in whichever round it was given.
+2. A round is for ``practice`` if it opens after the class has answered and then seen the right
+   answer. It is not marked.
+3. ftweb 1.2 made rounds without that member. Such a round replaces all before it as soon as it has
+   a vote, so that a finished lesson keeps the marks that its students were told.
+4. If the teacher has chosen a round, only that one is marked.
+5. After a network split, a reveal may arrive after votes that were cast later. These count, since
+   their students were told so, but the teacher is warned.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import NotRequired, TypedDict
+
+from ftweb import Refusal
+
+
+class Round(TypedDict):
+    """The members of a poll that decide whether it is marked."""
+
+    voters: int
+    first: NotRequired[str]
+    round: NotRequired[int]
+    practice: NotRequired[bool]
+    right: NotRequired[list[str]]
+    commitment: NotRequired[str]
+    _voted_at: NotRequired[float]
+    _voted_after_reveal: NotRequired[bool]
+
+
+type Rounds = Mapping[str, Round]
+"""The rounds of one question by their ids, in the order in which they were asked."""
+
+
+def group_rounds(polls: Mapping[str, Round]) -> dict[str, Rounds]:
+    """Return the rounds of each question, by the id of its first."""
+    questions: dict[str, dict[str, Round]] = {}
+    for poll_id, poll in sorted(polls.items(), key=lambda one: one[1].get("round", 1)):
+        questions.setdefault(poll.get("first", poll_id), {})[poll_id] = poll
+    return dict(questions)
+
+
+def list_marked(rounds: Rounds, chosen: str | None) -> list[str]:
+    """Return the ids of the rounds whose answers count, the earliest first."""
+    if chosen is not None and chosen in rounds:
+        return [chosen]
+    marked: list[str] = []
+    for poll_id, poll in rounds.items():
+        if "first" in poll and "practice" not in poll:
+            marked = [poll_id] if poll["voters"] else marked
+        elif not poll.get("practice"):
+            marked.append(poll_id)
+    return marked
+
+
+def find_shown_key(rounds: Rounds, marked: list[str]) -> list[str] | None:
+    """Return the right answer, if the class has seen it since the last vote that counts.
+
+    Points that came sooner would tell a student whether to change an answer.
+    """
+    if not marked:
+        return None
+    ids = list(rounds)
+    last = next((one for one in reversed(marked) if rounds[one]["voters"]), marked[0])
+    since = [rounds[one] for one in ids[ids.index(last) :]]
+    return next((poll["right"] for poll in since if "right" in poll), None)
+
+
+def is_settled(rounds: Iterable[Round]) -> bool:
+    """Return whether the class has answered, and then seen the right answer."""
+    is_answered = False
+    for poll in rounds:
+        is_answered = is_answered or poll["voters"] > 0
+        if is_answered and "right" in poll:
+            return True
+    return False
+
+
+def prepare_opening(rounds: Rounds, poll_id: str) -> None:
+    """See to it that a round earns no marks for an answer that another round has shown."""
+    poll = rounds[poll_id]
+    follows_rule = any("practice" in one for one in rounds.values())
+    if follows_rule and not poll.get("practice") and is_settled(rounds.values()):
+        if poll["voters"]:
+            raise Refusal("revealed", "The class has seen the right answer already.")
+        poll["practice"] = True
+
+
+def note_vote(poll: Round, at: float) -> None:
+    """Remember when the latest vote in a quiz question was cast."""
+    if "commitment" in poll:
+        poll["_voted_at"] = max(at, poll.get("_voted_at", at))
+
+
+def note_reveal(poll: Round, at: float) -> None:
+    """Note if a vote was cast after the teacher showed the right answer, at this time."""
+    if poll.pop("_voted_at", at) > at:
+        poll["_voted_after_reveal"] = True
