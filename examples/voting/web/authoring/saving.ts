@@ -1,6 +1,6 @@
 // Sends the open draft to the server.
 
-import { t } from "/lib/words.js";
+import { explain, t } from "/lib/words.js";
 import { prepareClassFor } from "../handover/handover";
 import { sealDraft } from "../model/drafts";
 import type { SealedDraft } from "../model/drafts";
@@ -9,7 +9,9 @@ import { isLive, abbreviateQuestion, countVotes } from "../model/lessons";
 import { goTo, place } from "../model/place";
 import { isRevealed } from "../model/rounds";
 import { createTag, send, state } from "../model/server";
+import { offerEditedKey } from "../results/offer-correction";
 import { showDialog } from "../ui/dialog";
+import { showNotice } from "../ui/notice";
 import { moveToPlannedPlace } from "./after-slide";
 import { draft, dropDraft, locked, openedDraft, pictureTaken, questionField } from "./editor";
 
@@ -73,9 +75,12 @@ export async function updateQuestion(
 ): Promise<string> {
   // A student's phone may be the host, so it gets no key that the class has not seen.
   const key = sealed.opened && isRevealed(state.value, poll_id) ? { opened: sealed.opened } : {};
+  const before = state.value._questions[poll_id];
   try {
     await send("edit_poll", { ...sealed.members, ...key, poll_id });
     correctedIds.add(poll_id);
+    // The question is saved, however long the archive takes.
+    offerEditedKey(poll_id, before).catch((error: unknown) => showNotice(explain(error)));
     return poll_id;
   } catch (error) {
     if ((error as { code?: string }).code !== "ballots_differ") throw error;

@@ -9,14 +9,23 @@ import { listRounds } from "./rounds";
  */
 export type Correction = Pick<
   Poll,
-  "question" | "options" | "weight" | "partial" | "commitment" | "_sealed" | "right"
+  "question" | "options" | "weight" | "partial" | "strict" | "commitment" | "_sealed" | "right"
 >;
 
+declare global {
+  interface ArchivedRun {
+    /** The ids of the questions that were corrected since the run was archived. */
+    corrected?: string[];
+  }
+}
+
+/** Applies the corrections that are stored beside a run. One that was undone is null. */
 export function applyCorrections(
   run: ArchivedRun,
-  corrections: [id: string, Correction][],
+  stored: [id: string, Correction | null][],
 ): ArchivedRun {
   const polls = { ...run.polls };
+  const corrections = stored.filter((one): one is [string, Correction] => one[1] !== null);
   for (const [first, { right, question, options, ...marking }] of corrections) {
     for (const id of listRounds(polls, first)) {
       const poll = polls[id];
@@ -31,7 +40,7 @@ export function applyCorrections(
       };
     }
   }
-  return { ...run, polls };
+  return { ...run, polls, corrected: corrections.map(([id]) => id) };
 }
 
 /** Returns the answers that a key lists, or else the ids of the options that it marks. */

@@ -10,7 +10,7 @@ import { makeKey } from "../model/keys";
 import { isRevealed } from "../model/rounds";
 import { connection, send, state } from "../model/server";
 
-/** The poll to correct. Without `run`, it is in the class in progress. */
+/** The poll to correct. Without `run`, it is the lesson's, and that of its class in progress. */
 export interface CorrectionTarget {
   run?: Run | undefined;
   id: string;
@@ -27,22 +27,25 @@ export async function sendCorrection(
   { run, id, poll }: CorrectionTarget,
   typed: Correction,
   right: boolean[] | string[],
-  alsoLesson: boolean,
 ): Promise<string | undefined> {
   if (right.length > QUESTION_LIMITS.accepted)
     throw new Error(t("manyAccepted", QUESTION_LIMITS.accepted));
   const [poll_id, made] = [poll.first ?? id, await makeKey(right)];
   const key = made && { commitment: made.key.commitment, _sealed: made.key.sealed };
-  const archived = run && isArchived(run);
-  if (archived) {
-    const correction = { ...typed, ...key, ...(made && { right: parseRightAnswers(made.opened) }) };
+  if (run && isArchived(run)) {
+    // This replaces the earlier correction, and so repeats what that may have changed.
+    const correction = {
+      strict: !!poll.strict,
+      ...typed,
+      ...key,
+      ...(made && { right: parseRightAnswers(made.opened) }),
+    };
     await send("correct_run", {
       run_id: run.id,
       poll_id,
       sealed: await connection.seal(correction),
     });
-  }
-  if (!archived || alsoLesson) {
+  } else {
     const stored = state.peek()._questions[poll_id] ?? poll;
     await send("edit_poll", {
       ...toMessageMembers({
@@ -56,4 +59,9 @@ export async function sendCorrection(
     });
   }
   return key?.commitment;
+}
+
+/** Gives a question of an archived run the wording and the key that it had when its class ended. */
+export async function undoCorrection(run: Run, poll_id: string): Promise<void> {
+  await send("correct_run", { run_id: run.id, poll_id, sealed: await connection.seal(null) });
 }

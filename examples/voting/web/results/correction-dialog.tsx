@@ -1,27 +1,29 @@
 // The dialog that corrects a question from its results: its wording, its key, and how it counts.
 
 import type { VNode } from "preact";
+import { useState } from "preact/hooks";
 import { isArranged, isTyped } from "/lib/marks.js";
 import { showRange } from "/lib/numbers.js";
-import { letter, same } from "/lib/polls.js";
+import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
+import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { toOneLine } from "../model/draft-key";
 import { canBeQuiz, hasParts, QUESTION_LIMITS } from "../model/fields";
+import { formatKey } from "../model/keys";
 import { readRange } from "../model/ranges";
-import { state } from "../model/server";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";
-import { sendCorrection, isArchived } from "./apply-correction";
+import { sendCorrection } from "./apply-correction";
+import { OtherClassFields } from "./offer-correction";
+import { correctOtherClasses, listOtherClasses } from "./other-classes";
+import type { OtherClass } from "./other-classes";
 
-export function askCorrection(run: ArchivedRun, id: string, poll: Poll): Promise<boolean> {
-  const stored = state.peek()._questions[id];
-  // The lesson's question may have been rewritten since.
-  const isAlike = (["kind", "question", "options", "targets"] as const).every((member) =>
-    same(stored?.[member], poll[member]),
+export async function askCorrection(run: ArchivedRun, id: string, poll: Poll): Promise<void> {
+  const others = await listOtherClasses({ run, id, poll });
+  await showDialog(<CorrectionFields poll={poll} others={others} />, t("save"), (form) =>
+    saveCorrection(run, id, poll, form),
   );
-  const fields = <CorrectionFields poll={poll} offerLesson={isAlike && isArchived(run)} />;
-  return showDialog(fields, t("save"), (form) => saveCorrection(run, id, poll, form));
 }
 
 const canBeMarked = ({ named, kind, right }: Poll): boolean =>
@@ -76,8 +78,9 @@ function AcceptedAnswers({ poll: { kind, right = [] } }: { poll: Poll }): VNode 
   );
 }
 
-function CorrectionFields({ poll, offerLesson }: { poll: Poll; offerLesson: boolean }): VNode {
+function CorrectionFields({ poll, others }: { poll: Poll; others: OtherClass[] }): VNode {
   const marks = canBeMarked(poll);
+  const [ticks, setTicks] = useState(poll.right?.length ?? 0);
   return (
     <div class="correction">
       <h2>{t("correctTitle")}</h2>
@@ -95,10 +98,18 @@ function CorrectionFields({ poll, offerLesson }: { poll: Poll; offerLesson: bool
               data-testid="correct-right"
               aria-label={`${t("rightAnswer")}: ${letter(at)}`}
               defaultChecked={poll.right?.includes(String(at))}
+              onChange={({ currentTarget: { checked } }) =>
+                setTicks((all) => all + (checked ? 1 : -1))
+              }
             />
           )}
         </div>
       ))}
+      {poll.kind === "single" && (
+        <p class="small" role="status" data-testid="correct-several">
+          {ticks > 1 && t("correctSeveral", ticks)}
+        </p>
+      )}
       {marks && isTyped(poll) && <AcceptedAnswers poll={poll} />}
       {marks && (
         <>
@@ -121,7 +132,7 @@ function CorrectionFields({ poll, offerLesson }: { poll: Poll; offerLesson: bool
           )}
         </>
       )}
-      {offerLesson && <Checkbox name="lesson" on label={t("correctLesson")} />}
+      <OtherClassFields others={others} />
     </div>
   );
 }
@@ -180,5 +191,9 @@ export async function saveCorrection(
 ): Promise<void> {
   const [typed, right] = [readCorrection(form, poll), readKey(form, poll)];
   if (poll.right && !right.some(Boolean)) throw new Error(t("correctNeedsKey"));
-  await sendCorrection({ run, id, poll }, typed, right, form.has("lesson"));
+  await sendCorrection({ run, id, poll }, typed, right);
+  const ticked = form.getAll("also");
+  if (ticked.length === 0) return;
+  const after = { ...poll, ...typed, right: parseRightAnswers(`${formatKey(right)}:`) };
+  await correctOtherClasses(await listOtherClasses({ run, id, poll }), ticked, poll, after);
 }

@@ -9,13 +9,15 @@ import { describeRun } from "../classes/runs";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
-import { AcceptButton } from "./accept-answer";
+import { AcceptButton, forgetAccepted } from "./accept-answer";
+import { undoCorrection } from "./apply-correction";
 import { ResultsByStudent } from "./by-student";
 import { askCorrection } from "./correction-dialog";
 import { translateHeadings } from "./export";
 import { Loader, loadMarkedRun } from "./loading";
 import { listAskedQuestions, tallyResults } from "./marks";
 import type { AskedQuestion, MarkedRun } from "./marks";
+import { RoundChoice } from "./round-choice";
 import { formatNumber, TableHead } from "./table-parts";
 
 export function showRun(run: Pick<ArchivedRun, "id" | "title" | "name" | "date">): void {
@@ -72,34 +74,73 @@ function ResultsByQuestion({ run }: { run: MarkedRun }): VNode {
     <>
       {all
         .filter(({ poll }) => !poll.first)
-        .map(({ id, number, poll }) => (
-          <article key={id} class="asked">
-            <div class="row">
-              <h3>
-                {formatNumber(number)}. <RichText text={poll.question} />
-              </h3>
-              {listRemarks(poll).map((remark) => (
-                <span class="remark">{remark}</span>
-              ))}
-              <Button
-                class="quiet"
-                data-testid="correct"
-                aria-label={`${t("correctIt")} ${number}`}
-                onPress={() => askCorrection(run, id, poll)}
-              >
-                {t("correctIt")}
-              </Button>
-            </div>
-            <div class="side-by-side">
-              {all
-                .filter((one) => (one.poll.first ?? one.id) === id)
-                .map((one) => (
-                  <AnswerTable key={one.id} run={run} {...one} />
-                ))}
-            </div>
-          </article>
+        .map((first) => (
+          <QuestionResults
+            key={first.id}
+            run={run}
+            first={first}
+            rounds={all.filter((one) => (one.poll.first ?? one.id) === first.id)}
+          />
         ))}
     </>
+  );
+}
+
+interface QuestionProps {
+  run: MarkedRun;
+  first: AskedQuestion;
+  rounds: AskedQuestion[];
+}
+
+function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionProps): VNode {
+  const askUndo = (): Promise<boolean> =>
+    showDialog(t("correctionUndoWhy"), t("correctionUndo"), async () => {
+      await undoCorrection(run, id);
+      forgetAccepted();
+    });
+  return (
+    <article class="asked">
+      <div class="row">
+        <h3>
+          {formatNumber(number)}. <RichText text={poll.question} />
+        </h3>
+        {listRemarks(poll).map((remark) => (
+          <span class="remark">{remark}</span>
+        ))}
+        {run.corrected?.includes(id) && (
+          <span class="corrected">
+            <span class="remark">{t("remarkCorrected")}</span>
+            <Button
+              class="quiet"
+              data-testid="undo-correction"
+              aria-label={`${t("correctionUndo")} ${number}`}
+              onPress={askUndo}
+            >
+              {t("correctionUndo")}
+            </Button>
+          </span>
+        )}
+        <Button
+          class="quiet"
+          data-testid="correct"
+          aria-label={`${t("correctIt")} ${number}`}
+          onPress={() => askCorrection(run, id, poll)}
+        >
+          {t("correctIt")}
+        </Button>
+      </div>
+      <RoundChoice run={run} rounds={rounds} />
+      {rounds.some((one) => one.poll._voted_after_reveal) && (
+        <p class="problem" data-testid="votes-after-reveal">
+          {t("votesAfterReveal")}
+        </p>
+      )}
+      <div class="side-by-side">
+        {rounds.map((one) => (
+          <AnswerTable key={one.id} run={run} question={one} />
+        ))}
+      </div>
+    </article>
   );
 }
 
@@ -109,14 +150,21 @@ function listRemarks({ right, weight = 1, partial }: Poll): string[] {
   return [weight === 1 ? [] : t("remarkWeight", weight), partial ? t("remarkPartial") : []].flat();
 }
 
-function AnswerTable({ run, id, poll, round, counts }: AskedQuestion & { run: MarkedRun }): VNode {
+function describeRound({ poll, counts, marked }: AskedQuestion): string {
+  if (counts) return t("remarkMarked");
+  if (marked.includes(poll)) return poll.voters ? t("remarkFallback") : "";
+  return poll.practice ? t("remarkPractice") : "";
+}
+
+function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestion }): VNode {
+  const { id, poll, round, counts } = question;
   const w = translateHeadings();
   const ranking = poll.kind === "ranking";
   const facts = [
     round && `${w.colRound} ${formatNumber(round)}`,
     t("votes", poll.voters),
     isTyped(poll) && poll.right && `${t("rightAnswer")}: ${rightAnswer(poll)}`,
-    round && counts && t("remarkMarked"),
+    round && describeRound(question),
     counts && poll.unrevealed && t("remarkUnrevealed"),
   ];
   return (

@@ -1,0 +1,99 @@
+// Offers a corrected key, weight or accepted answer to the other classes that had the question.
+
+import type { VNode } from "preact";
+import { t } from "/lib/words.js";
+import { mergeKey } from "../model/draft-key";
+import { canBeQuiz } from "../model/fields";
+import { state } from "../model/server";
+import { showDialog } from "../ui/dialog";
+import { RichText } from "../ui/text";
+import type { CorrectionTarget } from "./apply-correction";
+import {
+  correctOtherClasses,
+  hasSameMarking,
+  listOtherClasses,
+  repeatCorrection,
+  toKeyedPoll,
+} from "./other-classes";
+import type { OtherClass } from "./other-classes";
+
+/** A checkbox for each class, ticked where the question is the same. */
+export function OtherClassFields({ others }: { others: OtherClass[] }): VNode | null {
+  if (others.length === 0) return null;
+  return (
+    <fieldset class="other-classes">
+      <legend>{t("otherClasses")}</legend>
+      {others.map(({ id, label, target, remark }) => (
+        <label key={id} class="switch">
+          <input
+            type="checkbox"
+            name="also"
+            value={id}
+            data-testid="correct-also"
+            defaultChecked={!remark}
+            disabled={!target}
+          />
+          <span>
+            {label}
+            {remark && <small class="soft">{remark}</small>}
+          </span>
+        </label>
+      ))}
+    </fieldset>
+  );
+}
+
+/** Returns the other classes, without those that are marked as the correction says already. */
+async function listUncorrected(source: CorrectionTarget, after: Poll): Promise<OtherClass[]> {
+  return (await listOtherClasses(source)).filter(
+    ({ target }) =>
+      !target || !hasSameMarking(repeatCorrection(source.poll, after, target.poll), target.poll),
+  );
+}
+
+function askForClasses(others: OtherClass[], before: Poll, after: Poll): Promise<boolean> {
+  return showDialog(
+    <div class="correction">
+      <h2>{t("offerTitle")}</h2>
+      <p class="clamped">
+        <RichText text={after.question} />
+      </p>
+      <p class="soft small">{t("correctWhy")}</p>
+      <OtherClassFields others={others} />
+    </div>,
+    others.some(({ target }) => target) ? t("offerApply") : undefined,
+    (form) => correctOtherClasses(others, form.getAll("also"), before, after),
+  );
+}
+
+/** Offers the change from `source` to `after`. Resolves to false if the teacher cancels. */
+export async function offerCorrection(source: CorrectionTarget, after: Poll): Promise<boolean> {
+  const others = await listUncorrected(source, after);
+  if (others.length > 0) return askForClasses(others, source.poll, after);
+  await showDialog(t("offerNobody"));
+  return true;
+}
+
+/** Returns a poll whose key has texts in place of ids, and so survives moving its options. */
+function spellOutKey(poll: Poll): Poll {
+  const { options, accepted } = mergeKey(poll, poll.right ?? []);
+  const texts = canBeQuiz(poll.kind)
+    ? options.flatMap(({ text, right }) => (right ? text : [])).sort()
+    : options.map(({ text, match = "" }) => `${text}\n${match}`);
+  return { ...poll, right: accepted ?? texts };
+}
+
+/** Offers what an edit has changed in the marking of the question that was `earlier`. */
+export async function offerEditedKey(id: string, earlier: Question | undefined): Promise<void> {
+  const stored = state.peek()._questions[id];
+  if (!earlier || !stored?.commitment || stored.kind !== earlier.kind) return;
+  const [old, after] = await Promise.all([toKeyedPoll(earlier), toKeyedPoll(stored)]);
+  const isOnlyMoved = hasSameMarking(spellOutKey(old), spellOutKey(after));
+  if (isOnlyMoved || hasSameMarking(old, after)) return;
+  // An edit may make another question of it. So classes are compared with its new wording, and keep
+  // their own.
+  const { right = [], weight = 1, partial = false, strict = false } = old;
+  const source = { id, poll: { ...after, right, weight, partial, strict } };
+  const others = await listUncorrected(source, after);
+  if (others.length > 0) await askForClasses(others, source.poll, after);
+}
