@@ -99,6 +99,22 @@ def test_a_lesson_that_was_deleted_can_be_caught_up_on(school, missed):
     assert missed.list_steps() == ["One", "Two"]
 
 
+def test_a_catch_up_stands_for_its_original(school, missed):
+    school.page("catchUp", missed.catch_up())
+    assert school.room.state["lessons"]["l0"]["names"]["_catch_up"] == missed.id
+
+
+def test_a_lesson_that_is_larger_than_one_change_arrives_whole(school):
+    run_id, key = school.start("9a"), school.page("makeKey", [False, True])["key"]
+    for number in range(50):
+        long = {"question": f"{number} {'é' * 1900}", "options": ["a" * 300, "b" * 300]}
+        vote(school.room, create(school.room, key=key, **long), RIGHT)
+    school.page("catchUp", run_id)
+    while school.do("fill_paced")["left"]:
+        pass
+    assert [poll["status"] for poll in school.room.state["polls"].values()] == ["open"] * 50
+
+
 def test_no_message_shows_a_key_or_the_classs_answers(school, missed):
     missed.catch_up()
     missed.answer("cem", "Cem", RIGHT)

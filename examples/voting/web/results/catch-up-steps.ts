@@ -46,9 +46,10 @@ export function listCatchUpSteps(
   });
 }
 
-/** Loads a run, or says why nobody can catch up on it. */
+/** Loads a run, or says why nobody can catch up on it. A catch-up stands for its original. */
 export async function loadOriginal(id: string): Promise<ArchivedRun> {
   const run = await loadRun(id);
+  if (run.names._catch_up) return loadOriginal(run.names._catch_up);
   if (!run.name) throw new Error(t("catchUpNeedsClass"));
   if (listCatchUpSteps(run, false).length === 0) throw new Error(t("catchUpNothing"));
   return run;
