@@ -25,6 +25,7 @@ import filing  # noqa: F401 - this and the other three have further handlers
 import lessons
 import paced  # noqa: F401
 import preparing  # noqa: F401
+import rounds
 import runs
 import scores
 import slides  # noqa: F401
@@ -61,9 +62,10 @@ def vote(source: Source, poll_id: str, choice: Choice, run: str | None = None) -
         classes.note_activity(state, server.accepted_at())
         attending.note_vote(state, source.device_id, poll_id)
         ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice))
+        rounds.note_vote(poll, server.accepted_at())
         tell_soon(poll_id, poll)
         if "first" in poll and poll["voters"] == 1:
-            scores.publish(state)  # the earlier round no longer counts
+            scores.publish(state)  # the question's points wait for this round's reveal
         if "ends" in poll and "commitment" in poll:
             share = max(0, 1 - max(0, server.accepted_at() - poll["_asked"]) / poll["seconds"])
             poll.setdefault("_left", {})[source.device_id] = round(share, 3)
@@ -154,6 +156,7 @@ def reveal(poll_id: str, key: str = "", explanation: Explanation = "") -> Reply:
             poll["explanation"] = explanation
         if "commitment" in poll:
             poll["right"] = scores.right_options(poll, key)
+            rounds.note_reveal(poll, server.accepted_at())
             scores.publish(state)
     return update(poll_id, status="closed", shown=True)
 

@@ -165,3 +165,18 @@ def test_pages_that_were_not_shown_take_no_number(school):
         assert {row[0] for row in school.page("byQuestion", "r1")[1:]} == {1}
         assert school.table("byStudent", "r1")["Ana"]["Result 1: Why?"] == "right"
         school.start("9b")
+
+
+@pytest.mark.parametrize("is_late", [False, True])
+def test_the_teacher_is_warned_of_a_vote_that_came_after_her_reveal(school, question, is_late):
+    school.room.wait(5)
+    question.answer(Ana=RIGHT)
+    school.room.wait(5)
+    revealed_at = school.do("clock")
+    school.room.wait(5)
+    if is_late:
+        question.answer(Ben=RIGHT)
+    reveal = {"type": "reveal", "poll_id": "p1", "key": question.key["opened"]}
+    school.teacher.send(reveal, replayed=True, accepted_at=revealed_at)
+    assert ("_voted_after_reveal" in school.room.state["polls"]["p1"]) == is_late
+    assert school.sees("Ben")["scores"]["mine"]["points"] == 1000 * is_late
