@@ -7,12 +7,6 @@ import type { Headings } from "./headings";
 import { roundToHundredths } from "./marks";
 import type { Total } from "./marks";
 
-declare global {
-  interface Seat {
-    caughtUp?: true;
-  }
-}
-
 export type HandMark = number | "excused" | "absent";
 
 /** Why a student's cell is not simply what her own phone earned in the lesson. */

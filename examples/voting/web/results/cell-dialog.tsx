@@ -11,7 +11,7 @@ import { showDialog } from "../ui/dialog";
 import { getList, parseMark, returnAnswers, saveCell, setHandMark } from "./amend-cell";
 import { CatchUpButton } from "./catch-up";
 import { addChangeWords, describeHandMark, findCellChanges } from "./cell-changes";
-import type { CellChanges, HandMark } from "./cell-changes";
+import type { CellChanges } from "./cell-changes";
 import { translateHeadings } from "./export";
 import { askWhoseAnswers } from "./give-dialog";
 import {
@@ -66,7 +66,7 @@ function CellFields({ run, id }: Cell): VNode {
           {t("cellComputed")} <b>{devices ? describeEarned(run, devices) : w.cellAbsent}</b>
           {changes?.caughtUp && ` (${addChangeWords(w).cellCaughtUp})`}
         </p>
-        {devices && (
+        {devices && !changes?.caughtUp && (
           <button type="button" class="quiet" data-testid="give-away" onClick={giveAway}>
             {t("giveAway")}
           </button>
@@ -78,7 +78,7 @@ function CellFields({ run, id }: Cell): VNode {
         )}
       </div>
       {changes && <Corrections run={run} id={id} changes={changes} />}
-      <Choices run={run} id={id} hand={changes?.hand} came={!!devices} />
+      <Choices run={run} id={id} changes={changes} came={!!devices} />
     </div>
   );
 }
@@ -118,9 +118,10 @@ function Corrections({ run, id, changes }: Cell & { changes: CellChanges }): VNo
 function Choices({
   run,
   id,
-  hand,
+  changes,
   came,
-}: Cell & { hand: HandMark | undefined; came: boolean }): VNode {
+}: Cell & { changes: CellChanges | undefined; came: boolean }): VNode {
+  const hand = changes?.hand;
   const possible = roundToHundredths(sumPossibleMarks(listAskedQuestions(run)));
   const [choice, setChoice] = useState(typeof hand === "string" ? hand : "marks");
   const [typed, setTyped] = useState(
@@ -167,7 +168,8 @@ function Choices({
           {t("markBonus")}
         </label>
       )}
-      {drawChoice("excused", t("chooseExcused"))}
+      {/* A catch-up takes the place of an excuse. */}
+      {!changes?.caughtUp && drawChoice("excused", t("chooseExcused"))}
       {(came || hand === "absent") && drawChoice("absent", t("chooseAbsent"))}
       {phones.length > 0 && <h3>{t("choosePhone")}</h3>}
       {phones.map(({ name, devices }) => (
