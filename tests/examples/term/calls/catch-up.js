@@ -1,5 +1,6 @@
 // What the buttons of a catch-up call.
 
+import { amendRun } from "web/classes/amending";
 import { sendList } from "web/classes/class-store";
 import { send, state } from "web/model/server";
 import { loadOriginal, sendCatchUp } from "web/results/catch-up-steps";
@@ -7,6 +8,7 @@ import { fileWithCatchUps } from "web/results/catch-up-runs";
 import { loadCatchUp } from "web/results/loading";
 
 export default {
+  amendRun,
   fileWithCatchUps,
   async catchUpNotes(id) {
     const { original, ignored, changed } = await loadCatchUp(id);
