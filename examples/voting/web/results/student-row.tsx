@@ -6,7 +6,16 @@ import { editClass } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
 import { askToErase, listErasable } from "../classes/erase";
 import * as edits from "../classes/list-edits";
-import { compareNames, resolveMergedId, normalizeName, NAME_CHARS } from "../model/names";
+import { listAbsentStudents } from "../classes/roll-call";
+import type { NamedStudent } from "../classes/roll-call";
+import { UnlistedChoice } from "../classes/unlisted-choice";
+import {
+  attendees,
+  compareNames,
+  resolveMergedId,
+  normalizeName,
+  NAME_CHARS,
+} from "../model/names";
 import type { StudentList } from "../model/names";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
@@ -100,8 +109,26 @@ export function StudentRow({
               ),
             ]}
       </div>
+      {student.unlisted && !deleted && (
+        <div class="doubt" data-testid="unlisted">
+          <p class="problem">{t("notOnList")}</p>
+          <UnlistedChoice
+            className={group.name}
+            student={student}
+            candidates={listCandidates(group, id)}
+          />
+        </div>
+      )}
     </li>
   );
+}
+
+/** Returns who an unlisted name may mean: those who were absent when it was last used. */
+function listCandidates({ runs, list }: LoadedClass, id: string): NamedStudent[] {
+  const latestFirst = [...runs].reverse();
+  const run = latestFirst.find(({ names }) => attendees(names, list).some((one) => one.id === id));
+  const absent = listAbsentStudents(run?.names ?? { _of: {} }, list);
+  return absent.filter((one) => !list[one.id]?.unlisted);
 }
 
 /** The deleted students who cannot be brought back, but whom earlier lessons still have. */

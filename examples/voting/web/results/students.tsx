@@ -23,8 +23,13 @@ export const Students = ({ name }: { name: string }): VNode => (
   </Loader>
 );
 
+const isUnlisted = ({ unlisted, deleted }: Student): boolean => !!unlisted && !deleted;
+
 function Roster({ group }: { group: LoadedClass }): VNode {
-  const all = listStudents(group.list);
+  // Those who wait for the teacher come first, so that a long list does not hide them.
+  const all = listStudents(group.list).sort(
+    (a, b) => Number(isUnlisted(b)) - Number(isUnlisted(a)),
+  );
   const [search, found] = useSearch(t("findName"), all, ({ name }) => name);
   const [shown, more] = useShowMore(found);
   // The projector may be on.
