@@ -69,6 +69,29 @@ def loose_polls(state):
     return {"created": state["created"], "current": state["current"], "polls": polls}
 
 
+def without_ids(state, saved):
+    """An upgraded voting state as 1.2 had it, which knew classes and students by name."""
+    del state["run"]["_class"]
+    for item in state["_archive"].values():
+        about = item["about"]
+        assert state["_classes"][about.pop("class_id")]["name"] == about["name"]
+    if "_classes" not in saved:
+        assert state.pop("_classes") == {}
+    roll, before = (one["lessons"][one["lesson"]]["names"] for one in (state, saved))
+    seated = {device: seat["student"] for device, seat in roll.pop("_seats").items()}
+    assert {device: roll["_students"][key]["name"] for device, key in seated.items()} == roll["_of"]
+    if "_students" not in before:
+        del roll["_students"]
+    if "cards" in before:
+        roll["shown"] = {"_of": {}}
+        for card in roll["cards"]["_of"].values():
+            student = roll["_students"][card["id"]]
+            assert (card.pop("name"), card.pop("canDisown")) == (student["name"], True)
+            assert "code" not in card  # another pupil may hold the device by now
+            card["code"] = student["code"]
+    return state
+
+
 def without_runs(state):
     """An upgraded voting state as 1.0 had it. The recorded one has a single lesson."""
     assert (state["_paused"], state["_archive"]) == ({}, {})
@@ -112,7 +135,10 @@ AS_SAVED = {
 async def test_the_state_is_whole(opened, release, app):
     async with opened(app, hosted=False) as (running, teacher):
         saved = json.loads(running.data.with_suffix(".json").read_text())
-        assert AS_SAVED.get((release, app), dict)(teacher.state) == saved
+        state = teacher.state
+        if app == "voting" and release in SINCE_1_0:
+            state = without_ids(state, saved)
+        assert AS_SAVED.get((release, app), dict)(state) == saved
 
 
 @pytest.mark.parametrize("release", RELEASES)
@@ -135,7 +161,8 @@ async def test_a_class_list_and_an_archived_class_are_whole(opened, caplog):
             opened("voting", hosted=False, folder="term/data") as (running, teacher),
             httpx.AsyncClient(verify=False, trust_env=False) as http,
         ):
-            assert teacher.state == json.loads(running.data.with_name("state.json").read_text())
+            saved = json.loads(running.data.with_name("state.json").read_text())
+            assert without_ids(teacher.state, saved) == saved
             (manifest,) = find_manifests(teacher.state["_archive"])
             bearer = {"authorization": f"Bearer {running.banner['presenter_token']}"}
             file = await http.get(f"{running.origin}/ftweb/files/{manifest.id}", headers=bearer)
