@@ -1,6 +1,6 @@
 // Asks a nameless phone for a name or a personal code, and helps on if that is not enough.
 
-import { h, setChildren, setText } from "/ftweb/kit.js";
+import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { isCode, newCode } from "./codes.js";
 import { textField } from "./inputs.js";
 import { runBusy } from "./name-badge.js";
@@ -36,9 +36,8 @@ export class NameForm {
 
   // The browser must not suggest this name or code to the next student.
   #field = textField(30, { "data-testid": "name", required: true, autocomplete: "off" });
-  #label = h("span");
+  #label = h("span", { "aria-live": "polite" });
   #save = h("button", { class: "plain" });
-  #nobody = h("p", { class: "problem", role: "status", "data-testid": "no-name" }, t("nobodys"));
   #problem = h("p", { class: "problem", role: "alert" });
   #offers = h("div", { class: "offers", role: "group", "aria-label": t("whoAreYou") });
   #row = h("label", {}, this.#label, this.#field);
@@ -78,19 +77,32 @@ export class NameForm {
     const offer = this.#isOffered ? offers?.mine : undefined;
     const asksTeacher = needsCode && this.#lacksCode;
     const wanted = needsCode ? "codeOnly" : cards ? "nameOrCode" : "yourName";
-    setText(this.#label, t(asksTeacher ? "nameForTeacher" : wanted));
+    this.#drawLabel(t(asksTeacher ? "nameForTeacher" : wanted));
     setText(this.#save, t(asksTeacher ? "send" : "save"));
     setText(this.#switch, t(asksTeacher ? "haveCode" : "haveNoCode"));
     if (offer) this.#drawOffer(offer);
     setChildren(this.element, [
       this.#row,
       this.#save,
-      ...(this.#hasAnswered ? [this.#nobody] : []),
       this.#problem,
       ...this.#ways,
       ...(offer ? [this.#offers] : []),
       ...(needsCode ? [this.#switch] : []),
     ]);
+  }
+
+  /**
+   * Labels the field, or warns in the label's place. A line of its own would push another option
+   * under the finger that has just voted.
+   * @param {string} text
+   */
+  #drawLabel(text) {
+    const warns = this.#hasAnswered;
+    setText(this.#label, warns ? t("nobodys") : text);
+    setAttribute(this.#label, "class", warns && "problem");
+    setAttribute(this.#label, "data-testid", warns && "no-name");
+    setAttribute(this.#field, "placeholder", warns && text);
+    setAttribute(this.#field, "aria-label", warns && text);
   }
 
   /** @param {{typed: string, names: string[]}} offer */

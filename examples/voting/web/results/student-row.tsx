@@ -125,7 +125,8 @@ export function StudentRow({
 
 /** Returns who an unlisted name may mean: those who were absent when it was last used. */
 function listCandidates({ runs, list }: LoadedClass, id: string): NamedStudent[] {
-  const latestFirst = [...runs].reverse();
+  const latestFirst = [...runs];
+  latestFirst.reverse();
   const run = latestFirst.find(({ names }) => attendees(names, list).some((one) => one.id === id));
   const absent = listAbsentStudents(run?.names ?? { _of: {} }, list);
   return absent.filter((one) => !list[one.id]?.unlisted);
