@@ -187,16 +187,19 @@ async def second_week(term):
 
 
 async def third_week(term, code):
-    """At a new address, Zoe has her code and Ben makes up a name."""
+    """At a new address, Zoe wins her name back with her code, and Ben makes one up."""
     await term.next_week()
     await expect(term.get("archive")).to_have_text("Archive (3)")
     await term.start("9a")
+    await is_called(await term.scan("yusuf", typing="zoe", host="localhost"), "Zoe")
     zoe = await term.scan("zoe", typing="Zoe", host="localhost")
     await expect(zoe.get_by_test_id("claim-name")).to_be_visible()
     await check_page(zoe, "term-taken", SHORT_PHONE)
     await write(zoe, "name", code.lower())
     await is_called(zoe, "Zoe")
     ben = await term.scan("ben", typing="Benny", host="localhost")
+    await ben.get_by_test_id("typed-name").click()
+    await is_called(ben, "Benny")
     await term.step("Start voting")
     await answer((zoe, JOULE), (ben, NEWTON))
     await term.press("view-students", "show-codes")
