@@ -111,7 +111,7 @@ export function StudentRow({
       </div>
       {student.unlisted && !deleted && (
         <div class="doubt" data-testid="unlisted">
-          <p class="problem">{t("notOnList")}</p>
+          <p class="problem">{t("whoIsUnlisted")}</p>
           <UnlistedChoice
             className={group.name}
             student={student}
