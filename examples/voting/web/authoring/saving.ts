@@ -80,7 +80,7 @@ export async function updateQuestion(
     await send("edit_poll", { ...sealed.members, ...key, poll_id });
     correctedIds.add(poll_id);
     // The question is saved, however long the archive takes.
-    offerEditedKey(poll_id, before).catch((error: unknown) => showNotice(explain(error)));
+    offerEditedKey(poll_id, before, sealed).catch((error: unknown) => showNotice(explain(error)));
     return poll_id;
   } catch (error) {
     if ((error as { code?: string }).code !== "ballots_differ") throw error;

@@ -1,10 +1,13 @@
 // Offers a corrected key, weight or accepted answer to the other classes that had the question.
 
 import type { VNode } from "preact";
+import type { Manifest } from "/ftweb/files.js";
+import { same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
+import { parseRightAnswers } from "../model/corrections";
 import { mergeKey } from "../model/draft-key";
+import type { SealedDraft } from "../model/drafts";
 import { canBeQuiz } from "../model/fields";
-import { state } from "../model/server";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
 import type { CorrectionTarget } from "./apply-correction";
@@ -83,11 +86,37 @@ function spellOutKey(poll: Poll): Poll {
   return { ...poll, right: accepted ?? texts };
 }
 
+type SentQuestion = Omit<Question, "picture"> & { picture: { manifest: Manifest } | null };
+
+/** Returns a question as an edit leaves it. The state may not have the edit until after its reply. */
+function applyEdit(old: Poll, { members, opened = "" }: SealedDraft): Poll {
+  const { picture, ...sent } = members as SentQuestion;
+  const { status, shown, counts, voters, picture: earlier } = old;
+  const edited = {
+    ...sent,
+    status,
+    shown,
+    counts,
+    voters,
+    named: true,
+    right: parseRightAnswers(opened),
+  };
+  if (!picture) return edited;
+  // No class has a picture that was added just now, whatever id it gets.
+  const id = earlier && same(earlier._manifest, picture.manifest) ? earlier.id : "";
+  return { ...edited, picture: { id, alt: "", _manifest: picture.manifest } };
+}
+
 /** Offers what an edit has changed in the marking of the question that was `earlier`. */
-export async function offerEditedKey(id: string, earlier: Question | undefined): Promise<void> {
-  const stored = state.peek()._questions[id];
-  if (!earlier || !stored?.commitment || stored.kind !== earlier.kind) return;
-  const [old, after] = await Promise.all([toKeyedPoll(earlier), toKeyedPoll(stored)]);
+export async function offerEditedKey(
+  id: string,
+  earlier: Question | undefined,
+  edit: SealedDraft,
+): Promise<void> {
+  if (!earlier || !edit.opened) return;
+  const old = await toKeyedPoll(earlier);
+  const after = applyEdit(old, edit);
+  if (after.kind !== old.kind) return;
   const isOnlyMoved = hasSameMarking(spellOutKey(old), spellOutKey(after));
   if (isOnlyMoved || hasSameMarking(old, after)) return;
   // An edit may make another question of it. So classes are compared with its new wording, and keep

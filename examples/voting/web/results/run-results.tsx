@@ -2,7 +2,7 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { isTyped, rightAnswer } from "/lib/marks.js";
+import { isTyped, listRounds, rightAnswer } from "/lib/marks.js";
 import { byVotes, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { describeRun } from "../classes/runs";
@@ -158,6 +158,7 @@ function describeRound({ poll, counts, marked }: AskedQuestion): string {
 
 function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestion }): VNode {
   const { id, poll, round, counts } = question;
+  const isUnrevealed = listRounds(run.polls, id).every((one) => run.polls[one]?.unrevealed);
   const w = translateHeadings();
   const ranking = poll.kind === "ranking";
   const facts = [
@@ -165,7 +166,7 @@ function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestio
     t("votes", poll.voters),
     isTyped(poll) && poll.right && `${t("rightAnswer")}: ${rightAnswer(poll)}`,
     round && describeRound(question),
-    counts && poll.unrevealed && t("remarkUnrevealed"),
+    counts && isUnrevealed && t("remarkUnrevealed"),
   ];
   return (
     <table class="by-question">
