@@ -101,7 +101,7 @@ def withdraw_name(roll: Roll, device_id: str) -> None:
 def begin_sitting(state: State) -> None:
     """Make all devices of a reopened run free to change hands. The teacher's corrections hold."""
     roll = get_roll(state)
-    if "_listed" not in roll:
+    if not (roll["_of"] and state["run"]["_name"]):
         return
     roll["_sitting"] = roll.get("_sitting", 0) + 1
     for device_id in copy_owners(roll):
@@ -109,7 +109,7 @@ def begin_sitting(state: State) -> None:
         move_ballots(state, device_id, key)
         owners[key] = owners.pop(device_id)
         if seat := roll.get("_seats", {}).pop(device_id, None):
-            roll["_seats"][key] = seat | {"left": 1}
+            roll["_seats"][key] = Seat(student=seat["student"], by=seat["by"], left=1)
 
 
 def fetch_parked_ballot(state: State, student_id: str, device_id: str, poll_id: str) -> None:

@@ -1,11 +1,12 @@
 """The presenter's own modules under Node, connected to the app's real handlers."""
 
 import json
+import re
 import subprocess
-import zlib
 from contextlib import ExitStack
 
 from ftweb.errors import RequestError
+from ftweb.files import describe
 from ftweb.testing import play
 from tests.examples.conftest import EXAMPLES
 
@@ -13,9 +14,16 @@ VOTING = EXAMPLES / "voting"
 
 
 class School(ExitStack):
+    """A teacher's page and its server.
+
+    Attributes:
+        before_send: called with each message of the page. It may raise a RequestError.
+    """
+
     def __init__(self, script, state=None, version=6):
         super().__init__()
-        self._script, self.files = script, {}
+        self._script, self.files, self.uploads = script, {}, {}
+        self.before_send = lambda _: None
         self._start(state, version)
 
     def _start(self, state, version):
@@ -65,24 +73,48 @@ class School(ExitStack):
         assert len({row[0] for row in rows}) == len(rows)
         return {row[0]: dict(zip(header, row, strict=True)) for row in rows}
 
+    def read(self, run_id):
+        sha256 = self.room.state["_archive"][run_id]["file"]["sha256"]
+        if sha256 in self.uploads:
+            return json.loads(bytes.fromhex(self.uploads[sha256]))
+        return (self.files | self.room.archived)[run_id]
+
+    def dump(self):
+        """The state with all that is sealed in it, and all the files that it names."""
+        text = json.dumps(self.room.state)
+        sealed = map(bytes.fromhex, re.findall(r'"(7b(?:[0-9a-f]{2})*7d)"', text))
+        files = [self.read(run_id) for run_id in self.room.state["_archive"]]
+        plain = json.dumps([self.room.state, files], ensure_ascii=False)
+        return plain + b"".join(sealed).decode(errors="replace")
+
+    def find(self, *secrets):
+        text = self.dump().lower()
+        return [secret for secret in secrets if secret.lower() in text]
+
     def page(self, *call):
         """Call a function of ``page.js``, and serve it until it returns."""
         answer = {"value": call}
         while True:
-            self.files |= self.room.archived
-            state = self.teacher.state
-            for key, item in state["_archive"].items():
-                item["file"] = [key, zlib.crc32(json.dumps(self.files[key]).encode())]
-            print(json.dumps(answer | {"state": state}), file=self._node.stdin, flush=True)
-            match json.loads(self._node.stdout.readline() or "null"):
-                case {"result": result}:
-                    return result
-                case {"file": [key, _]}:
-                    answer = {"value": json.dumps(self.files[key]).encode().hex()}
-                case {"send": message}:
-                    try:
-                        answer = {"value": self.teacher.send(message)}
-                    except RequestError as error:
-                        answer = {"error": f"{message}: {error}"}
-                case _:
-                    raise AssertionError(f"The page failed in {call}: see its output.")
+            line = json.dumps(answer | {"state": self.teacher.state})
+            print(line, file=self._node.stdin, flush=True)
+            request = json.loads(self._node.stdout.readline() or "null")
+            assert request, f"The page failed in {call}: see its output."
+            if "result" in request:
+                return request["result"]
+            try:
+                answer = {"value": self._serve(request)}
+            except RequestError as error:
+                answer = {"error": error.code}
+
+    def _serve(self, request):
+        if "send" in request:
+            self.before_send(request["send"])
+            return self.teacher.send(request["send"])
+        if "share" in request:
+            name, text = request["share"]
+            manifest = describe(name, "text/plain", [text.encode()], chunk_bytes=1 << 20)
+            self.uploads[manifest.sha256] = text
+            return manifest.to_dict()
+        archive = self.room.state["_archive"]
+        run_id = next(key for key in archive if archive[key]["file"] == request["file"])
+        return json.dumps(self.read(run_id)).encode().hex()

@@ -8,7 +8,6 @@ import re
 import pytest
 
 from ftweb.errors import RequestError
-from ftweb.files import describe
 from ftweb.testing import play
 from tests.examples.conftest import refused
 from tests.examples.term.page import School
@@ -20,63 +19,7 @@ TAG = "abcdefgh"
 ADA = "Ada Lovelace"
 
 
-class SchoolWithUploads(School):
-    """Its page gets the real manifests, and can upload files.
-
-    Attributes:
-        before_send: called with each message of the page. It may raise a RequestError.
-    """
-
-    def __init__(self, *given, **options):
-        super().__init__(*given, **options)
-        self.uploads, self.before_send = {}, lambda _: None
-
-    def read(self, run_id):
-        sha256 = self.room.state["_archive"][run_id]["file"]["sha256"]
-        if sha256 in self.uploads:
-            return json.loads(bytes.fromhex(self.uploads[sha256]))
-        return (self.files | self.room.archived)[run_id]
-
-    def dump(self):
-        """The state with all that is sealed in it, and all the files that it names."""
-        text = json.dumps(self.room.state)
-        sealed = [
-            bytes.fromhex(one) for one in re.findall(r'"(7b(?:..)*?7d)"', text) if is_hex(one)
-        ]
-        files = [self.read(run_id) for run_id in self.room.state["_archive"]]
-        return text + b"".join(sealed).decode("latin-1") + json.dumps(files)
-
-    def find(self, *secrets):
-        text = self.dump().lower()
-        return [secret for secret in secrets if secret.lower() in text]
-
-    def page(self, *call):
-        answer = {"value": call}
-        while True:
-            line = json.dumps(answer | {"state": self.teacher.state})
-            print(line, file=self._node.stdin, flush=True)
-            request = json.loads(self._node.stdout.readline() or "null")
-            assert request, f"The page failed in {call}: see its output."
-            if "result" in request:
-                return request["result"]
-            try:
-                answer = {"value": self._serve(request)}
-            except RequestError as error:
-                answer = {"error": error.code}
-
-    def _serve(self, request):
-        if "send" in request:
-            self.before_send(request["send"])
-            return self.teacher.send(request["send"])
-        if "share" in request:
-            name, text = request["share"]
-            manifest = describe(name, "text/plain", [text.encode()], chunk_bytes=1 << 20)
-            self.uploads[manifest.sha256] = text
-            return manifest.to_dict()
-        archive = self.room.state["_archive"]
-        run_id = next(key for key in archive if archive[key]["file"] == request["file"])
-        return json.dumps(self.read(run_id)).encode().hex()
-
+class ErasingSchool(School):
     def end(self):
         self.do("start_run", lesson_id="l0")
 
@@ -91,13 +34,9 @@ class SchoolWithUploads(School):
         return self.page("term", group), [self.page("byStudent", key) for key in runs]
 
 
-def is_hex(text):
-    return re.fullmatch("[0-9a-f]+", text)
-
-
 @pytest.fixture
 def school(script):
-    with SchoolWithUploads(script) as made:
+    with ErasingSchool(script) as made:
         yield made
 
 
@@ -335,7 +274,7 @@ def test_she_leaves_the_files_of_an_earlier_release(script, tmp_path, school, re
         quiz(room, ben=RIGHT)
         do(room, "start_run", lesson_id="l0")
         state, files = room.state, dict(room.archived)
-    with SchoolWithUploads(script, state, version=version) as upgraded:
+    with ErasingSchool(script, state, version=version) as upgraded:
         upgraded.files |= files
         if version < 5:
             upgraded.page("setDeleted", "9a", ADA, True)

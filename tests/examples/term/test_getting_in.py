@@ -37,11 +37,17 @@ def list_unlisted(school):
 
 def test_a_name_matches_in_any_order_and_without_accents(listed):
     typed = {
-        "Idris Okonbel": "OKONBEL Idris", "Tavrin Zoe": "TAVRIN Zoé", "berg, anna": "Anna Berg",
-        "Muller Jurgen": "Jürgen Müller", "lukasz oneil": "Łukasz O\u2019Neil",
-        "Soby Jean Luc": "Jean-Luc Søby", "احمد مريم": "مَريم أحمد", "Иванова Алена": "Алёна Иванова",
-        "ΠΑΠΠΑ ΕΛΕΝΗ": "Ελένη Παππά", "शर्मा राम": "राम शर्मा",
-    }  # fmt: skip
+        "Idris Okonbel": "OKONBEL Idris",
+        "Tavrin Zoe": "TAVRIN Zoé",
+        "berg, anna": "Anna Berg",
+        "Muller Jurgen": "Jürgen Müller",
+        "lukasz oneil": "Łukasz O\u2019Neil",
+        "Soby Jean Luc": "Jean-Luc Søby",
+        "احمد مريم": "مَريم أحمد",
+        "Иванова Алена": "Алёна Иванова",
+        "ΠΑΠΠΑ ΕΛΕΝΗ": "Ελένη Παππά",
+        "शर्मा राम": "राम शर्मा",
+    }
     for spelling, name in typed.items():
         listed.tap(spelling, "set_name", name=spelling, ask=True)
         assert see(listed, spelling)["mine"] == name
@@ -51,10 +57,16 @@ def test_a_name_matches_in_any_order_and_without_accents(listed):
 
 def test_a_near_match_is_asked_about(listed):
     offered = {
-        "Idris": ["OKONBEL Idris"], "Anna": ["Anna Berg", "Anna Kurz"], "Anna K.": ["Anna Kurz"],
-        "Juergen Mueller": ["Jürgen Müller"], "Zoey Tavrin": ["TAVRIN Zoé"], "小明": ["王小明"],
-        "小明 王": ["王小明"], "Idris Ade Okonbel": ["OKONBEL Idris"], "JeanLuc Soby": ["Jean-Luc Søby"],
-    }  # fmt: skip
+        "Idris": ["OKONBEL Idris"],
+        "Anna": ["Anna Berg", "Anna Kurz"],
+        "Anna K.": ["Anna Kurz"],
+        "Juergen Mueller": ["Jürgen Müller"],
+        "Zoey Tavrin": ["TAVRIN Zoé"],
+        "小明": ["王小明"],
+        "小明 王": ["王小明"],
+        "Idris Ade Okonbel": ["OKONBEL Idris"],
+        "JeanLuc Soby": ["Jean-Luc Søby"],
+    }
     for typed, names in offered.items():
         listed.tap(typed, "set_name", name=typed, ask=True)
         assert "mine" not in see(listed, typed)

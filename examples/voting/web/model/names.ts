@@ -67,9 +67,6 @@ export function hashName(name: string): string {
   return `s${number.toString(16)}`;
 }
 
-/** Returns a key that is the same for two spellings of a class's name. */
-export const hashClassName = hashName;
-
 export const compareNames = new Intl.Collator(undefined, { numeric: true }).compare;
 
 /** Follows a student's merges, and returns the id that the last one leads to. */

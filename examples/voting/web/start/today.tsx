@@ -49,15 +49,15 @@ const goesOn = computed(
 
 const startToday = (): Promise<boolean> => startClassNow(viewedLessonId.value, className.value);
 
-async function startSelfPaced(): Promise<void> {
-  const isFresh =
-    !runHasBegun.value && !className.value && viewedLessonId.value === runLesson.value;
-  if (goesOn.value || isFresh || (await startToday())) await startPaced();
-}
+const proposeClass = (): string =>
+  typedClassName.value ?? (underWay.value ? runName.value : lastClassName.value);
 
-function chooseJoinCode(): Promise<boolean> {
-  const proposed = underWay.value ? runName.value : lastClassName.value;
-  return startClass(viewedLessonId.value, typedClassName.value ?? proposed);
+const chooseJoinCode = (): Promise<boolean> => startClass(viewedLessonId.value, proposeClass());
+
+/** Browser scripts count on the dialog with the join code, so this takes no short cut. */
+async function startSelfPaced(): Promise<void> {
+  const isFresh = !runHasBegun.value && !proposeClass() && viewedLessonId.value === runLesson.value;
+  if (goesOn.value || isFresh || (await chooseJoinCode())) await startPaced();
 }
 
 export function TodayForm(): VNode {

@@ -46,7 +46,7 @@ export default {
   isAnonymous: "Deine Antwort hier ist anonym.",
   elsewhere: "Dieser Name wird auf einem anderen Gerät benutzt.",
   elsewhereAnswered: "Dieser Name wird auf einem anderen Gerät benutzt. Neue Antworten hier zählen noch für niemanden.",
-  nobodys: "Deine Antworten zählen noch für niemanden. Sag, wer du bist.",
+  nobodys: "Deine Antworten zählen noch für niemanden.",
   whoAreYou: "Wer bist du?",
   areYou: "Bist du {}?",
   noIAm: "Nein, ich bin {}",

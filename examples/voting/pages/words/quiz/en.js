@@ -43,7 +43,7 @@ export default {
   isAnonymous: "Your answer here is anonymous.",
   elsewhere: "This name is in use on another device.",
   elsewhereAnswered: "This name is in use on another device. New answers here count for nobody yet.",
-  nobodys: "Your answers count for nobody yet. Say who you are.",
+  nobodys: "Your answers count for nobody yet.",
   whoAreYou: "Who are you?",
   areYou: "Are you {}?",
   noIAm: "No, I am {}",

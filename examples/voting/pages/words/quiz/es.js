@@ -44,7 +44,7 @@ export default {
   isAnonymous: "Aquí tu respuesta es anónima.",
   elsewhere: "Este nombre se usa en otro dispositivo.",
   elsewhereAnswered: "Este nombre se usa en otro dispositivo. Lo que respondas aquí aún no cuenta para nadie.",
-  nobodys: "Tus respuestas aún no cuentan para nadie. Di quién eres.",
+  nobodys: "Tus respuestas aún no cuentan para nadie.",
   whoAreYou: "¿Quién eres?",
   areYou: "¿Eres {}?",
   noIAm: "No, soy {}",

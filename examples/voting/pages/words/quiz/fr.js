@@ -44,7 +44,7 @@ export default {
   isAnonymous: "Ici, votre réponse est anonyme.",
   elsewhere: "Ce nom est utilisé sur un autre appareil.",
   elsewhereAnswered: "Ce nom est utilisé sur un autre appareil. Les nouvelles réponses ici ne comptent encore pour personne.",
-  nobodys: "Vos réponses ne comptent encore pour personne. Dites qui vous êtes.",
+  nobodys: "Vos réponses ne sont encore à personne.",
   whoAreYou: "Qui êtes-vous ?",
   areYou: "Êtes-vous {} ?",
   noIAm: "Non, je suis {}",
