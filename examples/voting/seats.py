@@ -126,7 +126,8 @@ def fetch_parked(state: State, student_id: str, device_id: str) -> None:
     """Move a student's parked answers to a device that has proved to be hers."""
     key = get_parking_key(student_id)
     roll = get_roll(state)
-    if key not in copy_owners(roll, parked=True) and roll.get("_seats", {}).pop(key, None):
+    if key not in copy_owners(roll, parked=True) and key in roll.get("_seats", {}):
+        del roll["_seats"][key]
         move_ballots(state, key, device_id)
 
 

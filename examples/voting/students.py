@@ -99,8 +99,9 @@ def drop_list(roll: Roll) -> None:
         amendments["owners"] = {device: ids[key] for device, key in owners.items() if key in ids}
     if marks:
         amendments["marks"] = {ids[key]: mark for key, mark in marks.items() if key in ids}
-    for member in ("_listed", "cards", "offers"):
-        roll.pop(member, None)
+    roll.pop("_listed", None)
+    roll.pop("cards", None)
+    roll.pop("offers", None)
 
 
 def _check_size(students: Students) -> None:

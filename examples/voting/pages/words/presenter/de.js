@@ -759,4 +759,5 @@ export default {
   phoneNumber: "Handy {}",
   giveHasOwn: "„{}“ hat schon Antworten ({}). Jede Frage zählt einmal, das Ergebnis wäre also: {}.",
   giveReplaces: "Das ersetzt deine Korrektur „{}“.",
+  whoIsUnlisted: "Dieser Name stand nicht auf der Liste. Wer ist das?",
 };

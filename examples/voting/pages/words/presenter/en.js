@@ -702,4 +702,5 @@ export default {
   phoneNumber: "Phone {}",
   giveHasOwn: "“{}” has answers already ({}). Each question counts once, so the result would be: {}.",
   giveReplaces: "This replaces your correction “{}”.",
+  whoIsUnlisted: "This name was not on the list. Who is it?",
 };

@@ -759,4 +759,5 @@ export default {
   phoneNumber: "Móvil {}",
   giveHasOwn: "«{}» ya tiene respuestas ({}). Cada pregunta cuenta una vez, así que el resultado sería: {}.",
   giveReplaces: "Esto sustituye tu corrección «{}».",
+  whoIsUnlisted: "Este nombre no estaba en la lista. ¿Quién es?",
 };

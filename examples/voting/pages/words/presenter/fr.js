@@ -758,4 +758,5 @@ export default {
   phoneNumber: "Téléphone {}",
   giveHasOwn: "« {} » a déjà des réponses ({}). Chaque question compte une fois, le résultat serait donc : {}.",
   giveReplaces: "Cela remplace votre correction « {} ».",
+  whoIsUnlisted: "Ce nom n’était pas sur la liste. Qui est-ce ?",
 };

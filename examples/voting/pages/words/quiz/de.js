@@ -45,7 +45,8 @@ export default {
   slideText: "Text der Folie",
   isAnonymous: "Deine Antwort hier ist anonym.",
   elsewhere: "Dieser Name wird auf einem anderen Gerät benutzt.",
-  elsewhereAnswered: "Dieser Name wird auf einem anderen Gerät benutzt. Neue Antworten hier zählen noch für niemanden.",
+  elsewhereAnswered:
+    "Dieser Name wird auf einem anderen Gerät benutzt. Neue Antworten hier zählen noch für niemanden.",
   nobodys: "Deine Antworten zählen noch für niemanden.",
   whoAreYou: "Wer bist du?",
   areYou: "Bist du {}?",
@@ -55,8 +56,10 @@ export default {
   nameForTeacher: "Dein Name, die Lehrkraft bestätigt ihn",
   haveNoCode: "Kein Code? Frag die Lehrkraft",
   haveCode: "Ich habe meinen Code",
-  code_required: "In dieser Klasse brauchst du deinen persönlichen Code: die sechs Zeichen auf deinem Zettel.",
-  nameUnknown: "Der Name steht nicht auf der Klassenliste. Gib deinen ganzen Namen ein oder sag der Lehrkraft Bescheid.",
+  code_required:
+    "In dieser Klasse brauchst du deinen persönlichen Code: die sechs Zeichen auf deinem Zettel.",
+  nameUnknown:
+    "Der Name steht nicht auf der Klassenliste. Gib deinen ganzen Namen ein oder sag der Lehrkraft Bescheid.",
   roundUnmarked: "Diese Runde zählt nicht für Punkte oder Noten.",
   earlierStands: "Deine Antwort aus Runde {} zählt, wenn du nicht neu antwortest.",
   earlierCounts: "Deine Antwort aus Runde {} zählt.",

@@ -42,7 +42,8 @@ export default {
   slideText: "Text of the slide",
   isAnonymous: "Your answer here is anonymous.",
   elsewhere: "This name is in use on another device.",
-  elsewhereAnswered: "This name is in use on another device. New answers here count for nobody yet.",
+  elsewhereAnswered:
+    "This name is in use on another device. New answers here count for nobody yet.",
   nobodys: "Your answers count for nobody yet.",
   whoAreYou: "Who are you?",
   areYou: "Are you {}?",

@@ -43,7 +43,8 @@ export default {
   slideText: "Texto de la diapositiva",
   isAnonymous: "Aquí tu respuesta es anónima.",
   elsewhere: "Este nombre se usa en otro dispositivo.",
-  elsewhereAnswered: "Este nombre se usa en otro dispositivo. Lo que respondas aquí aún no cuenta para nadie.",
+  elsewhereAnswered:
+    "Este nombre se usa en otro dispositivo. Lo que respondas aquí aún no cuenta para nadie.",
   nobodys: "Tus respuestas aún no cuentan para nadie.",
   whoAreYou: "¿Quién eres?",
   areYou: "¿Eres {}?",

@@ -43,7 +43,8 @@ export default {
   slideText: "Texte de la diapositive",
   isAnonymous: "Ici, votre réponse est anonyme.",
   elsewhere: "Ce nom est utilisé sur un autre appareil.",
-  elsewhereAnswered: "Ce nom est utilisé sur un autre appareil. Les nouvelles réponses ici ne comptent encore pour personne.",
+  elsewhereAnswered:
+    "Ce nom est utilisé sur un autre appareil. Les nouvelles réponses ici ne comptent encore pour personne.",
   nobodys: "Vos réponses ne sont encore à personne.",
   whoAreYou: "Qui êtes-vous ?",
   areYou: "Êtes-vous {} ?",
@@ -54,7 +55,8 @@ export default {
   haveNoCode: "Pas de code ? Demandez à l’enseignant",
   haveCode: "J’ai mon code",
   code_required: "Cette classe demande votre code personnel : les six caractères de votre coupon.",
-  nameUnknown: "Ce nom n’est pas sur la liste. Saisissez votre nom complet ou prévenez l’enseignant.",
+  nameUnknown:
+    "Ce nom n’est pas sur la liste. Saisissez votre nom complet ou prévenez l’enseignant.",
   roundUnmarked: "Ce tour ne compte ni pour les points ni pour la note.",
   earlierStands: "Votre réponse du tour {} compte, sauf si vous répondez à nouveau.",
   earlierCounts: "Votre réponse du tour {} compte.",
