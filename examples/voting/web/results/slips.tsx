@@ -33,10 +33,14 @@ export function printSlips(className: string, slips: Slip[]): void {
   sheet.className = "slips";
   render(<Slips className={className} slips={slips} />, sheet);
   document.documentElement.classList.add("prints-slips");
+  const listening = new AbortController();
   const tidy = (): void => {
+    listening.abort();
     sheet.remove();
     document.documentElement.classList.remove("prints-slips");
   };
-  addEventListener("afterprint", tidy, { once: true });
+  // Not at `afterprint`: a dialog that stays open may lay the page out again for other paper.
+  for (const type of ["pointerdown", "keydown"])
+    addEventListener(type, tidy, { capture: true, signal: listening.signal });
   print();
 }
