@@ -5,12 +5,11 @@
 2. Only a presenter's page can read the original. It sends the questions as ``reopen_part``
    messages, without ballots or explanations. They keep their ids.
 3. Another student may catch up later, so nothing is revealed. A catch-up stays self-paced until it
-   is archived (``paced.py``), and no key fits the commitments of its polls.
+   is archived (``paced.py``), and its polls take no key (``scores.py``).
 """
 
 from __future__ import annotations
 
-import hashlib
 from typing import Annotated, Final, NotRequired, TypedDict
 
 import lessons
@@ -90,7 +89,4 @@ def _build_ballot_box(question: SentQuestion) -> dict[str, object]:
     box: dict[str, object] = {"counts": {}, "voters": 0, "_of": {}}
     if "commitment" in question or question["kind"] in SOLVED:
         box["_counts"] = {}
-    if "commitment" in question:
-        # No key has this hash, so ``reveal`` and ``show_finale`` refuse, whoever sends them.
-        box["commitment"] = hashlib.sha256(question["commitment"].encode()).hexdigest()
-    return box | {"named": True, "shown": False, "status": "closed"}
+    return box | {"named": True, "shown": False, "status": "closed", "_never_revealed": True}

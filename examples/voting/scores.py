@@ -34,6 +34,8 @@ _RANGE: Final = r"-?\d+(\.\d+)?(e[-+]?\d+)?(±\d+(\.\d+)?(e[-+]?\d+)?)?"
 
 def right_options(poll: Any, key: str) -> list[str]:
     """Return the options that a key marks, or refuse if it does not match the commitment."""
+    if "_never_revealed" in poll:
+        raise Refusal("wrong_key", "A catch-up shows no right answers.")
     if hashlib.sha256(key.encode()).hexdigest() != poll["commitment"]:
         raise Refusal("wrong_key", "That is not the key of this question.")
     if poll["kind"] in SOLVED:

@@ -1,5 +1,6 @@
 """Absent students catch up on a lesson, and their marks go into its column."""
 
+import hashlib
 import json
 
 import pytest
@@ -122,6 +123,9 @@ def test_no_message_shows_a_key_or_the_classs_answers(school, missed):
     assert school.phone("dua").state["polls"][missed.one]["counts"] == {}
     assert [len(poll["_of"]) for poll in school.room.state["polls"].values()] == [1, 0]
     assert refused(school.teacher, {"type": "stop_paced"}) == "bad_run"
+    key = {"sealed": "", "commitment": hashlib.sha256(missed.key.encode()).hexdigest()}
+    edited = {"kind": "single", "question": "One, edited", "options": [*"abc"], "key": key}
+    school.do("edit_poll", poll_id=missed.one, **edited)
     for message in (
         {"type": "reveal", "poll_id": missed.one, "key": missed.key},
         {"type": "show_finale", "keys": {missed.one: missed.key}},

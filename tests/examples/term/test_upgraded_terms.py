@@ -29,7 +29,7 @@ def list_codes(students):
 @pytest.mark.parametrize("term", TERMS, ids=map(str, range(len(TERMS))))
 def test_a_term_of_1_2_stays_the_same(script, term, monkeypatch):
     monkeypatch.setenv("TZ", "UTC")  # the headings have dates
-    with School(script, term["state"], version=5) as school:
+    with School(script, term["state"], version=4) as school:
         school.files |= term["files"]
         check_tables(school, term["tables"], {})
         school.start("")

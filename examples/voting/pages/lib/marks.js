@@ -41,6 +41,9 @@ export function credit(poll, choice) {
   return Math.max(0, hits / (right.length || 1) - (choice.length - hits) / (wrong || 1));
 }
 
+/** Returns a device's ballot, also one from a catch-up. @param {Poll} poll @param {string} device */
+export const getBallot = (poll, device) => poll._of?.[device] ?? poll.caughtUp?.[device];
+
 /**
  * A student's ballot is that of the first of their devices that has voted.
  *
@@ -49,8 +52,8 @@ export function credit(poll, choice) {
  * @returns {{device: string, credit: number | undefined, points: number}}
  */
 export function mark(poll, devices) {
-  const device = devices.find((one) => poll._of?.[one] !== undefined) ?? "";
-  const choice = poll._of?.[device];
+  const device = devices.find((one) => getBallot(poll, one) !== undefined) ?? "";
+  const choice = getBallot(poll, device);
   if (choice === undefined || !poll.right) return { device, credit: undefined, points: 0 };
   const share = credit(poll, choice);
   const exact = ((1000 * (1 + (poll._left?.[device] ?? 1))) / 2) * share * (poll.weight ?? 1);

@@ -47,6 +47,11 @@ interface Amendments {
   rounds?: Record<string, string | null>;
 }
 
+interface Poll {
+  /** The ballots of those who caught up, which no tally counts. Only results have them. */
+  caughtUp?: Record<string, Choice>;
+}
+
 /** A run's roll. */
 interface Names {
   _students?: Record<string, Student>;

@@ -4,7 +4,7 @@
 export const LIMITS = {
   storage: 3584 * 1024, // runs.py
   archive: 500, // runs.py
-  names: 1000, // names.py
+  names: 1000, // roll.py
   lessons: 200, // lessons.py
   questions: 50, // lessons.py
   answers: 300_000, // ballots.py

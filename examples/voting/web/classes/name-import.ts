@@ -13,7 +13,7 @@ import { buildImportEdit, judgeEntries, mustBeCorrected } from "./list-matching"
 import { guessLayout, parsePastedRows } from "./spreadsheet";
 import type { Layout } from "./spreadsheet";
 
-/** How many students a class can have, as in students.py. */
+/** How many students a class can have, as in roll.py. */
 const MOST_NAMES = 1000;
 
 function describeNote({ code, line, values }: Note): string {

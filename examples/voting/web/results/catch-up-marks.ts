@@ -82,7 +82,7 @@ export function foldCatchUps(
 /** Copies the parts of a run that folding changes. The run itself may be cached, or in the state. */
 function copyForFolding(run: ArchivedRun): ArchivedRun {
   const polls = Object.entries(run.polls).map(
-    ([id, poll]) => [id, Object.assign({}, poll, { _of: { ...poll._of } })] as const,
+    ([id, poll]) => [id, Object.assign({}, poll, { caughtUp: {} })] as const,
   );
   return { ...run, polls: Object.fromEntries(polls), names: structuredClone(run.names) };
 }
@@ -118,9 +118,7 @@ function addAnswers({ names, polls }: Run, catchUp: Run, { id, name, devices }: 
     const value = devices.map((one) => asked._of?.[one]).find((one) => one !== undefined);
     if (value === undefined) continue;
     for (const poll of listRounds(polls, pollId).map((round) => polls[round])) {
-      // Not enumerable: marking looks her ballot up, but the class's tallies do not count it.
-      if (poll?._of && canShareBallots(asked, poll))
-        Object.defineProperty(poll._of, device, { value, enumerable: false });
+      if (poll?.caughtUp && canShareBallots(asked, poll)) poll.caughtUp[device] = value;
     }
   }
 }

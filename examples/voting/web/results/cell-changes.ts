@@ -19,21 +19,6 @@ export interface CellChanges {
   caughtUp?: true;
 }
 
-/** The English words for changes. CSV files keep them in every language, like `HEADINGS`. */
-const CHANGE_WORDS = {
-  cellExcused: "excused",
-  cellByHand: "marks set by hand",
-  cellCountedAbsent: "counted as absent",
-  cellGiven: "given a phone's answers",
-  cellTaken: "answers given to another student",
-  cellCaughtUp: "caught up",
-};
-
-export const addChangeWords = (w: Headings): Headings & typeof CHANGE_WORDS => ({
-  ...CHANGE_WORDS,
-  ...w,
-});
-
 /** Returns the student that each device was taken for, before any correction. */
 export function findSeatedStudents(names: Names, list: StudentList): Map<string, string> {
   const seated = attendees({ ...names, _amendments: {} }, list);
@@ -94,11 +79,11 @@ export function toCellValue(
   w: Headings,
 ): number | string {
   if (total) return possible || total.marks ? roundToHundredths(total.marks) : w.cellPresent;
-  return changes?.hand === "excused" ? addChangeWords(w).cellExcused : w.cellAbsent;
+  return changes?.hand === "excused" ? w.cellExcused : w.cellAbsent;
 }
 
 export function describeHandMark(hand: HandMark, w: Headings): string {
-  const { cellByHand, cellExcused, cellCountedAbsent } = addChangeWords(w);
+  const { cellByHand, cellExcused, cellCountedAbsent } = w;
   if (typeof hand === "number") return cellByHand;
   return hand === "excused" ? cellExcused : cellCountedAbsent;
 }
@@ -107,7 +92,7 @@ export function describeChanges(
   { hand, given, taken, caughtUp }: CellChanges,
   w: Headings,
 ): string {
-  const { cellGiven, cellTaken, cellCaughtUp } = addChangeWords(w);
+  const { cellGiven, cellTaken, cellCaughtUp } = w;
   return [
     caughtUp && cellCaughtUp,
     given.length > 0 && cellGiven,

@@ -10,7 +10,7 @@ import { Button, Problems } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { getList, parseMark, returnAnswers, saveCell, setHandMark } from "./amend-cell";
 import { CatchUpButton } from "./catch-up";
-import { addChangeWords, describeHandMark, findCellChanges } from "./cell-changes";
+import { describeHandMark, findCellChanges } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";
 import { translateHeadings } from "./export";
 import { askWhoseAnswers } from "./give-dialog";
@@ -64,7 +64,7 @@ function CellFields({ run, id }: Cell): VNode {
       <div class="line">
         <p data-testid="cell-computed">
           {t("cellComputed")} <b>{devices ? describeEarned(run, devices) : w.cellAbsent}</b>
-          {changes?.caughtUp && ` (${addChangeWords(w).cellCaughtUp})`}
+          {changes?.caughtUp && ` (${w.cellCaughtUp})`}
         </p>
         {devices && !changes?.caughtUp && (
           <button type="button" class="quiet" data-testid="give-away" onClick={giveAway}>
@@ -99,7 +99,7 @@ const drawCorrection = (text: string, undo: () => Promise<void>): VNode => (
 
 /** Lists a cell's corrections, each with the button that undoes it. */
 function Corrections({ run, id, changes }: Cell & { changes: CellChanges }): VNode {
-  const [w, { hand, given, taken }] = [addChangeWords(translateHeadings()), changes];
+  const [w, { hand, given, taken }] = [translateHeadings(), changes];
   const drawPhone = (text: string, device: string): VNode =>
     drawCorrection(`${text} (${describeEarned(run, [device])})`, () =>
       returnAnswers(run, [device]),

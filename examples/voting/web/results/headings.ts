@@ -40,6 +40,12 @@ export const HEADINGS = {
   cellUpvoted: "upvoted",
   cellAbsent: "absent",
   cellPresent: "present",
+  cellExcused: "excused",
+  cellByHand: "marks set by hand",
+  cellCountedAbsent: "counted as absent",
+  cellGiven: "given a phone's answers",
+  cellTaken: "answers given to another student",
+  cellCaughtUp: "caught up",
 };
 
 export type Headings = typeof HEADINGS;

@@ -1,7 +1,15 @@
 // Computes a run's marks from its ballots. A poll that has `right` is a quiz question.
 
-import { credit as creditOf, isArranged, isTyped, listMarkedRounds, mark } from "/lib/marks.js";
+import {
+  credit as creditOf,
+  getBallot,
+  isArranged,
+  isTyped,
+  listMarkedRounds,
+  mark,
+} from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
+import { listNamelessPhones } from "../classes/roll-call";
 import { compareNames, attendees, isOwned } from "../model/names";
 import type { StudentList } from "../model/names";
 import { numberQuestions, listRounds } from "../model/rounds";
@@ -96,12 +104,8 @@ export interface Person {
 }
 
 /** Returns the devices that answered a named poll, but have no name. */
-export function listNamelessDevices({ polls, names }: Run): string[] {
-  const voters = Object.values(polls).flatMap((poll) =>
-    poll.named ? Object.keys(poll._of ?? {}) : [],
-  );
-  return [...new Set(voters)].filter((device) => !isOwned(names, device));
-}
+export const listNamelessDevices = ({ polls, names }: Run): string[] =>
+  listNamelessPhones(names, polls).map(({ device }) => device);
 
 /**
  * Returns everybody who has or had a name, then those without one. An anonymous poll adds nobody.
@@ -179,7 +183,7 @@ export function describeAnswer(poll: Poll, devices: string[], w: Headings): stri
   const upvoted = poll._upvoted?.[device];
   return describe(
     poll,
-    listOf(poll._of?.[device]).map((text, at) =>
+    listOf(getBallot(poll, device)).map((text, at) =>
       upvoted?.includes(at) ? `${text} (${w.cellUpvoted})` : text,
     ),
   );

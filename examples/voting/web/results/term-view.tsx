@@ -8,7 +8,7 @@ import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
 import { RichText } from "../ui/text";
 import { showNamelessPhones } from "./by-student";
-import { addChangeWords, describeChanges, isCorrected, toCellValue } from "./cell-changes";
+import { describeChanges, isCorrected, toCellValue } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";
 import { askCellCorrection } from "./cell-dialog";
 import { useCellGrid } from "./cell-grid";
@@ -210,7 +210,7 @@ function ChangeSigns({ changes, w }: { changes: CellChanges; w: Headings }): VNo
           {"\u00a0✎"}
         </b>
       )}
-      {changes.caughtUp && <span class="cell-note">{addChangeWords(w).cellCaughtUp}</span>}
+      {changes.caughtUp && <span class="cell-note">{w.cellCaughtUp}</span>}
     </>
   );
 }
