@@ -287,6 +287,7 @@ def delete_run(run_id: str) -> None:
     """Delete an earlier class's results."""
     with server.change() as state:
         runs.delete(state, run_id)
+        classes.drop_empty_classes(state)
 
 
 # --- helpers --------------------------------------------------------------------------------

@@ -10,6 +10,7 @@ import runs
 import scores
 import seats
 from cards import is_fresh
+from matching import fold_name
 from roll import NAMES, Roll, State, Student, copy_students, find_student, get_roll, normalize_name
 from serving import server
 from students import add_student, check_name
@@ -48,9 +49,8 @@ def claim_name(source: Source, name: str, run: str | None = None) -> None:
     """Ask the teacher for a name that another device has, or had."""
     with server.change() as state:
         runs.check_current(state, run)
-        roll, wanted = get_roll(state), normalize_name(check_name(name))
-        known = [*(one["name"] for one in copy_students(roll).values()), *roll.get("_removed", ())]
-        spelled = next((one for one in known if normalize_name(one) == wanted), None)
+        roll = get_roll(state)
+        spelled = _find_spelling(roll, check_name(name))
         if spelled is None or roll["_of"].get(source.device_id) == spelled:
             raise Refusal("bad_name", "No other device has that name.")
         add_claim(roll, source.device_id, spelled)
@@ -81,6 +81,16 @@ def drop_claims(roll: Roll, name: str) -> None:
     for claimant, claimed in claims.copy().items():
         if normalize_name(claimed) == normalize_name(name):
             del claims[claimant]
+
+
+def _find_spelling(roll: Roll, typed: str) -> str | None:
+    """Return the known name that is meant. One on a list matches in any order, too."""
+    known = [*(one["name"] for one in copy_students(roll).values()), *roll.get("_removed", ())]
+    exact = next((one for one in known if normalize_name(one) == normalize_name(typed)), None)
+    if exact or "_listed" not in roll:
+        return exact
+    alike = {one for one in known if one and fold_name(one) == fold_name(typed)}
+    return alike.pop() if len(alike) == 1 else None
 
 
 def _grant_name(state: State, device_id: str, name: str, *, with_ballots: bool) -> None:

@@ -1,5 +1,6 @@
 """A second laptop returns after a minute or after weeks, with real bridges and the voting app."""
 
+import copy
 import dataclasses
 import shutil
 
@@ -113,7 +114,10 @@ async def test_laptops_that_parted_under_an_earlier_release(
     before = saved(tmp_path / "data").state
     laptops.first = with_data(laptops.first, tmp_path / "data")
     state = await meet(laptops)
-    assert state["_archive"] == before.get("_archive", {})
+    archive = copy.deepcopy(state["_archive"])
+    for item in archive.values():
+        del item["about"]["class_id"]  # the upgrade adds it
+    assert archive == before.get("_archive", {})
     assert sum(poll["voters"] for poll in state["polls"].values()) == (release == "1.0")
     assert len(await classes_at(laptops.first, state)) == classes
     await laptops.stop()

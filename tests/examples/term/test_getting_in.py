@@ -175,6 +175,8 @@ def test_where_codes_are_required_neither_a_name_nor_a_device_is_enough(listed):
     )
     listed.tap("anna", "enter_code", code=listed.code_of("10a", "Anna Berg"))
     assert see(listed, "anna")["mine"] == "Anna Berg"
+    listed.tap("zoe", "claim_name", name="zoe tavrin")
+    assert see(listed, "zoe")["claims"]["mine"] == "TAVRIN Zoé"
     listed.start("9a")
     listed.tap("anna", "set_name", name="Anybody")
 

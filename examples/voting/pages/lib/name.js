@@ -6,10 +6,8 @@
 import { h, setChildren, setText } from "/ftweb/kit.js";
 import { createBadge } from "./name-badge.js";
 import { NameForm } from "./name-form.js";
+import { STORED as STORED_STEP } from "./paced.js";
 import { t } from "./words.js";
-
-/** Where paced.js stores a student's name and step. */
-const STORED_STEP = "voting-step";
 
 /** @typedef {Partial<Record<"run" | "current" | "name" | "card" | "claimed", string | null | undefined>>} Seen */
 

@@ -9,7 +9,7 @@ import { t } from "./words.js";
 
 /** The step after the last. No poll has this id. */
 const OVERVIEW = "overview";
-const STORED = "voting-step";
+export const STORED = "voting-step";
 
 /** @typedef {{id: string, poll: Poll, number: number}} Step A PDF's page has no number of its own. */
 

@@ -174,7 +174,7 @@ function followFilings(
   given: Set<string>,
 ): Set<string> | null {
   const filings = changes.flatMap(({ filed }) => filed ?? []);
-  const left = filings.findLastIndex(({ from }) => from === classId);
+  const left = filings.map(({ from }) => from).lastIndexOf(classId);
   if (left >= 0) {
     const translate = (id: string): string =>
       filings.slice(left).reduce((one, { ids }) => ids[one] ?? one, id);

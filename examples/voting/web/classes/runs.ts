@@ -29,7 +29,9 @@ function findRunInState(now: VotingState, lesson_id: string): ArchivedRun | unde
       : now._paused[lesson_id];
   if (!run) return undefined;
   const names = upgradeRoll(run.names, run.polls);
-  return { ...run, names, title: lesson._title, order: lesson._order };
+  // Until a run is archived, its order has the pages that were not shown, too.
+  const order = lesson._order.filter((one) => one in run.polls || !now._questions[one]?.page);
+  return { ...run, names, title: lesson._title, order };
 }
 
 export function summarizeRun({

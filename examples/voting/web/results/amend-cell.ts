@@ -3,16 +3,13 @@
 import { readings } from "/lib/numbers.js";
 import { t } from "/lib/words.js";
 import { amendRun } from "../classes/amending";
-import type { StudentList } from "../model/names";
 import { findSeatedStudents } from "./cell-changes";
 import type { HandMark } from "./cell-changes";
-import { listAskedQuestions, roundToHundredths, sumPossibleMarks } from "./marks";
+import { getList, listAskedQuestions, roundToHundredths, sumPossibleMarks } from "./marks";
 import type { MarkedRun } from "./marks";
 
 /** The most that a mark by hand can be. */
 const MOST_MARKS = 1000;
-
-export const getList = (run: MarkedRun): StudentList => run.list ?? run.names._students ?? {};
 
 /**
  * Returns the number in a typed mark. Both a point and a comma are decimal signs, since no mark

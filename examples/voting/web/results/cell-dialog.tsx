@@ -8,13 +8,14 @@ import { describeRun } from "../classes/runs";
 import { attendees } from "../model/names";
 import { Button, Problems } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
-import { getList, parseMark, returnAnswers, saveCell, setHandMark } from "./amend-cell";
+import { parseMark, returnAnswers, saveCell, setHandMark } from "./amend-cell";
 import { CatchUpButton } from "./catch-up";
 import { describeHandMark, findCellChanges } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";
 import { translateHeadings } from "./export";
 import { askWhoseAnswers } from "./give-dialog";
 import {
+  getList,
   listAskedQuestions,
   listNamelessDevices,
   listPeople,

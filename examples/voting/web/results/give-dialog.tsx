@@ -5,8 +5,9 @@ import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { attendees, compareNames, resolveMergedId } from "../model/names";
 import { showDialog } from "../ui/dialog";
-import { getList, giveAnswers } from "./amend-cell";
+import { giveAnswers } from "./amend-cell";
 import { translateHeadings } from "./export";
+import { getList } from "./marks";
 import type { MarkedRun } from "./marks";
 import { describeEarned, GivingWarnings, PhoneAnswers } from "./phone-answers";
 

@@ -13,11 +13,12 @@ import { listNamelessPhones } from "../classes/roll-call";
 import { compareNames, attendees, isOwned } from "../model/names";
 import type { StudentList } from "../model/names";
 import { numberQuestions, listRounds } from "../model/rounds";
-import { state } from "../model/server";
 import type { Headings } from "./headings";
 
 /** A run, and its class's list if that is newer than its own. */
 export type MarkedRun = ArchivedRun & { list?: StudentList };
+
+export const getList = (run: MarkedRun): StudentList => run.list ?? run.names._students ?? {};
 
 export interface AskedQuestion {
   id: string;
@@ -34,8 +35,7 @@ export interface AskedQuestion {
 
 export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
   const { order, polls, names } = run;
-  // Until a run is archived, its order has the pages that were not shown, too.
-  const numbers = run.numbers ?? numberQuestions(order, { ...state.peek()._questions, ...polls });
+  const numbers = run.numbers ?? numberQuestions(order, polls);
   return order.flatMap((id) => {
     const poll = polls[id];
     if (!poll || poll.kind === "slide") return [];
@@ -43,7 +43,7 @@ export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
     const marked = listMarkedRounds(polls, id, names._amendments?.rounds ?? {})
       .flatMap((one) => polls[one] ?? [])
       .filter(({ right, weight }) => right && weight !== 0);
-    const counts = poll === (marked.findLast(({ voters }) => voters) ?? marked[0]);
+    const counts = poll === (marked.filter(({ voters }) => voters).pop() ?? marked[0]);
     return { id, poll, number: numbers[poll.first ?? id] ?? 0, round, counts, marked };
   });
 }
@@ -145,7 +145,7 @@ export function markQuestion(
   devices: string[],
 ): QuestionMark {
   const { credit, points } = mark(poll, devices);
-  const answered = marked.findLast((one) => mark(one, devices).credit !== undefined);
+  const answered = marked.filter((one) => mark(one, devices).credit !== undefined).pop();
   return { credit, points, counts: answered ? answered === poll : counts };
 }
 

@@ -6,11 +6,11 @@ import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { attendees } from "../model/names";
 import { RichText } from "../ui/text";
-import { getList } from "./amend-cell";
 import { describeHandMark, findCellChanges } from "./cell-changes";
 import { translateHeadings } from "./export";
 import type { Headings } from "./headings";
 import {
+  getList,
   describeAnswer,
   describeCredit,
   listAskedQuestions,

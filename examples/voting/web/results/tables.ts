@@ -2,12 +2,12 @@
 
 import { share } from "/lib/polls.js";
 import { compareNames } from "../model/names";
-import { getList } from "./amend-cell";
 import { applyHandMark, describeChanges, findCellChanges, toCellValue } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";
 import { HEADINGS } from "./headings";
 import type { Headings } from "./headings";
 import {
+  getList,
   describeAnswer,
   listAskedQuestions,
   listPeople,
