@@ -17,7 +17,7 @@ import classes
 import runs
 import scores
 import seats
-from cards import can_disown, is_fresh, publish_names
+from cards import can_disown, is_fresh, publish_seat
 from matching import fold_name, rate_likeness
 from roll import (
     NAMES,
@@ -65,12 +65,13 @@ def set_name(
             raise Refusal("code_required", "Type your personal code. Your teacher has it.")
         if len(roll["_of"]) >= NAMES:
             raise Refusal("too_many_names", "This lesson has no room for more names.")
-        student_id = _match_name(roll, typed)
-        if student_id is None and ask and _offer_names(roll, device_id, typed):
+        view = _copy_for_matching(roll)
+        student_id = _match_name(view, typed)
+        if student_id is None and ask and _offer_names(roll, view, device_id, typed):
             return
         late = classes.note_arrival(state, device_id, server.accepted_at())
         by: Proof = "name" if student_id else "new"
-        student_id = student_id or _enrol(state, typed, code)
+        student_id = student_id or _enrol(state, view, typed, code)
         claims.drop_claims(roll, roll["_students"][student_id]["name"])
         _replace_holder(state, device_id, student_id, by, late=late)
 
@@ -168,6 +169,16 @@ def _recognise(roll: Roll, device_id: str, *, take_over: bool) -> str | None:
     )
 
 
+def _copy_for_matching(roll: Roll) -> Roll:
+    """Return a plain copy of what decides about a name. It is quicker to read than a draft."""
+    view = Roll(_students=copy_students(roll), _seats=copy_seats(roll))
+    view["_amendments"] = {"owners": {**copy_owners(roll)}}
+    view["_removed"], view["_sitting"] = list(roll.get("_removed", ())), roll.get("_sitting", 0)
+    if "_listed" in roll:
+        view["_listed"] = roll["_listed"]
+    return view
+
+
 def _match_name(roll: Roll, typed: str) -> str | None:
     """Return the listed student who is meant, if there is no doubt. Refuse a name that is taken."""
     students = copy_students(roll)
@@ -201,15 +212,15 @@ def _list_confirmed(roll: Roll, students: Students) -> set[str]:
     return {follow_merges(students, key) for key in [*held, *owners.values()] if key in students}
 
 
-def _offer_names(roll: Roll, device_id: str, typed: str) -> bool:
+def _offer_names(roll: Roll, view: Roll, device_id: str, typed: str) -> bool:
     """Offer a device the listed names that are close to what it typed. Return if there are any."""
     offers = roll.get("offers", {"_of": {}})["_of"]
     tries = offers[device_id]["tries"] if device_id in offers else 0
     if "_listed" not in roll or tries >= OFFERS or len(offers) >= NAMES:
         return False
-    students = copy_students(roll)
-    new = {seat["student"] for seat in copy_seats(roll).values() if seat["by"] == "new"}
-    confirmed = _list_confirmed(roll, students)
+    students = view["_students"]
+    new = {seat["student"] for seat in view["_seats"].values() if seat["by"] == "new"}
+    confirmed = _list_confirmed(view, students)
     ranked: list[tuple[bool, float, str]] = []
     for key, student in students.items():
         counted = students[counted_id := follow_merges(students, key)]
@@ -226,16 +237,16 @@ def _offer_names(roll: Roll, device_id: str, typed: str) -> bool:
     return bool(names)
 
 
-def _enrol(state: State, name: str, code: str | None) -> str:
+def _enrol(state: State, view: Roll, name: str, code: str | None) -> str:
     """Add a student who has typed a name that the list lacks. Return her id."""
-    roll, student = get_roll(state), Student(name=name)
+    student = Student(name=name)
     if code and normalize_name(state["run"]["_name"]):
         student["code"] = code
     if state["settings"]["moderated"]:
         student["unapproved"] = True
-    if "_listed" in roll and _has_listed_students(roll):
+    if "_listed" in view and _has_listed_students(view):
         student["unlisted"] = True
-    return add_student(roll, student)
+    return add_student(get_roll(state), student)
 
 
 def _has_listed_students(roll: Roll) -> bool:
@@ -250,17 +261,18 @@ def _replace_holder(
 ) -> None:
     """Seat a device without moving any answer to it."""
     roll = get_roll(state)
-    if holder := seats.find_holder(roll, student_id):
+    if holder := by != "new" and seats.find_holder(roll, student_id):
         late = late and roll["_seats"][holder].get("late", False)
         seats.leave_seat(state, holder)
     was_seated = device_id in roll.get("_seats", {})
+    hinted = list(roll["_students"][student_id].get("devices", ()))
     seats.take_seat(state, device_id, student_id, by, late=late)
     revealed = scores.revealed(state)
     has_points = by != "new" or any(device_id in poll["_of"] for poll in revealed)
-    if was_seated or (revealed and has_points):
+    if holder or was_seated or (revealed and has_points):
         scores.publish(state)
     else:
-        publish_names(roll)
+        publish_seat(roll, device_id, hinted)
 
 
 def _match_code(roll: Roll, device_id: str, code: str) -> str | None:

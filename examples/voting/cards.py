@@ -7,7 +7,7 @@ from typing import Final
 from roll import Card, Roll, Seat, Students, copy_owners, copy_seats, copy_students, follow_merges
 
 CARDS_PER_CHANGE: Final = 300
-"""More might not fit into one state change. The rest follows with the next name or reveal."""
+"""More might not fit into one state change. The rest follows with the next reveal."""
 
 
 def publish_names(roll: Roll) -> None:
@@ -35,6 +35,24 @@ def publish_names(roll: Roll) -> None:
     for device, name in _look_up_names(students, hints).items():
         cards[device] = Card(id=hints[device], name=name, canDisown=True)
     _update(roll["cards"]["_of"], cards, CARDS_PER_CHANGE)
+
+
+def publish_seat(roll: Roll, device_id: str, hinted: list[str]) -> None:
+    """Publish one new seat, which is quicker in a lecture hall.
+
+    ``hinted`` has the devices that were recognised as its student before it was taken.
+    """
+    students, seat = roll["_students"], roll["_seats"][device_id]
+    name = roll["_of"][device_id] = students[follow_merges(students, seat["student"])]["name"]
+    if "cards" in roll:
+        cards = roll["cards"]["_of"]
+        for other in hinted:
+            if (
+                other not in students[seat["student"]].get("devices", ())
+                and other not in roll["_of"]
+            ):
+                cards.pop(other, None)
+        cards[device_id] = _make_card(roll, device_id, seat, name, students)
 
 
 def is_fresh(roll: Roll, seat: Seat) -> bool:

@@ -36,6 +36,7 @@ def split_name(name: str) -> tuple[str, ...]:
     return tuple(word for word in re.split(_SEPARATORS, plain) if word) or (name,)
 
 
+@lru_cache(maxsize=4096)
 def fold_name(name: str) -> str:
     """Return what a name's spellings share, in any order and with or without accents."""
     return " ".join(sorted(split_name(name)))

@@ -24,7 +24,7 @@ const anywhere = (features) => only(/./, features);
  * @type {Record<string, RegExp>}
  */
 export const ALLOWED = {
-  // Supplied by client/dialogs.ts, kit.css, has-own-polyfill.ts and voting's older.ts and .css.
+  // Supplied by client/dialogs.ts, kit.css, has-own-polyfill.ts and voting's polyfills.ts and fallbacks.css.
   ...anywhere(".showModal, :backdrop, overflow-wrap: anywhere"),
   ...only(/questions-worker/, "Object.hasOwn"),
   ...only(/built\/presenter/, ".at, contain, cqh, cqw, translate"),

@@ -43,7 +43,7 @@ export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
     const marked = listMarkedRounds(polls, id, names._amendments?.rounds ?? {})
       .flatMap((one) => polls[one] ?? [])
       .filter(({ right, weight }) => right && weight !== 0);
-    const counts = poll === (marked.filter(({ voters }) => voters).pop() ?? marked[0]);
+    const counts = poll === (marked.findLast(({ voters }) => voters) ?? marked[0]);
     return { id, poll, number: numbers[poll.first ?? id] ?? 0, round, counts, marked };
   });
 }
@@ -145,7 +145,7 @@ export function markQuestion(
   devices: string[],
 ): QuestionMark {
   const { credit, points } = mark(poll, devices);
-  const answered = marked.filter((one) => mark(one, devices).credit !== undefined).pop();
+  const answered = marked.findLast((one) => mark(one, devices).credit !== undefined);
   return { credit, points, counts: answered ? answered === poll : counts };
 }
 
