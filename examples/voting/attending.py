@@ -97,16 +97,13 @@ def enter_code(source: Source, code: Answer, run: str | None = None) -> Reply:
         if student_id is None:
             return {"accepted": False}
         classes.note_activity(state, server.accepted_at())
-        if _needs_consent(state, device_id, student_id):
+        # Otherwise a student could answer in four windows, and adopt the one that was right.
+        if _has_marked_answers(state, device_id):
             claims.add_claim(roll, device_id, roll["_students"][student_id]["name"])
             return {"accepted": True}
         seats.fetch_parked(state, student_id, device_id)
         if holder := seats.find_holder(roll, student_id):
-            seat = roll["_seats"].pop(holder)
-            if seat.get("answered"):
-                seats.move_ballots(state, holder, device_id)
-            if seat["by"] == "name":
-                seats.drop_hints(roll, holder)
+            _release_holder(state, holder, device_id)
         seats.take_seat(state, device_id, student_id, "code", late=False)
         scores.publish(state)
     return {"accepted": True}
@@ -289,11 +286,18 @@ def _match_code(roll: Roll, device_id: str, code: str) -> str | None:
     return None
 
 
-def _needs_consent(state: State, device_id: str, student_id: str) -> bool:
-    """Return whether a right code is not enough, since the answers at stake may not be hers."""
-    # Otherwise a student could answer in four windows, and adopt the one that was right.
-    if any(device_id in poll["_of"] for poll in state["polls"].values() if "right" in poll):
-        return True
+def _has_marked_answers(state: State, device_id: str) -> bool:
+    return any(device_id in poll["_of"] for poll in state["polls"].values() if "right" in poll)
+
+
+def _release_holder(state: State, holder: str, device_id: str) -> None:
+    """Free a student's device for the one that has her code. It gets only answers that are hers."""
     roll = get_roll(state)
-    seat = roll["_seats"][holder] if (holder := seats.find_holder(roll, student_id)) else None
-    return bool(seat and seat["by"] == "name" and seat.get("answered") and is_fresh(roll, seat))
+    seat = roll["_seats"][holder].copy()
+    if seats.is_proven(seat) and seat.get("answered"):
+        del roll["_seats"][holder]
+        seats.move_ballots(state, holder, device_id)
+    else:
+        seats.leave_seat(state, holder)
+    if seat["by"] == "name":
+        seats.drop_hints(roll, holder)

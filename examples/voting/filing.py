@@ -90,7 +90,10 @@ def rename_run(name: Title, run_id: str | None = None, sealed: Sealed | None = N
             scores.publish(state)
             return
         label = _find_paused(state, run_id) or runs.about_archived(state, str(run_id))
-        label.update(name=name, class_id=classes.register_class(state, name))
+        class_id = classes.register_class(state, name)
+        if class_id != label["class_id"]:
+            label["refiled"] = True  # so its name does not say whose phones were let in
+        label.update(name=name, class_id=class_id)
         if sealed is not None:
             runs.about_archived(state, str(run_id)).setdefault("amendments", []).append(sealed)
         classes.drop_empty_classes(state)

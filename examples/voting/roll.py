@@ -32,7 +32,7 @@ PARKED: Final = "~"
 
 type Id = Annotated[str, Meta(pattern=r"^s[0-9a-f]{1,16}x{0,50}\Z")]
 type Code = Annotated[str, Meta(pattern=r"^[A-Z2-9]{6}\Z")]
-type ShortId = Annotated[str, Meta(max_length=128)]
+type ShortId = Annotated[str, Meta(max_length=256)]
 type Proof = Literal["device", "name", "new", "code"]
 """A device was recognised, typed a listed name, typed a new one, or had the code or consent."""
 
@@ -63,6 +63,8 @@ class Seat(TypedDict):
     answered: NotRequired[bool]
     left: NotRequired[int]
     """This is no device, but the place of the answers that she gave on one that she has left."""
+    doubted: NotRequired[bool]
+    """These parked answers may be another pupil's, so the teacher is asked."""
     late: NotRequired[bool]
     """It came when the lesson was over, and may be early for the next class."""
 

@@ -1,8 +1,8 @@
 """Seats a device as a student, and moves or parks her answers when she goes on with another.
 
-A student has one device at a time. Only her code or the teacher's consent moves her answers to the
-next one, which then shows them. Otherwise they are *parked*: they stay hers, under a key that no
-device has.
+A student has one device at a time. Her answers move to the next one, which then shows them, only if
+the teacher consents or both devices have proved to be hers. Otherwise they are *parked*: they stay
+hers, under a key that no device has.
 """
 
 from __future__ import annotations
@@ -24,11 +24,6 @@ from roll import (
 )
 
 
-def get_parking_key(student_id: str) -> str:
-    """Return the key under which a student's answers are parked."""
-    return PARKED + student_id
-
-
 def find_holder(roll: Roll, student_id: str) -> str | None:
     """Return the device that a student is on, unless the teacher has given it to another."""
     owners = copy_owners(roll)
@@ -41,6 +36,11 @@ def find_holder(roll: Roll, student_id: str) -> str | None:
 def is_confirmed(roll: Roll, seat: Seat) -> bool:
     """Return whether somebody has typed this name today, or answered under it."""
     return is_fresh(roll, seat) and (seat["by"] != "device" or seat.get("answered", False))
+
+
+def is_proven(seat: Seat) -> bool:
+    """Return whether a device is certain to have been its student's."""
+    return seat["by"] in ("new", "code")
 
 
 def list_answered(state: State, device_id: str) -> list[str]:
@@ -75,9 +75,10 @@ def leave_seat(state: State, device_id: str) -> None:
     roll = get_roll(state)
     seat = roll["_seats"].pop(device_id)
     if seat.get("answered") or not (is_fresh(roll, seat) or seat.get("late")):
-        key = get_parking_key(seat["student"])
-        move_ballots(state, device_id, key)
-        roll["_seats"][key] = Seat(student=seat["student"], by=seat["by"], left=1)
+        parked = Seat(student=seat["student"], by=seat["by"], left=1)
+        if is_fresh(roll, seat) and not is_proven(seat):
+            parked["doubted"] = True
+        roll["_seats"][_park_ballots(state, device_id)] = parked
 
 
 def withdraw_name(roll: Roll, device_id: str) -> None:
@@ -105,8 +106,7 @@ def begin_sitting(state: State) -> None:
         return
     roll["_sitting"] = roll.get("_sitting", 0) + 1
     for device_id in copy_owners(roll):
-        key, owners = f"{PARKED}{roll['_sitting']}{device_id}", roll["_amendments"]["owners"]
-        move_ballots(state, device_id, key)
+        key, owners = _park_ballots(state, device_id), roll["_amendments"]["owners"]
         owners[key] = owners.pop(device_id)
         if seat := roll.get("_seats", {}).pop(device_id, None):
             roll["_seats"][key] = Seat(student=seat["student"], by=seat["by"], left=1)
@@ -114,21 +114,22 @@ def begin_sitting(state: State) -> None:
 
 def fetch_parked_ballot(state: State, student_id: str, device_id: str, poll_id: str) -> None:
     """Move a student's parked ballot in one poll to the device that is about to replace it."""
-    roll = get_roll(state)
-    owners = copy_owners(roll, parked=True)
-    given = [key for key in owners if key.startswith(PARKED) and owners[key] == student_id]
-    for key in [get_parking_key(student_id), *given]:
-        if owners.get(key, student_id) == student_id == owners.get(device_id, student_id):
-            ballots.hand_over(state["polls"][poll_id], key, device_id)
+    roll, poll = get_roll(state), state["polls"][poll_id]
+    for key in [one for one in poll["_of"] if one[0] == PARKED]:
+        owners, seat = copy_owners(roll, parked=True), roll["_seats"].get(key)
+        if owners.get(key, seat and seat["student"]) == owners.get(device_id, student_id):
+            ballots.hand_over(poll, key, device_id)
 
 
 def fetch_parked(state: State, student_id: str, device_id: str) -> None:
-    """Move a student's parked answers to a device that has proved to be hers."""
-    key = get_parking_key(student_id)
+    """Move a student's parked answers to a device that has proved to be hers, unless in doubt."""
     roll = get_roll(state)
-    if key not in copy_owners(roll, parked=True) and key in roll.get("_seats", {}):
-        del roll["_seats"][key]
-        move_ballots(state, key, device_id)
+    owners = copy_owners(roll, parked=True)
+    for key, seat in copy_seats(roll).items():
+        is_hers = seat["student"] == student_id and key not in owners and "doubted" not in seat
+        if is_hers and "left" in seat:
+            del roll["_seats"][key]
+            move_ballots(state, key, device_id)
 
 
 def move_ballots(state: State, earlier: str, device_id: str) -> None:
@@ -149,6 +150,15 @@ def forget_removal(roll: Roll, device_id: str) -> None:
     """Forget that the teacher has removed a device's name."""
     roll.get("_former", {}).pop(device_id, None)
     roll.get("_answered", {}).pop(device_id, None)
+
+
+def _park_ballots(state: State, device_id: str) -> str:
+    """Move a device's ballots to a new key, and return that."""
+    roll, key = get_roll(state), PARKED + device_id
+    while key in roll.get("_seats", {}) or key in copy_owners(roll, parked=True):
+        key = PARKED + key
+    move_ballots(state, device_id, key)
+    return key
 
 
 def _add_hint(roll: Roll, device_id: str, seat: Seat) -> None:

@@ -40,4 +40,4 @@ export function share(file) {
   const done = file.text().then((text) => ask({ share: [file.name, text] }));
   return { done, described: done.then((manifest) => ({ manifest })) };
 }
-export const [h, loadModule, save] = [];
+export const [h, loadModule, newCode, save] = [];

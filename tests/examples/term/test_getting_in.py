@@ -140,6 +140,53 @@ def test_a_tablet_neither_replaces_nor_shows_the_last_pupils_answer_or_code(scho
     assert "Anna" not in str(school.phone("tablet").state)
 
 
+@pytest.mark.parametrize("held_by", ["Anna Berg", "Anna Kurz"])
+def test_a_code_shows_no_answer_from_a_tablet_and_the_teacher_says_whose_they_are(listed, held_by):
+    listed.tap("tablet", "set_name", name="Anna Berg")
+    run = listed.start("9a")
+    vote(listed.room, create(listed.room), "0", "tablet")
+    quiz(listed.room, tablet=RIGHT)
+    for phone in ("phone", "third phone"):
+        listed.tap(phone, "enter_code", code=listed.code_of("9a", "Anna Berg"))
+        assert see(listed, phone)["mine"] == "Anna Berg"
+        assert not [one for one in listed.phone(phone).state["polls"].values() if "mine" in one]
+    assert cells(listed) == {"Anna Berg": [1]}
+    (doubt,) = listed.page("doubted")
+    assert (doubt["student"]["name"], doubt["answers"]) == ("Anna Berg", 1)
+    listed.page("amendRun", run, {"owners": {doubt["device"]: listed.page("idOf", held_by)}})
+    assert listed.page("doubted") == []
+    assert cells(listed) == {"Anna Berg": [0]} | {held_by: [1]}
+
+
+def test_a_tablet_that_lay_open_is_pointed_out(listed):
+    for name in ("Anna Berg", "Anna Kurz"):
+        listed.tap(name, "set_name", name=name)
+    run = listed.start("9a")
+    for name in ("Anna Berg", "Anna Kurz"):
+        listed.tap(name, "attend")
+    listed.tap("listener", "set_name", name="Jürgen Müller")
+    assert listed.page("silent") == []
+    quiz(listed.room, **{"Anna Berg": RIGHT})
+    assert listed.page("silent") == ["Anna Kurz"]
+    listed.page("setHandMark", run, "Anna Kurz", "absent")
+    assert listed.page("silent") == []
+
+
+def test_a_lesson_of_the_wrong_class_takes_no_code_along_and_lets_no_phone_stay(listed):
+    listed.page("add", "9b", ["Ben"])
+    run = listed.room.state["run"]["id"]
+    for name in ("Anna Berg", "Ben"):
+        listed.tap(name, "set_name", name=name)
+    quiz(listed.room, Ben=RIGHT)
+    listed.start("")
+    listed.page("fileRun", run, "9b")
+    assert listed.code_of("9b", "Anna Berg") is None
+    assert [one["name"] for one in listed.page("list", "9b") if one.get("unlisted")] == [
+        "Anna Berg"
+    ]
+    assert listed.page("suggestCode", "9b", "same") == "shut"
+
+
 def test_an_anonymous_answer_ends_not_me_too(listed):
     listed.tap("tablet", "set_name", name="Anna Berg")
     assert see(listed, "tablet")["cards"]["mine"]["canDisown"]

@@ -21,6 +21,8 @@ export function createName(connection) {
   let form = new NameForm(send);
   /** @type {Seen} */
   let before = {};
+  /** Whoever has lost a name is asked for one even during an anonymous question. */
+  let hasGivenUp = false;
 
   connection.onState(({ lessons, lesson, polls, current, settings, run }) => {
     const { names, quiz } = lessons[lesson] ?? {};
@@ -33,6 +35,7 @@ export function createName(connection) {
     if (isNewRun || isGivenUp || (isKnown && form.element.isConnected))
       form = new NameForm(send, isNewRun ? (before.name ?? form.carried) : "");
     if (isGivenUp) forgetStep();
+    hasGivenUp = isGivenUp || (hasGivenUp && !isNewRun);
 
     const hasAnswered = Object.values(polls).some((poll) => poll.named && poll.mine);
     if (card && !name && (isNewRun || before.card !== card.id)) void badge.attend();
@@ -42,7 +45,8 @@ export function createName(connection) {
     if (told !== undefined) setText(news, told);
     before = now;
 
-    const isAsked = polls[current ?? ""]?.named ?? (settings.names || quiz || !!names?.cards);
+    const isAsked =
+      hasGivenUp || (polls[current ?? ""]?.named ?? (settings.names || quiz || !!names?.cards));
     setChildren(element, isKnown ? [badge.element, news] : isAsked ? [form.element, news] : [news]);
   });
   return element;

@@ -33,6 +33,8 @@ interface Seat {
   answered?: boolean;
   /** The student has left this device. The higher the number, the later its answers count. */
   left?: number;
+  /** These parked answers may be another pupil's. */
+  doubted?: boolean;
   /** It came when the lesson was over. */
   late?: boolean;
 }

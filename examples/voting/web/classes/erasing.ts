@@ -11,9 +11,10 @@ import type { Manifest } from "/ftweb/files.js";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import type { SealedAmendment } from "../model/amendments";
-import { compareNames, createIdFinder, resolveMergedId } from "../model/names";
+import { compareNames, createIdFinder, foldName, resolveMergedId } from "../model/names";
 import { upgradeRoll } from "../model/roll-upgrade";
 import { connection, createTag, lesson, send, state } from "../model/server";
+import { waitUntil } from "../ui/wait-until";
 import { findClassId, loadClass } from "./class-store";
 import type { LoadedClass } from "./class-store";
 import {
@@ -76,7 +77,7 @@ export function findObstacle(classId: string): "lesson" | "waiting" | null {
 
 /**
  * Deletes a deleted student for good, or rejects and deletes nothing. Resolves to the names of the
- * other classes whose student she has become, since a lesson was filed there.
+ * other classes that have a student of her name.
  */
 export async function eraseStudent(
   className: string,
@@ -92,12 +93,11 @@ export async function eraseStudent(
   if (group.problems[0]) throw new Error(t("eraseUnreadable", group.problems[0]));
   if (!listErasable(group).some((one) => one.id === id)) throw new Error(t("eraseNotDeleted"));
   const [traces, items] = [findTraces(group, id), Object.entries(archive)];
-  const elsewhere = new Set<string>();
   // Any lesson may have been held with this class's list, and only its file can tell.
   for (const [done, [runId, item]] of items.entries()) {
     cancelled?.throwIfAborted();
     const opened = await openRun(runId, item);
-    const rewritten = await rewriteRun(opened, group, traces, elsewhere);
+    const rewritten = await rewriteRun(opened, group, traces);
     const { amendments: _, ...about } = item.about;
     if (rewritten) archive[runId] = { about, file: await uploadRun(rewritten, opened.file) };
     onProgress?.((done + 1) / (items.length + 1));
@@ -106,7 +106,19 @@ export async function eraseStudent(
   for (const part of splitIntoParts({ archive, edits })) await send("erase_part", { tag, ...part });
   cancelled?.throwIfAborted();
   await send("finish_erasing", { tag });
-  return [...elsewhere];
+  await waitUntil(() => !("_erasing" in state.value));
+  return listClassesWith(traces, group.id);
+}
+
+/** Returns the other classes that have a student of her name, as after a lesson was filed there. */
+async function listClassesWith({ names }: Traces, classId: string): Promise<string[]> {
+  const hers = new Set(Array.from(names, foldName));
+  const found: string[] = [];
+  for (const [id, { name }] of Object.entries(state.peek()._classes)) {
+    const students = id === classId ? [] : Object.values((await loadClass(name)).list);
+    if (students.some((one) => one.name && hers.has(foldName(one.name)))) found.push(name);
+  }
+  return found;
 }
 
 /** Ends a class that is only waiting, and begins an attempt. Resolves to its tag. */
@@ -143,12 +155,11 @@ async function openRun(id: string, { about, file }: ArchiveItem): Promise<Opened
   }
 }
 
-/** Returns a run without her, or null if it has nothing of hers. Adds to `elsewhere`. */
+/** Returns a run without her, or null if it has nothing of hers. */
 async function rewriteRun(
   opened: OpenedRun,
   group: LoadedClass,
   traces: Traces,
-  elsewhere: Set<string>,
 ): Promise<ArchivedRun | null> {
   const { saved, changes, run } = opened;
   let erased = run;
@@ -157,8 +168,7 @@ async function rewriteRun(
   } else {
     const ids = followFilings(opened, group.id, traces.ids);
     if (!ids) return null;
-    if (await isStudentThere(run, ids)) elsewhere.add(run.name);
-    else erased = eraseFromRun(run, { ...traces, ids });
+    if (!(await isStudentThere(run, ids))) erased = eraseFromRun(run, { ...traces, ids });
   }
   const stored = JSON.stringify([saved.names, changes]);
   const isNamed = [...traces.ids, ...traces.names].some((one) =>

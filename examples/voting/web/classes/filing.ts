@@ -85,11 +85,16 @@ function planFiling(
     placed.set(id, free);
   }
 
-  const hasList = Object.values(target).some(({ deleted }) => !deleted);
+  // A class that is only being put together from this one's lessons has no list of its own.
+  const listed = Object.values(classList ?? {}).filter(({ unlisted }) => !unlisted);
+  const known = new Set(listed.map(({ name }) => normalizeName(name)));
+  const unlisted = Object.values(target).some(
+    ({ name, deleted }) => !deleted && !known.has(normalizeName(name)),
+  );
   for (const [id, student] of kept) {
-    // Without a class, nobody was ever compared with a list.
-    const unlisted = hasList && (!classList || !!student.unlisted);
-    if (!placed.has(id)) add(id, { ...student, unlisted });
+    // Her code stays behind, or the other class's slips would let somebody into hers.
+    const { code: _, ...entry } = student;
+    if (!placed.has(id)) add(id, { ...entry, unlisted });
   }
   for (const id of used) {
     const [name, into] = [origin[id]?.name ?? "", placed.get(findKept(id))];

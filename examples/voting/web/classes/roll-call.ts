@@ -33,15 +33,53 @@ export function listAbsentStudents(
   );
 }
 
-/** Returns the phones whose answers count for nobody. */
-export function listNamelessPhones(names: Names, polls: Record<string, Poll>): NamelessPhone[] {
+/** Returns how many questions each device has answered, without the anonymous ones. */
+function countAnswers(polls: Record<string, Poll>): Map<string, number> {
   const answers = new Map<string, number>();
   for (const { named, _of = {} } of Object.values(polls)) {
     for (const device of named ? Object.keys(_of) : [])
       answers.set(device, (answers.get(device) ?? 0) + 1);
   }
-  return [...answers].flatMap(([device, count]) =>
-    isOwned(names, device) ? [] : [{ device, answers: count }],
+  return answers;
+}
+
+/** Returns the phones whose answers count for nobody. */
+export const listNamelessPhones = (names: Names, polls: Record<string, Poll>): NamelessPhone[] =>
+  [...countAnswers(polls)].flatMap(([device, answers]) =>
+    isOwned(names, device) ? [] : [{ device, answers }],
+  );
+
+/** Answers that count for a student who has gone on with another phone. They may not be hers. */
+export type DoubtedPhone = NamelessPhone & { student: NamedStudent };
+
+/** Returns the doubted answers that the teacher has not decided about. */
+export function listDoubtedPhones(names: Names, polls: Record<string, Poll>): DoubtedPhone[] {
+  const { _seats = {}, _amendments } = names;
+  if (!Object.values(_seats).some(({ doubted }) => doubted)) return [];
+  const counts = countAnswers(polls);
+  return attendees(names).flatMap(({ id, name, devices, approved }) =>
+    devices.flatMap((device) => {
+      const answers = counts.get(device) ?? 0;
+      const isOpen = approved && _seats[device]?.doubted && !_amendments?.owners?.[device];
+      return isOpen && answers ? [{ device, answers, student: { id, name } }] : [];
+    }),
+  );
+}
+
+/**
+ * Returns those who count as present only because a device was recognised, and answered nothing
+ * though others did. It may be a tablet that lay open.
+ */
+export function listSilentStudents(names: Names, polls: Record<string, Poll>): NamedStudent[] {
+  const { _seats = {}, _amendments } = names;
+  if (!Object.values(polls).some(({ voters }) => voters)) return [];
+  const isSilent = (device: string): boolean =>
+    _seats[device]?.by === "device" && !_seats[device].answered && !_seats[device].left;
+  return sortByName(
+    attendees(names).filter(
+      ({ id, devices, approved }) =>
+        approved && devices.every(isSilent) && _amendments?.marks?.[id] === undefined,
+    ),
   );
 }
 

@@ -6,7 +6,13 @@ import type { VNode } from "preact";
 import { deviceNumber, rollCall } from "/ftweb/door.js";
 import { t } from "/lib/words.js";
 import { amendRun } from "../classes/amending";
-import { listAbsentStudents, listNamelessPhones, sortByName } from "../classes/roll-call";
+import {
+  listAbsentStudents,
+  listDoubtedPhones,
+  listNamelessPhones,
+  listSilentStudents,
+  sortByName,
+} from "../classes/roll-call";
 import type { NamelessPhone } from "../classes/roll-call";
 import { offerIfFew, StudentPicker } from "../classes/student-picker";
 import { UnlistedChoice } from "../classes/unlisted-choice";
@@ -22,6 +28,8 @@ const approved = computed(() => sortByName(students.value.filter((one) => one.ap
 export const absentStudents = computed(() => listAbsentStudents(names.value));
 export const unlistedStudents = computed(() => approved.value.filter((one) => one.unlisted));
 export const namelessPhones = computed(() => listNamelessPhones(names.value, state.value.polls));
+export const doubtedPhones = computed(() => listDoubtedPhones(names.value, state.value.polls));
+const silentStudents = computed(() => listSilentStudents(names.value, state.value.polls));
 
 export const describePhone = (device: string): string =>
   t("claimPhone", `\u2066${deviceNumber(device)}\u2069`);
@@ -90,6 +98,60 @@ function OwnerChoice({ device, answers }: NamelessPhone): VNode {
         onPick={(id) => amendRun(run, { owners: { [device]: id } })}
       />
     </li>
+  );
+}
+
+export function DoubtedPhones(): VNode | null {
+  const [all, run] = [useStableDuringPress(doubtedPhones.value), runId.value];
+  if (all.length === 0) return null;
+  return (
+    <section class="fold doubt" data-testid="doubted">
+      <h3>{t("doubtedCount", all.length)}</h3>
+      <p class="soft">{t("doubtedHow")}</p>
+      <ul class="scroller">
+        {all.map(({ device, answers, student }) => (
+          <li key={device}>
+            <b>
+              <bdi>{student.name}</bdi>
+            </b>{" "}
+            · {t("namelessAnswers", answers)}
+            <StudentPicker
+              subject={student.name}
+              guesses={[student]}
+              students={[...absentStudents.value, ...approved.value]}
+              onPick={(id) => amendRun(run, { owners: { [device]: id } })}
+            />
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+export function SilentStudents(): VNode | null {
+  const [all, run] = [useStableDuringPress(silentStudents.value), runId.value];
+  if (all.length === 0) return null;
+  return (
+    <section class="fold doubt" data-testid="silent">
+      <h3>{t("silentCount", all.length)}</h3>
+      <p class="soft">{t("silentHow")}</p>
+      <ul class="entries scroller">
+        {all.map(({ id, name }) => (
+          <li key={id}>
+            <span>
+              <bdi>{name}</bdi>
+            </span>
+            <Button
+              data-testid="count-absent"
+              aria-label={`${t("silentAbsent")}: ${name}`}
+              onPress={() => amendRun(run, { marks: { [id]: "absent" } })}
+            >
+              {t("silentAbsent")}
+            </Button>
+          </li>
+        ))}
+      </ul>
+    </section>
   );
 }
 

@@ -15,10 +15,13 @@ import type { CodeChoice } from "./pending";
  */
 export const isAccessDecided = (): boolean => isAdmitted() || "_listed" in lesson.value.names;
 
-/** Returns the classes that were here last, without and with those that have no name. */
+/**
+ * Returns the classes that were here last, without and with those that have no name. A lesson that
+ * was filed afterwards may have had any class's phones.
+ */
 function listLastClasses(): (string | undefined)[] {
   const earlier = listPastRuns(state.value);
-  return [earlier.find(({ name }) => name)?.name, earlier[0]?.name];
+  return [earlier.find(({ name }) => name)?.name, earlier[0]?.refiled ? "" : earlier[0]?.name];
 }
 
 /** Returns the classes whose phones may be inside. One without a name could be any. */

@@ -47,10 +47,3 @@ export const unstartedClassName = computed(() => {
  * The lesson that the teacher chose under Start before ending a class and turning to its results.
  */
 export const plannedLesson = signal<string | undefined>(undefined);
-
-/** Resolves once a condition on signals holds. The state may lag behind a reply. */
-export async function waitUntil(holds: () => boolean): Promise<void> {
-  let stop: (() => void) | undefined;
-  await new Promise<void>((resolve) => (stop = computed(holds).subscribe((is) => is && resolve())));
-  stop?.();
-}

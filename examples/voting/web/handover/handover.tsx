@@ -11,6 +11,7 @@ import { showResults } from "../model/results-tab";
 import { createTag, send, state } from "../model/server";
 import { leavePaced } from "../paced/running";
 import { showDialog } from "../ui/dialog";
+import { waitUntil } from "../ui/wait-until";
 import { askForClass, checkClassName } from "./class-dialog";
 import { ClassField } from "./class-field";
 import { CodeField, suggestCode } from "./code-field";
@@ -25,7 +26,6 @@ import {
   runName,
   typedClassName,
   unstartedClassName,
-  waitUntil,
 } from "./current-run";
 import { hasOpenItems, OpenItems } from "./open-items";
 import { isShuttingOut, scheduleCodeChange, scheduleList } from "./pending";

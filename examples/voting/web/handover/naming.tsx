@@ -7,9 +7,10 @@ import { lacksList, pastRuns, sendList } from "../classes/class-store";
 import { normalizeName } from "../model/names";
 import { send, state } from "../model/server";
 import { Button } from "../ui/controls";
+import { waitUntil } from "../ui/wait-until";
 import { askForClass, checkClassName } from "./class-dialog";
 import { CodeField, followsOtherClass, isAccessDecided, suggestCode } from "./code-field";
-import { isSameClass, runId, runName, waitUntil } from "./current-run";
+import { isSameClass, runId, runName } from "./current-run";
 import { isListPending, isShuttingOut, scheduleCodeChange, scheduleList } from "./pending";
 
 /** Whether the class in progress is without its latest list, and none is on its way. */

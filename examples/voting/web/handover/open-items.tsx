@@ -15,7 +15,10 @@ import { Button, Problems } from "../ui/controls";
 import { RichText } from "../ui/text";
 import {
   AbsentStudents,
+  DoubtedPhones,
+  doubtedPhones,
   NamelessPhones,
+  SilentStudents,
   namelessPhones,
   UnlistedStudents,
   unlistedStudents,
@@ -51,9 +54,14 @@ export const hasOpenItems = computed(
     (neverHadList.value ||
       !!paced.value ||
       !!openPollId.value ||
-      [possibleClasses, claims, unapprovedStudents, unlistedStudents, namelessPhones].some(
-        ({ value }) => value.length > 0,
-      )),
+      [
+        possibleClasses,
+        claims,
+        unapprovedStudents,
+        unlistedStudents,
+        namelessPhones,
+        doubtedPhones,
+      ].some(({ value }) => value.length > 0)),
 );
 
 export const OpenItems = (): VNode => (
@@ -74,8 +82,10 @@ export const OpenItems = (): VNode => (
         <UnapprovedNames />
         <UnlistedStudents />
         <NamelessPhones />
+        <DoubtedPhones />
       </div>
     )}
+    <SilentStudents />
     {runHasBegun.value && <AbsentStudents heading="absentCount" open />}
   </Problems>
 );

@@ -7,10 +7,11 @@
 
 import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
-import { state } from "../model/server";
+import { lesson, state } from "../model/server";
 import { showDialog } from "../ui/dialog";
-import { showNotice } from "../ui/notice";
-import { isSameClass, runName, typedClassName } from "./current-run";
+import { notice, showNotice } from "../ui/notice";
+import { waitUntil } from "../ui/wait-until";
+import { isSameClass, runId, runName, typedClassName } from "./current-run";
 import { hasEarlierStudents, nameRun, offerList } from "./naming";
 
 export type Intent = "file" | "start" | "stay";
@@ -24,7 +25,11 @@ export async function adoptRun(name: string): Promise<void> {
 
 async function fileUnderTypedName(name: string): Promise<void> {
   const hasStudents = hasEarlierStudents(name);
-  if (!(await nameRun(name)) && hasStudents) showNotice(t("filedWithoutList", name));
+  if ((await nameRun(name)) || !hasStudents) return;
+  const [text, id] = [t("filedWithoutList", name), runId.peek()];
+  showNotice(text);
+  await waitUntil(() => runId.value !== id || "_listed" in lesson.value.names);
+  if (notice.peek() === text) showNotice("");
 }
 
 /** Follows the run in progress with the typed name. Returns a function that stops this. */

@@ -5,10 +5,10 @@
 // 2. It takes the place of an excuse, and of what she answered before she was excused.
 // 3. Any other mark by hand in the original is the teacher's last word.
 
+import { listMarkedRounds } from "/lib/marks.js";
 import { readAmendments } from "../model/amendments";
 import { attendees, createIdFinder, resolveMergedId } from "../model/names";
 import type { Attendee, StudentList } from "../model/names";
-import { listRounds } from "../model/rounds";
 
 declare global {
   interface Seat {
@@ -108,7 +108,7 @@ function replaceHandMark(
   if (typeof hand === "number") marks[id] = hand;
 }
 
-/** Seats a student, and puts her ballots into every round, so that any round can count. */
+/** Seats a student, and puts her ballots into the last round that counts. */
 function addAnswers({ names, polls }: Run, catchUp: Run, { id, name, devices }: Attendee): void {
   // Her tablet may have been another student's in the original.
   const device = `${catchUp.id}:${id}`;
@@ -117,9 +117,9 @@ function addAnswers({ names, polls }: Run, catchUp: Run, { id, name, devices }: 
   for (const [pollId, asked] of Object.entries(catchUp.polls)) {
     const value = devices.map((one) => asked._of?.[one]).find((one) => one !== undefined);
     if (value === undefined) continue;
-    for (const poll of listRounds(polls, pollId).map((round) => polls[round])) {
-      if (poll?.caughtUp && canShareBallots(asked, poll)) poll.caughtUp[device] = value;
-    }
+    const marked = listMarkedRounds(polls, pollId, names._amendments?.rounds ?? {});
+    const poll = polls[marked.findLast((one) => polls[one]?.voters) ?? pollId];
+    if (poll?.caughtUp && canShareBallots(asked, poll)) poll.caughtUp[device] = value;
   }
 }
 

@@ -3,7 +3,12 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { sortByName } from "../classes/roll-call";
-import { AbsentStudents, NamelessPhones, UnlistedStudents } from "../handover/arrivals";
+import {
+  AbsentStudents,
+  DoubtedPhones,
+  NamelessPhones,
+  UnlistedStudents,
+} from "../handover/arrivals";
 import { arrived, renderAttendee, UnapprovedNames } from "../handover/attendee-rows";
 import { useSearch } from "../ui/search";
 
@@ -15,6 +20,7 @@ export function AttendeeList(): VNode {
       <UnapprovedNames />
       <UnlistedStudents />
       <NamelessPhones />
+      <DoubtedPhones />
       <AbsentStudents heading="missingCount" open={approved.length > 0} />
       {approved.length > 0 && <h3>{t("nameCount", approved.length)}</h3>}
       {search}

@@ -636,7 +636,7 @@ export default {
   class_in_use: "Beende zuerst die Klasse. Endgültig löschen geht nur zwischen den Stunden.",
   archive_unsaved: "Der Laptop hat die letzte Stunde noch nicht gespeichert. Versuche es gleich noch einmal.",
   erasing_overtaken: "Die Klasse oder das Archiv hat sich inzwischen geändert, daher wurde nichts gelöscht. Versuche es noch einmal.",
-  eraseElsewhere: "Die Person ist aus dieser Klasse gelöscht, steht aber auch auf der Liste von „{}“, wo eine Stunde abgelegt wurde. Dort bleiben Name und Antworten, bis du sie auch in jener Klasse löschst.",
+  eraseElsewhere: "Eine Person dieses Namens ist auch in {}. Wenn es dieselbe ist, lösche sie auch dort endgültig.",
   gradebookTitle: "Bewertungen für {}",
   gradebookSave: "Datei speichern",
   gradebookNoMarks: "Keine Stunde dieser Klasse hat eine Bewertung.",
@@ -760,4 +760,9 @@ export default {
   giveHasOwn: "„{}“ hat schon Antworten ({}). Jede Frage zählt einmal, das Ergebnis wäre also: {}.",
   giveReplaces: "Das ersetzt deine Korrektur „{}“.",
   whoIsUnlisted: "Dieser Name stand nicht auf der Liste. Wer ist das?",
+  doubtedCount: "Gerät gewechselt: {}",
+  doubtedHow: "Die Antworten vom ersten Gerät zählen für sie. Wer hatte es in der Hand?",
+  silentCount: "Erkannt, aber ohne Antwort: {}",
+  silentHow: "Sie zählen als anwesend. Ein offen liegendes Tablet wird aber für die Person gehalten, die es zuletzt hatte.",
+  silentAbsent: "Als abwesend zählen",
 };

@@ -585,7 +585,7 @@ export default {
   class_in_use: "End the class first. A student can be deleted for good only between lessons.",
   archive_unsaved: "The laptop has not saved the last lesson yet. Try again in a moment.",
   erasing_overtaken: "The class or the archive changed meanwhile, so nothing was deleted. Try again.",
-  eraseElsewhere: "The student is gone from this class, but is also on the list of “{}”, where a lesson was filed. The name and answers there stay until you delete them in that class too.",
+  eraseElsewhere: "A student of that name is also in {}. If it is the same person, delete them for good there too.",
   gradebookTitle: "Marks for {}",
   gradebookSave: "Save the file",
   gradebookNoMarks: "No lesson of this class has marks.",
@@ -703,4 +703,9 @@ export default {
   giveHasOwn: "“{}” has answers already ({}). Each question counts once, so the result would be: {}.",
   giveReplaces: "This replaces your correction “{}”.",
   whoIsUnlisted: "This name was not on the list. Who is it?",
+  doubtedCount: "Students who changed phones: {}",
+  doubtedHow: "The answers from the first phone count for them. Who was holding it?",
+  silentCount: "Recognised, but no answer: {}",
+  silentHow: "They count as present. But a tablet that lay open is taken for its last student.",
+  silentAbsent: "Count as absent",
 };

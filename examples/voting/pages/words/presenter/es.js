@@ -636,7 +636,7 @@ export default {
   class_in_use: "Termina primero la clase. Solo se puede eliminar para siempre entre lecciones.",
   archive_unsaved: "El portátil aún no ha guardado la última lección. Vuelve a intentarlo en un momento.",
   erasing_overtaken: "La clase o el archivo cambiaron mientras tanto, así que no se eliminó nada. Vuelve a intentarlo.",
-  eraseElsewhere: "El estudiante ya no está en esta clase, pero figura también en la lista de «{}», donde se archivó una lección. Allí quedan el nombre y las respuestas hasta que lo elimines también de esa clase.",
+  eraseElsewhere: "También hay alguien con ese nombre en {}. Si es la misma persona, elimínala definitivamente allí también.",
   gradebookTitle: "Notas para {}",
   gradebookSave: "Guardar el archivo",
   gradebookNoMarks: "Ninguna lección de este grupo tiene notas.",
@@ -760,4 +760,9 @@ export default {
   giveHasOwn: "«{}» ya tiene respuestas ({}). Cada pregunta cuenta una vez, así que el resultado sería: {}.",
   giveReplaces: "Esto sustituye tu corrección «{}».",
   whoIsUnlisted: "Este nombre no estaba en la lista. ¿Quién es?",
+  doubtedCount: "Estudiantes que cambiaron de móvil: {}",
+  doubtedHow: "Las respuestas del primer móvil cuentan para ellos. ¿Quién lo tenía?",
+  silentCount: "Reconocidos, pero sin respuesta: {}",
+  silentHow: "Cuentan como presentes. Pero una tableta que quedó abierta se toma por quien la usó la última vez.",
+  silentAbsent: "Contar como ausente",
 };

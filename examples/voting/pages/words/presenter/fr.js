@@ -635,7 +635,7 @@ export default {
   class_in_use: "Terminez d’abord la séance. La suppression définitive n’est possible qu’entre deux leçons.",
   archive_unsaved: "L’ordinateur n’a pas encore enregistré la dernière leçon. Réessayez dans un instant.",
   erasing_overtaken: "La classe ou les archives ont changé entre-temps : rien n’a été supprimé. Réessayez.",
-  eraseElsewhere: "L’élève est supprimé de cette classe, mais figure aussi sur la liste de « {} », où une leçon a été classée. Son nom et ses réponses y restent tant que vous ne l’y supprimez pas aussi.",
+  eraseElsewhere: "Un élève de ce nom figure aussi dans {}. Si c’est la même personne, supprimez-la définitivement là aussi.",
   gradebookTitle: "Notes pour {}",
   gradebookSave: "Enregistrer le fichier",
   gradebookNoMarks: "Aucune leçon de cette classe n’est notée.",
@@ -759,4 +759,9 @@ export default {
   giveHasOwn: "« {} » a déjà des réponses ({}). Chaque question compte une fois, le résultat serait donc : {}.",
   giveReplaces: "Cela remplace votre correction « {} ».",
   whoIsUnlisted: "Ce nom n’était pas sur la liste. Qui est-ce ?",
+  doubtedCount: "Élèves qui ont changé de téléphone : {}",
+  doubtedHow: "Les réponses du premier téléphone comptent pour eux. Qui l’avait en main ?",
+  silentCount: "Reconnus, mais sans réponse : {}",
+  silentHow: "Ils comptent comme présents. Mais une tablette restée ouverte est attribuée à son dernier élève.",
+  silentAbsent: "Compter comme absent",
 };

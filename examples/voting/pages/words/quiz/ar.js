@@ -7,7 +7,7 @@ export default {
   finalScore: "نتيجتك النهائية",
   thatIsMe: "هذا أنا",
   claimWaits: "ننتظر أن يؤكد معلّمك أنك «{}».",
-  claimAllowed: "استعدت اسمك ونقاطك.",
+  claimAllowed: "استعدت اسمك.",
   claimRefused: "رفض معلّمك الطلب. اختر اسمًا آخر.",
   partly: "صحيح جزئيًا",
   nameOrCode: "اسمك أو رمزك الشخصي",

@@ -7,7 +7,7 @@ export default {
   finalScore: "Dein Endstand",
   thatIsMe: "Das bin ich",
   claimWaits: "Die Lehrkraft wird gefragt, ob du „{}“ bist.",
-  claimAllowed: "Du hast deinen Namen und deine Punkte wieder.",
+  claimAllowed: "Du hast deinen Namen wieder.",
   claimRefused: "Die Lehrkraft hat abgelehnt. Wähle einen anderen Namen.",
   partly: "Teilweise richtig",
   nameOrCode: "Name oder persönlicher Code",

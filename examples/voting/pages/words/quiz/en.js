@@ -7,7 +7,7 @@ export default {
   finalScore: "Your final score",
   thatIsMe: "That is me",
   claimWaits: "Your teacher is asked whether you are “{}”.",
-  claimAllowed: "You have your name and points back.",
+  claimAllowed: "You have your name back.",
   claimRefused: "Your teacher said no. Choose another name.",
   partly: "Partly right",
   nameOrCode: "Your name or personal code",

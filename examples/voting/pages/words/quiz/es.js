@@ -7,7 +7,7 @@ export default {
   finalScore: "Tu puntuación final",
   thatIsMe: "Soy yo",
   claimWaits: "Tu docente debe confirmar que eres «{}».",
-  claimAllowed: "Has recuperado tu nombre y tus puntos.",
+  claimAllowed: "Has recuperado tu nombre.",
   claimRefused: "Tu docente ha dicho que no. Elige otro nombre.",
   partly: "Correcto en parte",
   nameOrCode: "Tu nombre o código personal",

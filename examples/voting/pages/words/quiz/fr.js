@@ -7,7 +7,7 @@ export default {
   finalScore: "Votre score final",
   thatIsMe: "C’est moi",
   claimWaits: "L’enseignant doit confirmer que vous êtes « {} ».",
-  claimAllowed: "Vous avez retrouvé votre nom et vos points.",
+  claimAllowed: "Vous avez retrouvé votre nom.",
   claimRefused: "L’enseignant a refusé. Choisissez un autre nom.",
   partly: "En partie juste",
   nameOrCode: "Nom ou code personnel",
