@@ -77,6 +77,8 @@ def _make_card(roll: Roll, device_id: str, seat: Seat, name: str, students: Stud
     # On any later day, another pupil may hold the device.
     if seat["by"] == "new" and is_fresh(roll, seat) and "code" in student:
         card["code"] = student["code"]
+    if seat["by"] == "new" and student.get("unlisted") and not student.get("into"):
+        card["unlisted"] = True
     if can_disown(roll, device_id, seat):
         card["canDisown"] = True
     return card

@@ -27,6 +27,15 @@ _PLAIN: Final = str.maketrans(
     {"ø": "o", "ł": "l", "đ": "d", "ð": "d", "ħ": "h", "\u0131": "i", "æ": "ae", "œ": "oe"}
 )
 
+_CYRILLIC: Final = "a b v g d e zh z i i k l m n o p r s t u f kh ts ch sh shch - y - e yu ya"
+_GREEK: Final = "a v g d e z i th i k l m n x o p r s s t y f ch ps o"
+_LATIN: Final = (
+    dict(enumerate(_CYRILLIC.split(), 0x430))
+    | dict(enumerate(_GREEK.split(), 0x3B1))
+    | {0x454: "ye", 0x456: "i", 0x458: "j", 0x491: "g"}
+)
+"""Roughly how these letters are written on a Latin keyboard, in the order of Unicode."""
+
 
 @lru_cache(maxsize=4096)  # each new name is compared with all others
 def split_name(name: str) -> tuple[str, ...]:
@@ -44,18 +53,25 @@ def fold_name(name: str) -> str:
 
 def rate_likeness(typed: str, listed: str) -> float:
     """Return how likely two names are one person's. It is 0 if nobody would ask."""
-    one, other = sorted((split_name(typed), split_name(listed)), key=len)
+    one, other = sorted((_romanize(typed), _romanize(listed)), key=len)
     if re.sub(r"\D", "", typed) != re.sub(r"\D", "", listed) and len(one) == len(other):
         return 0  # "Anna 1" and "Anna 2"
     if "".join(one) in ("".join(other), "".join(reversed(other))):
-        return len(other)
+        return 2
     rest = list(other)
     ratings = []
     for word in sorted(one, key=len, reverse=True):
         rating, best = max((_rate_words(word, candidate), candidate) for candidate in rest)
         rest.remove(best)
         ratings.append(rating)
-    return sum(ratings) if min(ratings) > 0 and max(ratings) >= LIKENESS else 0
+    is_alike = min(ratings) > 0 and max(ratings) >= LIKENESS
+    # Of two names that fit equally well, the one with more words in common comes first.
+    return sum(ratings) / len(ratings) + len(ratings) / 100 if is_alike else 0
+
+
+@lru_cache(maxsize=4096)
+def _romanize(name: str) -> tuple[str, ...]:
+    return tuple(word.translate(_LATIN).replace("-", "") or word for word in split_name(name))
 
 
 def _rate_words(one: str, other: str) -> float:

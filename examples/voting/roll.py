@@ -86,6 +86,7 @@ class Card(TypedDict):
     name: str
     code: NotRequired[str]
     canDisown: NotRequired[bool]
+    unlisted: NotRequired[bool]
 
 
 class Offer(TypedDict):

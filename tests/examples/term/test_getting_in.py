@@ -58,6 +58,8 @@ def test_a_name_matches_in_any_order_and_without_accents(listed):
 def test_a_near_match_is_asked_about(listed):
     offered = {
         "Idris": ["OKONBEL Idris"],
+        "Alyona Ivanova": ["Алёна Иванова"],
+        "Eleni Pappa": ["Ελένη Παππά"],
         "Anna": ["Anna Berg", "Anna Kurz"],
         "Anna K.": ["Anna Kurz"],
         "Juergen Mueller": ["Jürgen Müller"],
@@ -80,6 +82,7 @@ def test_whoever_is_not_on_the_list_gets_in_and_is_pointed_out(listed):
     for name in strangers:
         listed.tap(name, "set_name", name=name, ask=True)
         assert see(listed, name)["mine"] == name
+        assert see(listed, name)["cards"]["mine"]["unlisted"]
     listed.tap("no, I am Idris", "set_name", name="Idris")
     listed.start("9a")
     assert list_unlisted(listed) == [*strangers, "Idris"]
@@ -98,6 +101,13 @@ def test_two_listed_names_that_differ_only_in_accents_are_not_guessed(school):
     school.start("9a")
     school.tap("first", "set_name", name="Zoe Berg", ask=True)
     assert see(school, "first")["offers"]["mine"]["names"] == ["Zoé Berg", "Zoë Berg"]
+
+
+def test_a_name_that_fits_wholly_is_offered_before_a_similar_one(school):
+    school.page("add", "9a", ["Mila Braun", "Mia"])
+    school.start("9a")
+    school.tap("mia", "set_name", name="Mia Braun", ask=True)
+    assert see(school, "mia")["offers"]["mine"]["names"] == ["Mia", "Mila Braun"]
 
 
 def test_offers_do_not_show_a_prankster_the_whole_list(listed):

@@ -24,6 +24,11 @@ export function createBadge(send, complain) {
   const notMe = h("button", { class: "plain", "data-testid": "not-me" }, t("notMe"));
   const goOn = h("button", { class: "plain", "data-testid": "continue-here" }, t("continueHere"));
   const elsewhere = h("p", { class: "elsewhere", role: "status", "data-testid": "elsewhere" });
+  const unlisted = h(
+    "p",
+    { class: "elsewhere", role: "status", "data-testid": "not-listed" },
+    t("notListed"),
+  );
   // quiz.css shows this while the question on the screen is anonymous.
   const anonymous = h("p", { class: "anonymous", "data-testid": "anonymous" }, t("isAnonymous"));
   const code = h("b", { "data-testid": "my-code", dir: "ltr" });
@@ -52,6 +57,7 @@ export function createBadge(send, complain) {
       label,
       ...(isElsewhere ? [elsewhere, goOn] : []),
       ...(card?.canDisown ? [notMe] : []),
+      ...(card?.canDisown && card.unlisted ? [unlisted] : []),
       ...(name && card?.code ? [fold] : []),
       anonymous,
     ]);

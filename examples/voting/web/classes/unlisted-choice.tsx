@@ -8,7 +8,7 @@ import type { ListEdit } from "./list";
 import { mergeStudent } from "./list-edits";
 import { guessStudents } from "./roll-call";
 import type { NamedStudent } from "./roll-call";
-import { offerIfFew, StudentPicker } from "./student-picker";
+import { StudentPicker } from "./student-picker";
 
 interface Props {
   className: string;
@@ -24,7 +24,7 @@ export function UnlistedChoice({ className, student, candidates }: Props): VNode
   return (
     <StudentPicker
       subject={student.name}
-      guesses={guesses.length > 0 ? guesses : offerIfFew(candidates)}
+      guesses={guesses}
       students={candidates}
       onPick={(id) => save(mergeStudent(student.id, id))}
     >

@@ -19,10 +19,15 @@ const names = computed(() => lesson.value.names);
 export const claims = computed(() => Object.entries(names.value.claims?._of ?? {}));
 
 export function ClaimList({ claims: shown }: { claims: [string, string][] }): VNode {
-  async function refuseAll(): Promise<void> {
-    for (const [device_id, name] of shown) {
+  // Two phones that want one name, or one that has a name already, need a look of their own.
+  const plain = shown.filter(
+    ([device, name]) =>
+      !(device in names.value._of) && shown.filter(([, other]) => other === name).length === 1,
+  );
+  async function answerAll(all: [string, string][], allow: boolean): Promise<void> {
+    for (const [device_id, name] of all) {
       // oxlint-disable-next-line no-await-in-loop -- a page may have only so many requests pending
-      await send("answer_claim", { device_id, name, allow: false });
+      await send("answer_claim", { device_id, name, allow });
     }
   }
   return (
@@ -37,8 +42,13 @@ export function ClaimList({ claims: shown }: { claims: [string, string][] }): VN
       </ul>
       <div class="row small">
         <RollCallButton />
+        {plain.length >= 3 && (
+          <Button class="quiet" data-testid="allow-all" onPress={() => answerAll(plain, true)}>
+            {t("allowAll")}
+          </Button>
+        )}
         {shown.length >= 3 && (
-          <Button class="quiet" onPress={refuseAll}>
+          <Button class="quiet" onPress={() => answerAll(shown, false)}>
             {t("refuseAll")}
           </Button>
         )}

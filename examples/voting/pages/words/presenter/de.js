@@ -765,4 +765,5 @@ export default {
   silentCount: "Erkannt, aber ohne Antwort: {}",
   silentHow: "Sie zählen als anwesend. Ein offen liegendes Tablet wird aber für die Person gehalten, die es zuletzt hatte.",
   silentAbsent: "Als abwesend zählen",
+  allowAll: "Alle erlauben",
 };

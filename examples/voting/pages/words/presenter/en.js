@@ -708,4 +708,5 @@ export default {
   silentCount: "Recognised, but no answer: {}",
   silentHow: "They count as present. But a tablet that lay open is taken for its last student.",
   silentAbsent: "Count as absent",
+  allowAll: "Allow all",
 };

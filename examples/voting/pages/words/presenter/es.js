@@ -765,4 +765,5 @@ export default {
   silentCount: "Reconocidos, pero sin respuesta: {}",
   silentHow: "Cuentan como presentes. Pero una tableta que quedó abierta se toma por quien la usó la última vez.",
   silentAbsent: "Contar como ausente",
+  allowAll: "Permitir todas",
 };

@@ -764,4 +764,5 @@ export default {
   silentCount: "Reconnus, mais sans réponse : {}",
   silentHow: "Ils comptent comme présents. Mais une tablette restée ouverte est attribuée à son dernier élève.",
   silentAbsent: "Compter comme absent",
+  allowAll: "Tout autoriser",
 };

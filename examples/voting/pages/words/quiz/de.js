@@ -63,4 +63,6 @@ export default {
   roundUnmarked: "Diese Runde zählt nicht für Punkte oder Noten.",
   earlierStands: "Deine Antwort aus Runde {} zählt, wenn du nicht neu antwortest.",
   earlierCounts: "Deine Antwort aus Runde {} zählt.",
+  notListed:
+    "Dieser Name steht nicht auf der Liste. Wenn du darauf stehst, tippe auf „Das bin ich nicht“ und schreib ihn wie dort.",
 };

@@ -58,4 +58,6 @@ export default {
   roundUnmarked: "This round does not count for points or marks.",
   earlierStands: "Your answer from round {} counts, unless you answer again.",
   earlierCounts: "Your answer from round {} counts.",
+  notListed:
+    "The class’s list lacks this name. If you are on it, press “Not me” and write it as your teacher has it.",
 };

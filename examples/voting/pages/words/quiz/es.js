@@ -59,4 +59,6 @@ export default {
   roundUnmarked: "Esta ronda no cuenta para los puntos ni la nota.",
   earlierStands: "Cuenta tu respuesta de la ronda {}, salvo que respondas de nuevo.",
   earlierCounts: "Cuenta tu respuesta de la ronda {}.",
+  notListed:
+    "Este nombre no está en la lista. Si tú estás, pulsa «No soy yo» y escríbelo como aparece allí.",
 };

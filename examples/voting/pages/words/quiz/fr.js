@@ -60,4 +60,6 @@ export default {
   roundUnmarked: "Ce tour ne compte ni pour les points ni pour la note.",
   earlierStands: "Votre réponse du tour {} compte, sauf si vous répondez à nouveau.",
   earlierCounts: "Votre réponse du tour {} compte.",
+  notListed:
+    "Ce nom n’est pas sur la liste. Si vous y figurez, appuyez sur « Ce n’est pas moi » et écrivez-le comme sur la liste.",
 };
