@@ -33,6 +33,7 @@ async def test_a_class_gets_in_without_its_teacher(tmp_path, monkeypatch):
             await term.start("9a")
             tablet = await hand_over_tablet(term)
             await join_at_new_address(term, tablet)
+            await settle_doubts(term)
             await require_codes(term)
         finally:
             await term.bridge.stop()
@@ -90,7 +91,7 @@ async def hand_over_tablet(term):
     assert "Ben" not in await tablet.evaluate(ALL_TEXT)
     await write(tablet, "text-answer", "Vectors")
     await expect(get("my-vote")).to_contain_text("Vectors")
-    await expect(get("name")).to_have_count(0)
+    await expect(get("name")).to_have_value("")
     return tablet
 
 
@@ -121,6 +122,8 @@ async def join_at_new_address(term, tablet):
     guest = await term.scan("guest", typing="Mhmd23")
     await guest.get_by_test_id("not-a-code").click()
     await is_called(guest, "Mhmd23")
+    await expect(guest.get_by_test_id("not-listed")).to_be_visible()
+    await check_page(guest, "in-not-listed", SHORT_PHONE)
     await answer((jose, NEWTON), (ben, JOULE), (mia, NEWTON))
 
     await is_called(await term.scan("chen's laptop"), CHEN)
@@ -138,6 +141,24 @@ async def join_at_new_address(term, tablet):
     table = (await term.save("export-students")).decode("utf-8-sig")
     for name, points in ((JOSE, 1000), (BEN, 0), (MIA, 1000), (MARYAM, 1000)):
         assert table.count(f"{name},") == table.count(f"{name},{points},") == 1
+
+
+async def settle_doubts(term):
+    """Ben goes on with his code. Mia Chen's phone was recognised, and has answered nothing."""
+    await term.press("view-students", "show-codes")
+    code = await term.get("student").filter(has_text=BEN).locator("code").inner_text()
+    await is_called(borrowed := await term.scan("borrowed", typing=code), BEN)
+    await expect(borrowed.get_by_test_id("my-vote")).to_be_hidden()
+    await term.press("end-class")
+    dialog = term.teacher.locator("dialog[open]")
+    await expect(dialog.get_by_test_id("doubted")).to_contain_text(BEN)
+    await expect(dialog.get_by_test_id("silent")).to_contain_text(CHEN)
+    await term.look("end-doubts")
+    await dialog.get_by_test_id("doubted").get_by_test_id("this-is").click()
+    await expect(dialog.get_by_test_id("doubted")).to_have_count(0)
+    await dialog.get_by_test_id("count-absent").click()
+    await expect(dialog.get_by_test_id("silent")).to_have_count(0)
+    await term.teacher.keyboard.press("Escape")
 
 
 async def require_codes(term):
