@@ -18,7 +18,7 @@ import runs
 import scores
 import seats
 from cards import can_disown, is_fresh, publish_seat
-from matching import fold_name, rate_likeness
+from matching import fold_name, rate_likeness, split_name
 from roll import (
     NAMES,
     Code,
@@ -67,7 +67,8 @@ def set_name(
             raise Refusal("too_many_names", "This lesson has no room for more names.")
         view = _copy_for_matching(roll)
         student_id = _match_name(view, typed)
-        if student_id is None and ask and _offer_names(roll, view, device_id, typed):
+        is_in_doubt = ask and (student_id is None or _may_mean_another(view, student_id))
+        if is_in_doubt and _offer_names(roll, view, device_id, typed):
             return
         late = classes.note_arrival(state, device_id, server.accepted_at())
         by: Proof = "name" if student_id else "new"
@@ -190,6 +191,19 @@ def _match_name(roll: Roll, typed: str) -> str | None:
     if is_clear and normalize_name(students[alike[0]]["name"]) not in removed:
         return alike[0] if _is_free(roll, students, alike[0]) else None
     return None
+
+
+def _may_mean_another(roll: Roll, student_id: str) -> bool:
+    """Return whether a listed name is part of another's who may yet come: "Max", "Max Keller"."""
+    students = roll["_students"]
+    words, counted = (
+        set(split_name(students[student_id]["name"])),
+        follow_merges(students, student_id),
+    )
+    longer = [key for key, one in students.items() if words < set(split_name(one["name"]))]
+    return any(
+        follow_merges(students, key) != counted and _is_free(roll, students, key) for key in longer
+    )
 
 
 def _is_free(roll: Roll, students: Students, student_id: str) -> bool:

@@ -110,6 +110,16 @@ def test_a_name_that_fits_wholly_is_offered_before_a_similar_one(school):
     assert see(school, "mia")["offers"]["mine"]["names"] == ["Mia", "Mila Braun"]
 
 
+def test_a_listed_name_that_is_part_of_another_is_asked_about_until_that_one_is_in(school):
+    school.page("add", "9a", ["Max", "Max Keller"])
+    school.start("9a")
+    school.tap("keller", "set_name", name="max", ask=True)
+    assert see(school, "keller")["offers"]["mine"]["names"] == ["Max", "Max Keller"]
+    school.tap("keller", "set_name", name="Max Keller")
+    school.tap("max", "set_name", name="max", ask=True)
+    assert see(school, "max")["mine"] == "Max"
+
+
 def test_offers_do_not_show_a_prankster_the_whole_list(listed):
     for _ in range(11):
         listed.tap("prankster", "set_name", name="Anna", ask=True)
