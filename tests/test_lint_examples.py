@@ -44,10 +44,10 @@ def test_each_bad_file_is_reported_and_no_other(checkout: Path) -> None:
         "new/web/good.tsx": "export const hello = <p>Hello</p>;\n",
         "new/tests/helper.py": UNTYPED_PYTHON,
         "new/tests/helper.js": UNTYPED_SCRIPT,
-        "voting/good.py": "import names\n\nCOUNT: int = names.COUNT\n",
+        "voting/good.py": "import runs\n\nCOUNT: int = runs.COUNT\n",
         "new/.ftweb/site-packages/fetched.py": UNTYPED_PYTHON,
         # These two are exempt.
-        "voting/names.py": f"COUNT = 1\n{UNTYPED_PYTHON}",
+        "voting/runs.py": f"COUNT = 1\n{UNTYPED_PYTHON}",
         "voting/pages/voter.js": "debugger\n",
     }
     status, said = run(checkout, good, *LINT)

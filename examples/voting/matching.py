@@ -15,6 +15,8 @@ from roll import normalize_name
 
 LIKENESS: Final = 0.75
 """Two words this alike may be one, mistyped: ``Jhon`` and ``John``, ``Mueller`` and ``Müller``."""
+WEAK_LIKENESS: Final = 0.6
+"""This is enough for a word if another word of the name fits well."""
 SHORTEST: Final = 3
 """Fewer letters than this are no sign by themselves, or one letter would show half of the list."""
 
@@ -83,8 +85,8 @@ def _rate_words(one: str, other: str) -> float:
     if long.startswith(short):  # "Alex", or an initial
         return LIKENESS if len(short) >= SHORTEST else LIKENESS / 2
     matcher = SequenceMatcher(None, short, long)
-    is_alike = len(short) >= SHORTEST and matcher.quick_ratio() >= LIKENESS
-    return ratio if is_alike and (ratio := matcher.ratio()) >= LIKENESS else 0
+    is_alike = len(short) >= SHORTEST and matcher.quick_ratio() >= WEAK_LIKENESS
+    return ratio if is_alike and (ratio := matcher.ratio()) >= WEAK_LIKENESS else 0
 
 
 def _is_wide(word: str) -> bool:

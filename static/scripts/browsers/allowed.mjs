@@ -27,7 +27,7 @@ export const ALLOWED = {
   // Supplied by client/dialogs.ts, kit.css, has-own-polyfill.ts and voting's polyfills.ts and fallbacks.css.
   ...anywhere(".showModal, :backdrop, overflow-wrap: anywhere"),
   ...only(/questions-worker/, "Object.hasOwn"),
-  ...only(/built\/presenter/, ".at, contain, cqh, cqw, translate"),
+  ...only(/built\/presenter/, ".at, .findLast, contain, cqh, cqw, translate"),
 
   // Only copies of the voting app of 1.1 load this, whose import needed Safari 16.4 already.
   ...only(/questions-worker-1\.1/, "lookbehind"),

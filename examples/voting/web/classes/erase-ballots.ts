@@ -2,6 +2,7 @@
 
 import { isArranged } from "/lib/marks.js";
 import { fold, isWritten, listOf, rows } from "/lib/polls.js";
+import { copyJson } from "../model/copy";
 
 const COUNTS = new Set(["counts", "_counts", "_all"]);
 /** The members that list written answers by their fold. */
@@ -11,7 +12,7 @@ type SavedPoll = Poll & { _approved?: string[]; _held?: Record<string, true> };
 
 /** Returns a poll without the ballots of some devices, and without all that only they wrote. */
 export function eraseBallots(given: Poll, devices: Set<string>): Poll {
-  const poll: SavedPoll = structuredClone(given);
+  const poll: SavedPoll = copyJson(given);
   for (const device of devices) eraseBallot(poll, device);
   if (poll.voters === given.voters) return poll;
   // A poll without voters counts as skipped, which would change what the others could earn.
@@ -22,7 +23,7 @@ export function eraseBallots(given: Poll, devices: Set<string>): Poll {
 }
 
 function eraseBallot(poll: SavedPoll, device: string): void {
-  if (poll._of && Object.hasOwn(poll._of, device)) {
+  if (poll._of && device in poll._of) {
     const chosen = listOf(poll._of[device]);
     poll.voters -= 1;
     if (poll._bytes) poll._bytes -= new TextEncoder().encode(chosen.join("")).length;

@@ -6,6 +6,7 @@
 // 2. the student for whom that run's list would have recognised it;
 // 3. the class's other runs, if it was never anybody else's.
 
+import { copyJson } from "../model/copy";
 import { createIdFinder, normalizeName, resolveMergedId } from "../model/names";
 import type { StudentList } from "../model/names";
 import type { LoadedClass } from "./class-store";
@@ -45,7 +46,7 @@ function listEntries({ runs, edits, list }: LoadedClass): [string, Partial<Stude
 
 /** Returns the list with the names and merges of deleted students, which later lessons lack. */
 export function recallDeleted(group: LoadedClass): StudentList {
-  const list = structuredClone(group.list);
+  const list = copyJson(group.list);
   for (const [id, { name, into }] of listEntries(group)) {
     const student = list[id];
     if (!student?.deleted || group.list[id]?.name) continue;
@@ -128,7 +129,7 @@ export function eraseFromRun(run: ArchivedRun, traces: Traces): ArchivedRun {
 }
 
 function eraseFromRoll(given: Names, traces: Traces, devices: Set<string>): Names {
-  const [roll, { ids }] = [structuredClone(given), traces];
+  const [roll, { ids }] = [copyJson(given), traces];
   // Her seat goes even if the teacher has given its answers to another, who keeps them.
   const seated = filterEntries(roll._seats ?? {}, (_, { student }) => ids.has(student));
   const shown = SHOWN_BY_DEVICE.map((member) => (roll[member] as { _of?: object })?._of);

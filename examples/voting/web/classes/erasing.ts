@@ -95,7 +95,7 @@ export async function eraseStudent(
   const [traces, items] = [findTraces(group, id), Object.entries(archive)];
   // Any lesson may have been held with this class's list, and only its file can tell.
   for (const [done, [runId, item]] of items.entries()) {
-    cancelled?.throwIfAborted();
+    checkCancelled(cancelled);
     const opened = await openRun(runId, item);
     const rewritten = await rewriteRun(opened, group, traces);
     const { amendments: _, ...about } = item.about;
@@ -104,7 +104,7 @@ export async function eraseStudent(
   }
   const edits = await rewriteEdits(group, traces);
   for (const part of splitIntoParts({ archive, edits })) await send("erase_part", { tag, ...part });
-  cancelled?.throwIfAborted();
+  checkCancelled(cancelled);
   await send("finish_erasing", { tag });
   await waitUntil(() => !("_erasing" in state.value));
   return listClassesWith(traces, group.id);
@@ -119,6 +119,10 @@ async function listClassesWith({ names }: Traces, classId: string): Promise<stri
     if (students.some((one) => one.name && hers.has(foldName(one.name)))) found.push(name);
   }
   return found;
+}
+
+function checkCancelled(cancelled: AbortSignal | undefined): void {
+  if (cancelled?.aborted) throw new DOMException("Cancelled.", "AbortError");
 }
 
 /** Ends a class that is only waiting, and begins an attempt. Resolves to its tag. */

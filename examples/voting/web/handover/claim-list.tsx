@@ -18,18 +18,19 @@ const names = computed(() => lesson.value.names);
 /** Each device that asks, with the name that it asks for. */
 export const claims = computed(() => Object.entries(names.value.claims?._of ?? {}));
 
+async function answerAll(all: [string, string][], allow: boolean): Promise<void> {
+  for (const [device_id, name] of all) {
+    // oxlint-disable-next-line no-await-in-loop -- a page may have only so many requests pending
+    await send("answer_claim", { device_id, name, allow });
+  }
+}
+
 export function ClaimList({ claims: shown }: { claims: [string, string][] }): VNode {
   // Two phones that want one name, or one that has a name already, need a look of their own.
   const plain = shown.filter(
     ([device, name]) =>
       !(device in names.value._of) && shown.filter(([, other]) => other === name).length === 1,
   );
-  async function answerAll(all: [string, string][], allow: boolean): Promise<void> {
-    for (const [device_id, name] of all) {
-      // oxlint-disable-next-line no-await-in-loop -- a page may have only so many requests pending
-      await send("answer_claim", { device_id, name, allow });
-    }
-  }
   return (
     <>
       <p class="soft small">

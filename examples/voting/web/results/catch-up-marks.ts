@@ -6,6 +6,7 @@
 // 3. Any other mark by hand in the original is the teacher's last word.
 
 import { listMarkedRounds } from "/lib/marks.js";
+import { copyJson } from "../model/copy";
 import { readAmendments } from "../model/amendments";
 import { attendees, createIdFinder, resolveMergedId } from "../model/names";
 import type { Attendee, StudentList } from "../model/names";
@@ -84,7 +85,7 @@ function copyForFolding(run: ArchivedRun): ArchivedRun {
   const polls = Object.entries(run.polls).map(
     ([id, poll]) => [id, Object.assign({}, poll, { caughtUp: {} })] as const,
   );
-  return { ...run, polls: Object.fromEntries(polls), names: structuredClone(run.names) };
+  return { ...run, polls: Object.fromEntries(polls), names: copyJson(run.names) };
 }
 
 /** Stops a student's devices in the original from counting. They do not become nameless. */

@@ -13,7 +13,7 @@ export type MoodleField = keyof typeof MOODLE_FIELDS;
 /** Both store 255 characters of a title. The rest is room for what is added to it. */
 const TITLE_CHARS = 200;
 /** Canvas takes a column with these words for one of its own totals, and skips it. */
-const CANVAS_TOTAL = /(?<=(?:Current|Final|Override) )(?:Score|Points|Grade|Status)/g;
+const CANVAS_TOTAL = /(Current|Final|Override) (Score|Points|Grade|Status)/g;
 
 export interface GradebookOptions {
   /** Otherwise an absent student gets no mark. */
@@ -50,7 +50,7 @@ function formatTitle({ run: { date, title } }: LessonColumn): string {
     .slice(0, TITLE_CHARS)
     .join("")
     .trim()
-    .replace(CANVAS_TOTAL, (word) => word.toLowerCase())
+    .replace(CANVAS_TOTAL, (_, kind: string, word: string) => `${kind} ${word.toLowerCase()}`)
     .replace(/\((\d+)\)$/, "[$1]");
 }
 

@@ -138,7 +138,7 @@ function TermTable({ term, name, whole }: TermProps): VNode {
         <TermButtons term={term} name={name} whole={whole} />
         {search}
       </div>
-      <div class="tables" tabIndex={0} role="region" aria-label={t("term")}>
+      <div class="tables term-scroller" tabIndex={0} role="region" aria-label={t("term")}>
         <table
           class="by-student term"
           role="grid"
