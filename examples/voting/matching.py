@@ -16,7 +16,7 @@ from roll import normalize_name
 LIKENESS: Final = 0.75
 """Two words this alike may be one, mistyped: ``Jhon`` and ``John``, ``Mueller`` and ``Müller``."""
 WEAK_LIKENESS: Final = 0.6
-"""This is enough for a word if another word of the name fits well."""
+"""This is enough for a word if another word of the name is the same."""
 SHORTEST: Final = 3
 """Fewer letters than this are no sign by themselves, or one letter would show half of the list."""
 
@@ -66,7 +66,7 @@ def rate_likeness(typed: str, listed: str) -> float:
         rating, best = max((_rate_words(word, candidate), candidate) for candidate in rest)
         rest.remove(best)
         ratings.append(rating)
-    is_alike = min(ratings) > 0 and max(ratings) >= LIKENESS
+    is_alike = min(ratings) >= LIKENESS or (min(ratings) > 0 and max(ratings) == 1)
     # Of two names that fit equally well, the one with more words in common comes first.
     return sum(ratings) / len(ratings) + len(ratings) / 100 if is_alike else 0
 
