@@ -38,6 +38,10 @@ async def open_page(script, bridge, teacher):
 
     async def serve(request):
         match request:
+            case {"send": {"type": "finish_erasing"} as message}:
+                # This page gets a state only with a reply, and waits for the one that follows.
+                await teacher.send(message)
+                await teacher.wait_for(lambda state: "_erasing" not in state, PATIENCE)
             case {"send": message}:
                 return await teacher.send(message)
             case {"seal": value}:
