@@ -30,6 +30,13 @@ from tests.examples.term.conftest import script
 __all__ = ["config", "days_pass", "script"]
 
 
+async def catch_up(teacher):
+    """Wait for a state that has all replies so far. The page gets one only with each answer."""
+    marker = not teacher.state["settings"]["board"]
+    await teacher.send({"type": "settings", "board": marker})
+    await teacher.wait_for(lambda state: state["settings"]["board"] == marker, PATIENCE)
+
+
 @contextlib.asynccontextmanager
 async def open_page(script, bridge, teacher):
     """Yield a function that calls one of ``page.js``."""
@@ -38,10 +45,6 @@ async def open_page(script, bridge, teacher):
 
     async def serve(request):
         match request:
-            case {"send": {"type": "finish_erasing"} as message}:
-                # This page gets a state only with a reply, and waits for the one that follows.
-                await teacher.send(message)
-                await teacher.wait_for(lambda state: "_erasing" not in state, PATIENCE)
             case {"send": message}:
                 return await teacher.send(message)
             case {"seal": value}:
@@ -57,6 +60,7 @@ async def open_page(script, bridge, teacher):
 
     async def call(*value):
         while True:
+            await catch_up(teacher)
             node.stdin.write(json.dumps({"value": value, "state": teacher.state}).encode() + b"\n")
             request = json.loads(await node.stdout.readline())
             if "result" in request:
