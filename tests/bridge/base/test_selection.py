@@ -238,7 +238,7 @@ def test_what_is_left_in_or_taken_from_a_data_directory_stays(tmp_path: Path) ->
         f"// Sample\nconst rows =\n{ROWS};",
         "Name,Capital\nFrance,Paris\n",
         zipped({"words/": "", "words/en.txt": "one"}),
-        gzip.compress(b"words"),
+        gzip.compress(b"words", mtime=0),  # the bytes are in the test's id, so they must not vary
         b"PK\3\4 and no more",
         b"\x1f\x8b and no more",
         b"",
