@@ -93,6 +93,15 @@ CODES: Final[dict[str, str]] = {
     "files_full": "There is no room for the file; remove others, or free space on the disk.",
     "bad_range": "The range asked for is not in the file, or there are too many of them.",
     "file_replaced": "The file was replaced during the download, which starts over.",
+    # reading a backup
+    "not_local": "Only a page on the laptop itself may handle backups (HTTP 403).",
+    "not_a_backup": "That file is not a backup of ftweb; nothing was changed.",
+    "damaged": "The backup is damaged or incomplete; nothing was changed.",
+    "other_app": "The backup holds the data of another app; nothing was changed.",
+    "too_new": "A later version of ftweb or of the app wrote the backup; upgrade this laptop.",
+    "no_room": "The laptop's disk has no room for a temporary copy of the backup.",
+    "file_missing": "The file or the set-aside data is not there, or is damaged.",
+    "backup_closed": "The bridge has deleted its copy of the backup; open it again.",
     # starting
     "app_missing": "There is no app at that path.",
     "app_broken": "The app failed to import; file and line are given.",

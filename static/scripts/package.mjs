@@ -27,7 +27,18 @@ const about = (folder) =>
 const { version } = about(root);
 writeFileSync(join(out, "package.json"), JSON.stringify({ ...about(out), version }, null, 2));
 
-const served = ["client", "door", "files", "helpers", "kit", "math", "optimistic", "text", "xlsx"];
+const served = [
+  "backups",
+  "client",
+  "door",
+  "files",
+  "helpers",
+  "kit",
+  "math",
+  "optimistic",
+  "text",
+  "xlsx",
+];
 const { metafile } = await build({
   absWorkingDir: root,
   entryPoints: served.map((name) => join(source, "entry", `${name}.ts`)),
