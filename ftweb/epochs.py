@@ -12,9 +12,9 @@ has of it.
 - **Indexes jump.** A new epoch's log skips a number of indexes that depends on its salt
   (:func:`first_index`). A session's number is a log index, so it shows which branch issued it: a
   number in a gap, or beyond the end of the log, comes from another branch.
-- **Work** is a request that has changed something. Elections, presence and jobs are not work, since
-  any branch has them by itself. Work decides which history survives when two meet
-  (:mod:`ftweb.rejoin.verdict`).
+- **Work** is a request that has changed something. Elections, presence, jobs and automatic messages
+  are not work, since any branch has them by itself. Work decides which history survives when two
+  meet (:mod:`ftweb.rejoin.verdict`).
 """
 
 from __future__ import annotations
@@ -124,7 +124,9 @@ class Work(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     finished: WorkMark = WorkMark()
     """The last work that archived a value."""
     runs: Count = 0
-    """How often jobs and presence have changed the state."""
+    """How often jobs, presence and automatic messages have changed the state."""
+    archived_at: Count = 0
+    """When an automatic message last archived a value, in milliseconds since 1970."""
     unrecorded: Count = 0
     """Up to this index the history comes from a snapshot of ftweb 1.1 or earlier."""
     last_session: Count = 0

@@ -250,6 +250,7 @@ def restart_lesson(lesson_id: str, name: Title = "", tag: Tag | None = None) -> 
 
 
 @server.on("end_idle_run", presenter=True)
+@server.on("automatic:end_idle_run", presenter=True)
 def end_idle_run() -> None:
     """Archive a class that was left open, before the phones of the next one get its names."""
     with server.change() as state:

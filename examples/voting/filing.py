@@ -16,6 +16,7 @@ from ftweb import Refusal
 
 
 @server.on("put_students", presenter=True)
+@server.on("automatic:put_students", presenter=True)
 def put_students(
     run: str, changes: dict[Id, Student], sealed: Sealed | None = None, edits: int | None = None
 ) -> None:

@@ -33,6 +33,7 @@ CLASS_SIZE: Final = 30
 
 
 @server.on("start_paced", presenter=True)
+@server.on("automatic:start_paced", presenter=True)
 def start_paced(run: str | None = None) -> Reply:
     """Give the current lesson to the phones. ``left`` counts the steps that they still lack."""
     runs.make_room(server)
@@ -49,6 +50,7 @@ def start_paced(run: str | None = None) -> Reply:
 
 
 @server.on("fill_paced", presenter=True)
+@server.on("automatic:fill_paced", presenter=True)
 def fill_paced() -> Reply:
     """Bring the phones' steps closer to the lesson's."""
     with server.change() as state:

@@ -75,6 +75,7 @@ def slides_on_phones(lesson_id: str, on: bool) -> None:
 
 
 @server.on("show_pages", presenter=True)
+@server.on("automatic:show_pages", presenter=True)
 def show_pages(manifest: dict[str, Any], parts: dict[str, tuple[Offset, Offset, Offset]]) -> None:
     """Give the phones a file of slides, unless the lesson has moved on.
 

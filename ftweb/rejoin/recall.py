@@ -161,7 +161,7 @@ class RequestRecovery:
         for item in read_items(frame.items):
             result = replica.machine.cached_reply(item.client_id, item.session, item.serial)
             if item.proof and (result is None or result.error == EXPIRED):
-                new.append(msgspec.structs.replace(item, settles=settles))
+                new.append(msgspec.structs.replace(item, settles=settles, stored=True))
         return new
 
     def finish(self, connection: RecallSource, frame: frames.Recalled, *, saved: bool) -> None:

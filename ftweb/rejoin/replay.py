@@ -7,7 +7,7 @@
 4. The backlog is saved, so a replay survives restarts and further merges.
 5. No request is dropped silently. One whose answer has changed, that came too late, or that cannot
    be replayed is set aside before it leaves the backlog (:mod:`ftweb.rejoin.set_aside`). Forgeries,
-   refused requests and those that both branches ran are not.
+   refused requests, automatic messages and those that both branches ran are not.
 6. A bridge that lacks an HTTP request (:mod:`ftweb.rejoin.withheld`) gives the other bridges time
    to replay it, which keeps the order.
 7. The host decides whether an HTTP request may touch a database (:mod:`ftweb.app.host.stamping`).
@@ -27,7 +27,7 @@ import msgspec
 from ftweb.app import ChangedReply, Effect
 from ftweb.app.host.provenance import HTTP_DEVICE, HTTP_TOO_LARGE, ProofVerifier, verified_sender
 from ftweb.app.host.stamping import SET_ASIDE, UPLOAD_CLIENT, digest_writes
-from ftweb.app.machine.lineage import Replayable
+from ftweb.app.machine.lineage import Replayable, is_automatic
 from ftweb.app.machine.sessions import EXPIRED, CachedReply
 from ftweb.app.state import payload
 from ftweb.errors import LimitError, StorageError
@@ -281,7 +281,7 @@ class Replay:
 
     def _find_reason_to_set_aside(self, item: Replayable) -> Reason | None:
         """Return why a request that is done must be set aside, or None if it need not be."""
-        if item.error is not None or withheld.is_needless(item):
+        if item.error is not None or withheld.is_needless(item) or is_automatic(item.request):
             return None
         key, result = _key(item), self._find_result(item)
         reason: Reason | None
@@ -322,9 +322,11 @@ class Replay:
 
         One that is on its way to the host is never late: it may run whatever is decided here.
         """
-        now = self._replica.clock.wall()
-        present = min(now, self._replica.machine.lineage.work.last.at)
-        is_old = 0 < item.at < present - 1000 * TOO_LATE_SECONDS
+        now, work = self._replica.clock.wall(), self._replica.machine.lineage.work
+        is_old = 0 < item.at < min(now, work.last.at) - 1000 * TOO_LATE_SECONDS
+        if item.stored:
+            # It may belong to the archived value, and the log would show it to later standbys.
+            is_old |= 0 < item.at < min(now, max(work.finished.at, work.archived_at))
         if item.settles:
             is_old |= item.archives or 0 < item.at < now - 1000 * SETTLE_SECONDS
         if not is_old or _key(item) in self._sent:

@@ -10,7 +10,7 @@ import pytest
 from ftweb.app import Host, Machine, commands, init_server
 from ftweb.app.machine.lineage import Replayable
 from ftweb.bridge.replica.sqlite import SqliteStorage
-from ftweb.epochs import GAP
+from ftweb.epochs import GAP, Work, WorkMark
 from ftweb.errors import FrameError, StorageError
 from ftweb.limits import PAYLOAD_BYTES, SESSION_HOLES
 from ftweb.protocol import frames
@@ -95,6 +95,8 @@ def storage(tmp_path):
         (asked(at=NOW - 3 * HOUR), True, None),
         (asked(at=0), True, None),
         (asked(at=LONG_AGO), False, "late"),
+        (asked(at=LONG_AGO, request={"type": "automatic:tidy"}), False, None),
+        (asked(at=NOW - 3 * HOUR, stored=True), True, None),
         (asked(session=1), False, "late"),
         (asked(proof=""), False, "incomplete"),
         (asked(request="x" * PAYLOAD_BYTES), False, "incomplete"),
@@ -117,6 +119,19 @@ async def test_a_request_is_late_only_by_both_clock_and_work(storage, behind):
     scene, serials = Scene(storage, **{behind: LONG_AGO}), list(range(1, 100))
     assert await scene.run(*(asked(serial, at=LONG_AGO) for serial in serials)) == serials
     assert scene.kept == []
+
+
+@pytest.mark.parametrize(
+    "work", [Work(archived_at=NOW - HOUR), Work(finished=WorkMark(at=NOW - HOUR))]
+)
+async def test_what_a_browser_stored_before_a_value_was_archived_stays_out_of_the_log(
+    storage, work
+):
+    scene, before = Scene(storage), NOW - 2 * HOUR
+    scene.machine.lineage.work = work
+    items = asked(1, at=before, stored=True), asked(2, at=before), asked(3, stored=True)
+    assert await scene.run(*items) == [2, 3]
+    assert scene.kept == [("late", 1)]
 
 
 async def test_what_has_settled_elsewhere_stays_late_across_a_restart(storage):

@@ -24,13 +24,16 @@ epochs meet, even after a restart.
 - It settles at once when the journal is full, and when a value has been archived. That value must
   not change, and no later standby may get the requests that made it
   (:mod:`ftweb.app.machine.archive`).
+- ``work`` is what people have done (:mod:`ftweb.epochs`). A message whose type begins with
+  AUTOMATIC counts like a job instead. The mark is part of the signed message, so a host cannot add
+  it, and a release that does not know it still reads the log.
 """
 
 from __future__ import annotations
 
 import copy
 from collections.abc import Sequence
-from typing import Annotated, Any
+from typing import Annotated, Any, Final
 
 import msgspec
 
@@ -50,6 +53,14 @@ from ftweb.protocol.frames import Count, Failure, FinalPosition, Id, RequestId
 from ftweb.protocol.stamps import Stamp
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Index, Json
+
+AUTOMATIC: Final = "automatic:"
+
+
+def is_automatic(request: object) -> bool:
+    """Whether a message's type says that a page has sent it by itself."""
+    message_type = request.get("type") if isinstance(request, dict) else None
+    return isinstance(message_type, str) and message_type.startswith(AUTOMATIC)
 
 
 class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -72,6 +83,8 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     settles: bool = False
     """A tab has brought it from an epoch in which another bridge may have kept it for good. Tabs
     that never had a bridge may hand in requests of any age."""
+    stored: bool = False
+    """A browser has brought it from its storage, so it belongs to a visit that is over."""
     stamp: Stamp | None = None
     """What it did to the app's databases and folders."""
 
@@ -267,6 +280,12 @@ class Lineage:
         """Update the lineage for a command that has taken effect."""
         work, replace = self.work, msgspec.structs.replace
         match command:
+            case commands.Request() if is_automatic(command.request):
+                self.record(command)
+                if archive.is_used(command.change):
+                    work = replace(work, archived_at=command.accepted or command.at)
+                if _is_work(command):
+                    self.work = replace(work, runs=increment_count(work.runs))
             case commands.Request():
                 self.record(command)
                 if _is_work(command):

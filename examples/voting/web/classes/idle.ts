@@ -23,6 +23,6 @@ export function watchIdle(): void {
     () => isIdle.value && !!lesson.value.names._listed && Object.keys(state.value.polls).length > 0,
   );
   isDue.subscribe((due) => {
-    if (due) send("end_idle_run").catch((error) => showNotice(explain(error)));
+    if (due) send("automatic:end_idle_run").catch((error) => showNotice(explain(error)));
   });
 }

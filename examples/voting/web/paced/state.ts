@@ -83,10 +83,10 @@ const showError = (error: unknown): void => showNotice(explain(error));
 export function watchPaced(): () => void {
   const stops = [
     unsentSteps.subscribe((due) => {
-      if (due) send("fill_paced").catch(showError);
+      if (due) send("automatic:fill_paced").catch(showError);
     }),
     haltedCatchUp.subscribe((run) => {
-      if (run) send("start_paced", { run }).catch(showError);
+      if (run) send("automatic:start_paced", { run }).catch(showError);
     }),
   ];
   return () => {

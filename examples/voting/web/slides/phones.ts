@@ -51,7 +51,7 @@ async function sharePages(pages: MissingPages): Promise<void> {
   }
   const sharing = share(new File([content], "slides"));
   await sharing.done;
-  await send("show_pages", { manifest: (await sharing.described).manifest, parts });
+  await send("automatic:show_pages", { manifest: (await sharing.described).manifest, parts });
 }
 
 let working = false;
