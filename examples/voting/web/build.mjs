@@ -7,6 +7,7 @@ import { createRequire } from "node:module";
 import { basename, dirname } from "node:path";
 import { build } from "esbuild";
 
+const BROWSERS = ["chrome91", "firefox114", "safari15"];
 const COMMON = {
   outdir: "../pages/built",
   bundle: true,
@@ -23,10 +24,16 @@ const page = await build({
     { in: "main.tsx", out: "presenter" },
     { in: "main.css", out: "presenter" },
   ],
-  target: ["chrome91", "firefox114", "safari15"],
+  target: BROWSERS,
   tsconfigRaw: { compilerOptions: { jsx: "react-jsx", jsxImportSource: "preact" } },
   // The bridge serves these, and the phone's page shares them.
   external: ["/ftweb/*", "/lib/*", "/words/*", "/icon.svg"],
+});
+
+const formats = await build({
+  ...COMMON,
+  entryPoints: [{ in: "exchange/file-formats.ts", out: "file-formats" }],
+  target: BROWSERS,
 });
 
 const PDFJS = dirname(createRequire(import.meta.url).resolve("pdfjs-dist/package.json"));
@@ -54,7 +61,7 @@ const engine = await build({
 
 // The licences of the bundled packages go wherever the app is copied.
 const PACKAGE = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
-const inputs = { ...page.metafile.inputs, ...engine.metafile.inputs };
+const inputs = { ...page.metafile.inputs, ...formats.metafile.inputs, ...engine.metafile.inputs };
 const folders = Object.keys(inputs).flatMap((path) => PACKAGE.exec(path) ?? []);
 const licences = [...new Set(folders)].sort().map((folder) => {
   const { name, version } = JSON.parse(readFileSync(`${folder}/package.json`, "utf8"));

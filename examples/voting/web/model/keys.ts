@@ -2,6 +2,7 @@
 // key.
 
 import { sha256 } from "/ftweb/client.js";
+import { addSalt, formatKey } from "./key-text";
 import { connection } from "./server";
 
 export interface Key {
@@ -10,27 +11,10 @@ export interface Key {
   key: { sealed: string; commitment: string };
 }
 
-/** A key that is a list is padded to a multiple of this, to hide how long the answer is. */
-const PADDED_BYTES = 120;
-
-/**
- * Returns the part of a key before its salt: a digit for each option, or a list. It is empty
- * without a right answer.
- */
-export function formatKey(right: boolean[] | string[]): string {
-  if (!right.some(Boolean)) return "";
-  return typeof right[0] === "string" ? JSON.stringify(right) : right.map(Number).join("");
-}
-
 export async function makeKey(right: boolean[] | string[]): Promise<Key | undefined> {
   const text = formatKey(right);
   if (!text) return undefined;
-  const bytes = crypto.getRandomValues(new Uint8Array(16));
-  let opened = `${text}:${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
-  if (text.startsWith("[")) {
-    const { length } = new TextEncoder().encode(JSON.stringify(opened));
-    opened += "0".repeat(PADDED_BYTES - (length % PADDED_BYTES));
-  }
+  const opened = addSalt(text);
   const [sealed, commitment] = await Promise.all([connection.seal(opened), sha256(opened)]);
   return { opened, key: { sealed, commitment } };
 }

@@ -10,7 +10,7 @@ import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { toOneLine } from "../model/draft-key";
 import { canBeQuiz, hasParts, QUESTION_LIMITS } from "../model/fields";
-import { formatKey } from "../model/keys";
+import { formatKey } from "../model/key-text";
 import { readRange } from "../model/ranges";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";

@@ -1,0 +1,173 @@
+// A question as a lesson file has it: with its right answers as the texts that students see.
+
+import * as v from "valibot";
+import { parseRightAnswers } from "../model/corrections";
+import { addSalt, formatKey } from "../model/key-text";
+import { describePlace, FileReference, hashText } from "./container";
+import type { ContainerReader, ContainerWriter } from "./container";
+import { FileProblem } from "./file-problem";
+
+export const KINDS: Kind[] = [
+  "single",
+  "multiple",
+  "rating",
+  "ranking",
+  "text",
+  "cloud",
+  "questions",
+  "slide",
+  "short",
+  "number",
+  "matching",
+  "ordering",
+];
+const WITH_OPTIONS = new Set<Kind>(["single", "multiple", "ranking", "matching", "ordering"]);
+const NEEDING_KEYS = new Set<Kind>(["short", "matching", "ordering"]);
+/** A number, perhaps with its tolerance, as in scores.py. */
+const RANGE = /^-?\d+(\.\d+)?(e[-+]?\d+)?(±\d+(\.\d+)?(e[-+]?\d+)?)?$/;
+
+/** Returns the schema of a text. Like the server, it counts an emoji as one character. */
+export const limitText = (most: number): v.GenericSchema<string> =>
+  v.pipe(v.string(), v.maxCodePoints(most));
+export const requireText = (most: number): v.GenericSchema<string> =>
+  v.pipe(limitText(most), v.regex(/[^\p{C}\p{M}\p{Z}]/u));
+export const limitNumber = (least: number, most: number): v.GenericSchema<number> =>
+  v.pipe(v.number(), v.minValue(least), v.maxValue(most));
+export const limitList = <Item extends v.GenericSchema>(
+  item: Item,
+  most: number,
+): v.GenericSchema<unknown, v.InferOutput<Item>[]> => v.pipe(v.array(item), v.maxLength(most));
+
+export const Id = v.pipe(v.string(), v.regex(/^[\w-]{1,40}$/));
+export const Tag = v.pipe(v.string(), v.regex(/^[a-z]{8}$/));
+
+/** The limits are those of questions.py, so that the server refuses nothing halfway. */
+export const QuestionEntry = v.strictObject({
+  id: v.exactOptional(Id),
+  kind: v.picklist(KINDS),
+  question: requireText(2000),
+  options: v.exactOptional(limitList(requireText(300), 20)),
+  targets: v.exactOptional(limitList(requireText(300), 20)),
+  right: v.exactOptional(limitList(requireText(2000), 200)),
+  salt: v.exactOptional(v.pipe(limitText(1000), v.regex(/^[^:]*$/))),
+  explanation: v.exactOptional(limitText(2000)),
+  flag: v.exactOptional(limitText(8000)),
+  seconds: v.exactOptional(v.pipe(limitNumber(5, 3600), v.integer())),
+  weight: v.exactOptional(limitNumber(0, 10)),
+  partial: v.exactOptional(v.boolean()),
+  strict: v.exactOptional(v.boolean()),
+  shuffled: v.exactOptional(v.boolean()),
+  unit: v.exactOptional(limitText(30)),
+  picture: v.exactOptional(v.strictObject({ file: FileReference, alt: limitText(2000) })),
+  page: v.exactOptional(
+    v.strictObject({ deck: v.string(), number: v.pipe(limitNumber(1, 10_000), v.integer()) }),
+  ),
+});
+export type QuestionEntry = v.InferOutput<typeof QuestionEntry>;
+
+/** Makes the stored question of an entry. `place` says where the entry is, for errors. */
+export async function readQuestion(
+  reader: ContainerReader,
+  entry: QuestionEntry,
+  place: string,
+): Promise<Question> {
+  const { id: _, right: __, salt, explanation, flag, picture, options = [], ...shown } = entry;
+  const misfit = findMisfit(entry);
+  if (misfit) throw new FileProblem("packMisfit", describePlace(place, misfit), entry.kind);
+  const text = formatKeyOf(entry);
+  if (text === undefined) throw new FileProblem("packWrongKey", place);
+  // A salt that followed from the file would let a phone try the answers against the commitment.
+  const key = text && (salt === undefined ? addSalt(text) : `${text}:${salt}`);
+  const manifest = picture && (await reader.addPicture(picture.file));
+  return {
+    ...shown,
+    options,
+    ...(key && { commitment: hashText(key), _sealed: JSON.stringify(key) }),
+    ...(explanation && { _explanation: JSON.stringify(explanation) }),
+    ...(flag && { _flag: JSON.stringify(flag) }),
+    ...(manifest && { picture: { id: manifest.sha256, alt: picture.alt, _manifest: manifest } }),
+  };
+}
+
+/** Whether there are two texts or more, no two of which the server would store alike. */
+function isChoice(texts: string[] = []): boolean {
+  const stored = texts.map((text) =>
+    (/[\n`]/.test(text) ? text : text.replace(/\s+/g, " ").trim()).normalize(),
+  );
+  return texts.length >= 2 && new Set(stored).size === texts.length;
+}
+
+/** Returns the name of a member that does not suit the question's kind. */
+function findMisfit(entry: QuestionEntry): string | undefined {
+  const { kind, options = [] } = entry;
+  const counts = kind === "rating" ? [0, 2, 5] : [0];
+  const misfits = {
+    options: WITH_OPTIONS.has(kind) ? !isChoice(options) : !counts.includes(options.length),
+    targets: kind === "matching" ? !isChoice(entry.targets) : entry.targets,
+    partial: entry.partial && !["multiple", "matching", "ordering"].includes(kind),
+    shuffled: entry.shuffled && !["single", "multiple", "ranking"].includes(kind),
+    strict: entry.strict && kind !== "short",
+    unit: entry.unit && kind !== "number",
+    page: entry.page && kind !== "slide",
+    seconds: entry.seconds && kind === "slide",
+    explanation: entry.explanation && kind === "slide",
+  };
+  return Object.entries(misfits).find(([, isMisfit]) => isMisfit)?.[0];
+}
+
+/** Returns a key without its salt: "" if there is none, and undefined if it does not fit. */
+function formatKeyOf({
+  kind,
+  options = [],
+  targets,
+  right = [],
+}: QuestionEntry): string | undefined {
+  if (right.length === 0) return NEEDING_KEYS.has(kind) ? undefined : "";
+  if (kind === "short") return formatKey(right);
+  if (kind === "number")
+    return right.every((one) => RANGE.test(one)) ? formatKey(right) : undefined;
+  const places = right.map((text) => (targets ?? options).indexOf(text));
+  if (places.includes(-1)) return undefined;
+  if (kind === "single" || kind === "multiple")
+    return formatKey(options.map((_, at) => places.includes(at)));
+  const isWhole = kind === "matching" || (kind === "ordering" && isChoice(right));
+  return isWhole && right.length === options.length ? formatKey(places.map(String)) : undefined;
+}
+
+/** Makes the entry of a stored question. `title` is its lesson's, for errors. */
+export async function writeQuestion(
+  writer: ContainerWriter,
+  [id, stored]: [string, Question],
+  title: string,
+): Promise<object> {
+  const open = async (sealed?: string): Promise<string | undefined> =>
+    sealed ? ((await writer.open(sealed, title)) as string) : undefined;
+  const { kind, question, options, targets, picture, page } = stored;
+  const { seconds, weight, partial, strict, shuffled, unit } = stored;
+  const key = await open(stored._sealed);
+  return {
+    id,
+    kind,
+    question,
+    options: options.length > 0 ? options : undefined,
+    targets,
+    right: key && listRightTexts(stored, key),
+    salt: key?.slice(key.lastIndexOf(":") + 1),
+    explanation: await open(stored._explanation),
+    flag: await open(stored._flag),
+    seconds,
+    weight,
+    partial,
+    strict,
+    shuffled,
+    unit,
+    page,
+    picture: picture && { file: await writer.addFile(picture._manifest, title), alt: picture.alt },
+  };
+}
+
+function listRightTexts({ kind, options, targets }: Question, key: string): (string | undefined)[] {
+  const right = parseRightAnswers(key);
+  if (kind === "short" || kind === "number") return right;
+  return right.map((at) => (targets ?? options)[Number(at)]);
+}

@@ -1,0 +1,98 @@
+// A term as JSON documents: one with its classes, and one for each lesson and each run.
+// docs/lesson-files.md describes them.
+
+/* oxlint-disable no-await-in-loop -- only one file at a time is in memory */
+
+import * as v from "valibot";
+import type { ClassDocument, Collection, ReportProgress, RunDocument } from "./collection";
+import { checkDocument, describePlace } from "./container";
+import type { ContainerReader, ContainerWriter } from "./container";
+import { FileProblem } from "./file-problem";
+import { readLesson, writeLesson } from "./lesson-file";
+import { Id, limitList, limitText, requireText } from "./question-entry";
+import { readRun, StudentEntry, writeRun } from "./run-entry";
+
+const ClassEntry = v.strictObject({
+  id: Id,
+  name: requireText(80),
+  changedAt: v.number(),
+  codesRequired: v.boolean(),
+  list: v.record(v.string(), StudentEntry),
+});
+const TermEntry = v.strictObject({
+  classes: limitList(ClassEntry, 1000),
+  lessons: limitList(limitText(200), 2000),
+  runs: limitList(limitText(200), 10_000),
+});
+
+/** Throws if a list of a document has the same id or path twice. */
+function checkUnique(ids: string[], path: string, list: string): void {
+  const seen = new Set<string>();
+  const at = ids.findIndex((id) => seen.size === seen.add(id).size);
+  if (at >= 0) throw new FileProblem("packTwice", describePlace(path, list, at));
+}
+
+/** Reads a term's documents, and checks their files. `path` is the main document's. */
+export async function readTerm(
+  reader: ContainerReader,
+  document: unknown,
+  path: string,
+): Promise<Pick<Collection, "lessons" | "classes" | "runs">> {
+  const entry = checkDocument(TermEntry, document, path);
+  const classes = entry.classes as ClassDocument[];
+  const classIds = classes.map(({ id }) => id);
+  checkUnique(classIds, path, "classes");
+  // Otherwise one member could be unpacked thousands of times.
+  checkUnique(entry.lessons, path, "lessons");
+  checkUnique(entry.runs, path, "runs");
+  const [lessons, runs]: [Collection["lessons"], RunDocument[]] = [[], []];
+  for (const own of entry.lessons)
+    lessons.push(await readLesson(reader, await reader.readDocument(own), own));
+  for (const own of entry.runs) {
+    const read = await readRun(reader, await reader.readDocument(own), own);
+    if (read.run.name.trim() && !classIds.includes(read.run.class_id))
+      throw new FileProblem("packWrongValue", describePlace(own, "run", "class_id"));
+    runs.push(read);
+  }
+  checkUnique(
+    lessons.map(({ id }) => id),
+    path,
+    "lessons",
+  );
+  checkUnique(
+    runs.map(({ run }) => run.id),
+    path,
+    "runs",
+  );
+  return { lessons, classes, runs };
+}
+
+/** Writes a term's lessons and runs, and returns its main document. */
+export async function writeTerm(
+  writer: ContainerWriter,
+  term: Collection,
+  report: ReportProgress,
+): Promise<object> {
+  const [lessons, runs]: [string[], string[]] = [[], []];
+  const all = term.lessons.length + term.runs.length;
+  for (const lesson of term.lessons) {
+    report(lessons.length / all);
+    const path = `ftweb-lessons/${lessons.length + 1}.json`;
+    await writer.addDocument(path, await writeLesson(writer, lesson));
+    lessons.push(path);
+  }
+  for (const run of term.runs) {
+    report((lessons.length + runs.length) / all);
+    const path = `ftweb-runs/${runs.length + 1}.json`;
+    await writer.addDocument(path, await writeRun(writer, run), 0);
+    runs.push(path);
+  }
+  const classes = term.classes.map(({ id, name, changedAt, codesRequired, list }) => ({
+    id,
+    name,
+    changedAt,
+    codesRequired,
+    list,
+  }));
+  return { classes, lessons, runs };
+}
