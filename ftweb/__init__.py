@@ -14,6 +14,7 @@ import importlib
 from typing import TYPE_CHECKING, Any, Final
 
 if TYPE_CHECKING:
+    from ftweb.app.api.describing import Item, PastRequest
     from ftweb.app.api.messages import Source
     from ftweb.app.api.server import Server, init_server
     from ftweb.client import connect
@@ -24,6 +25,8 @@ __version__: Final = "1.2.0"
 __all__ = [
     "ConnectError",
     "FtwebError",
+    "Item",
+    "PastRequest",
     "Refusal",
     "RequestError",
     "Server",
@@ -36,6 +39,8 @@ __all__ = [
 _HOMES: Final = {
     "ConnectError": "ftweb.errors",
     "FtwebError": "ftweb.errors",
+    "Item": "ftweb.app.api.describing",
+    "PastRequest": "ftweb.app.api.describing",
     "Refusal": "ftweb.errors",
     "RequestError": "ftweb.errors",
     "Server": "ftweb.app.api.server",

@@ -51,6 +51,7 @@ compiler, so the build renames binary wheels."""
 
 NOT_FOR_TABS = (
     "ftweb/__main__.py",
+    "ftweb/app/api/describer.py",
     "ftweb/app/api/upgrade.py",
     "ftweb/bridge/",
     "ftweb/cli/",

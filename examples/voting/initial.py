@@ -26,3 +26,4 @@ START: Final = {
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
 server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=6)
+server.describe_with("describing")

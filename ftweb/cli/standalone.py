@@ -22,6 +22,7 @@ from typing import Final
 
 import click
 
+from ftweb.app.api import describer
 from ftweb.cli import commands, errors
 from ftweb.cli.checks import check
 from ftweb.flyweb import prepare
@@ -47,6 +48,8 @@ def main() -> None:
         check.print_facts(*arguments[len(check.PYTHON_OPTIONS) :])
     if arguments[:3] == ["-P", "-m", prepare.__name__]:
         prepare.main(*arguments[3:])
+    if arguments[:3] == ["-P", "-m", describer.__name__]:
+        describer.main(*arguments[3:])
     # The simulator opens no browser, and its workers need this process's unpacked files.
     if sys.platform == "linux" and arguments[:1] != ["simulate"]:
         _restore_library_path()

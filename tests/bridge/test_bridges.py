@@ -472,7 +472,7 @@ async def test_tabs_at_both_bridges_load_the_app_without_the_pages_that_it_lists
     (app_dir / "pages" / "pictures" / "large.png").write_bytes(b"a large picture")
     (app_dir / "pages" / "pictures.txt").write_bytes(b"a caption")
     (app_dir / "not-for-tabs.txt").write_text("pages/picture\n")
-    with pytest.raises(AppLoadError, match="names 'pages/picture', which is not in pages/"):
+    with pytest.raises(AppLoadError, match="names 'pages/picture', which is not in the app"):
         await Bridge(config).start()
     (app_dir / "not-for-tabs.txt").write_bytes(b"\xef\xbb\xbf# By Notepad\r\npages\\pictures\\\r\n")
     first = Bridge(config)

@@ -36,6 +36,7 @@ class Hooks:
         presence: under ``join`` and ``leave``.
         upgrades: by the version that each leads to.
         topics: of live values, which replicas learn together with the timers.
+        describing_module: the name of the module that puts the app's data into words, or "".
     """
 
     def __init__(self, *, version: int, leave_after: float | None) -> None:
@@ -50,6 +51,7 @@ class Hooks:
         self.presence: dict[str, Handler] = {}
         self.upgrades: dict[int, Handler] = {}
         self.topics: dict[str, Topic] = {}
+        self.describing_module = ""
 
     @property
     def leave_after(self) -> int:

@@ -331,6 +331,25 @@ class Server:
 
         return decorate
 
+    def describe_with(self, module: str) -> None:
+        """Name the module that puts the app's data into words, for notices and commands.
+
+        Only the laptop imports it, in a process of its own. It may have any of these:
+
+        - ``list_items(state)`` gives an :class:`ftweb.Item` for each thing that a person would
+          miss, the most important first.
+        - ``describe_requests(state, requests, archive)`` gives a sentence or None for each
+          :class:`ftweb.PastRequest`. ``archive`` has the archived values by their keys.
+        - ``ADVICE`` is a sentence that says how to get back what was set aside.
+
+        Raises:
+            TypeError: ``module`` is not a module's name.
+        """
+        given: object = module
+        if not (isinstance(given, str) and all(map(str.isidentifier, given.split(".")))):
+            raise TypeError(f'describe_with() needs a name such as "describing", not {module!r}.')
+        self.hooks.describing_module = module
+
     def mount(self, app: Any, *, kind: Literal["asgi", "wsgi"] | None = None) -> None:
         """Serve HTTP and WebSockets with an ASGI or WSGI application, such as Starlette or Flask.
 

@@ -145,16 +145,16 @@ def _make(data: bytes, contents: Mapping[str, bytes], selection: Selection) -> B
 
 
 def _not_for_tabs(contents: Mapping[str, bytes]) -> set[str]:
-    """Return the names of the pages that the app lists in :data:`NOT_FOR_TABS`."""
+    """Return the names of the files that the app lists in :data:`NOT_FOR_TABS`."""
     paths = parse_paths(contents.get(NOT_FOR_TABS, b""))
-    return {name for name in contents if name.startswith(PAGES) and is_listed(name, paths)}
+    return {name for name in contents if name != "app.py" and is_listed(name, paths)}
 
 
 def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     """Return the source of each member of the bundle, and what became of the app's own files."""
     files = list_folder(app_dir).files
-    _check_list(PART_OF_APP, files, within="")
-    _check_list(NOT_FOR_TABS, files, within=PAGES)
+    _check_list(PART_OF_APP, files)
+    _check_list(NOT_FOR_TABS, files)
     noted = app_dir / DECLARED
     is_noted = uses_disk(app_dir) and noted.exists()
     declared = list(filter(None, noted.read_text("utf-8").splitlines())) if is_noted else []
@@ -165,12 +165,14 @@ def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     return members | {f"{SITE}/{name}": path for name, path in packages.items()}, selection
 
 
-def _check_list(list_name: str, files: Mapping[str, Path], *, within: str) -> None:
+def _check_list(list_name: str, files: Mapping[str, Path]) -> None:
     """Raise AppLoadError for a line that names no file, since it may be misspelt."""
     for path in parse_paths(files[list_name].read_bytes()) if list_name in files else ():
-        if not any(name.startswith(within) and is_listed(name, [path]) for name in files):
-            where = within or "the app's folder, or is only for development"
-            raise AppLoadError(f"{list_name} names {path!r}, which is not in {where}.")
+        if not any(is_listed(name, [path]) for name in files):
+            raise AppLoadError(
+                f"{list_name} names {path!r}, which is not in the app's folder, or is only for "
+                "development."
+            )
 
 
 def note_declared_data(app_dir: Path, *, databases: Sequence[str], folders: Sequence[str]) -> None:

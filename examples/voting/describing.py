@@ -1,0 +1,206 @@
+"""Names classes, lessons and students for ftweb's notices and commands.
+
+Only the laptop imports this module, so not-for-tabs.txt names it.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final, NotRequired, TypedDict
+
+import ballots
+import lessons
+from roll import Roll, SchoolClass, get_roll, list_attendees
+
+from ftweb import Item, PastRequest
+
+ADVICE: Final = (
+    "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its "
+    "lessons, classes and results."
+)
+
+
+class Poll(TypedDict):
+    """The members of a question or a poll that are named."""
+
+    kind: str
+    question: str
+    options: NotRequired[list[str]]
+    targets: NotRequired[list[str]]
+    named: NotRequired[bool]
+
+
+class RunLabel(TypedDict):
+    """What a run is called. The archive has this under ``about``."""
+
+    name: str
+    title: str
+    date: float | None
+    students: int
+
+
+class Run(TypedDict):
+    """A run in progress, paused or archived."""
+
+    id: str
+    name: str
+    title: str
+    date: float | None
+    polls: dict[str, Any]
+    names: Roll
+
+
+# --- what a state holds ---------------------------------------------------------------------
+
+
+def list_items(state: Any) -> Iterator[Item]:
+    """List the results, the lessons and the class lists, the latest results first."""
+    yield from _list_results(state)
+    for lesson_id in reversed(state["lessons"]):
+        yield from _list_lesson(state, lesson_id)
+    register: dict[str, SchoolClass] = state["_classes"]
+    for class_id, entry in register.items():
+        if entry["edits"]:
+            text = f"the list of class {entry['name']}"
+            yield Item(key=f"class {class_id}", text=text, version=[entry["name"], entry["edits"]])
+
+
+def _list_results(state: Any) -> list[Item]:
+    found: dict[str, tuple[RunLabel, object]] = {}
+    for run_id, item in state["_archive"].items():
+        about = item["about"]
+        if not about.get("unused"):
+            # Its file is no guide, since each laptop seals the same run differently.
+            counts = [about["students"], about["questions"], len(about.get("amendments", ()))]
+            found[run_id] = about, [about["name"], counts, sorted(about.get("corrections", ()))]
+    for run in _list_open_runs(state):
+        if students := _count_students(run):
+            label = RunLabel(
+                name=run["name"], title=run["title"], date=run["date"], students=students
+            )
+            votes = {poll_id: poll["_of"] for poll_id, poll in run["polls"].items()}
+            found[run["id"]] = label, [run["name"], votes, run["names"].get("_amendments")]
+    latest = sorted(found.items(), key=lambda pair: -(pair[1][0]["date"] or 0))
+    return [
+        # Two laptops may have counted to the same id.
+        Item(key=f"run {run_id} {label['date']}", text=_name_run(label), version=version)
+        for run_id, (label, version) in latest
+    ]
+
+
+def _list_open_runs(state: Any) -> list[Run]:
+    """Return the paused runs and the one in progress."""
+    run = state["run"]
+    current = {"id": run["id"], "name": run["_name"], "date": run["_date"]}
+    current |= {"lesson_id": state["lesson"], "polls": state["polls"], "names": get_roll(state)}
+    return [
+        one | {"title": state["lessons"][one["lesson_id"]]["_title"]}
+        for one in (*state["_paused"].values(), current)
+    ]
+
+
+def _count_students(run: Run) -> int:
+    roll, voters = run["names"], (int(poll["voters"]) for poll in run["polls"].values())
+    return max([len(list_attendees(roll) if "_seats" in roll else roll["_of"]), *voters])
+
+
+def _name_run(label: RunLabel) -> str:
+    students = "1 student" if label["students"] == 1 else f"{label['students']} students"
+    parts = [label["name"] or "a class", label["title"], _format_day(label["date"]), students]
+    return ", ".join(filter(None, parts))
+
+
+def _format_day(date: float | None) -> str:
+    if date is None:
+        return ""
+    day = time.localtime(date)
+    year = "" if day.tm_year == time.localtime(time.time()).tm_year else f" {day.tm_year}"
+    return f"{day.tm_mday} {time.strftime('%B', day)}{year}"
+
+
+def _list_lesson(state: Any, lesson_id: str) -> Iterator[Item]:
+    """Yield a lesson's item, unless it has neither a title nor any content."""
+    lesson = state["lessons"][lesson_id]
+    stored = (state["_questions"][poll_id] for poll_id in lesson["_order"])
+    # Quick polls belong to a run. Sealed members differ between copies of the same question.
+    members = [name for name in (*lessons.WRITTEN_DOWN, "page") if not name.startswith("_")]
+    questions = [[one.get(name) for name in members] for one in stored if not one.get("quick")]
+    title, handouts = lesson["_title"], lesson.get("_handouts", [])
+    if title or questions or handouts:
+        text = f"the lesson {title}" if title else "a lesson without a title"
+        yield Item(key=f"lesson {lesson_id}", text=text, version=[title, questions, handouts])
+
+
+# --- requests that were set aside -----------------------------------------------------------
+
+
+def describe_requests(
+    state: Any, requests: Sequence[PastRequest], archive: Mapping[str, Any]
+) -> Iterator[str | None]:
+    """Name the student, the question and the answer of each vote, and the names that were typed.
+
+    A vote in an anonymous poll stays anonymous.
+    """
+    open_runs = _list_open_runs(state)
+    known: dict[str, Run] = {**archive, **{run["id"]: run for run in open_runs}}
+    typed = {
+        (_get_text(one, "run"), one.source.device_id): _get_text(one, "name")
+        for one in requests
+        if _get_text(one, "type") == "set_name"
+    }
+    names: dict[str, dict[str, str]] = {}
+    for request in requests:
+        kind, run_id, poll_id = (_get_text(request, name) for name in ("type", "run", "poll_id"))
+        run, device_id = known.get(run_id), request.source.device_id
+        if run is None and not run_id:  # scripts leave it out
+            asked = [one for one in known.values() if poll_id in one["polls"]]
+            run = asked[0] if len(asked) == 1 else None
+        poll: Poll | None = run["polls"].get(poll_id) if run else None
+        poll = poll or state["_questions"].get(poll_id)
+        if kind == "set_name":
+            yield f"A student gave the name {_get_text(request, 'name')}{_name_place(run)}."
+        elif kind == "vote" and poll is not None:
+            name = None
+            if run is not None and poll.get("named"):
+                if run["id"] not in names:
+                    names[run["id"]] = _list_names(run["names"])
+                name = names[run["id"]].get(device_id) or typed.get((run_id, device_id))
+            answer = _name_answer(poll, request.message.get("choice"))
+            question = f'"{poll["question"]}"{_name_place(run)}'
+            yield f'{name or "A student"} answered "{answer}" to {question}.'
+        else:
+            yield None
+
+
+def _get_text(request: PastRequest, member: str) -> str:
+    """Return a member of a message, or "" if it is no string: any phone may have sent anything."""
+    value = request.message.get(member) if isinstance(request.message, dict) else None
+    return value if isinstance(value, str) else ""
+
+
+def _list_names(roll: Roll) -> dict[str, str]:
+    """Return the students' names by device. A run that an earlier version archived has no seats."""
+    names = dict(roll.get("_of", {}))
+    for student_id, devices in list_attendees(roll).items():
+        names |= dict.fromkeys(devices, roll["_students"][student_id]["name"])
+    return names
+
+
+def _name_place(run: Run | None) -> str:
+    parts = [run["name"], run["title"], _format_day(run["date"])] if run else []
+    return f" ({', '.join(filter(None, parts))})" if any(parts) else ""
+
+
+def _name_answer(poll: Poll, choice: object) -> str:
+    """Return a choice with the options' texts in place of their ids."""
+    chosen = [str(one) for one in (choice if isinstance(choice, list) else [choice])]
+    options = poll.get("options", [])
+    if poll["kind"] == "matching":
+        targets = {str(at): text for at, text in enumerate(poll.get("targets", ()))}
+        pairs = zip(options, chosen, strict=False)
+        return ", ".join(f"{option}: {targets.get(one, one)}" for option, one in pairs)
+    if poll["kind"] in ("single", "multiple", "ranking", "ordering"):
+        texts = dict(zip(ballots.option_ids(poll), options, strict=True))
+        chosen = [texts.get(one) or one for one in chosen]
+    return ", ".join(chosen)

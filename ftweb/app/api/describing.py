@@ -1,0 +1,37 @@
+"""The types with which an app puts its data into words (:meth:`Server.describe_with`)."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from ftweb.app.api.messages import Source
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Item:
+    """One thing in a state that a person would miss, such as a lesson.
+
+    Attributes:
+        key: the same for this thing in every copy of the state, and for no other thing. An id from
+            a counter is not enough, since two laptops may count to the same number.
+        text: names it within a list, such as "the lesson Cells".
+        version: any JSON value that changes when the thing does. It may be the thing itself.
+    """
+
+    key: str
+    text: str
+    version: Any = None
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class PastRequest:
+    """A request that was set aside.
+
+    Attributes:
+        message: what was sent. No handler has checked it, so it may be any JSON value.
+        source: who sent it.
+    """
+
+    message: Any
+    source: Source

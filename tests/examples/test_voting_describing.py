@@ -1,0 +1,111 @@
+"""The voting app's words for what a state holds, and for votes that were set aside."""
+
+import copy
+import functools
+import io
+import re
+import zipfile
+
+import pytest
+
+import ftweb
+from ftweb.app import Machine, load_app
+from ftweb.bridge.base.bundle import make_bundle
+from ftweb.bridge.data.contents import describe_requests, describe_state
+from ftweb.cli.checks.check import check_app
+from tests.examples.conftest import EXAMPLES, ada, teacher
+
+VOTING = EXAMPLES / "voting"
+DAY = r"\d+ [A-Z][a-z]+( \d{4})?"
+HALVES = {"kind": "single", "question": "Half of 8?", "options": ["three", "four"]}
+
+
+@functools.cache
+def read_version():
+    return check_app(VOTING).version
+
+
+def save(room):
+    machine = Machine()
+    machine.state, machine.version = copy.deepcopy(room.state), read_version()
+    return machine
+
+
+def prepare(room, title, **question):
+    lesson = teacher(room).send({"type": "create_lesson", "title": title})
+    message = {"type": "create_poll", "open": False, **lesson, **HALVES, **question}
+    return lesson, teacher(room).send(message)
+
+
+def teach(room, name, lesson, poll):
+    teacher(room).send({"type": "start_run", "name": name, **lesson})
+    teacher(room).send({"type": "open_poll", **poll})
+    ada(room).send({"type": "set_name", "name": "Ada"})
+    ada(room).send({"type": "vote", "choice": "1", **poll})
+
+
+def test_results_and_lessons_are_named_and_an_unused_app_has_none(voting):
+    assert describe_state(VOTING, save(voting)) == ""
+    fractions, poll = prepare(voting, "Fractions")
+    before = save(voting)
+    teach(voting, "9a", fractions, poll)
+    teacher(voting).send({"type": "create_poll", "open": False, **fractions, **HALVES})
+    cells, _ = prepare(voting, "Cells")
+    wanted = rf"9a, Fractions, {DAY}, 1 student; the lesson Cells; the lesson Fractions \(another"
+    assert re.match(wanted, describe_state(VOTING, save(voting), without=before))
+    teacher(voting).send({"type": "start_run", "name": "9b", **cells})
+    assert re.match(wanted, describe_state(VOTING, save(voting), without=before)), "archived"
+
+
+def test_runs_with_the_same_id_are_told_apart_by_their_dates(voting):
+    teach(voting, "9a", *prepare(voting, "Fractions"))
+    here, there = save(voting), save(voting)
+    assert describe_state(VOTING, here, without=there) == ""
+    there.state["run"]["_date"] += 86_400
+    assert re.fullmatch(
+        f"9a, Fractions, {DAY}, 1 student", describe_state(VOTING, here, without=there)
+    )
+
+
+@pytest.mark.parametrize("version", ["1", "2"])
+def test_a_state_of_the_first_versions_is_upgraded_first(version):
+    machine = Machine()
+    poll = HALVES | {"status": "closed", "counts": {"1": 1}, "voters": 1, "ballots": {"a": "1"}}
+    machine.state = {"polls": {"p1": poll}}
+    if version == "2":
+        load_app(VOTING).hooks.upgrades[2](machine.state)
+    machine.version = int(version)
+    assert describe_state(VOTING, machine) == "a class, 1 student; a lesson without a title"
+
+
+@pytest.mark.parametrize("names, who", [(True, ("Ada", "Ben")), (False, ("A student",) * 2)])
+def test_a_vote_names_its_student_unless_the_poll_is_anonymous(voting, caplog, names, who):
+    teacher(voting).send({"type": "settings", "names": names})
+    lesson, poll = prepare(voting, "Fractions")
+    teach(voting, "9a", lesson, poll)
+    machine = save(voting)
+    run = {"run": machine.state["run"]["id"]}
+    (device,) = machine.state["polls"][poll["poll_id"]]["_of"]
+    sent = [
+        (device, {"type": "vote", "choice": "1", **poll, **run}),
+        ("ben", {"type": "vote", "choice": "0", **poll, **run}),
+        ("ben", {"type": "set_name", "name": "Ben", **run}),
+        ("eve", {"type": "vote", "choice": {"a": [None]}, "run": [], **poll}),
+        ("eve", {"type": "vote", "poll_id": {}}),
+        ("eve", ["vote"]),
+    ]
+    requests = [
+        ftweb.PastRequest(message=message, source=ftweb.Source(client_id="c", device_id=sender))
+        for sender, message in sent
+    ]
+    texts = describe_requests(VOTING, machine, requests, {})
+    assert texts[0].startswith(f'{who[0]} answered "four" to "Half of 8?" (9a, Fractions, ')
+    assert texts[1].startswith(f'{who[1]} answered "three"')
+    assert texts[2].startswith("A student gave the name Ben (9a")
+    assert (texts[4:], caplog.text) == (["", ""], "")
+
+
+def test_a_phone_that_stands_by_does_not_load_the_words():
+    bundle = make_bundle(VOTING)
+    whole, for_tabs = (zipfile.ZipFile(io.BytesIO(one)) for one in (bundle.data, bundle.tab_data))
+    assert "describing.py" in set(whole.namelist()) - set(for_tabs.namelist())
