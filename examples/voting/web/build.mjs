@@ -65,7 +65,8 @@ const inputs = { ...page.metafile.inputs, ...formats.metafile.inputs, ...engine.
 const folders = Object.keys(inputs).flatMap((path) => PACKAGE.exec(path) ?? []);
 const licences = [...new Set(folders)].sort().map((folder) => {
   const { name, version } = JSON.parse(readFileSync(`${folder}/package.json`, "utf8"));
-  return `\n##### ${name} ${version} #####\n\n${readFileSync(`${folder}/LICENSE`, "utf8")}\n`;
+  const licence = readdirSync(folder).find((file) => /^LICENSE(\.md)?$/.test(file));
+  return `\n##### ${name} ${version} #####\n\n${readFileSync(`${folder}/${licence}`, "utf8")}\n`;
 });
 for (const path of ofPdfjs(/LICENSE($|.*(FOXIT|JBIG2|OPENJPEG|QCMS))/)) {
   licences.push(
