@@ -19,6 +19,7 @@ import { watchHandover } from "./handover/pending";
 import { Header } from "./header";
 import { watchFlags } from "./model/flags";
 import { attachConnection } from "./model/server";
+import { watchMissingFiles } from "./model/stored-files";
 import { Places } from "./places";
 import { Dialogs } from "./ui/dialog";
 import { Notice, showNotice } from "./ui/notice";
@@ -78,6 +79,7 @@ async function startPage(connection: VotingConnection): Promise<void> {
   watchHandover();
   watchIdle();
   watchFlags();
+  watchMissingFiles();
   ready.value = true;
 }
 

@@ -31,6 +31,7 @@ export const connection = {
 
 export const download = (file) => ({ done: ask({ file }).then((text) => new Blob([text])) });
 export const sha256 = async (text) => createHash("sha256").update(text).digest("hex");
+export const held = async () => [];
 export const t = (key) => key;
 export const words = {};
 export function explain(error) {

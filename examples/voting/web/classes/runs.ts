@@ -1,7 +1,6 @@
 // Lists and loads runs, wherever they are: in progress, paused, on their way to the archive, or in
 // its files. A run is one class's pass through a lesson.
 
-import { download } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { applyCorrections, addUnrevealedAnswers } from "../model/corrections";
@@ -11,10 +10,8 @@ import type { SealedAmendment } from "../model/amendments";
 import { attendees } from "../model/names";
 import { detachRoll, upgradeRoll } from "../model/roll-upgrade";
 import { connection, send, state } from "../model/server";
+import { readStoredFile } from "../model/stored-files";
 import { splitIntoParts, removeMine } from "./reopen-parts";
-
-/** When a download is given up. It would wait for ever for a file that no bridge has whole. */
-const STALLED_MS = 8000;
 
 export type RunSummary = ArchiveItem["about"] & { id: string; paused?: true };
 
@@ -178,25 +175,7 @@ export const addRightAnswers = (run: ArchivedRun): Promise<ArchivedRun> =>
     cacheResult(sealed, () => tryUnseal(sealed)),
   );
 
-async function fetchFile(manifest: Manifest): Promise<string> {
-  let [most, moved] = [0, performance.now()];
-  const task = download(manifest, {
-    onProgress({ bytes }) {
-      if (bytes > most) [most, moved] = [bytes, performance.now()];
-    },
-  });
-  const watch = setInterval(() => performance.now() - moved > STALLED_MS && task.cancel(), 500);
-  try {
-    return await (await task.done).text();
-  } catch (error) {
-    if (getErrorCode(error) !== "closed") throw error;
-    throw new Error(connection.status().bridges.length ? t("runMissing") : t("runNeedsLaptop"), {
-      cause: error,
-    });
-  } finally {
-    clearInterval(watch);
-  }
-}
+const fetchFile = async (file: Manifest): Promise<string> => (await readStoredFile(file)).text();
 
 /** Archives the results so far, and goes on with an archived run. */
 export async function reopenRun(run: ArchivedRun): Promise<void> {
