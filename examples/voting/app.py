@@ -15,13 +15,14 @@ from __future__ import annotations
 
 from typing import Annotated, Any
 
+import adding  # noqa: F401
 import attending
 import ballots
 import catch_up  # noqa: F401
 import classes
 import digest
 import erasing  # noqa: F401
-import filing  # noqa: F401 - this and the other three have further handlers
+import filing  # noqa: F401 - this and the others that are unused have further handlers
 import lessons
 import paced  # noqa: F401
 import preparing  # noqa: F401
@@ -32,7 +33,7 @@ import slides  # noqa: F401
 from ballots import Choice
 from lessons import find_poll, lesson_of
 from msgspec import Meta
-from questions import WRITTEN, Explanation, Sealed
+from questions import WRITTEN, Explanation
 from serving import (
     GRACE_SECONDS,
     Answer,
@@ -257,14 +258,6 @@ def end_idle_run() -> None:
         lesson_id, is_idle = state["lesson"], classes.is_idle(state, server.accepted_at())
     if is_idle:
         start_run(lesson_id)
-
-
-@server.on("correct_run", presenter=True)
-def correct_run(run_id: str, poll_id: Title, sealed: Sealed) -> None:
-    """Keep a correction beside an archived run. It is sealed, since it has a right answer."""
-    runs.check_room(server)
-    with server.change() as state:
-        runs.about_archived(state, run_id).setdefault("corrections", {})[poll_id] = sealed
 
 
 @server.on("reopen_part", presenter=True)

@@ -46,6 +46,19 @@ def open_class(state: State, name: str) -> SchoolClass:
     return state["_classes"][register_class(state, name)]
 
 
+def rename(state: State, class_id: str, name: str) -> None:
+    """Give a class and its runs another name, or refuse one that is taken."""
+    if find_class(state, name) not in (None, class_id):
+        raise Refusal("name_taken", "Another class has that name.")
+    state["_classes"][class_id]["name"] = name
+    if state["run"]["_class"] == class_id:
+        state["run"]["_name"] = name
+    archived = [item["about"] for item in state["_archive"].values()]
+    for label in [*archived, *state["_paused"].values()]:
+        if label["class_id"] == class_id:
+            label["name"] = name
+
+
 def list_runs(state: State, class_id: str) -> dict[str, Any]:
     """Return what labels each paused or archived run of a class, by the run's id."""
     labels = {run_id: item["about"] for run_id, item in state["_archive"].items()}

@@ -73,6 +73,8 @@ def finish_erasing(tag: Tag) -> None:
         edits = _list_edits(state, class_id)
         _check_result(attempt["result"].copy(), state["_archive"].copy(), len(edits))
         server.cancel(attempt["job"])
+        if class_id in state["_classes"]:
+            state["_classes"][class_id]["erased_at"] = server.accepted_at()
         state.pop("_reopening", None)  # it may be a copy of an old file
     server.move("/_erasing/result/archive", "/_archive")
     if edits:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, cast
 
 import classes
 import runs
 import scores
 import students
+import versions
 from questions import Sealed
 from roll import Amendments, Id, Roll, State, Student, get_roll, normalize_name
 from serving import Title, server
@@ -48,22 +49,17 @@ def rename_class(name: Title, to: Title) -> None:
         entry, class_id = classes.open_class(state, name), classes.find_class(state, name)
         if not normalize_name(to):
             raise Refusal("bad_name", "Give the class a name.")
-        if classes.find_class(state, to) not in (None, class_id):
-            raise Refusal("name_taken", "Another class has that name.")
-        entry["name"] = to
-        if state["run"]["_class"] == class_id:
-            state["run"]["_name"] = to
-        archived = [item["about"] for item in state["_archive"].values()]
-        for label in [*archived, *state["_paused"].values()]:
-            if label["class_id"] == class_id:
-                label["name"] = to
+        classes.rename(state, str(class_id), to)
+        versions.stamp(entry, "changed_at", server.accepted_at())
 
 
 @server.on("require_codes", presenter=True)
 def require_codes(name: Title, on: bool) -> None:
     """Say whether a class's students get in only with their personal codes."""
     with server.change() as state:
-        classes.open_class(state, name)["codes_required"] = on
+        entry = classes.open_class(state, name)
+        entry["codes_required"] = on
+        versions.stamp(entry, "changed_at", server.accepted_at())
         classes.apply_class(state)
         scores.publish(state)
 
@@ -79,6 +75,7 @@ def delete_class(name: Title) -> None:
             for run_id in classes.list_runs(state, class_id):
                 runs.delete(state, run_id)
             state["_classes"].pop(class_id, None)
+            versions.note_deletion(state, class_id)
 
 
 @server.on("rename_run", presenter=True)
@@ -87,6 +84,8 @@ def rename_run(name: Title, run_id: str | None = None, sealed: Sealed | None = N
     with server.change() as state:
         if run_id in (None, state["run"]["id"]):
             state["run"]["_name"] = name
+            if state["polls"]:
+                _stamp_filing(get_roll(state))
             classes.apply_class(state)
             scores.publish(state)
             return
@@ -94,6 +93,8 @@ def rename_run(name: Title, run_id: str | None = None, sealed: Sealed | None = N
         class_id = classes.register_class(state, name)
         if class_id != label["class_id"]:
             label["refiled"] = True  # so its name does not say whose phones were let in
+            if "names" in label:
+                _stamp_filing(label["names"])
         label.update(name=name, class_id=class_id)
         if sealed is not None:
             runs.about_archived(state, str(run_id)).setdefault("amendments", []).append(sealed)
@@ -120,12 +121,29 @@ def amend_run(
             scores.publish(state)
 
 
+@server.on("correct_run", presenter=True)
+def correct_run(run_id: str, poll_id: Title, sealed: Sealed) -> None:
+    """Keep a correction beside an archived run. It is sealed, since it has a right answer."""
+    runs.check_room(server)
+    with server.change() as state:
+        about = runs.about_archived(state, run_id)
+        about.setdefault("corrections", {})[poll_id] = sealed
+        versions.stamp(about.setdefault("corrected_at", {}), poll_id, server.accepted_at())
+
+
+def _stamp_filing(roll: Roll) -> None:
+    versions.stamp(roll.setdefault("_changed", {}), "class", server.accepted_at())
+
+
 def _find_paused(state: State, run_id: str | None) -> Any:
     return next((run for run in state["_paused"].values() if run["id"] == run_id), None)
 
 
 def _apply_amendments(roll: Roll, amendments: Amendments) -> None:
-    stored = roll.setdefault("_amendments", {})
+    stored, times = roll.setdefault("_amendments", {}), roll.setdefault("_changed", {})
+    for kind, changes in cast("dict[str, dict[str, object]]", amendments).items():
+        for key in changes:
+            versions.stamp(times, f"{kind} {key}", server.accepted_at())
     if "owners" in amendments:
         _merge(stored.setdefault("owners", {}), amendments["owners"])
     if "marks" in amendments:

@@ -150,6 +150,16 @@ def present(server: Server, state: Any, poll_id: str | None) -> None:
         scores.publish(state)
 
 
+def announce(state: Any) -> None:
+    """Tell phones what the current lesson needs. They ask for a name before any timer runs."""
+    lesson = state["lessons"][state["lesson"]]
+    if "_handouts" in lesson:
+        lesson["handouts"] = lesson["_handouts"].copy()
+    if any("commitment" in state["_questions"][one] for one in lesson["_order"]):
+        lesson["quiz"] = True
+    note_maths(state)
+
+
 def note_maths(state: Any, poll_ids: list[str] | None = None) -> None:
     """Tell phones to load the code for maths now, since the laptop may be gone when it is needed.
 

@@ -7,6 +7,7 @@ from typing import Annotated, Any
 import corrections
 import lessons
 import runs
+import versions
 from lessons import LESSONS, PAGES, POLLS, lesson_of
 from msgspec import Meta
 from questions import Draft, Key, Kind, Page, Picture, Sealed, Seconds, Weight, check
@@ -49,6 +50,17 @@ def create_poll(
     """
     basics = (kind, question, options, key, seconds, picture, weight, partial)
     checked = check(Draft(*basics, targets, unit, strict, shuffled, explanation, flag, page))
+    return _create(checked, tag, replaces, lesson_id, is_asked=open)
+
+
+def _create(
+    checked: dict[str, Any],
+    tag: str | None,
+    replaces: str | None = None,
+    lesson_id: str | None = None,
+    *,
+    is_asked: bool,
+) -> Reply:
     runs.make_room(server)
     runs.check_room(server)
     with server.change() as state:
@@ -59,13 +71,13 @@ def create_poll(
         if replaces is not None:
             place = order.index(replaces)
             lessons.remove(server, state, replaces)
-        elif open and state["current"] in order:
+        elif is_asked and state["current"] in order:
             place = order.index(lessons.rounds(state, state["current"])[-1]) + 1
-        elif open:
+        elif is_asked:
             asked = lessons.polls_of(state, lesson_id)
             place = next((at for at, one in enumerate(order) if one not in asked), place)
         [poll_id] = _insert(state, lesson_id, place, [(tag, checked)])
-    if open:
+    if is_asked:
         open_poll(poll_id)
     return {"poll_id": poll_id}
 
@@ -92,8 +104,9 @@ def add_polls(
 def clear_flags(poll_ids: list[str]) -> None:
     """Say that the teacher has seen these imported questions."""
     with server.change() as state:
-        for poll_id in poll_ids:
-            state["_questions"].get(poll_id, {}).pop("_flag", None)
+        seen = [one for one in poll_ids if state["_questions"].get(one, {}).pop("_flag", None)]
+        for lesson_id in dict.fromkeys(lesson_of(state, one) for one in seen):
+            versions.note_edit(state, lesson_id, server.accepted_at())
 
 
 @server.on("edit_poll", presenter=True)
@@ -121,6 +134,7 @@ def edit_poll(
     with server.change() as state:
         corrections.correct(state, poll_id, checked, opened or "")
         _tell_phones(state, lesson_of(state, poll_id), [poll_id])
+        _note_edit(state, lessons.rounds(state, poll_id)[0])
     return {"poll_id": poll_id}
 
 
@@ -129,10 +143,7 @@ def quick_poll(
     kind: Kind, question: str, options: list[str] | None = None, tag: Tag | None = None
 ) -> Reply:
     """Ask a question on the spur of the moment. It belongs to this run only."""
-    reply = create_poll(kind, question, options, tag=tag)
-    with server.change() as state:
-        state["_questions"][reply["poll_id"]]["quick"] = True
-    return reply
+    return _create(check(Draft(kind, question, options)) | {"quick": True}, tag, is_asked=True)
 
 
 @server.on("move_poll", presenter=True)
@@ -143,12 +154,14 @@ def move_poll(poll_id: str, to: Place) -> None:
         lesson["_order"].remove(poll_id)
         lesson["_order"].insert(to, poll_id)
         lessons.gather_rounds(state, lesson)
+        _note_edit(state, poll_id)
 
 
 @server.on("delete_poll", presenter=True)
 def delete_poll(poll_id: str) -> Reply:
     """Delete a question and its ballots. No other takes its place on the screen."""
     with server.change() as state:
+        _note_edit(state, poll_id)
         lessons.remove(server, state, poll_id)
     return {"poll_id": poll_id}
 
@@ -157,10 +170,10 @@ def delete_poll(poll_id: str) -> Reply:
 def create_lesson(title: Title = "", tag: Tag | None = None) -> Reply:
     """Add an empty lesson."""
     with server.change() as state:
-        if len(state["lessons"]) >= LESSONS:
-            raise Refusal("too_many_lessons", f"There are {LESSONS} lessons: delete an old one.")
+        check_room_for_lesson(state)
         lesson_id = lessons.new_id(state, "l", tag)
         state["lessons"][lesson_id] = lessons.empty(title)
+        versions.note_edit(state, lesson_id, server.accepted_at())
     return {"lesson_id": lesson_id}
 
 
@@ -175,6 +188,7 @@ def rename_lesson(lesson_id: str, title: Title) -> None:
     """Change a lesson's title."""
     with server.change() as state:
         lessons.find(state, lesson_id)["_title"] = title
+        versions.note_edit(state, lesson_id, server.accepted_at())
 
 
 @server.on("delete_lesson", presenter=True)
@@ -186,14 +200,31 @@ def delete_lesson(lesson_id: str) -> None:
     if current:
         runs.pause(server)
     with server.change() as state:
+        versions.note_deleted_lesson(state, lesson_id)
         for poll_id in state["lessons"].pop(lesson_id)["_order"]:
             del state["_questions"][poll_id]
-        state["_paused"].pop(lesson_id, None)
+        if run := state["_paused"].pop(lesson_id, None):
+            versions.note_deleted_run(state, run["id"], run["date"])
         if not state["lessons"]:
             state["lessons"][lessons.new_id(state, "l")] = lessons.empty("")
         last = list(state["lessons"])[-1]
     if current:
         runs.resume(server, last)
+
+
+def check_room_for_lesson(state: Any) -> None:
+    """Refuse a further lesson if there are as many as fit."""
+    if len(state["lessons"]) >= LESSONS:
+        raise Refusal("too_many_lessons", f"There are {LESSONS} lessons: delete an old one.")
+
+
+def check_size(state: Any, lesson: Any) -> None:
+    """Refuse a lesson that has too many questions or pages."""
+    if len(lesson["_order"]) > POLLS:
+        if len(lessons.numbers(state, lesson)) > POLLS:
+            raise Refusal("too_many_polls", f"A lesson has up to {POLLS} questions.")
+        if sum("page" in state["_questions"][one] for one in lesson["_order"]) > PAGES:
+            raise Refusal("too_many_polls", f"A lesson has up to {PAGES} pages of slides.")
 
 
 def _insert(
@@ -206,13 +237,18 @@ def _insert(
         made.append(lessons.new_id(state, "p", tag))
         stored[made[-1]] = question
         order.insert(place + len(made) - 1, made[-1])
-    if len(order) > POLLS:
-        if len(lessons.numbers(state, state["lessons"][lesson_id])) > POLLS:
-            raise Refusal("too_many_polls", f"A lesson has up to {POLLS} questions.")
-        if sum("page" in stored[one] for one in order) > PAGES:
-            raise Refusal("too_many_polls", f"A lesson has up to {PAGES} pages of slides.")
+    check_size(state, state["lessons"][lesson_id])
     _tell_phones(state, lesson_id, made)
+    if made:
+        _note_edit(state, made[0])
     return made
+
+
+def _note_edit(state: Any, poll_id: str) -> None:
+    """Mark a question's lesson as edited, unless the question belongs to one run only."""
+    lesson_id = lesson_of(state, poll_id)
+    if "quick" not in state["_questions"][poll_id]:
+        versions.note_edit(state, lesson_id, server.accepted_at())
 
 
 def _tell_phones(state: Any, lesson_id: str, poll_ids: list[str]) -> None:

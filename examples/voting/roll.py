@@ -113,6 +113,8 @@ class Roll(TypedDict, total=False):
     _students: Students
     _seats: dict[str, Seat]
     _amendments: Amendments
+    _changed: dict[str, float]
+    """When each amendment was made or undone, by its kind and key, and when the run was filed."""
     _listed: ListOrigin
     _sitting: int
     """How often the run has been reopened. Tablets change hands between two sittings."""
@@ -143,6 +145,10 @@ class SchoolClass(TypedDict):
     name: str
     edits: list[str]
     codes_required: NotRequired[bool]
+    changed_at: NotRequired[float]
+    """When its name or its need for codes was last changed."""
+    erased_at: NotRequired[float]
+    """When a student was last deleted for good."""
 
 
 class State(TypedDict):

@@ -10,6 +10,7 @@ from typing import Any, Final
 import classes
 import msgspec
 import scores
+import versions
 from cards import publish_names
 from initial import server
 from roll import Proof, Seat, State, Student, Students, get_roll, make_id
@@ -18,11 +19,13 @@ SEATS_PER_CHANGE: Final = 300
 """More might not fit into one state change, so a job converts the rest."""
 SEAT_BYTES: Final = 300
 """The most that converting adds for one name."""
+MARK_BYTES: Final = 30
+"""What a lesson's first mark adds."""
 STATE_BYTES: Final = 4 * 1024 * 1024
 
 
 def add_ids(state: State) -> None:
-    """Register every class under the id that its name gave it, and convert the current roll.
+    """Register every class under its name's id, mark the lessons, and convert the current roll.
 
     Other rolls follow when their runs are resumed. So does this one if the state is full.
     """
@@ -31,8 +34,11 @@ def add_ids(state: State) -> None:
     for label in [*archived, *state["_paused"].values()]:
         label["class_id"] = classes.register_class(state, label["name"])
     state["run"]["_class"] = classes.register_class(state, state["run"]["_name"])
-    names = len(get_roll(state)["_of"])
-    has_room = len(msgspec.json.encode(state)) + names * SEAT_BYTES < STATE_BYTES
+    names, room = len(get_roll(state)["_of"]), STATE_BYTES - len(msgspec.json.encode(state))
+    if len(state["lessons"]) * MARK_BYTES < room:
+        room -= len(state["lessons"]) * MARK_BYTES
+        versions.add_first_marks(state)
+    has_room = names * SEAT_BYTES < room
     if _add_seats(state, names if has_room else 0):
         publish_names(get_roll(state))
 

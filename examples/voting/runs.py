@@ -22,6 +22,7 @@ import msgspec
 import scores
 import seats
 import verdicts
+import versions
 from cards import publish_names
 from roll import get_roll, list_attendees
 from roll_upgrade import convert_roll
@@ -80,7 +81,7 @@ def finish(server: Server) -> None:
     pause(server)
     for lesson_id in _paused_lessons(server):
         if not _archive(server, lesson_id):
-            raise _archive_full()
+            raise archive_full()
 
 
 def restart(server: Server, lesson_id: str) -> None:
@@ -94,7 +95,7 @@ def restart(server: Server, lesson_id: str) -> None:
             with server.change() as state:
                 run = state["_paused"][lesson_id]
                 if run["name"]:
-                    raise _archive_full()
+                    raise archive_full()
                 delete(state, run["id"])  # as ftweb 1.0 did, whose scripts never empty an archive
     resume(server, lesson_id)
 
@@ -132,11 +133,7 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
     with server.change() as state:
         lesson = lessons.find(state, lesson_id)
         state["lesson"] = lesson_id
-        if "_handouts" in lesson:
-            lesson["handouts"] = lesson["_handouts"].copy()
-        if any("commitment" in state["_questions"][one] for one in lesson["_order"]):
-            lesson["quiz"] = True  # phones ask for a name before any timer runs
-        lessons.note_maths(state)
+        lessons.announce(state)
         run = state["_paused"].get(lesson_id)
         if run is None:
             state["run"] = {"id": _new_id(state, tag), "_name": name, "_date": None}
@@ -213,11 +210,12 @@ def delete(state: Any, run_id: str) -> None:
     """Delete a run that is paused or archived."""
     for lesson_id, run in state["_paused"].items():
         if run["id"] == run_id:
+            versions.note_deleted_run(state, run_id, run["date"])
             del state["_paused"][lesson_id]
             lessons.drop_passing(state, lesson_id)
             break
     else:
-        _archived(state, run_id)
+        versions.note_deleted_run(state, run_id, about_archived(state, run_id)["date"])
     state["_archive"].pop(run_id, None)
     if state.get("_reopening", {}).get("run_id") == run_id:
         del state["_reopening"]
@@ -280,7 +278,7 @@ def _paused_lessons(server: Server) -> list[str]:
         return list(state["_paused"])
 
 
-def _archive_full() -> Refusal:
+def archive_full() -> Refusal:
     return Refusal("archive_full", f"The archive has {ARCHIVED} classes: delete an old one.")
 
 

@@ -15,6 +15,7 @@ from typing import Annotated, Any, Final
 import lessons
 import questions
 import runs
+import versions
 from msgspec import Meta
 from serving import Tag, server
 
@@ -43,8 +44,9 @@ def add_deck(
     runs.check_room(server)
     with server.change() as state:
         lesson = lessons.find(state, lesson_id)
-        file = _keep_file(state, lesson, tag, manifest)
-        lesson.setdefault("_decks", {})[tag] = {"name": _name(name), "key": key, "id": file.id}
+        file = keep_file(state, lesson, tag, manifest)
+        lesson.setdefault("_decks", {})[tag] = {"name": check_name(name), "key": key, "id": file.id}
+        versions.note_edit(state, lesson_id, server.accepted_at())
 
 
 @server.on("remove_deck", presenter=True)
@@ -62,6 +64,7 @@ def remove_deck(lesson_id: str, tag: Tag) -> None:
         for poll_id in gone:
             del stored[poll_id]
             lessons.polls_of(state, lesson_id).pop(poll_id, None)
+        versions.note_edit(state, lesson_id, server.accepted_at())
 
 
 @server.on("slides_on_phones", presenter=True)
@@ -109,16 +112,10 @@ def add_handout(
             raise Refusal("too_many_handouts", f"A lesson has up to {HANDOUTS} handouts.")
         if tag in lesson.get("_files", ()) or any(one["tag"] == tag for one in before):
             raise Refusal("bad_message", "That tag is in use.")
-        handout: dict[str, Any] = {"tag": tag, "name": _name(name)}
-        if manifest is not None:
-            file = _keep_file(state, lesson, tag, manifest)
-            handout |= {"id": file.id, "size": file.size}
-        elif _LINK.fullmatch(url):
-            handout["url"] = url
-        else:
-            raise Refusal("bad_link", "Give an http or https address of up to 2,000 characters.")
+        file = None if manifest is None else keep_file(state, lesson, tag, manifest)
         for listed in _lists(state, lesson_id):
-            listed.append(dict(handout))
+            listed.append(build_handout(tag, name, url, file))
+        versions.note_edit(state, lesson_id, server.accepted_at())
 
 
 @server.on("remove_handout", presenter=True)
@@ -129,6 +126,17 @@ def remove_handout(lesson_id: str, tag: Tag) -> None:
             if tag in (tags := [one["tag"] for one in listed]):
                 del listed[tags.index(tag)]
                 state["lessons"][lesson_id].get("_files", {}).pop(tag, None)
+        versions.note_edit(state, lesson_id, server.accepted_at())
+
+
+def build_handout(tag: str, name: str, url: str, file: files.Manifest | None) -> dict[str, Any]:
+    """Return a handout as it is stored: a file, or else a link."""
+    handout: dict[str, Any] = {"tag": tag, "name": check_name(name)}
+    if file is not None:
+        return handout | {"id": file.id, "size": file.size}
+    if not _LINK.fullmatch(url):
+        raise Refusal("bad_link", "Give an http or https address of up to 2,000 characters.")
+    return handout | {"url": url}
 
 
 def _lists(state: Any, lesson_id: str) -> list[Any]:
@@ -137,7 +145,8 @@ def _lists(state: Any, lesson_id: str) -> list[Any]:
     return [lessons.find(state, lesson_id).setdefault(name, []) for name in names]
 
 
-def _keep_file(state: Any, lesson: Any, tag: str, manifest: dict[str, Any]) -> files.Manifest:
+def keep_file(state: Any, lesson: Any, tag: str, manifest: dict[str, Any]) -> files.Manifest:
+    """Give a lesson the file of a deck or a handout, or refuse it."""
     file = files.check_manifest(manifest)
     if file.size > FILE_MB * 2**20:
         raise Refusal("bad_file", f"A file has up to {FILE_MB} MB.")
@@ -149,7 +158,8 @@ def _keep_file(state: Any, lesson: Any, tag: str, manifest: dict[str, Any]) -> f
     return file
 
 
-def _name(text: str) -> str:
+def check_name(text: str) -> str:
+    """Return the name of a deck or a handout as it is stored, or refuse it."""
     if (name := questions.clean(text, NAME_CHARS)) is None:
         raise Refusal("bad_title", f"Give it a name of up to {NAME_CHARS} characters.")
     return name

@@ -99,6 +99,11 @@ def drop_list(roll: Roll) -> None:
         amendments["owners"] = {device: ids[key] for device, key in owners.items() if key in ids}
     if marks:
         amendments["marks"] = {ids[key]: mark for key, mark in marks.items() if key in ids}
+    times = roll.get("_changed", {})
+    for key in [one for one in times if one.startswith("marks ")]:
+        time = times.pop(key)
+        if student_id := ids.get(key.removeprefix("marks ")):
+            times[f"marks {student_id}"] = time
     roll.pop("_listed", None)
     roll.pop("cards", None)
     roll.pop("offers", None)

@@ -1,5 +1,6 @@
 import json
 import subprocess
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
@@ -35,4 +36,11 @@ def script(tmp_path_factory):
 @pytest.fixture
 def school(script):
     with School(script) as made:
+        yield made
+
+
+@pytest.fixture
+def stack():
+    """Closes the schools that a test has entered."""
+    with ExitStack() as made:
         yield made

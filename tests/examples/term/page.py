@@ -1,5 +1,6 @@
 """The presenter's own modules under Node, connected to the app's real handlers."""
 
+import base64
 import json
 import re
 import subprocess
@@ -17,11 +18,13 @@ class School(ExitStack):
     """A teacher's page and its server.
 
     Attributes:
+        key: only a school with the same one opens what this has sealed.
         before_send: called with each message of the page. It may raise a RequestError.
     """
 
-    def __init__(self, script, state=None, version=6):
+    def __init__(self, script, state=None, version=6, key=""):
         super().__init__()
+        self.key = key
         self._script, self.files, self.uploads = script, {}, {}
         self.before_send = lambda _: None
         self._start(state, version)
@@ -30,7 +33,8 @@ class School(ExitStack):
         self.room = self.enter_context(play(VOTING, state=state, version=version))
         self.teacher, self._phones = self.room.join("teacher", presenter=True), {}
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "encoding": "utf-8"}
-        self._node = self.enter_context(subprocess.Popen(["node", self._script], **pipes))
+        command = ["node", self._script, self.key]
+        self._node = self.enter_context(subprocess.Popen(command, **pipes))
         self.callback(self._node.kill)
         self._node.stdout.readline()
 
@@ -76,13 +80,13 @@ class School(ExitStack):
     def read(self, run_id):
         sha256 = self.room.state["_archive"][run_id]["file"]["sha256"]
         if sha256 in self.uploads:
-            return json.loads(bytes.fromhex(self.uploads[sha256]))
+            return json.loads(bytes.fromhex(self.uploads[sha256].removeprefix(self.key)))
         return (self.files | self.room.archived)[run_id]
 
     def dump(self):
         """The state with all that is sealed in it, and all the files that it names."""
         text = json.dumps(self.room.state)
-        sealed = map(bytes.fromhex, re.findall(r'"(7b(?:[0-9a-f]{2})*7d)"', text))
+        sealed = map(bytes.fromhex, re.findall(f'"{self.key}(7b(?:[0-9a-f]{{2}})*7d)"', text))
         files = [self.read(run_id) for run_id in self.room.state["_archive"]]
         plain = json.dumps([self.room.state, files], ensure_ascii=False)
         return plain + b"".join(sealed).decode(errors="replace")
@@ -95,7 +99,7 @@ class School(ExitStack):
         """Call a function of ``page.js``, and serve it until it returns."""
         answer = {"value": call}
         while True:
-            line = json.dumps(answer | {"state": self.teacher.state})
+            line = json.dumps(answer | {"state": self.teacher.state, "now": self.room.time})
             print(line, file=self._node.stdin, flush=True)
             request = json.loads(self._node.stdout.readline() or "null")
             assert request, f"The page failed in {call}: see its output."
@@ -115,6 +119,35 @@ class School(ExitStack):
             manifest = describe(name, "text/plain", [text.encode()], chunk_bytes=1 << 20)
             self.uploads[manifest.sha256] = text
             return manifest.to_dict()
+        if "upload" in request:
+            name, media_type, text = request["upload"]
+            manifest = self.upload(name, media_type, base64.b64decode(text))
+            return {"id": manifest.id, "manifest": manifest.to_dict()}
+        return self.download(request["file"])
+
+    def upload(self, name, media_type, content):
+        """Store a picture, a PDF or a handout. Return its manifest."""
+        manifest = describe(name, media_type, [content], chunk_bytes=1 << 20)
+        self.uploads[manifest.sha256] = base64.b64encode(content).decode()
+        return manifest
+
+    def download(self, file):
+        """Return a file as the page gets it: sealed text, or else base 64."""
+        if file["sha256"] in self.uploads:
+            return self.uploads[file["sha256"]]
         archive = self.room.state["_archive"]
-        run_id = next(key for key in archive if archive[key]["file"] == request["file"])
-        return json.dumps(self.read(run_id)).encode().hex()
+        run_id = next(key for key in archive if archive[key]["file"] == file)
+        return self.key + json.dumps(self.read(run_id)).encode().hex()
+
+    def back_up(self):
+        """Return the state and its files, for another school's ``add`` call or ``restore``."""
+        state = self.teacher.state
+        archive = {
+            one["file"]["sha256"]: self.download(one["file"]) for one in state["_archive"].values()
+        }
+        return {
+            "state": state,
+            "saved": self.room.state,
+            "files": self.uploads | archive,
+            "key": self.key,
+        }

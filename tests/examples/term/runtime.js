@@ -11,25 +11,48 @@ globalThis.addEventListener = () => {};
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const listeners = [];
+const key = process.argv[2] ?? "";
+let time = 0;
 
-export async function ask(request) {
+let last = Promise.resolve();
+
+/** Requests take turns, so that each gets its own answer. */
+export function ask(request) {
+  const answer = last.then(() => exchange(request));
+  last = answer.catch(() => {});
+  return answer;
+}
+
+async function exchange(request) {
   console.log(JSON.stringify(request));
-  const { state, error, value } = JSON.parse((await lines.next()).value);
+  const { state, now, error, value } = JSON.parse((await lines.next()).value);
+  time = now ?? Date.now() / 1000;
   for (const listener of listeners) listener(state);
-  if (error) throw new Error(error);
+  if (error) throw Object.assign(new Error(error), { code: error });
   return value;
 }
 
 export const connection = {
   status: () => ({ bridges: ["laptop"] }),
+  time: () => time,
   onStatus() {},
   onState: (listener) => listeners.push(listener),
   send: (send) => ask({ send }),
-  seal: async (value) => Buffer.from(JSON.stringify(value)).toString("hex"),
-  open: async (sealed) => JSON.parse(Buffer.from(sealed, "hex")),
+  seal: async (value) => key + Buffer.from(JSON.stringify(value)).toString("hex"),
+  open: async (sealed) => unseal(sealed, key),
 };
 
-export const download = (file) => ({ done: ask({ file }).then((text) => new Blob([text])) });
+/** A sealed value is its JSON in hex digits, after the key of the laptop that can open it. */
+export function unseal(sealed, withKey) {
+  if (!sealed.startsWith(withKey)) throw Object.assign(new Error("bad_seal"), { code: "bad_seal" });
+  return JSON.parse(Buffer.from(sealed.slice(withKey.length), "hex"));
+}
+
+/** Only the archive's files travel as text. The others are in base 64. */
+export const toBlob = ({ name }, text) =>
+  new Blob([/^archive(\.sealed)?$/.test(name) ? text : Buffer.from(text, "base64")]);
+
+export const download = (file) => ({ done: ask({ file }).then((text) => toBlob(file, text)) });
 export const sha256 = async (text) => createHash("sha256").update(text).digest("hex");
 export const held = async () => [];
 export const t = (key) => key;
@@ -38,7 +61,12 @@ export function explain(error) {
   throw error;
 }
 export function share(file) {
-  const done = file.text().then((text) => ask({ share: [file.name, text] }));
-  return { done, described: done.then((manifest) => ({ manifest })) };
+  const done = file.arrayBuffer().then((buffer) => {
+    const bytes = Buffer.from(buffer);
+    return file.name === "archive.sealed"
+      ? ask({ share: [file.name, bytes.toString()] }).then((manifest) => ({ manifest }))
+      : ask({ upload: [file.name, file.type, bytes.toString("base64")] });
+  });
+  return { done, described: done };
 }
 export const [h, loadModule, newCode, save] = [];

@@ -5,6 +5,10 @@ interface SchoolClass {
   /** Each is a sealed change to the class's list. */
   edits: string[];
   codes_required?: boolean;
+  /** When its name or its need for codes was last changed. */
+  changed_at?: number;
+  /** When a student was last deleted for good. */
+  erased_at?: number;
 }
 
 /** An entry in a class's list. */
@@ -22,6 +26,8 @@ interface Student {
   unlisted?: boolean;
   /** What a school's gradebook knows her by. It is only in sealed edits, never in a roll. */
   gradebook?: { id?: string; sisId?: string; username?: string; email?: string; section?: string };
+  /** When each member was last edited. It is only in sealed edits, and in what laptops exchange. */
+  changed?: Record<string, number>;
 }
 
 /** Whose answers a device's are. */
@@ -59,6 +65,13 @@ interface Names {
   _students?: Record<string, Student>;
   _seats?: Record<string, Seat>;
   _amendments?: Amendments;
+  /**
+   * When the teacher last changed something: `marks ID`, `owners DEVICE`, `rounds POLL`, `class`,
+   * `erased` for a deletion for good, and `key POLL` for a correction that reopening has made final.
+   */
+  _changed?: Record<string, number>;
+  /** It was copied from a laptop on which it had not ended. */
+  _partial?: true;
   /** Whose list that is, how many of the class's edits it has, and since when. */
   _listed?: { class: string; edits: number; at: number };
   codes_required?: true;

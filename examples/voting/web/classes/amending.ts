@@ -21,7 +21,9 @@ export async function amendRun(runId: string, changes: Amendments): Promise<void
         marks: { ...(await undoMarks(runId, Object.keys(changes.marks))), ...changes.marks },
       }
     : changes;
-  const content = isInState(runId) ? { amendments } : { sealed: await connection.seal(amendments) };
+  const content = isInState(runId)
+    ? { amendments }
+    : { sealed: await connection.seal({ ...amendments, at: connection.time() }) };
   await send("amend_run", { run_id: runId, ...content });
 }
 

@@ -8,7 +8,7 @@ import { explain, t } from "/lib/words.js";
 import { matchName, normalizeName } from "../model/names";
 import type { StudentList } from "../model/names";
 import { connection, lesson, send, state } from "../model/server";
-import { buildList, findListChanges, omitGradebook } from "./list";
+import { buildList, findListChanges, omitGradebook, stampEdit } from "./list";
 import type { ListEdit } from "./list";
 import { describeRun, listPastRuns, loadRun, unsealChange } from "./runs";
 
@@ -147,11 +147,18 @@ export function createMissingCodes(list: StudentList): ListEdit {
   return Object.fromEntries(ids.map((id) => [id, { code: newCode() }]));
 }
 
+/** Saves an edit that the teacher makes now to a class's list. */
+export const editClass = (group: LoadedClass, edit: ListEdit): Promise<void> =>
+  saveEdit(group, stampEdit(edit, group.edits, connection.time()));
+
 /**
  * Saves an edit to a class's list. The names stay sealed, unless the run in progress has this
  * class's list anyway.
  */
-export async function editClass({ name, list }: LoadedClass, edit: ListEdit): Promise<void> {
+export async function saveEdit(
+  { name, list }: Pick<LoadedClass, "name" | "list">,
+  edit: ListEdit,
+): Promise<void> {
   const { _listed, _students = {} } = lesson.peek().names;
   if (isInProgress(name) && (_listed || !normalizeName(name))) {
     // Whoever came before the list has no entry in the run yet.

@@ -6,6 +6,7 @@
 // 2. the student for whom that run's list would have recognised it;
 // 3. the class's other runs, if it was never anybody else's.
 
+import { translateTimes } from "../model/amendments";
 import { copyJson } from "../model/copy";
 import { createIdFinder, normalizeName, resolveMergedId } from "../model/names";
 import type { StudentList } from "../model/names";
@@ -142,6 +143,7 @@ function eraseFromRoll(given: Names, traces: Traces, devices: Set<string>): Name
   const amendments = roll._amendments ?? {};
   amendments.owners &&= filterEntries(amendments.owners, (_, id) => !ids.has(id ?? ""));
   amendments.marks &&= filterEntries(amendments.marks, (id) => !ids.has(id));
+  roll._changed &&= translateTimes(roll._changed, (id) => (ids.has(id) ? undefined : id));
   return roll;
 }
 

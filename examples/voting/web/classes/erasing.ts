@@ -10,6 +10,7 @@ import { download, share } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
+import { stampRoll } from "../model/amendments";
 import type { SealedAmendment } from "../model/amendments";
 import { compareNames, createIdFinder, foldName, resolveMergedId } from "../model/names";
 import { upgradeRoll } from "../model/roll-upgrade";
@@ -178,7 +179,8 @@ async function rewriteRun(
   const isNamed = [...traces.ids, ...traces.names].some((one) =>
     stored.includes(JSON.stringify(one)),
   );
-  return isNamed || !same(erased, run) ? erased : null;
+  if (!isNamed && same(erased, run)) return null;
+  return { ...erased, names: stampRoll(erased.names, ["erased"], connection.time()) };
 }
 
 /** Returns her ids in another class's run, or null if that has never been her class's. */

@@ -27,7 +27,8 @@ export async function fileRun(runId: string, name: string): Promise<void> {
   // An interruption leaves at most students without a lesson, whom the next try finds.
   if (target) await editClass(target, added);
   else filed.students = listDifferences(added, run.names);
-  await send("rename_run", { run_id: runId, name, sealed: await connection.seal({ filed }) });
+  const sealed = await connection.seal({ filed, at: connection.time() });
+  await send("rename_run", { run_id: runId, name, sealed });
 }
 
 /** Returns the entries that say more than a roll's seats do. All might not fit into a message. */

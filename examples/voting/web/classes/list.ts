@@ -6,6 +6,7 @@
 // 4. No run has the students' ids for a gradebook, so they come from all edits.
 
 import { same } from "/lib/polls.js";
+import { TICK } from "../model/amendments";
 import { createIdFinder, hashName } from "../model/names";
 import type { StudentList } from "../model/names";
 
@@ -21,7 +22,8 @@ export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
   const base = listed.sort((a, b) => (a.names._listed?.at ?? 0) - (b.names._listed?.at ?? 0)).pop();
   const list = copyListed(base?.names);
   const later = edits.slice(base?.names._listed?.edits).flatMap((edit) => Object.entries(edit));
-  for (const [id, change] of later) list[id] = { name: "", ...list[id], ...change };
+  for (const [id, { changed: _, ...change }] of later)
+    list[id] = { name: "", ...list[id], ...change };
   const owners = new Map(
     Object.entries(list).flatMap(([id, { devices = [] }]) => devices.map((one) => [one, id])),
   );
@@ -45,6 +47,33 @@ export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
   return repairList(list, owners);
 }
 
+/**
+ * Returns by student when each member was last edited, and when she got each name that she has had,
+ * by its hash. An edit without a time, such as a code that was made unasked, counts as just after
+ * the one before.
+ */
+export function listEditTimes(edits: ListEdit[]): Record<string, Record<string, number>> {
+  const all: Record<string, Record<string, number>> = {};
+  for (const [id, { changed, ...change }] of edits.flatMap((edit) => Object.entries(edit))) {
+    const times = (all[id] ??= {});
+    if (changed) Object.assign(times, changed);
+    else for (const member of Object.keys(change)) times[member] = (times[member] ?? 0) + TICK;
+    if (change.name) times[hashName(change.name)] = times["name"] ?? 0;
+  }
+  return all;
+}
+
+/** Returns an edit that says when it was made. That is after the `earlier` ones. */
+export function stampEdit(edit: ListEdit, earlier: ListEdit[], now: number): ListEdit {
+  const times = listEditTimes(earlier);
+  const stamped = Object.entries(edit).map(([id, change]) => {
+    const later = (member: string): number => Math.max(now, (times[id]?.[member] ?? 0) + TICK);
+    const changed = Object.fromEntries(Object.keys(change).map((one) => [one, later(one)]));
+    return [id, Object.assign({ changed }, change)] as const;
+  });
+  return Object.fromEntries(stamped);
+}
+
 /** Returns a roll's students, without those who enrolled when the lesson was over. */
 function copyListed(names: Names | undefined): StudentList {
   const list = { ...names?._students };
@@ -55,7 +84,7 @@ function copyListed(names: Names | undefined): StudentList {
 
 /** Returns a change as the state may have it. Phones that stand by get the state. */
 export function omitGradebook(change: Partial<Student>): Partial<Student> {
-  const { gradebook: _, ...rest } = change;
+  const { gradebook: _, changed: __, ...rest } = change;
   return rest;
 }
 

@@ -5,7 +5,7 @@ import type { Manifest } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { applyCorrections, addUnrevealedAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
-import { applyAmendment } from "../model/amendments";
+import { applyAmendment, stampRoll } from "../model/amendments";
 import type { SealedAmendment } from "../model/amendments";
 import { attendees } from "../model/names";
 import { detachRoll, upgradeRoll } from "../model/roll-upgrade";
@@ -16,7 +16,7 @@ import { splitIntoParts, removeMine } from "./reopen-parts";
 export type RunSummary = ArchiveItem["about"] & { id: string; paused?: true };
 
 /** Returns a lesson's run, if it is in progress or paused. */
-function findRunInState(now: VotingState, lesson_id: string): ArchivedRun | undefined {
+export function findRunInState(now: VotingState, lesson_id: string): ArchivedRun | undefined {
   const lesson = now.lessons[lesson_id];
   if (!lesson) return undefined;
   const { id, _name: name, _class: class_id, _date: date } = now.run;
@@ -134,6 +134,33 @@ export async function unsealChange<Value>(sealed: string): Promise<Value> {
   return value as Value;
 }
 
+/** Opens what is sealed, in this laptop's data or in a backup. */
+export interface ArchiveReader {
+  open(sealed: string): Promise<unknown>;
+  /** Resolves to what an archive's file holds. */
+  openFile(file: Manifest): Promise<unknown>;
+}
+
+export const ownReader: ArchiveReader = {
+  open: unsealChange,
+  openFile: (file) =>
+    cacheResult(JSON.stringify(file), async () => tryUnseal(await fetchFile(file))),
+};
+
+/** Reads an archived run with its amendments, but without the corrections of its keys. */
+export async function readArchivedRun(
+  id: string,
+  { file, waiting, about: { name, class_id, amendments = [] } }: ArchiveItem,
+  reader: ArchiveReader,
+): Promise<ArchivedRun> {
+  const saved = waiting ? removeMine(waiting) : file && (await reader.openFile(file));
+  const run = { ...(saved as ArchivedRun), name, class_id };
+  if (run.id !== id || !run.polls || !run.names || !run.order) throw new Error(t("runUnreadable"));
+  const opened = await Promise.all(amendments.map((sealed) => reader.open(sealed)));
+  const changes = opened as SealedAmendment[];
+  return { ...run, names: changes.reduce(applyAmendment, readRoll(run, changes)) };
+}
+
 /** Loads a run, and applies its corrections. */
 export async function loadRun(id: string): Promise<ArchivedRun> {
   const now = state.peek();
@@ -143,20 +170,8 @@ export async function loadRun(id: string): Promise<ArchivedRun> {
   if (here) return here;
   const item = now._archive[id];
   if (!item) throw new Error(t("unknown_run"));
-  const {
-    file,
-    waiting,
-    about: { name, class_id, corrections = {}, amendments = [] },
-  } = item;
-  const saved = waiting
-    ? removeMine(waiting)
-    : file &&
-      (await cacheResult(JSON.stringify(file), async () => tryUnseal(await fetchFile(file))));
-  const run = { ...(saved as ArchivedRun), name, class_id };
-  if (run.id !== id || !run.polls || !run.names || !run.order) throw new Error(t("runUnreadable"));
-  const changes = await Promise.all(amendments.map(unsealChange<SealedAmendment>));
-  run.names = changes.reduce(applyAmendment, readRoll(run, changes));
-  const opened = Object.entries(corrections).map(
+  const run = await readArchivedRun(id, item, ownReader);
+  const opened = Object.entries(item.about.corrections ?? {}).map(
     async ([poll, sealed]): Promise<[string, Correction]> => [poll, await unsealChange(sealed)],
   );
   return applyCorrections(run, await Promise.all(opened));
@@ -183,7 +198,13 @@ export async function reopenRun(run: ArchivedRun): Promise<void> {
   const polls = Object.entries(run.polls).map(
     ([id, poll]) => [id, poll.digest ? { ...poll, counts: {} } : poll] as const,
   );
-  const parts = splitIntoParts({ ...run, polls: Object.fromEntries(polls) });
+  const { corrections = {}, corrected_at = {} } = state.peek()._archive[run.id]?.about ?? {};
+  const { _partial, ...saved } = run.names;
+  const names = Object.keys(corrections).reduce<Names>(
+    (roll, id) => stampRoll(roll, [`key ${id}`], corrected_at[id]),
+    saved,
+  );
+  const parts = splitIntoParts({ ...run, names, polls: Object.fromEntries(polls) });
   for (const [part, content] of parts.entries()) {
     // oxlint-disable-next-line no-await-in-loop -- each part builds on those before
     await send("reopen_part", { run_id: run.id, part, ...content });

@@ -3,6 +3,20 @@
 
 import type { Manifest } from "/ftweb/files.js";
 
+declare global {
+  interface Lesson {
+    /** A mark for each of its last edits, in one string (versions.py). */
+    _versions?: string;
+    /** Adding it from elsewhere was interrupted. */
+    _unfinished?: true;
+  }
+
+  interface VotingState {
+    /** Notes of what was deleted (versions.py). */
+    _deleted?: string[];
+  }
+}
+
 /** A lesson with its questions, without those that belong to one run only. */
 export interface LessonDocument extends Pick<
   Lesson,

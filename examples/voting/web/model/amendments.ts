@@ -14,7 +14,31 @@ export interface Filing {
 }
 
 /** One of the sealed changes beside an archived run. They apply in order. */
-export type SealedAmendment = Amendments & { filed?: Filing };
+export type SealedAmendment = Amendments & { filed?: Filing; at?: number };
+
+/** A correction is at least this much later than the one that it replaces, as in versions.py. */
+export const TICK = 0.001;
+
+export const AMENDMENT_KINDS = ["owners", "marks", "rounds"] as const;
+
+/** Returns a roll that says when some of its corrections were made. */
+export function stampRoll(roll: Names, keys: string[], at = 0): Names {
+  const times = keys.map((key) => [key, Math.max(at, (roll._changed?.[key] ?? 0) + TICK)] as const);
+  return { ...roll, _changed: { ...roll._changed, ...Object.fromEntries(times) } };
+}
+
+/** Returns a roll's times with other ids for students. Those for which there is none go. */
+export function translateTimes(
+  times: Record<string, number> = {},
+  translate: (id: string) => string | undefined,
+): Record<string, number> {
+  const translated = Object.entries(times).flatMap(([key, at]): [string, number][] => {
+    if (!key.startsWith("marks ")) return [[key, at]];
+    const id = translate(key.slice("marks ".length));
+    return id ? [[`marks ${id}`, at]] : [];
+  });
+  return Object.fromEntries(translated);
+}
 
 function mergeChanges<Value>(
   stored: Record<string, Value | null> = {},
@@ -25,15 +49,18 @@ function mergeChanges<Value>(
 }
 
 /** Returns a roll with one more amendment. */
-export function applyAmendment(roll: Names, { filed, ...change }: SealedAmendment): Names {
-  if (filed) return refileRoll(roll, filed);
+export function applyAmendment(roll: Names, { filed, at, ...change }: SealedAmendment): Names {
+  if (filed) return stampRoll(refileRoll(roll, filed), ["class"], at);
   const { owners, marks, rounds } = roll._amendments ?? {};
   const _amendments = {
     owners: mergeChanges(owners, change.owners),
     marks: mergeChanges(marks, change.marks),
     rounds: mergeChanges(rounds, change.rounds),
   };
-  return { ...roll, _amendments };
+  const keys = AMENDMENT_KINDS.flatMap((kind) =>
+    Object.keys(change[kind] ?? {}).map((key) => `${kind} ${key}`),
+  );
+  return stampRoll({ ...roll, _amendments }, keys, at);
 }
 
 /** Returns a roll with the ids of another class, and without the list of its own. */
@@ -54,7 +81,13 @@ function refileRoll(saved: Names, filed: Filing): Names {
     marks: Object.fromEntries(Object.entries(marks).map(([id, mark]) => [translate(id), mark])),
     rounds,
   };
-  return { ...roll, _students: { ...students, ...filed.students }, _seats: seats, _amendments };
+  return {
+    ...roll,
+    _students: { ...students, ...filed.students },
+    _seats: seats,
+    _amendments,
+    _changed: translateTimes(roll._changed, translate),
+  };
 }
 
 export interface AppliedAmendments {

@@ -1,0 +1,164 @@
+// Adds what the teacher has ticked, with the messages of adding.py.
+
+/* oxlint-disable no-await-in-loop -- each message builds on those before */
+
+import { explain, t } from "/lib/words.js";
+import { saveEdit } from "../classes/class-store";
+import { describeRun, summarizeRun } from "../classes/runs";
+import { toMessageMembers } from "../model/drafts";
+import { numberQuestions } from "../model/rounds";
+import { connection, send, state } from "../model/server";
+import { waitUntil } from "../ui/wait-until";
+import { Carrier, uploadFile } from "./carrier";
+import type { ReportProgress, RunDocument } from "./collection";
+import type { Comparison } from "./compare";
+import { findHighestCount } from "./ids";
+import { joinRuns } from "./join-runs";
+import type { ClassPlan } from "./plan-classes";
+import type { LessonPlan } from "./plan-lessons";
+import type { RunPlan } from "./plan-runs";
+
+/** The questions of one message. A character may take three bytes of a request's 64 KiB. */
+const BATCH_CHARS = 20_000;
+/** The name under which a bridge flushes a file, and keeps the files that it names. */
+const ARCHIVE_FILE = "archive.sealed";
+/** These refusals would meet all that follows, too. */
+const FULL = new Set(["no_room", "too_many_lessons", "too_many_files", "archive_full"]);
+
+function splitIntoBatches(questions: [string, object][]): Record<string, object>[] {
+  const batches: Record<string, object>[] = [{}];
+  let room = BATCH_CHARS;
+  for (const [id, question] of questions) {
+    const size = JSON.stringify(question).length;
+    if (size > room && room < BATCH_CHARS) [room] = [BATCH_CHARS, batches.push({})];
+    room -= size;
+    Object.assign(batches[batches.length - 1] ?? {}, { [id]: question });
+  }
+  return batches;
+}
+
+async function addLesson(plan: LessonPlan, carrier: Carrier): Promise<void> {
+  const { lesson, own, id: lesson_id, title, questionIds } = plan;
+  const basis = own?.versions[own.versions.length - 1] ?? "";
+  const questions: [string, object][] = [];
+  for (const [there, here] of questionIds) {
+    const question = await carrier.carryQuestion(lesson.questions[there] as Question);
+    questions.push([here, toMessageMembers(question)]);
+  }
+  const [decks, files] = [{ ...lesson._decks }, new Map<string, object>()];
+  for (const [tag, file] of Object.entries(lesson._files ?? {})) {
+    // A deck never changes under its tag, but a file has it encrypted anew.
+    const [deck, kept] = [decks[tag], own?._decks?.[tag]];
+    if (deck) decks[tag] = kept ?? { ...deck, key: await carrier.reseal(deck.key) };
+    if (!kept && own?._files?.[tag]?.sha256 !== file.sha256)
+      files.set(tag, (await carrier.carryFile(file)).manifest);
+  }
+  for (const batch of splitIntoBatches(questions))
+    await send("put_questions", { lesson_id, basis, title, questions: batch });
+  for (const [tag, manifest] of files) await send("put_file", { lesson_id, basis, tag, manifest });
+  await send("finish_lesson", {
+    lesson_id,
+    basis,
+    title,
+    order: [...questionIds.values()],
+    decks: Object.fromEntries(
+      Object.entries(decks).map(([tag, { name, key }]) => [tag, { name, key }]),
+    ),
+    handouts: (lesson._handouts ?? []).map(({ tag, name, url }) =>
+      url ? { tag, name, url } : { tag, name },
+    ),
+    on_phones: !!lesson._on_phones,
+    marks: lesson.versions.join(""),
+  });
+}
+
+async function addClass({ entry, own, edit }: ClassPlan): Promise<void> {
+  const { id, name, codesRequired: codes_required, changedAt: changed_at } = entry;
+  await send("put_class", { class_id: id, name, codes_required, changed_at });
+  await waitUntil(() => state.value._classes[id]?.name === name);
+  await saveEdit({ name, list: own?.list ?? {} }, edit);
+}
+
+async function carryRun({ run, corrections }: RunDocument, carrier: Carrier): Promise<RunDocument> {
+  const carried: RunDocument = { run: { ...run, polls: {} }, corrections: {} };
+  for (const [id, poll] of Object.entries(run.polls))
+    carried.run.polls[id] = await carrier.carryQuestion(poll);
+  for (const [id, { sealed, at }] of Object.entries(corrections))
+    carried.corrections[id] = { sealed: await carrier.carryCorrection(sealed), at };
+  return carried;
+}
+
+async function addRun(
+  { theirs, own }: RunPlan,
+  basis: VotingState,
+  carrier: Carrier,
+): Promise<void> {
+  const carried = await carryRun(theirs, carrier);
+  const { run, corrections } = own ? joinRuns(own, carried) : carried;
+  const { manifest } = await uploadFile(await connection.seal(run), ARCHIVE_FILE, "text/plain");
+  const { id: run_id, name: _, ...summary } = summarizeRun(run);
+  const questions = new Set(Object.values(numberQuestions(run.order, run.polls))).size;
+  const { _catch_up: catch_up } = run.names;
+  const about = { ...summary, questions, ...(catch_up && { catch_up }) };
+  const keep = Object.keys(corrections).filter((id) => corrections[id] === own?.corrections[id]);
+  const item = basis._archive[run_id];
+  const seen = item ? `${item.file?.sha256} ${item.about.amendments?.length ?? 0}` : "";
+  await send("put_run", { run_id, basis: seen, about, manifest, keep });
+  for (const [poll_id, correction] of Object.entries(corrections))
+    if (!keep.includes(poll_id)) await send("put_correction", { run_id, poll_id, ...correction });
+}
+
+function pickPlans<Plan extends { relation: string }>(
+  plans: Map<string, Plan>,
+  keys: Set<string>,
+): Plan[] {
+  return [...plans].flatMap(([key, plan]) =>
+    keys.has(key) && plan.relation !== "busy" ? plan : [],
+  );
+}
+
+/**
+ * Adds the offers with these keys, and the classes that their runs need. What cannot be added is
+ * named, and the rest goes on. Resolves to how many things were added.
+ */
+export async function addOffers(
+  comparison: Comparison,
+  keys: Set<string>,
+  report: ReportProgress = () => {},
+): Promise<{ added: number; problems: string[] }> {
+  const [lessons, runs] = [pickPlans(comparison.lessons, keys), pickPlans(comparison.runs, keys)];
+  const needed = new Set(runs.map(({ group }) => group));
+  const classes = [...comparison.classes].flatMap(([key, plan]) =>
+    keys.has(key) || needed.has(plan) ? plan : [],
+  );
+  const ids = [
+    ...lessons.flatMap(({ id, questionIds }) => [id, ...questionIds.values()]),
+    ...runs.flatMap(({ theirs: { run } }) => [run.id, run.lesson_id, ...run.order]),
+  ];
+  if (ids.length > 0) await send("reserve_ids", { up_to: findHighestCount(ids) });
+
+  const carrier = new Carrier(comparison.collection, comparison.basis);
+  const [all, failed] = [lessons.length + classes.length + runs.length, new Set<object>()];
+  const problems: string[] = [];
+  let added = 0;
+  async function attempt(plan: object, label: string, work: () => Promise<void>): Promise<void> {
+    report((added + failed.size) / all);
+    try {
+      await work();
+      added++;
+    } catch (error) {
+      const isStuck = FULL.has((error as { code?: string }).code ?? "");
+      if (isStuck || connection.status().bridges.length === 0) throw error;
+      failed.add(plan);
+      problems.push(`\u2068${label}\u2069: ${explain(error)}`);
+    }
+  }
+  for (const plan of lessons)
+    await attempt(plan, plan.title || t("untitled"), () => addLesson(plan, carrier));
+  for (const plan of classes) await attempt(plan, plan.entry.name, () => addClass(plan));
+  for (const plan of runs.filter(({ group }) => !group || !failed.has(group)))
+    await attempt(plan, describeRun(plan.theirs.run), () =>
+      addRun(plan, comparison.basis, carrier),
+    );
+  return { added, problems: [...problems, ...carrier.problems] };
+}

@@ -1,0 +1,177 @@
+// Joins two copies of one run, which have the same ids for their polls and, within a class, for
+// their students. The copy that went further is the *base*. It gains the polls, ballots and seats
+// that only the other has, and of each correction the later one counts.
+//
+// Which copy is the base does not depend on the laptop, so both come to the same run.
+
+import { AMENDMENT_KINDS } from "../model/amendments";
+import { copyJson } from "../model/copy";
+import { normalizeName } from "../model/names";
+import { canShareBallots } from "../results/catch-up-marks";
+import { addBallot } from "./ballots";
+import type { RunDocument } from "./collection";
+import { toCanonicalJson } from "./ids";
+import { translateStudents } from "./translate-run";
+
+type SavedRoll = Names & { _sitting?: number; _disowned?: Record<string, number> };
+
+const listBallots = ({ polls, order }: ArchivedRun): unknown[] =>
+  order.map((id) => polls[id]?._of ?? {});
+
+function measureProgress(run: ArchivedRun): (number | string)[] {
+  const [polls, roll] = [Object.values(run.polls), run.names as SavedRoll];
+  return [
+    // The other still has the answers of a student who is deleted for good.
+    roll._changed?.["erased"] ?? 0,
+    roll._sitting ?? 0,
+    polls.length,
+    polls.reduce((all, { voters }) => all + voters, 0),
+    polls.filter(({ right }) => right).length,
+    Number(!roll._partial),
+    toCanonicalJson(listBallots(run)),
+  ];
+}
+
+function wentFurther(one: ArchivedRun, other: ArchivedRun): boolean {
+  const [mine, theirs] = [measureProgress(one), measureProgress(other)];
+  const at = mine.findIndex((value, place) => value !== theirs[place]);
+  return at >= 0 && (mine[at] ?? 0) > (theirs[at] ?? 0);
+}
+
+/** Whether the class under which `one` is filed counts, rather than that of `other`. */
+function wasFiledLater(one: ArchivedRun, other: ArchivedRun): boolean {
+  const lead = (one.names._changed?.["class"] ?? 0) - (other.names._changed?.["class"] ?? 0);
+  return lead ? lead > 0 : !!one.name && !other.name;
+}
+
+/** Returns a run under the class of its other copy. Phones tell who its students are there. */
+function refile(run: ArchivedRun, { name, class_id, names: there }: ArchivedRun): ArchivedRun {
+  const ids = new Map<string, string>();
+  const byName = Object.entries(there._students ?? {});
+  for (const [id, student] of Object.entries(run.names._students ?? {})) {
+    const wanted = normalizeName(student.name);
+    const match = byName.find(([, one]) => normalizeName(one.name) === wanted);
+    if (match) ids.set(id, match[0]);
+  }
+  for (const [device, { student }] of Object.entries(run.names._seats ?? {}))
+    if (there._seats?.[device]) ids.set(student, there._seats[device].student);
+  const { _listed, ...roll } = translateStudents(run.names, (id) => ids.get(id) ?? id);
+  const seated = Object.values(roll._seats ?? {}).map(
+    ({ student }) => [student, { name: roll._students?.[student]?.name ?? "" }] as const,
+  );
+  return { ...run, name, class_id, names: { ...roll, _students: Object.fromEntries(seated) } };
+}
+
+/** Adds what only `other` has of polls, ballots and seats. No student gets a second ballot. */
+function addAnswers(base: ArchivedRun, other: ArchivedRun): void {
+  const [roll, seats] = [base.names as SavedRoll, (base.names._seats ??= {})];
+  const listKeys = (student: string): string[] =>
+    Object.keys(seats).filter((key) => seats[key]?.student === student);
+  /** Returns the key for a device's ballots. If it is somebody else's here, they are parked. */
+  function seat(device: string): string {
+    const theirs = other.names._seats?.[device];
+    if (!theirs || (!seats[device] && roll._former?.[device])) return device;
+    const key = (seats[device] ?? theirs).student === theirs.student ? device : `~${device}+`;
+    seats[key] ??= key === device ? theirs : { ...theirs, left: 1 };
+    const name = other.names._of[device];
+    if (key === device && name) roll._of[device] ??= name;
+    return key;
+  }
+  for (const [place, id] of other.order.entries()) {
+    const theirs = other.polls[id];
+    if (!theirs) continue;
+    if (!base.polls[id]) {
+      base.polls[id] = removeBallots(theirs);
+      base.order.splice(base.order.indexOf(other.order[place - 1] ?? "") + 1, 0, id);
+      if (other.numbers?.[id] && base.numbers) base.numbers[id] = other.numbers[id];
+    }
+    const poll = base.polls[id];
+    for (const [device, choice] of Object.entries(
+      canShareBallots(poll, theirs) ? (theirs._of ?? {}) : {},
+    )) {
+      const student = other.names._seats?.[device]?.student;
+      if ((student ? listKeys(student) : [device]).some((key) => poll._of?.[key])) continue;
+      const [key, left] = [seat(device), theirs._left?.[device]];
+      if (left !== undefined) (poll._left ??= {})[key] ??= left;
+      addBallot(poll, key, choice);
+    }
+  }
+  for (const [device, { student, late }] of Object.entries(other.names._seats ?? {}))
+    if (!late && !seats[device] && !roll._disowned?.[device] && listKeys(student).length === 0)
+      seat(device);
+}
+
+function removeBallots(poll: Poll): Poll {
+  const { _left, _upvoted, _bytes, _all, _counts, ...rest } = copyJson(poll);
+  const boxes = { ...(_all && { _all: {} }), ...(_counts && { _counts: {} }) };
+  return { ...rest, ...boxes, counts: {}, voters: 0, _of: {} };
+}
+
+/** Gives `base` the amendments of `other` that are later than its own, or that it lacks. */
+function addAmendments(base: Names, other: Names, isKnown: (student: string) => boolean): void {
+  const times = (base._changed ??= {});
+  for (const kind of AMENDMENT_KINDS) {
+    const mine: Record<string, unknown> = ((base._amendments ??= {})[kind] ??= {});
+    const theirs: Record<string, unknown> = other._amendments?.[kind] ?? {};
+    const undone = Object.keys(other._changed ?? {}).flatMap((key) =>
+      key.startsWith(`${kind} `) ? key.slice(kind.length + 1) : [],
+    );
+    for (const key of new Set([...Object.keys(theirs), ...undone])) {
+      const [at, value] = [other._changed?.[`${kind} ${key}`] ?? 0, theirs[key]];
+      const lead = at - (times[`${kind} ${key}`] ?? 0);
+      const student = kind === "marks" ? key : kind === "owners" && (value as string | undefined);
+      if (lead < 0 || (lead === 0 && key in mine) || (student && !isKnown(student))) continue;
+      times[`${kind} ${key}`] = at;
+      if (value === undefined) Reflect.deleteProperty(mine, key);
+      else mine[key] = value;
+    }
+  }
+}
+
+/** Returns the later of each corrected key, unless reopening has put it into the base's poll. */
+function joinCorrections(base: RunDocument, other: RunDocument): RunDocument["corrections"] {
+  const joined = { ...base.corrections };
+  for (const [id, correction] of Object.entries(other.corrections))
+    if (correction.at > (joined[id]?.at ?? base.run.names._changed?.[`key ${id}`] ?? -1))
+      joined[id] = correction;
+  return joined;
+}
+
+/** Returns this laptop's copy of a run with all that the other copy adds. */
+export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
+  const filing = wasFiledLater(theirs.run, own.run) ? theirs.run : own.run;
+  const [mine, other] = [own, theirs].map(({ run, corrections }) => ({
+    run: run.class_id === filing.class_id ? run : refile(run, filing),
+    corrections,
+  })) as [RunDocument, RunDocument];
+  const [base, rest] = wentFurther(other.run, mine.run) ? [other, mine] : [mine, other];
+  const run = copyJson(base.run);
+  const erasedAt = run.names._changed?.["erased"] ?? 0;
+  const isErased = erasedAt > (rest.run.names._changed?.["erased"] ?? 0);
+  const { _listed, _students = {} } = mine.run.names;
+  const students = isErased ? { ...run.names._students } : { ...other.run.names._students };
+  // This laptop's entries may be the class's list (list.ts).
+  run.names._students = { ...students, ..._students };
+  if (_listed) run.names._listed = _listed;
+  if (!isErased) addAnswers(run, rest.run);
+  addAmendments(run.names, rest.run.names, (id) => !isErased || id in students);
+  const filedAt = filing.names._changed?.["class"];
+  if (filedAt) run.names._changed = { ...run.names._changed, class: filedAt };
+  const { id, lesson_id, title } = own.run;
+  return { run: { ...run, id, lesson_id, title }, corrections: joinCorrections(base, rest) };
+}
+
+/** Returns all of a run that its results depend on, as text. */
+export function describeResults({ run, corrections }: RunDocument): string {
+  const polls = Object.entries(run.polls).map(([id, { _of, question, options, ...marking }]) => {
+    const { commitment, weight, partial, strict, _hidden } = marking;
+    return [id, { _of, question, options, commitment, weight, partial, strict, _hidden }] as const;
+  });
+  const seats = Object.entries(run.names._seats ?? {}).flatMap(([device, { student, late }]) =>
+    late ? [] : [[device, student] as const],
+  );
+  const times = Object.entries(corrections).map(([id, { at }]) => [id, at] as const);
+  const amendments = AMENDMENT_KINDS.map((kind) => run.names._amendments?.[kind] ?? {});
+  const parts = [polls, seats, times].map((entries) => Object.fromEntries<unknown>(entries));
+  return toCanonicalJson([run.class_id, parts, amendments]);
+}

@@ -1,0 +1,146 @@
+// Decides which class here each class of a collection is, and what its list gains.
+
+import { createIdFinder, foldName, normalizeName } from "../model/names";
+import type { StudentList } from "../model/names";
+import { collectOwn, listRunLabels } from "./collect";
+import type { ClassDocument, Collection, Relation, ReportProgress } from "./collection";
+import { findFreeLabel, getRunKey, groupBy, removeNumber } from "./ids";
+import { joinLists } from "./join-lists";
+import type { JoinedList } from "./join-lists";
+
+export interface ClassPlan extends JoinedList {
+  theirs: ClassDocument;
+  own: ClassDocument | undefined;
+  relation: Relation | "same";
+  /** The class as it will be here. */
+  entry: Omit<ClassDocument, "list">;
+}
+
+/** Two lists of this length that have nobody in common are two classes, whatever their names. */
+const TELLING_LENGTH = 5;
+
+interface Pair {
+  theirs: ClassDocument;
+  own: ClassDocument;
+  /** Whether they were once one, and not only have the same name. */
+  areRelated: boolean;
+  score: number;
+}
+
+const listLiving = (list: StudentList): Student[] =>
+  Object.values(list).filter(({ deleted }) => !deleted);
+
+const haveSameName = (one: string, other: string): boolean =>
+  normalizeName(removeNumber(one)) === normalizeName(removeNumber(other));
+
+function ratePair(theirs: ClassDocument, own: ClassDocument, sharesRun: boolean): Pair {
+  const [mine, others] = [listLiving(own.list), listLiving(theirs.list)];
+  const codes = new Set(mine.map(({ code }) => code));
+  const sharesCode = others.some(({ code }) => code && codes.has(code));
+  const names = new Set(mine.map(({ name }) => foldName(name)));
+  const shared = others.filter(({ name }) => names.has(foldName(name))).length;
+  const shortest = Math.min(mine.length, others.length);
+  const areStrangers = shortest >= TELLING_LENGTH && shared < shortest / TELLING_LENGTH;
+  const isNamesake = normalizeName(own.name) === normalizeName(theirs.name) && !areStrangers;
+  const isContinued = own.id === theirs.id && sharesRun;
+  const isNumbered = haveSameName(own.name, theirs.name) && sharesRun;
+  const score = 4 * Number(sharesCode) + 2 * Number(isContinued) + Number(isNamesake || isNumbered);
+  return { theirs, own, areRelated: sharesCode || sharesRun, score };
+}
+
+/** Returns the ids of the students who have a part in some runs, and of those they are merged into. */
+function listParticipants(runs: Run[], list: StudentList): Set<string> {
+  const ids = new Set(
+    runs.flatMap(({ names }) => {
+      const { owners = {}, marks = {} } = names._amendments ?? {};
+      const seated = Object.values(names._seats ?? {}).map(({ student }) => student);
+      const find = createIdFinder(names, list);
+      return [...seated, ...Object.values(owners), ...Object.keys(marks)].map((id) =>
+        find(id ?? ""),
+      );
+    }),
+  );
+  for (const id of ids) if (list[id]?.into) ids.add(list[id].into);
+  return ids;
+}
+
+/** Pairs the classes of a collection with those here, and leaves out those that cannot be read. */
+async function pairClasses(
+  now: VotingState,
+  { classes, runs }: Collection,
+  report: ReportProgress,
+): Promise<{ pairs: Map<ClassDocument, Pair | undefined>; problems: string[] }> {
+  const filed = new Map(listRunLabels(now).map((run) => [getRunKey(run), run.class_id]));
+  const links = new Set(runs.map(({ run }) => `${run.class_id} ${filed.get(getRunKey(run))}`));
+  const sharesRun = (theirs: ClassDocument, id: string): boolean => links.has(`${theirs.id} ${id}`);
+  const listCandidates = (theirs: ClassDocument): string[] =>
+    Object.entries(now._classes).flatMap(([id, { name }]) =>
+      id === theirs.id || haveSameName(name, theirs.name) || sharesRun(theirs, id) ? id : [],
+    );
+  const loaded = await collectOwn({ classIds: classes.flatMap(listCandidates) }, report);
+  const readable = new Map(loaded.classes.map((one) => [one.id, one]));
+  const usable = classes.filter((one) => listCandidates(one).every((id) => readable.has(id)));
+  const rated = usable.flatMap((theirs) =>
+    listCandidates(theirs).map((id) =>
+      ratePair(theirs, readable.get(id) as ClassDocument, sharesRun(theirs, id)),
+    ),
+  );
+  const pairs = new Map<ClassDocument, Pair | undefined>(usable.map((one) => [one, undefined]));
+  for (const pair of rated.sort((a, b) => b.score - a.score))
+    if (pair.score && !pairs.get(pair.theirs) && readable.delete(pair.own.id))
+      pairs.set(pair.theirs, pair);
+  return { pairs, problems: loaded.problems };
+}
+
+/** Returns the entry that a class will have here. `names` has those of all classes, by their ids. */
+function planEntry(
+  theirs: ClassDocument,
+  own: ClassDocument | undefined,
+  names: Map<string, string>,
+): ClassPlan["entry"] {
+  let id = own?.id ?? theirs.id;
+  if (!own) while (names.has(id)) id += "x";
+  const isTaken = (name: string): boolean =>
+    [...names].some(([key, one]) => key !== id && normalizeName(one) === normalizeName(name));
+  const isLater = !own || theirs.changedAt > own.changedAt;
+  const { changedAt, codesRequired, name: wanted } = isLater ? theirs : own;
+  const name = own && isTaken(wanted) ? own.name : findFreeLabel(wanted, isTaken);
+  names.set(id, name);
+  return { id, name, changedAt, codesRequired };
+}
+
+export async function planClasses(
+  now: VotingState,
+  collection: Collection,
+  report: ReportProgress,
+): Promise<{ plans: ClassPlan[]; problems: string[] }> {
+  const { pairs, problems } = await pairClasses(now, collection, report);
+  const deleted = new Set(now._deleted);
+  const known = new Set([...listRunLabels(now).map(getRunKey), ...deleted]);
+  const runsOf = groupBy(
+    collection.runs.map(({ run }) => run),
+    ({ class_id }) => class_id,
+  );
+  const names = new Map(Object.entries(now._classes).map(([id, { name }]) => [id, name]));
+  // A renaming may free the name that a new class has.
+  const inOrder = [...pairs].sort(([, a], [, b]) => Number(!a) - Number(!b));
+  const plans = inOrder.map(([theirs, pair]): ClassPlan => {
+    const [own, runs] = [pair?.own, runsOf.get(theirs.id) ?? []];
+    const unknown = runs.filter((run) => !known.has(getRunKey(run)));
+    const needed = listParticipants(unknown, theirs.list);
+    const erasedAt = now._classes[own?.id ?? ""]?.erased_at;
+    const isWanted = (id: string, { changed = {} }: Student): boolean =>
+      erasedAt === undefined || needed.has(id) || (changed["name"] ?? 0) > erasedAt;
+    const joined = joinLists(own?.list ?? {}, theirs.list, !!pair?.areRelated, isWanted);
+    const entry = planEntry(theirs, own, names);
+    const isSame =
+      Object.keys(joined.edit).length === 0 &&
+      entry.name === own?.name &&
+      entry.codesRequired === own.codesRequired;
+    const wasDeleted =
+      runs.length > 0 ? runs.every((run) => deleted.has(getRunKey(run))) : deleted.has(theirs.id);
+    const relation = own ? (isSame ? "same" : "newer") : wasDeleted ? "deleted" : "new";
+    return Object.assign(joined, { theirs, own, relation, entry } as const);
+  });
+  return { plans, problems };
+}
