@@ -150,7 +150,7 @@ def put_run(
     runs.check_room(server)
     with server.change() as state:
         if run_id in [one["id"] for one in (state["run"], *state["_paused"].values())]:
-            raise Refusal("class_in_use", "End the class first.")
+            raise _overtaken()
         before = state["_archive"].get(run_id, {"about": {}}).copy()
         entry = state["_classes"].get(about["class_id"])
         if _describe_item(before) != basis or not (entry or about["class_id"] == classes.NO_CLASS):
@@ -178,9 +178,8 @@ def put_correction(run_id: str, poll_id: Title, sealed: Sealed, at: float) -> No
 def _find_unchanged(state: Any, lesson_id: str, basis: str) -> Any:
     """Return a lesson that no class is in, and whose last mark is the one that the page saw."""
     lesson = lessons.find(state, lesson_id)
-    if lessons.polls_of(state, lesson_id):
-        raise Refusal("class_in_use", "End the class first.")
-    if lesson.get("_versions", "")[-versions.MARK_CHARS :] != basis:
+    last = lesson.get("_versions", "")[-versions.MARK_CHARS :]
+    if lessons.polls_of(state, lesson_id) or last != basis:
         raise _overtaken()
     return lesson
 

@@ -29,7 +29,9 @@ const hasHadName = (id: string, { changed = {} }: Student, name: string): boolea
 
 /** Whether two entries with one id are two students who once typed the same name. */
 const wereRenamedApart = (id: string, one: Student, other: Student): boolean =>
-  !hasHadName(id, one, other.name) && !hasHadName(id, other, one.name);
+  !hasHadName(id, one, other.name) &&
+  !hasHadName(id, other, one.name) &&
+  !one.devices?.some((device) => other.devices?.includes(device));
 
 /**
  * Finds the students whom both lists have. A code is surer than a name, and that than an id, which

@@ -1,0 +1,297 @@
+"""Adding from another laptop's backup: the cases that random weeks do not draw."""
+
+import json
+
+import pytest
+
+from ftweb.errors import RequestError
+from tests.examples.term.laptops import Laptop
+
+FIVE = ["Ada", "Ben", "Cem", "Dina", "Emil"]
+
+
+@pytest.fixture
+def home(script, stack):
+    return stack.enter_context(Laptop(script, key="aa"))
+
+
+@pytest.fixture
+def other(script, stack):
+    """A separate installation."""
+    laptop = stack.enter_context(Laptop(script, key="bb"))
+    laptop.room.wait(86_400)
+    return laptop
+
+
+@pytest.fixture
+def restore(script, stack):
+    return lambda laptop: stack.enter_context(Laptop.restore(script, laptop))
+
+
+def get_order(laptop, lesson_id):
+    return laptop.room.state["lessons"][lesson_id]["_order"]
+
+
+def test_a_lesson_comes_with_its_keys_pictures_slides_and_handouts(home, other):
+    lesson_id = home.prepare("Cells", "abcdefgh", ())
+    picture = home.upload("picture.jpg", "image/jpeg", b"\xff\xd8 a cell")
+    deck, sheet = (home.upload(name, "application/pdf", name.encode()) for name in "ab")
+    sealed = "aa" + json.dumps("Because.").encode().hex()
+    shown = {"manifest": picture.to_dict(), "alt": "A cell"}
+    home.add_question(lesson_id, "Why?", picture=shown, explanation=sealed, weight=2, seconds=30)
+    material = {"lesson_id": lesson_id, "name": "Cells.pdf"}
+    home.do("add_deck", **material, tag="deckdeck", key=sealed, manifest=deck.to_dict())
+    page = {"kind": "slide", "question": "Page 1", "page": {"deck": "deckdeck", "number": 1}}
+    home.do("add_polls", lesson_id=lesson_id, questions=[page], at=0)
+    home.do("add_handout", **material, tag="handouts", manifest=sheet.to_dict())
+    home.do("add_handout", **material, tag="linklink", url="https://example.org/")
+
+    assert other.list_offers(home) == [("lesson", "Cells", "new", True)]
+    assert other.add(home) is None
+
+    def describe(laptop):
+        state = laptop.room.state
+        lesson = {"_on_phones": False} | state["lessons"][lesson_id]
+        text = json.dumps([lesson, state["_questions"]], sort_keys=True)
+        return text.replace(f'"{laptop.key}22', '"sealed22')
+
+    assert describe(other) == describe(home)
+    assert '"aa22' not in json.dumps(other.room.state)
+    assert other.uploads == home.uploads
+    other.teach("9a", lesson_id, {})  # no slide takes a vote
+    before = other.room.state
+    assert other.add(home) is None
+    assert other.room.state == before
+
+
+def test_a_lesson_is_replaced_only_by_one_that_has_all_its_edits(home, restore):
+    lesson_id = home.prepare("Cells", "abcdefgh", ["One", "Two"])
+    old, school = home.back_up(), restore(home)
+    home.do("delete_poll", poll_id=get_order(home, lesson_id)[0])
+    for number in range(40):
+        home.add_question(lesson_id, f"Home {number}")
+    assert school.list_offers(home) == [("lesson", "Cells", "newer", True)]
+    assert school.add(home) is None
+    assert school.list_lessons() == home.list_lessons()
+    assert school.list_offers(old) == [("lesson", "Cells (2)", "older", False)]
+
+    home.add_question(lesson_id, "At home")
+    school.add_question(lesson_id, "At school")
+    assert school.list_offers(home) == [("lesson", "Cells (2)", "both", True)]
+    assert school.add(home) is None
+    ends = [(title, texts[-1]) for title, texts in school.list_lessons()]
+    assert ends == [("Cells", "At school"), ("Cells (2)", "At home")]
+
+    school.do("delete_lesson", lesson_id=f"{lesson_id}_2")
+    assert school.list_offers(home) == [("lesson", "Cells (2)", "deleted", False)]
+
+
+def test_teaching_is_no_edit_of_a_lesson(home, restore):
+    lesson_id = home.prepare("Cells", "abcdefgh")
+    school = restore(home)
+    school.begin("9a", lesson_id, ["Ada"])
+    school.ask(first := get_order(school, lesson_id)[0], {"Ada": 0})
+    school.do("ask_again", poll_id=first)
+    quick = school.do("quick_poll", kind="single", question="Tired?", options=["Yes", "No"])
+    school.do("delete_poll", **quick)
+    home.add_question(lesson_id, "New")
+    assert school.list_offers(home) == [("lesson", "Cells", "busy", False)]
+    school.end()
+    assert school.add(home) is None
+    assert school.list_lessons() == [("Cells", ["Why?", "New"])]
+
+
+def test_what_two_scripts_have_counted_alike_stays_apart(home, other):
+    for laptop, text, name in ((home, "Rivers", "Ada"), (other, "Verbs", "Ben")):
+        laptop.add_question("l0", text)
+        laptop.teach("9a", "l0", {name: 0})
+    assert home.add(other) is None
+    assert [texts for _, texts in home.list_lessons()] == [["Rivers"], ["Verbs"]]
+    assert home.list_marks("9a") == {"Ada": [1, "absent"], "Ben": ["absent", 1]}
+    home.page("reopen", "r2_2")
+    state = home.room.state
+    assert [state["_questions"][one]["question"] for one in state["polls"]] == ["Verbs"]
+    assert len(state["_questions"]) == 2
+    other.prepare("More", questions=["a", "b", "c"])
+    assert home.add(other) is None
+    home.prepare("No id is in use", questions=["d", "e", "f"])
+
+
+def test_what_she_has_deleted_is_not_ticked(home):
+    lesson_id = home.prepare("Cells", "abcdefgh")
+    run = home.teach("9a", lesson_id, {"Ada": 0})
+    home.teach("9b", lesson_id, {"Ben": 0})
+    backup = home.back_up()
+    home.do("delete_run", run_id=run)
+    home.do("delete_class", name="9b")
+    home.do("delete_lesson", lesson_id=lesson_id)
+    offers = home.list_offers(backup)
+    assert {offer for offer in offers if offer[1] != "9a"} == {
+        ("lesson", "Cells", "deleted", False),
+        ("class", "9b", "deleted", False),
+        ("run", "Cells", "deleted", False),
+    }
+    assert [offer for offer in offers if offer[-1]] == []
+    assert home.add(backup, [one["key"] for one in home.page("offers", backup)]) is None
+    assert (home.list_marks("9a"), home.list_marks("9b")) == ({"Ada": [1]}, {"Ben": [1]})
+
+
+@pytest.mark.parametrize("is_for_good", [False, True])
+def test_a_deleted_student_does_not_come_back_nor_lend_her_marks(home, is_for_good):
+    lesson_id = home.prepare("Cells")
+    run = home.teach("9a", lesson_id, {"Zelda": 0, "Ben": 1})
+    home.page("setHandMark", run, "Zelda", 5)
+    backup = home.back_up()
+    home.page("setDeleted", "9a", "Zelda", True)
+    if is_for_good:
+        home.page("erase", "9a", "Zelda")
+    home.teach("9a", lesson_id, {"Ben": 0})
+    assert home.list_offers(backup) == []
+    assert not is_for_good or home.find("Zelda", home.page("idOf", "Zelda")) == []
+    home.page("add", "9a", ["Zelda"])
+    assert home.add(backup) is None
+    assert home.list_marks("9a") == {"Ben": [0, 1], "Zelda": ["absent", "absent"]}
+
+
+def test_students_are_matched_by_name_where_ids_differ(home, other):
+    home.teach("9a", home.prepare("A"), {"Max": 0, "Zoë Park": 0, "Addda": 0})
+    home.page("rename", "9a", "Max", "Max Berg")
+    home.page("rename", "9a", "Addda", "Ada")
+    other.desks = {}
+    other.teach("9A", other.prepare("B"), {"Max": 1, "park zoe": 1, "Ada": 1})
+    other.page("rename", "9a", "Max", "Max Kern")
+    for laptop in (home, other):
+        assert laptop.add(other if laptop is home else home) is None
+        marks = laptop.list_marks("9a")
+        assert marks.pop("Max Berg") == [1, "absent"]
+        assert marks.pop("Max Kern") == ["absent", 0]
+        assert list(marks.values()) == [[1, 0], [1, 0]]
+    assert home.list_marks("9a") == other.list_marks("9a")
+    assert home.list_offers(other) == other.list_offers(home) == []
+
+
+def test_last_years_class_of_the_same_name_stays_apart(home, other):
+    other.teach("9a", other.prepare("Old"), dict.fromkeys(["Uma", "Vic", "Wes", "Xia", "Yan"], 0))
+    home.teach("9a", home.prepare("New"), dict.fromkeys(FIVE, 0))
+    assert home.add(other) is None
+    assert list(home.list_marks("9a")) == FIVE
+    assert home.list_marks("9a (2)") == other.list_marks("9a")
+    assert home.list_offers(other) == []
+
+
+def test_a_class_that_went_on_on_both_laptops_has_the_answers_of_both(home, restore):
+    lesson_id = home.prepare("Cells", questions=["One", "Two", "Three"])
+    one, two, three = get_order(home, lesson_id)
+    home.begin("9a", lesson_id, ["Ada", "Ben"])
+    home.ask(one, {"Ada": 0})
+    school = restore(home)
+    school.desks = {**home.desks, "Cem": "his phone"}
+    home.ask(one, {"Ben": 0})
+    home.ask(two, {"Ada": 0})
+    school.tap("his phone", "set_name", name="Cem")
+    school.ask(one, {"Cem": 0})
+    school.ask(three, {"Ben": 0, "Cem": 1})
+    assert ("run", "Cells", "busy", False) in home.list_offers(school)
+    home.end()
+    school.end()
+    earlier = home.back_up()
+    assert (home.add(school), school.add(earlier)) == (None, None)
+    for laptop in (home, school):
+        assert laptop.list_marks("9a") == {"Ada": [2], "Ben": [2], "Cem": [1]}
+        polls = laptop.read("r2")["polls"]
+        assert [polls[key]["voters"] for key in (one, two, three)] == [3, 1, 2]
+        assert (polls[one]["_counts"], polls[three]["_counts"]) == ({"0": 3}, {"0": 1, "1": 1})
+    assert home.list_offers(school) == school.list_offers(home) == []
+
+
+def test_merges_filings_and_catch_ups_travel(home, restore):
+    lesson_id = home.prepare("Cells")
+    first = home.teach("9a", lesson_id, {"Ada": 0, "Ben": 0, "Cem": 1})
+    second = home.teach("9a", lesson_id, {"Ada": 0, "Benjamin Ode": 0})
+    stray = home.teach("9a", lesson_id, {"Xia": 0, "Yan": 1})
+    school = restore(home)
+    home.page("setHandMark", stray, "Yan", 0.5)
+    school.page("fileRun", stray, "9b")
+    school.page("merge", "9a", "Benjamin Ode", "Ben")
+    assert school.page("catchUp", second) is None
+    school.tap("late phone", "set_name", name="Cem")
+    school.tap("late phone", "vote", poll_id=get_order(school, lesson_id)[0], choice="0")
+    school.do("end_paced")
+    school.end()
+    home.page("setHandMark", first, "Cem", "excused")
+    earlier = home.back_up()
+    assert (home.add(school), school.add(earlier)) == (None, None)
+    for laptop in (home, school):
+        marks = laptop.list_marks("9a")
+        assert [marks[name] for name in FIVE[:3]] == [[1, 1], [1, 1], ["excused", 1]]
+        assert laptop.list_marks("9b") == {"Xia": [1], "Yan": [0.5]}
+    assert home.list_offers(school) == school.list_offers(home) == []
+
+
+def test_edits_that_clash_give_both_laptops_the_same_list(home, restore):
+    home.page("add", "9a", FIVE)
+    school = restore(home)
+    home.page("rename", "9a", "Ada", "Sam")
+    home.page("merge", "9a", "Ben", "Cem")
+    school.room.wait(60)
+    school.page("add", "9a", ["Sam"])
+    school.page("merge", "9a", "Cem", "Ben")
+    school.page("renewCode", "9a", "Dina")
+    code, earlier = school.code_of("9a", "Dina"), home.back_up()
+    assert (home.add(school), school.add(earlier)) == (None, None)
+    for laptop in (home, school):
+        assert list(laptop.list_marks("9a")) == ["Ben", "Dina", "Emil", "Sam", "Sam 2"]
+        assert laptop.code_of("9a", "Dina") == code
+    assert home.code_of("9a", "Sam") == school.code_of("9a", "Sam")
+    assert home.list_offers(school) == school.list_offers(home) == []
+
+
+def test_adding_during_a_class_shows_its_phones_nothing_of_another(home, other):
+    other.teach("9b", other.prepare("Secret"), {"Xiaoling": 0})
+    other.teach("9a", other.prepare("Earlier"), {"Benedikt": 0})
+    lesson_id = home.prepare("Cells")
+    home.begin("9a", lesson_id, ["Ada"])
+    home.ask(get_order(home, lesson_id)[0], {"Ada": 0})
+    assert home.add(other) is None
+    assert "Xiaoling" not in json.dumps(home.room.state)
+    assert home.list_marks("9a") == {"Ada": [1, "absent"], "Benedikt": ["absent", 1]}
+
+
+def test_a_class_with_an_unreadable_lesson_is_left_out(home, other):
+    lesson_id = other.prepare("Cells")
+    lost = other.teach("9a", lesson_id, {"Ada": 0})
+    other.teach("9a", lesson_id, {"Ada": 0})
+    other.teach("9b", lesson_id, {"Ben": 0})
+    backup = other.back_up()
+    del backup["files"][backup["state"]["_archive"][lost]["file"]["sha256"]]
+    home.page("explainErrors")
+    assert "file_missing" in home.add(backup)
+    assert [one["about"]["name"] for one in home.room.state["_archive"].values()] == ["9b"]
+
+
+@pytest.mark.parametrize("kind", ["put_questions", "put_run"])
+def test_nothing_is_replaced_that_has_changed_since_the_comparison(home, restore, kind):
+    lesson_id = home.prepare("Cells", "abcdefgh")
+    run = home.teach("9a", lesson_id, {"Ada": 0})
+    school = restore(home)
+    school.add_question(lesson_id, "At school")
+    school.page("setHandMark", run, "Ada", 3)
+
+    def interfere(message):
+        if message["type"] == kind == "put_run":
+            home.do("amend_run", run_id=run, sealed="aa" + b"{}".hex())
+        elif message["type"] == kind:
+            home.do("rename_lesson", lesson_id=lesson_id, title="Tissues")
+
+    home.before_send = interfere
+    home.page("explainErrors")
+    assert "adding_overtaken" in home.add(school)
+    is_updated = len(get_order(home, lesson_id)) == 2
+    assert (is_updated, home.list_marks("9a")["Ada"]) == (
+        (True, [1]) if kind == "put_run" else (False, [3])
+    )
+
+
+def test_a_phone_cannot_add(home):
+    with pytest.raises(RequestError, match="presenter"):
+        home.tap("phone", "put_questions", lesson_id="l9", basis="", title="", questions={})
