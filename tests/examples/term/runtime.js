@@ -49,21 +49,26 @@ export function unseal(sealed, withKey) {
 }
 
 /** Only the archive's files travel as text. The others are in base 64. */
+const isText = (name) => name === "archive" || name === "archive.sealed";
+
 export const toBlob = ({ name }, text) =>
-  new Blob([/^archive(\.sealed)?$/.test(name) ? text : Buffer.from(text, "base64")]);
+  new Blob([isText(name) ? text : Buffer.from(text, "base64")]);
 
 export const download = (file) => ({ done: ask({ file }).then((text) => toBlob(file, text)) });
 export const sha256 = async (text) => createHash("sha256").update(text).digest("hex");
 export const held = async () => [];
 export const t = (key) => key;
 export const words = {};
+/** An error fails the test, unless that expects the page to put one into words. */
+export const errors = { areExpected: false };
 export function explain(error) {
-  throw error;
+  if (!errors.areExpected) throw error;
+  return error.message;
 }
 export function share(file) {
   const done = file.arrayBuffer().then((buffer) => {
     const bytes = Buffer.from(buffer);
-    return file.name === "archive.sealed"
+    return isText(file.name)
       ? ask({ share: [file.name, bytes.toString()] }).then((manifest) => ({ manifest }))
       : ask({ upload: [file.name, file.type, bytes.toString("base64")] });
   });

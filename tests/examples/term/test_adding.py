@@ -119,21 +119,21 @@ def test_what_two_scripts_have_counted_alike_stays_apart(home, other):
 
 def test_what_she_has_deleted_is_not_ticked(home):
     lesson_id = home.prepare("Cells", "abcdefgh")
+    home.teach("9a", lesson_id, {"Cem": 0})
     run = home.teach("9a", lesson_id, {"Ada": 0})
     home.teach("9b", lesson_id, {"Ben": 0})
     backup = home.back_up()
     home.do("delete_run", run_id=run)
     home.do("delete_class", name="9b")
     home.do("delete_lesson", lesson_id=lesson_id)
-    offers = home.list_offers(backup)
-    assert {offer for offer in offers if offer[1] != "9a"} == {
+    assert set(home.list_offers(backup)) == {
         ("lesson", "Cells", "deleted", False),
         ("class", "9b", "deleted", False),
         ("run", "Cells", "deleted", False),
     }
-    assert [offer for offer in offers if offer[-1]] == []
     assert home.add(backup, [one["key"] for one in home.page("offers", backup)]) is None
-    assert (home.list_marks("9a"), home.list_marks("9b")) == ({"Ada": [1]}, {"Ben": [1]})
+    assert home.list_marks("9a") == {"Ada": ["absent", 1], "Cem": [1, "absent"]}
+    assert home.list_marks("9b") == {"Ben": [1]}
 
 
 @pytest.mark.parametrize("is_for_good", [False, True])
@@ -223,7 +223,7 @@ def test_merges_filings_and_catch_ups_travel(home, restore):
     assert (home.add(school), school.add(earlier)) == (None, None)
     for laptop in (home, school):
         marks = laptop.list_marks("9a")
-        assert [marks[name] for name in FIVE[:3]] == [[1, 1], [1, 1], ["excused", 1]]
+        assert marks == {"Ada": [1, 1], "Ben": [1, 1], "Cem": ["excused", 1]}
         assert laptop.list_marks("9b") == {"Xia": [1], "Yan": [0.5]}
     assert home.list_offers(school) == school.list_offers(home) == []
 

@@ -12,7 +12,7 @@ const MEMBERS = ["deleted", "name", "code", "into", "unapproved", "unlisted", "g
 type Member = (typeof MEMBERS)[number];
 
 /** Edits without a time of their own count from 0 (list.ts), and never get this far. */
-const EARLIEST_TIME = 1000;
+export const EARLIEST_TIME = 1000;
 /** How much of a name is left if it needs a number. */
 const NUMBERED_CHARS = 25;
 

@@ -5,7 +5,7 @@ import type { StudentList } from "../model/names";
 import { collectOwn, listRunLabels } from "./collect";
 import type { ClassDocument, Collection, Relation, ReportProgress } from "./collection";
 import { findFreeLabel, getRunKey, groupBy, removeNumber } from "./ids";
-import { joinLists } from "./join-lists";
+import { EARLIEST_TIME, joinLists } from "./join-lists";
 import type { JoinedList } from "./join-lists";
 
 export interface ClassPlan extends JoinedList {
@@ -32,6 +32,10 @@ const listLiving = (list: StudentList): Student[] =>
 
 const haveSameName = (one: string, other: string): boolean =>
   normalizeName(removeNumber(one)) === normalizeName(removeNumber(other));
+
+/** Returns the class of each run here, by the run's key. */
+const findFilings = (now: VotingState): Map<string, string> =>
+  new Map(listRunLabels(now).map((run) => [getRunKey(run), run.class_id]));
 
 function ratePair(theirs: ClassDocument, own: ClassDocument, sharesRun: boolean): Pair {
   const [mine, others] = [listLiving(own.list), listLiving(theirs.list)];
@@ -64,13 +68,29 @@ function listParticipants(runs: Run[], list: StudentList): Set<string> {
   return ids;
 }
 
+/**
+ * Leaves those out of an edit who have only put themselves on the list, in runs that are deleted
+ * here or filed under another class. If such a run is added, its seats bring them along.
+ */
+function omitStrays(joined: JoinedList, { theirs, own }: Pair, staying: Run[], gone: Run[]): void {
+  const needed = listParticipants(staying, theirs.list);
+  for (const there of listParticipants(gone, theirs.list)) {
+    const [here = "", student] = [joined.ids.get(there), theirs.list[there]];
+    const isTeachers = Object.values(student?.changed ?? {}).some((at) => at > EARLIEST_TIME);
+    const isTarget = Object.values(joined.list).some(({ into }) => into === here);
+    if (needed.has(there) || here in own.list || isTeachers || isTarget) continue;
+    Reflect.deleteProperty(joined.edit, here);
+    Reflect.deleteProperty(joined.list, here);
+  }
+}
+
 /** Pairs the classes of a collection with those here, and leaves out those that cannot be read. */
 async function pairClasses(
   now: VotingState,
   { classes, runs }: Collection,
   report: ReportProgress,
 ): Promise<{ pairs: Map<ClassDocument, Pair | undefined>; problems: string[] }> {
-  const filed = new Map(listRunLabels(now).map((run) => [getRunKey(run), run.class_id]));
+  const filed = findFilings(now);
   const links = new Set(runs.map(({ run }) => `${run.class_id} ${filed.get(getRunKey(run))}`));
   const sharesRun = (theirs: ClassDocument, id: string): boolean => links.has(`${theirs.id} ${id}`);
   const listCandidates = (theirs: ClassDocument): string[] =>
@@ -116,7 +136,7 @@ export async function planClasses(
 ): Promise<{ plans: ClassPlan[]; problems: string[] }> {
   const { pairs, problems } = await pairClasses(now, collection, report);
   const deleted = new Set(now._deleted);
-  const known = new Set([...listRunLabels(now).map(getRunKey), ...deleted]);
+  const filed = findFilings(now);
   const runsOf = groupBy(
     collection.runs.map(({ run }) => run),
     ({ class_id }) => class_id,
@@ -126,12 +146,17 @@ export async function planClasses(
   const inOrder = [...pairs].sort(([, a], [, b]) => Number(!a) - Number(!b));
   const plans = inOrder.map(([theirs, pair]): ClassPlan => {
     const [own, runs] = [pair?.own, runsOf.get(theirs.id) ?? []];
-    const unknown = runs.filter((run) => !known.has(getRunKey(run)));
+    const isGone = (key: string): boolean =>
+      filed.has(key) ? filed.get(key) !== own?.id : deleted.has(key);
+    const gone = runs.filter((run) => isGone(getRunKey(run)));
+    const staying = runs.filter((run) => !isGone(getRunKey(run)));
+    const unknown = staying.filter((run) => !filed.has(getRunKey(run)));
     const needed = listParticipants(unknown, theirs.list);
     const erasedAt = now._classes[own?.id ?? ""]?.erased_at;
     const isWanted = (id: string, { changed = {} }: Student): boolean =>
       erasedAt === undefined || needed.has(id) || (changed["name"] ?? 0) > erasedAt;
     const joined = joinLists(own?.list ?? {}, theirs.list, !!pair?.areRelated, isWanted);
+    if (pair) omitStrays(joined, pair, staying, gone);
     const entry = planEntry(theirs, own, names);
     const isSame =
       Object.keys(joined.edit).length === 0 &&

@@ -1,6 +1,6 @@
 // What dropping a backup on the page calls. A backup is what `back_up` in page.py returns.
 
-import { toBlob, unseal } from "../runtime.js";
+import { errors, toBlob, unseal } from "../runtime.js";
 import { addOffers } from "web/exchange/add";
 import { collectBackup } from "web/exchange/collect";
 import { compareCollection } from "web/exchange/compare";
@@ -15,6 +15,7 @@ async function compare({ state, files, key }) {
 }
 
 export default {
+  explainErrors: () => (errors.areExpected = true),
   offers: async (backup) => (await compare(backup)).offers,
   /** Adds what is ticked, or else the offers with these keys. Returns the error that stopped it. */
   async addBackup(backup, keys) {
