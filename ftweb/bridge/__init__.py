@@ -9,6 +9,7 @@ Each part imports only from those below it::
     web          the routes: everything that answers at the bridge's port
     status/      health, metrics, and the notices and advice that a presenter sees
     archivist    encrypts what an app archives, and saves it as a file
+    reading/     lets a presenter's page read a backup, or data that was set aside
     finding/     lets pages find the bridge at a new address, and takes a lesson over from them
     member       the bridge's replica and relay, through all epochs
     dev/         live reload and simulated devices, for ``ftweb dev``

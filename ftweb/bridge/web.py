@@ -30,6 +30,7 @@ from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.pages.bundle_access import guard_bundle
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.bridge.pages.sharing import shared_with_pages
+from ftweb.bridge.reading.endpoint import BackupReading
 from ftweb.bridge.sockets.clients import Sockets
 from ftweb.bridge.status.advice import Advice
 from ftweb.bridge.status.health import Health
@@ -87,12 +88,14 @@ class Web:
         token = config.identity.presenter_token
         self._archivist = Archivist(member, self._files.store, token)
         self._page_servers = PageServers(config, gate)
+        self._reading = BackupReading(config, backups.guard, self._files)
         own = Starlette(
             routes=[
                 Route("/healthz", health.answer, methods=["GET"]),
                 *Metrics(member, registry, health).routes(assets),
                 Route("/ftweb/advice", Advice(config, hosts, relay).answer, methods=["GET"]),
                 Route("/ftweb/backup", backups, methods=["GET", "POST"]),
+                Route("/ftweb/backups/{action}", self._reading, methods=["POST"]),
                 Route("/ftweb/join", JoinCodes(gate).answer, methods=["POST"]),
                 *FindEndpoint(token, hosts, config.host, self.catch_up).routes(),
                 WebSocketRoute("/ftweb/socket", self._sockets),
@@ -116,15 +119,17 @@ class Web:
             tasks.create_task(Mirror(self._files).run(self._relay), name="files")
             tasks.create_task(self._archivist.run(), name="archive")
             tasks.create_task(self._tab.run(), name="HTTP journal")
+            tasks.create_task(self._reading.run(), name="open backups")
             if self._serves_http:
                 tasks.create_task(self._tokens.run(), name="tokens")
 
     async def close(self) -> None:
-        """Close every socket with 1001."""
+        """Close every socket with 1001, and the backups that pages are reading."""
         self.catch_up.close()
         self._channels.close()
         self._page_servers.close()
         await self._sockets.close()
+        await self._reading.close()
 
     def door_changed(self) -> None:
         self._page_servers.door_changed()

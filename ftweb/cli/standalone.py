@@ -50,6 +50,10 @@ def main() -> None:
         prepare.main(*arguments[3:])
     if arguments[:3] == ["-P", "-m", describer.__name__]:
         describer.main(*arguments[3:])
+    if arguments[:3] == ["-P", "-m", "ftweb.bridge.reading.loading"]:
+        from ftweb.bridge.reading import loading  # late: checking an app must not load the bridge
+
+        loading.main(*arguments[3:])
     # The simulator opens no browser, and its workers need this process's unpacked files.
     if sys.platform == "linux" and arguments[:1] != ["simulate"]:
         _restore_library_path()

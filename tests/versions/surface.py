@@ -32,6 +32,7 @@ MADE_BY_FTWEB = {"Connection", "Room", "Page", "Classroom", "Device"}
 """Classes whose constructors are not public."""
 
 MODULES = [
+    "backups",
     "client",
     "files",
     "helpers",

@@ -30,14 +30,23 @@ from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.replica.inventory import describe_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
-from ftweb.errors import StorageError
+from ftweb.errors import FtwebError, RequestError, StorageError
 
 _log = logging.getLogger(__name__)
 
 _NONCES: Final = 64
 """How many unused nonces are remembered. A page uses its own at once."""
 
-_PRIVATE: Final = {"cache-control": "no-store"}
+NO_STORE: Final = {"cache-control": "no-store"}
+
+_STATUSES: Final = {
+    "not_local": 403,
+    "presenters_only": 403,
+    "file_missing": 404,
+    "backup_closed": 410,
+    "too_large": 413,
+    "no_room": 507,
+}
 
 
 def prove(nonce: str, presenter_token: str) -> str:
@@ -48,36 +57,61 @@ def prove(nonce: str, presenter_token: str) -> str:
     return hashlib.sha256(f"ftweb backup {nonce} {presenter_token}".encode()).hexdigest()
 
 
+class BackupGuard:
+    """Applies rules 1 and 2, here and for :mod:`ftweb.bridge.reading`."""
+
+    def __init__(self, hosts: AllowedHosts, presenter_token: str) -> None:
+        self._hosts = hosts
+        self._token = presenter_token
+        self._nonces: deque[str] = deque(maxlen=_NONCES)
+
+    def make_nonce(self) -> str:
+        self._nonces.append(nonce := secrets.token_hex(16))
+        return nonce
+
+    def check_local(self, request: Request) -> None:
+        """Raise ``RequestError`` unless the request comes from this machine."""
+        if not self._hosts.is_local(request.scope):
+            raise RequestError(
+                "A backup holds the keys, so only a page on the laptop itself can download or read "
+                "one.",
+                code="not_local",
+            )
+
+    def check_proof(self, request: Request) -> None:
+        """Use up the request's nonce, and raise ``RequestError`` unless its proof is right."""
+        nonce, proof = (request.query_params.get(name, "") for name in ("nonce", "proof"))
+        if nonce in self._nonces:
+            self._nonces.remove(nonce)
+            if hmac.compare_digest(proof.encode(), prove(nonce, self._token).encode()):
+                return
+        raise RequestError(
+            "Only a presenter can download or read a backup.", code="presenters_only"
+        )
+
+
 class BackupDownload:
     """The ASGI application for ``/ftweb/backup``."""
 
     def __init__(self, storage: SqliteStorage, config: BridgeConfig, hosts: AllowedHosts) -> None:
         self._storage = storage
         self._config = config
-        self._hosts = hosts
-        self._nonces: deque[str] = deque(maxlen=_NONCES)
+        self.guard = BackupGuard(hosts, config.identity.presenter_token)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         request = Request(scope)
-        if not self._hosts.is_local(scope):
-            why = "A backup holds the keys, so only a page on the laptop itself can download one."
-            await _refusal(403, why)(scope, receive, send)
-        elif request.method != "POST":
-            self._nonces.append(nonce := secrets.token_hex(16))
-            await JSONResponse({"nonce": nonce}, headers=_PRIVATE)(scope, receive, send)
-        elif not self._is_proven(request):
-            await _refusal(403, "Only a presenter can download a backup.")(scope, receive, send)
-        else:
+        try:
+            self.guard.check_local(request)
+            if request.method == "POST":
+                self.guard.check_proof(request)
+        except RequestError as error:
+            await make_refusal(error)(scope, receive, send)
+            return
+        if request.method == "POST":
             await self._send_backup(scope, receive, send)
-
-    def _is_proven(self, request: Request) -> bool:
-        """Return whether the request has the right proof for a nonce, and use that nonce up."""
-        nonce, proof = (request.query_params.get(name, "") for name in ("nonce", "proof"))
-        if nonce not in self._nonces:
-            return False
-        self._nonces.remove(nonce)
-        right = prove(nonce, self._config.identity.presenter_token)
-        return hmac.compare_digest(proof.encode(), right.encode())
+        else:
+            nonce = self.guard.make_nonce()
+            await JSONResponse({"nonce": nonce}, headers=NO_STORE)(scope, receive, send)
 
     async def _send_backup(self, scope: Scope, receive: Receive, send: Send) -> None:
         with tempfile.TemporaryDirectory(prefix="ftweb-", ignore_cleanup_errors=True) as folder:
@@ -93,9 +127,10 @@ class BackupDownload:
                     shared=True,
                 )
             except (OSError, StorageError) as error:
-                response = _refusal(507, f"No backup could be made. Is the disk full? {error}")
+                why = f"No backup could be made. Is the disk full? {error}"
+                response = make_refusal(StorageError(why, code="no_room"))
             else:
-                response = FileResponse(file, media_type="application/zip", headers=_PRIVATE)
+                response = FileResponse(file, media_type="application/zip", headers=NO_STORE)
                 if mended := describe_files(written.borrowed):
                     _log.warning("Missing or damaged, and taken from a copy: %s.", mended)
                 if missing := describe_files(written.missing):
@@ -104,5 +139,7 @@ class BackupDownload:
             await response(scope, receive, send)
 
 
-def _refusal(status: int, message: str) -> Response:
-    return JSONResponse({"message": message}, status, _PRIVATE)
+def make_refusal(error: FtwebError) -> Response:
+    """Return the response that tells a page of an error."""
+    refusal = {"code": error.code, "message": error.message}
+    return JSONResponse(refusal, _STATUSES.get(error.code, 400), NO_STORE)
