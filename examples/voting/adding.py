@@ -26,7 +26,7 @@ type Key = Annotated[str, Meta(pattern=r"^[a-z0-9-]{1,40}(_[0-9]{1,6})?\Z")]
 type Marks = Annotated[
     str, Meta(pattern=r"^([0-9a-f]{6})*\Z", max_length=versions.MARKS * versions.MARK_CHARS)
 ]
-type Count = Annotated[int, Meta(ge=0, le=1_000_000_000)]
+type Count = Annotated[int, Meta(ge=0, le=2_000_000_000)]
 
 _UNFINISHED_QUESTIONS: Final = 2 * (POLLS + PAGES)
 """While a lesson is being replaced, it has its old questions beside the new."""
@@ -60,11 +60,12 @@ class Summary(TypedDict):
 
 
 @server.on("reserve_ids", presenter=True)
-def reserve_ids(up_to: Count) -> None:
-    """Count on from beyond the numbers that ids from elsewhere have."""
+def reserve_ids(up_to: Count) -> int:
+    """Count on from beyond the numbers that ids from elsewhere have. Return the count."""
     with server.change() as state:
         for counter in ("created", "_runs"):
             state[counter] = max(state[counter], up_to)
+        return int(state["created"])
 
 
 @server.on("put_questions", presenter=True)

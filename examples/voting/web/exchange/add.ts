@@ -135,7 +135,8 @@ export async function addOffers(
     ...lessons.flatMap(({ id, questionIds }) => [id, ...questionIds.values()]),
     ...runs.flatMap(({ theirs: { run } }) => [run.id, run.lesson_id, ...run.order]),
   ];
-  if (ids.length > 0) await send("reserve_ids", { up_to: findHighestCount(ids) });
+  if (lessons.length + classes.length + runs.length === 0) return { added: 0, problems: [] };
+  const count = await send<number>("reserve_ids", { up_to: findHighestCount(ids) });
 
   const carrier = new Carrier(comparison.collection, comparison.basis);
   const [all, failed] = [lessons.length + classes.length + runs.length, new Set<object>()];
@@ -160,5 +161,8 @@ export async function addOffers(
     await attempt(plan, describeRun(plan.theirs.run), () =>
       addRun(plan, comparison.basis, carrier),
     );
+  // The state lags behind replies, and the next comparison must see all of this.
+  await send("reserve_ids", { up_to: count + 1 });
+  await waitUntil(() => state.value.created > count);
   return { added, problems: [...problems, ...carrier.problems] };
 }

@@ -12,6 +12,8 @@ declare global {
   }
 
   interface VotingState {
+    /** How many ids have been made. */
+    created: number;
     /** Notes of what was deleted (versions.py). */
     _deleted?: string[];
   }

@@ -16,6 +16,14 @@ export const EARLIEST_TIME = 1000;
 /** How much of a name is left if it needs a number. */
 const NUMBERED_CHARS = 25;
 
+/** What two lists have in common, beyond their entries. */
+export interface Kinship {
+  /** They were once one, and do not only belong to classes of one name. */
+  areRelated: boolean;
+  /** The ids there of the students who were in a run that both laptops have. */
+  shared: Set<string>;
+}
+
 export interface JoinedList {
   /** By a student's id there, hers here. Whoever was deleted here for good has none. */
   ids: Map<string, string>;
@@ -29,18 +37,16 @@ const hasHadName = (id: string, { changed = {} }: Student, name: string): boolea
 
 /** Whether two entries with one id are two students who once typed the same name. */
 const wereRenamedApart = (id: string, one: Student, other: Student): boolean =>
-  !hasHadName(id, one, other.name) &&
-  !hasHadName(id, other, one.name) &&
-  !one.devices?.some((device) => other.devices?.includes(device));
+  !hasHadName(id, one, other.name) && !hasHadName(id, other, one.name);
 
 /**
  * Finds the students whom both lists have. A code is surer than a name, and that than an id, which
- * is only the hash of a first spelling. `areRelated` says that the lists were once one.
+ * is only the hash of a first spelling.
  */
 function matchLists(
   own: StudentList,
   theirs: StudentList,
-  areRelated: boolean,
+  { areRelated, shared }: Kinship,
 ): Map<string, string> {
   const [ids, left] = [new Map<string, string>(), { ...own }];
   const findLeft = (isIt: (student: Student) => boolean): string | undefined =>
@@ -53,9 +59,8 @@ function matchLists(
       findLeft((one) => !one.deleted && normalizeName(one.name) === normalizeName(name)),
     (id, student) => {
       const mine = left[id];
-      return (
-        mine && (mine.deleted || student.deleted || !wereRenamedApart(id, mine, student)) && id
-      );
+      const isSure = shared.has(id) || mine?.deleted || student.deleted;
+      return mine && (isSure || !wereRenamedApart(id, mine, student)) && id;
     },
     (_, { name, deleted }) => !deleted && matchName(left, name),
     (id, { deleted }) =>
@@ -157,10 +162,10 @@ function findEdit(own: StudentList, list: StudentList): ListEdit {
 export function joinLists(
   own: StudentList,
   theirs: StudentList,
-  areRelated: boolean,
+  kinship: Kinship,
   isWanted: (id: string, student: Student) => boolean,
 ): JoinedList {
-  const [ids, list] = [matchLists(own, theirs, areRelated), { ...own }];
+  const [ids, list] = [matchLists(own, theirs, kinship), { ...own }];
   for (const [id, student] of Object.entries(theirs)) {
     if (ids.has(id) || !isWanted(id, student)) continue;
     let free = student.deleted || !(id in list) ? id : findFreeId(list, student.name);

@@ -155,7 +155,12 @@ export async function planClasses(
     const erasedAt = now._classes[own?.id ?? ""]?.erased_at;
     const isWanted = (id: string, { changed = {} }: Student): boolean =>
       erasedAt === undefined || needed.has(id) || (changed["name"] ?? 0) > erasedAt;
-    const joined = joinLists(own?.list ?? {}, theirs.list, !!pair?.areRelated, isWanted);
+    const known = staying.filter((run) => filed.has(getRunKey(run)));
+    const kinship = {
+      areRelated: !!pair?.areRelated,
+      shared: listParticipants(known, theirs.list),
+    };
+    const joined = joinLists(own?.list ?? {}, theirs.list, kinship, isWanted);
     if (pair) omitStrays(joined, pair, staying, gone);
     const entry = planEntry(theirs, own, names);
     const isSame =
