@@ -19,6 +19,7 @@ import { showNotice } from "../ui/notice";
 import { describeExcessLength } from "../ui/text";
 import { Material } from "./material";
 import { QuestionList } from "./question-list";
+import { SaveLessonButton } from "./save-lesson";
 
 let lastTitles: Record<string, string> = {};
 /** The titles, by lesson. It is the same object until a title changes. */
@@ -87,6 +88,7 @@ export const LessonPanel = (): VNode => (
           </Button>
         </div>
         <FileControls />
+        <SaveLessonButton />
       </div>
     </details>
     <Material />

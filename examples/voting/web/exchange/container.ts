@@ -14,11 +14,11 @@ import type { Bytes, ZipMember } from "./zip";
 export const FORMAT_VERSION = 1;
 export const FILES_FOLDER = "ftweb-files/";
 
-/** In megabytes. The whole stays below 4 GiB, beyond which fflate writes no zip. */
-const LIMITS = { whole: 4000, document: 16, picture: 20, other: 105 };
+/** In megabytes. fflate writes no zip beyond 4 GiB, and slides.py takes no file beyond 100 MiB. */
+const LIMITS = { whole: 4000, document: 16, picture: 20, other: 104.8576 };
 const MOST_MEMBERS = 20_000;
-/** Beyond this much, a zip may unpack to only so many times its size. Results pack to a tenth. */
-const BOMB = { freeBytes: 200e6, ratio: 50 };
+/** Beyond this much, a zip may unpack to only so many times its size. */
+const BOMB = { freeBytes: 20e6, ratio: 100 };
 
 /** How the kinds of pictures begin that cannot hold a script. */
 const PICTURES = {
@@ -93,6 +93,12 @@ function parseJson(bytes: Bytes, path: string): unknown {
   }
 }
 
+export interface ReadOptions {
+  /** A text that stays the same on this laptop, and that no phone knows. */
+  secret: string;
+  report?: ReportProgress | undefined;
+}
+
 interface CheckedFile {
   member: ZipMember;
   sha256: string;
@@ -104,7 +110,8 @@ interface CheckedFile {
 export class ContainerReader {
   readonly #zip: Blob;
   readonly #members: Map<string, ZipMember>;
-  readonly #report: ReportProgress | undefined;
+  readonly #options: ReadOptions;
+  readonly #documents = new Set<ZipMember>();
   readonly #checked = new Map<string, CheckedFile>();
   /** By the hash in the manifest that was given out. A deck has a key. */
   readonly #given = new Map<string, { member: ZipMember; key?: number[] }>();
@@ -112,7 +119,7 @@ export class ContainerReader {
   #readBytes = 0;
 
   /** Paths count from `folder`, which is not empty if somebody has zipped a folder. */
-  constructor(zip: Blob, members: ZipMember[], folder: string, report?: ReportProgress) {
+  constructor(zip: Blob, members: ZipMember[], folder: string, options: ReadOptions) {
     this.#allBytes = members.reduce((sum, { size }) => sum + size, 0);
     if (Math.max(zip.size, this.#allBytes) > LIMITS.whole * 1e6)
       throw new FileProblem("packTooLarge", LIMITS.whole);
@@ -121,14 +128,26 @@ export class ContainerReader {
     const inside = members.filter(({ name }) => name.startsWith(folder));
     this.#members = new Map(inside.map((one) => [one.name.slice(folder.length), one]));
     this.#zip = zip;
-    this.#report = report;
+    this.#options = options;
   }
 
   async readDocument(path: string): Promise<unknown> {
-    return parseJson(await this.#read(this.#find(path, LIMITS.document)), path);
+    const member = this.#find(path, LIMITS.document);
+    // Otherwise one member could be unpacked thousands of times.
+    if (this.#documents.has(member)) throw new FileProblem("packTwice", path);
+    this.#documents.add(member);
+    return parseJson(await this.#read(member), path);
   }
 
-  async addHandout(file: FileReference): Promise<Manifest> {
+  /**
+   * Returns a salt that is the same each time, so that adding a file twice changes nothing. Without
+   * the secret, a phone could try each answer against the commitment.
+   */
+  deriveSalt(questionId: string, key: string): string {
+    return hashText(JSON.stringify(["salt", this.#options.secret, questionId, key])).slice(0, 32);
+  }
+
+  async checkHandout(file: FileReference): Promise<Manifest> {
     const { member, sha256: hash } = await this.#check(file, LIMITS.other);
     this.#given.set(hash, { member });
     const name = file.name ?? file.path.slice(file.path.lastIndexOf("/") + 1);
@@ -136,16 +155,19 @@ export class ContainerReader {
   }
 
   /** Takes a picture's type from its content, whatever the document says. */
-  async addPicture(file: FileReference): Promise<Manifest> {
+  async checkPicture(file: FileReference): Promise<Manifest> {
     const { head } = await this.#check(file, LIMITS.picture);
     const type = Object.entries(PICTURES).find(([, start]) => start.test(head))?.[0];
     if (!type) throw new FileProblem("packNoPicture", file.path);
-    return this.addHandout({ ...file, type });
+    return this.checkHandout({ ...file, type });
   }
 
   /** Returns a new key for a PDF, and the manifest that the PDF has when encrypted with it. */
-  async addDeck(file: FileReference, name: string): Promise<{ key: number[]; manifest: Manifest }> {
-    const { member, head } = await this.#check(file, LIMITS.other);
+  async checkDeck(
+    file: FileReference,
+    name: string,
+  ): Promise<{ key: number[]; manifest: Manifest; plainHash: string }> {
+    const { member, head, sha256: plainHash } = await this.#check(file, LIMITS.other);
     if (!head.includes("%PDF-")) throw new FileProblem("packNoPdf", file.path);
     const key = [...crypto.getRandomValues(new Uint8Array(32))];
     const standIn = hashText(key.join());
@@ -153,6 +175,7 @@ export class ContainerReader {
     const size = member.size + chacha20poly1305.tagLength;
     return {
       key,
+      plainHash,
       manifest: describeFile(`${name}.slides`, "application/octet-stream", size, standIn),
     };
   }
@@ -176,12 +199,13 @@ export class ContainerReader {
   #find(path: string, megabytes: number): ZipMember {
     const member = this.#members.get(normalizePath(path));
     if (!member?.size) throw new FileProblem("packPartMissing", describePlace(path));
-    if (member.size > megabytes * 1e6) throw new FileProblem("packPartLarge", path, megabytes);
+    if (member.size > megabytes * 1e6)
+      throw new FileProblem("packPartLarge", path, Math.floor(megabytes));
     return member;
   }
 
   #read(member: ZipMember): Promise<Bytes> {
-    this.#report?.(Math.min(1, this.#readBytes / this.#allBytes));
+    this.#options.report?.(Math.min(1, this.#readBytes / this.#allBytes));
     this.#readBytes += member.size;
     return readMember(this.#zip, member);
   }

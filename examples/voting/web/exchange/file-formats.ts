@@ -4,6 +4,7 @@
 import * as v from "valibot";
 import type { Collection, ReportProgress } from "./collection";
 import { checkDocument, ContainerReader, ContainerWriter, FORMAT_VERSION } from "./container";
+import type { ReadOptions } from "./container";
 import { FileProblem } from "./file-problem";
 import { readLesson, writeLesson } from "./lesson-file";
 import { readTerm, writeTerm } from "./term-file";
@@ -19,7 +20,7 @@ const FIRST_MEMBER = /ftweb-(lesson\.json|term\.json|files\/|lessons\/|runs\/)/;
 /** Resolves to a file's collection, to "backup", or to undefined if the file is none of ours. */
 export async function readFile(
   file: File,
-  report?: ReportProgress,
+  options: ReadOptions,
 ): Promise<Collection | "backup" | undefined> {
   const members = await listMembers(file);
   if (members?.some(({ name }) => name === "ftweb-backup.json")) return "backup";
@@ -27,7 +28,10 @@ export async function readFile(
   if (!members || !main) return explainOtherFile(file, !!members);
   if (another) throw new FileProblem("packSeveral");
   const [, folder = "", kind] = MAIN_DOCUMENT.exec(main.name) ?? [];
-  const [reader, path] = [new ContainerReader(file, members, folder, report), `ftweb-${kind}.json`];
+  const [reader, path] = [
+    new ContainerReader(file, members, folder, options),
+    `ftweb-${kind}.json`,
+  ];
   const Header = v.looseObject({
     format: v.literal(`ftweb-${kind}`),
     version: v.pipe(v.number(), v.integer(), v.minValue(1)),
@@ -69,6 +73,9 @@ export async function writeFile(
   const format = `ftweb-${kind}`;
   await writer.addDocument(`${format}.json`, { format, version: FORMAT_VERSION, ...body });
   const written = writer.finish();
-  await readFile(new File([written], `new.${format}`), (done) => report?.(0.7 + done * 0.3));
+  await readFile(new File([written], `new.${format}`), {
+    secret: "",
+    report: (done) => report?.(0.7 + done * 0.3),
+  });
   return written;
 }

@@ -2,6 +2,8 @@
 
 import { loadModule } from "/ftweb/client.js";
 import { t } from "/lib/words.js";
+import { connection } from "../model/server";
+import { readStoredFile } from "../model/stored-files";
 import type { Collection, ReportProgress } from "./collection";
 import type * as Formats from "./file-formats";
 import type { FileProblem } from "./file-problem";
@@ -35,12 +37,17 @@ export async function readCollectionFile(
     .text()
     .catch(() => "");
   if (head !== "PK" && !/\.ftweb-(lesson|term)$/i.test(file.name)) return undefined;
-  const collection = await (await loadFormats()).readFile(file, report).catch(throwInWords);
+  const secret = new URL(connection.presenterUrl).hash;
+  const collection = await (
+    await loadFormats()
+  )
+    .readFile(file, { secret, report })
+    .catch(throwInWords);
   if (typeof collection !== "object") return collection;
   return { ...collection, read: (manifest) => collection.read(manifest).catch(throwInWords) };
 }
 
-/** Writes a collection as a file. Rejects if any part of it is missing. */
+/** Writes some of this laptop's data as a file. Rejects if any part of it is missing. */
 export async function writeCollectionFile(
   kind: Formats.FileKind,
   collection: Collection,
@@ -48,5 +55,7 @@ export async function writeCollectionFile(
 ): Promise<Blob> {
   if (collection.problems.length > 0)
     throw new Error(t("packIncomplete", collection.problems.join(" ")));
-  return (await loadFormats()).writeFile(kind, collection, report).catch(throwInWords);
+  // A download would wait for ever for a file that is missing.
+  const own = { ...collection, read: readStoredFile };
+  return (await loadFormats()).writeFile(kind, own, report).catch(throwInWords);
 }

@@ -19,8 +19,8 @@ import {
   writeQuestion,
 } from "./question-entry";
 
-/** As in lessons.py and slides.py. */
-const MOST = { questions: 50, pages: 500, handouts: 20 };
+/** As in lessons.py, slides.py and versions.py. */
+const MOST = { questions: 50, pages: 500, handouts: 20, versions: 64 };
 const LINK = /^https?:\/\/(?![/?#\\])[!-~]{1,2000}$/;
 
 const DeckEntry = v.strictObject({
@@ -37,7 +37,7 @@ const HandoutEntry = v.strictObject({
 const LessonEntry = v.strictObject({
   id: v.exactOptional(Id),
   title: limitText(80),
-  versions: v.optional(limitList(limitText(64), 1000), []),
+  versions: v.optional(limitList(v.pipe(v.string(), v.regex(/^[0-9a-f]{6}$/)), MOST.versions), []),
   checksum: v.exactOptional(v.string()),
   slidesOnPhones: v.exactOptional(v.boolean()),
   decks: v.optional(limitList(DeckEntry, MOST.pages), []),
@@ -45,7 +45,7 @@ const LessonEntry = v.strictObject({
   questions: limitList(QuestionEntry, MOST.questions + MOST.pages),
 });
 type LessonEntry = v.InferOutput<typeof LessonEntry>;
-type Material = Pick<LessonDocument, "_decks" | "_files" | "_handouts">;
+type Material = Required<Pick<LessonDocument, "_decks" | "_files" | "_handouts">>;
 
 /** Returns eight letters that follow from some values, as `createTag` returns random ones. */
 const deriveTag = (...values: unknown[]): string =>
@@ -77,73 +77,74 @@ export async function readLesson(
   // Phones see ids, so no right answer goes into one.
   const texts = entry.questions.map(({ question }) => question);
   const id = entry.id ?? `l${deriveTag(entry.title, texts)}`;
-  const material = await readMaterial(reader, entry, id, path);
+  const checksum = computeChecksum(document as object);
+  const { material, deckTags } = await readMaterial(reader, { ...entry, id }, checksum, path);
   const questions = new Map<string, Question>();
-  for (const [at, one] of entry.questions.entries()) {
-    const [place, own] = [describePlace(path, "questions", at), one.id ?? `p${deriveTag(id, at)}`];
-    if (questions.has(own)) throw new FileProblem("packTwice", describePlace(place, "id"));
-    const question = await readQuestion(reader, one, place);
-    if (question.page)
-      question.page = { ...question.page, deck: findDeck(material, question.page.deck, place) };
-    questions.set(own, question);
+  for (const [at, given] of entry.questions.entries()) {
+    const place = describePlace(path, "questions", at);
+    const one = { ...given, id: given.id ?? `p${deriveTag(id, at)}` };
+    if (questions.has(one.id)) throw new FileProblem("packTwice", describePlace(place, "id"));
+    if (one.page) {
+      const deck = deckTags.get(one.page.deck);
+      if (!deck) throw new FileProblem("packNoDeck", place);
+      one.page = { ...one.page, deck };
+    }
+    questions.set(one.id, await readQuestion(reader, one, place));
   }
-  // The versions of a lesson that was edited by hand would say that nothing has changed.
-  const isEdited = entry.checksum && entry.checksum !== computeChecksum(document as object);
   return {
     id,
-    versions: isEdited ? [] : entry.versions,
+    versions: listVersions(entry, checksum),
     _title: entry.title,
     _order: [...questions.keys()],
     ...material,
-    ...(entry.slidesOnPhones !== undefined && { _on_phones: entry.slidesOnPhones }),
+    _on_phones: !!entry.slidesOnPhones,
     questions: Object.fromEntries(questions),
   };
 }
 
-/** Returns the tag of the deck that a slide names by its tag, or else by its name. */
-function findDeck({ _decks = {} }: Material, wanted: string, place: string): string {
-  const tags = Object.keys(_decks);
-  const tag = tags.includes(wanted) ? wanted : tags.find((one) => _decks[one]?.name === wanted);
-  if (!tag) throw new FileProblem("packNoDeck", place);
-  return tag;
+/** Returns a lesson's versions. An edit by hand is one more, or it would pass for no change. */
+function listVersions({ versions, checksum: saved }: LessonEntry, checksum: string): string[] {
+  if (versions.length === 0 || saved === checksum) return versions;
+  const all = [...versions, checksum.slice(0, 6)];
+  if (all.length > MOST.versions) all.splice(1, 1);
+  return all;
 }
 
+/** Reads decks and handouts. `deckTags` has each deck's tag, by what a slide may call the deck. */
 async function readMaterial(
   reader: ContainerReader,
-  entry: LessonEntry,
-  id: string,
+  entry: LessonEntry & { id: string },
+  checksum: string,
   path: string,
-): Promise<Material> {
-  const [decks, files, handouts]: [Material["_decks"] & {}, Record<string, Manifest>, Handout[]] = [
-    {},
-    {},
-    [],
-  ];
-  const taken = new Set<string>();
-  function claimTag(list: string, at: number, tag = deriveTag(id, list, at)): string {
+): Promise<{ material: Material; deckTags: Map<string, string> }> {
+  const material: Material = { _decks: {}, _files: {}, _handouts: [] };
+  const { _decks: decks, _files: files, _handouts: handouts } = material;
+  const [taken, deckTags] = [new Set<string>(), new Map<string, string>()];
+  function claimTag(list: string, at: number, tag = deriveTag(entry.id, list, at)): string {
     if (taken.has(tag)) throw new FileProblem("packTwice", describePlace(path, list, at, "tag"));
     taken.add(tag);
     return tag;
   }
-  for (const [at, { name, file, ...given }] of entry.decks.entries()) {
-    const tag = claimTag("decks", at, given.tag);
-    const { key, manifest } = await reader.addDeck(file, name);
+  for (const [at, { name, file, tag: given }] of entry.decks.entries()) {
+    const { key, manifest, plainHash } = await reader.checkDeck(file, name);
+    // A tag stands for one PDF for good, and whoever edits the file may put another in its place.
+    const isUntouched = given && file.sha256 && entry.checksum === checksum;
+    const tag = claimTag("decks", at, isUntouched ? given : deriveTag(entry.id, at, plainHash));
+    if (deckTags.has(given ?? name))
+      throw new FileProblem("packTwice", describePlace(path, "decks", at));
+    deckTags.set(given ?? name, tag);
     decks[tag] = { name, key: JSON.stringify(key), id: manifest.sha256 };
     files[tag] = manifest;
   }
   for (const [at, { name, file, url, ...given }] of entry.handouts.entries()) {
     const tag = claimTag("handouts", at, given.tag);
     if (file && url === undefined) {
-      const manifest = (files[tag] = await reader.addHandout(file));
+      const manifest = (files[tag] = await reader.checkHandout(file));
       handouts.push({ tag, name, id: manifest.sha256, size: manifest.size });
     } else if (!file && url && LINK.test(url)) handouts.push({ tag, name, url });
     else throw new FileProblem("packWrongLink", describePlace(path, "handouts", at));
   }
-  return {
-    ...(entry.decks.length > 0 && { _decks: decks }),
-    ...(Object.keys(files).length > 0 && { _files: files }),
-    ...(handouts.length > 0 && { _handouts: handouts }),
-  };
+  return { material, deckTags };
 }
 
 /** Writes a lesson's files, and returns its document. */

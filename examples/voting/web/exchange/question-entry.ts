@@ -38,7 +38,8 @@ export const limitList = <Item extends v.GenericSchema>(
   most: number,
 ): v.GenericSchema<unknown, v.InferOutput<Item>[]> => v.pipe(v.array(item), v.maxLength(most));
 
-export const Id = v.pipe(v.string(), v.regex(/^[\w-]{1,40}$/));
+/** As in adding.py. Every object has a `constructor`, so that cannot be a key of one. */
+export const Id = v.pipe(v.string(), v.regex(/^(?!constructor$)[a-z0-9-]{1,40}(_\d{1,6})?$/));
 export const Tag = v.pipe(v.string(), v.regex(/^[a-z]{8}$/));
 
 /** The limits are those of questions.py, so that the server refuses nothing halfway. */
@@ -68,17 +69,17 @@ export type QuestionEntry = v.InferOutput<typeof QuestionEntry>;
 /** Makes the stored question of an entry. `place` says where the entry is, for errors. */
 export async function readQuestion(
   reader: ContainerReader,
-  entry: QuestionEntry,
+  entry: QuestionEntry & { id: string },
   place: string,
 ): Promise<Question> {
-  const { id: _, right: __, salt, explanation, flag, picture, options = [], ...shown } = entry;
+  const { id, right: _, salt, explanation, flag, picture, options = [], ...shown } = entry;
   const misfit = findMisfit(entry);
   if (misfit) throw new FileProblem("packMisfit", describePlace(place, misfit), entry.kind);
   const text = formatKeyOf(entry);
   if (text === undefined) throw new FileProblem("packWrongKey", place);
-  // A salt that followed from the file would let a phone try the answers against the commitment.
-  const key = text && (salt === undefined ? addSalt(text) : `${text}:${salt}`);
-  const manifest = picture && (await reader.addPicture(picture.file));
+  const key =
+    text && (salt === undefined ? addSalt(text, reader.deriveSalt(id, text)) : `${text}:${salt}`);
+  const manifest = picture && (await reader.checkPicture(picture.file));
   return {
     ...shown,
     options,

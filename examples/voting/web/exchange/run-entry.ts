@@ -9,8 +9,9 @@ import * as v from "valibot";
 import type { Correction } from "../model/corrections";
 import { parseRightAnswers } from "../model/corrections";
 import type { RunDocument } from "./collection";
-import { checkDocument, FileReference } from "./container";
+import { checkDocument, describePlace, FileReference } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
+import { FileProblem } from "./file-problem";
 import { Id, KINDS, limitText } from "./question-entry";
 
 const SEALED_MEMBERS = ["_sealed", "_explanation", "_flag"] as const;
@@ -18,7 +19,10 @@ type WithSealed = Partial<Record<(typeof SEALED_MEMBERS)[number], string>>;
 
 const [text, number, flag] = [v.string(), v.number(), v.boolean()];
 const texts = v.array(text);
-const mapTo = <Value extends v.GenericSchema>(value: Value) => v.record(text, value);
+/** valibot takes a list for an object. */
+const noList = v.custom<Record<string, unknown>>((value) => !Array.isArray(value));
+export const mapTo = (value: v.GenericSchema): v.GenericSchema<unknown, object> =>
+  v.pipe(noList, v.record(text, value));
 
 /** Returns the schema of an object that must have some members, and may have others. */
 const describeObject = (
@@ -42,6 +46,7 @@ export const StudentEntry = describeObject(
     devices: texts,
     into: v.nullable(text),
     gradebook: mapTo(text),
+    changed: mapTo(number),
     deleted: flag,
     unapproved: flag,
     unlisted: flag,
@@ -67,6 +72,7 @@ const RollEntry = describeObject(
     ),
     _seats: mapTo(SeatEntry),
     _amendments: AmendmentsEntry,
+    _changed: mapTo(number),
     _listed: describeObject({ class: text, edits: number, at: number }, {}),
     _former: mapTo(text),
     _removed: texts,
@@ -156,9 +162,13 @@ export async function readRun(
 ): Promise<RunDocument> {
   checkDocument(RunEntry, document, path);
   const filed = document as FiledRun;
+  const asked = new Set(Object.keys(filed.run.polls));
+  const stray = filed.run.order.findIndex((id) => !asked.has(id));
+  if (stray >= 0)
+    throw new FileProblem("packWrongValue", describePlace(path, "run", "order", stray));
   const read: RunDocument = { run: { ...filed.run, polls: {} }, corrections: {} };
   for (const [id, { picture, ...poll }] of Object.entries(filed.run.polls)) {
-    const manifest = picture && (await reader.addPicture(picture.file));
+    const manifest = picture && (await reader.checkPicture(picture.file));
     read.run.polls[id] = {
       ...(await convertSealed(poll, JSON.stringify)),
       ...(manifest && { picture: { id: manifest.sha256, alt: picture.alt, _manifest: manifest } }),

@@ -10,14 +10,14 @@ import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
 import { readLesson, writeLesson } from "./lesson-file";
 import { Id, limitList, limitText, requireText } from "./question-entry";
-import { readRun, StudentEntry, writeRun } from "./run-entry";
+import { mapTo, readRun, StudentEntry, writeRun } from "./run-entry";
 
 const ClassEntry = v.strictObject({
   id: Id,
   name: requireText(80),
   changedAt: v.number(),
   codesRequired: v.boolean(),
-  list: v.record(v.string(), StudentEntry),
+  list: mapTo(StudentEntry),
 });
 const TermEntry = v.strictObject({
   classes: limitList(ClassEntry, 1000),
@@ -25,7 +25,7 @@ const TermEntry = v.strictObject({
   runs: limitList(limitText(200), 10_000),
 });
 
-/** Throws if a list of a document has the same id or path twice. */
+/** Throws if a list of a document has the same id twice. */
 function checkUnique(ids: string[], path: string, list: string): void {
   const seen = new Set<string>();
   const at = ids.findIndex((id) => seen.size === seen.add(id).size);
@@ -42,9 +42,6 @@ export async function readTerm(
   const classes = entry.classes as ClassDocument[];
   const classIds = classes.map(({ id }) => id);
   checkUnique(classIds, path, "classes");
-  // Otherwise one member could be unpacked thousands of times.
-  checkUnique(entry.lessons, path, "lessons");
-  checkUnique(entry.runs, path, "runs");
   const [lessons, runs]: [Collection["lessons"], RunDocument[]] = [[], []];
   for (const own of entry.lessons)
     lessons.push(await readLesson(reader, await reader.readDocument(own), own));

@@ -12,10 +12,9 @@ export function formatKey(right: boolean[] | string[]): string {
   return typeof right[0] === "string" ? JSON.stringify(right) : right.map(Number).join("");
 }
 
-/** Returns a whole key: what `formatKey` has made, with a random salt. */
-export function addSalt(text: string): string {
-  const bytes = crypto.getRandomValues(new Uint8Array(16));
-  const key = `${text}:${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+/** Returns a whole key: what `formatKey` has made, and a salt of 32 hex digits. */
+export function addSalt(text: string, salt: string): string {
+  const key = `${text}:${salt}`;
   if (!text.startsWith("[")) return key;
   const { length } = new TextEncoder().encode(JSON.stringify(key));
   return key + "0".repeat(PADDED_BYTES - (length % PADDED_BYTES));

@@ -14,7 +14,9 @@ export interface Key {
 export async function makeKey(right: boolean[] | string[]): Promise<Key | undefined> {
   const text = formatKey(right);
   if (!text) return undefined;
-  const opened = addSalt(text);
+  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  const salt = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  const opened = addSalt(text, salt);
   const [sealed, commitment] = await Promise.all([connection.seal(opened), sha256(opened)]);
   return { opened, key: { sealed, commitment } };
 }
