@@ -17,6 +17,7 @@ from typing import Annotated, Any
 
 import adding  # noqa: F401
 import attending
+import awaiting  # noqa: F401
 import ballots
 import catch_up  # noqa: F401
 import classes

@@ -1,4 +1,7 @@
 // Loads a class with its runs and its list of students, and saves changes to that list.
+//
+// A list is built only from all of its class's runs. One from some would lack merges and codes, and
+// would be the next list's base. Until then a run does without (awaiting.py).
 
 /* oxlint-disable no-await-in-loop -- one file or message at a time keeps the page responsive */
 
@@ -8,23 +11,49 @@ import { explain, t } from "/lib/words.js";
 import { matchName, normalizeName } from "../model/names";
 import type { StudentList } from "../model/names";
 import { connection, lesson, send, state } from "../model/server";
+import { waitUntil } from "../ui/wait-until";
+import { isAwaitingList, matchRoll } from "./awaited-list";
 import { buildList, findListChanges, omitGradebook, stampEdit } from "./list";
 import type { ListEdit } from "./list";
 import { describeRun, listPastRuns, loadRun, unsealChange } from "./runs";
+import type { RunSummary } from "./runs";
 
 /** This many students fit into one message, both sealed and plain. */
 const STUDENTS_PER_MESSAGE = 25;
+
+export interface UnreadLesson {
+  run: RunSummary;
+  reason: string;
+}
+
+/** Says that a class's list or table is wanted while some of its lessons cannot be read. */
+export class MissingLessonsError extends Error {
+  lessons: UnreadLesson[];
+
+  constructor(lessons: UnreadLesson[]) {
+    super(describeUnread(lessons));
+    this.lessons = lessons;
+  }
+}
+
+/** Returns a short text on the lessons that cannot be read, however many they are. */
+export function describeUnread(lessons: UnreadLesson[]): string {
+  const reasons = new Set(lessons.map(({ reason }) => reason));
+  return [t("lessonsMissing", lessons.length), ...reasons, t("filesComeBack")].join(" ");
+}
 
 export interface LoadedClass {
   /** Empty for a class that is only a name so far. */
   id: string;
   name: string;
+  /** While a lesson is unread it is empty, unless the run in progress has had it all along. */
   list: StudentList;
   /** The oldest first. */
   runs: ArchivedRun[];
   edits: ListEdit[];
   codesRequired: boolean;
-  /** Why lessons are left out. */
+  unread: UnreadLesson[];
+  /** The same in words, a line for each lesson. */
   problems: string[];
 }
 
@@ -76,14 +105,14 @@ export async function loadClass(
   const id = findClassId(name) ?? "";
   const wanted = pastRuns.peek().filter(({ class_id }) => class_id === id);
   const runs: ArchivedRun[] = [];
-  const problems: string[] = [];
+  const unread: UnreadLesson[] = [];
   for (const [done, listed] of wanted.entries()) {
     onProgress?.(done, wanted.length);
     try {
       runs.unshift(await loadRun(listed.id));
     } catch (error) {
       if (!connection.status().bridges.length) throw error;
-      problems.push(`${describeRun(listed)}: ${explain(error)}`);
+      unread.push({ run: listed, reason: explain(error) });
     }
   }
   const { edits: sealedEdits = [], codes_required: codesRequired = false } =
@@ -92,8 +121,39 @@ export async function loadClass(
   for (const sealed of sealedEdits) edits.push(await unsealChange(sealed));
   if (isInProgress(name)) runs.push(await loadRun(state.peek().run.id));
   runs.sort((a, b) => getSortDate(a) - getSortDate(b));
-  const list = buildList(runs, edits);
-  return { id, name, list, runs, edits, codesRequired, problems };
+  const problems = unread.map(({ run, reason }) => `${describeRun(run)}: ${reason}`);
+  const group = { id, name, list: {}, runs, edits, codesRequired, unread, problems };
+  if (!hasList(group)) return group;
+  if (unread.length) {
+    const own = runs.filter((run) => run.id === state.peek().run.id);
+    return { ...group, list: buildList(own, edits) };
+  }
+  const awaiting = runs.find(isUnmatched);
+  if (!awaiting) return { ...group, list: buildList(runs, edits) };
+  await matchStudents(group, awaiting);
+  return loadClass(name);
+}
+
+/** Whether a class's list is known: no lesson is unread, or the run in progress has the list. */
+export const hasList = ({ name, unread }: LoadedClass): boolean =>
+  unread.length === 0 || (isInProgress(name) && !!lesson.peek().names._listed);
+
+const isUnmatched = ({ id, names }: Run): boolean => isAwaitingList(id) && !names._listed;
+
+/** Saves who in the list the students of a run are that had to do without it. */
+async function matchStudents(group: LoadedClass, run: ArchivedRun): Promise<void> {
+  const others = group.runs.filter((one) => !isUnmatched(one));
+  const history = [...others.map(({ names }) => names._students ?? {}), ...group.edits];
+  const list = buildList(others, group.edits);
+  const { ids, added } = matchRoll(run.names, list, history);
+  // An interruption leaves at most students without a lesson, whom the next try finds.
+  await editClass({ ...group, list }, added);
+  const { run: current, _paused } = state.peek();
+  const isInState = [current, ...Object.values(_paused)].some(({ id }) => id === run.id);
+  const filed = { from: run.class_id, ids };
+  const content = isInState ? { ids } : { sealed: await connection.seal({ filed }) };
+  await send("automatic:match_students", { run_id: run.id, ...content });
+  await waitUntil(() => !isAwaitingList(run.id));
 }
 
 function splitEdit(edit: ListEdit): ListEdit[] {
@@ -107,8 +167,12 @@ function splitEdit(edit: ListEdit): ListEdit[] {
 export async function sendList(): Promise<void> {
   const { id: run, _name: name } = state.peek().run;
   if (!normalizeName(name)) return;
-  const { list, runs, edits } = await loadClass(name);
+  const { list, runs, edits, unread } = await loadClass(name);
   if (!isInProgress(name)) return;
+  if (unread.length) {
+    if (!isAwaitingList(run)) await send("await_list", { run });
+    throw new MissingLessonsError(unread);
+  }
   const isFirst = !lesson.peek().names._listed;
   for (const changes of splitEdit(findListChanges(list, lesson.peek().names)))
     await send("put_students", { run, changes });
@@ -148,8 +212,10 @@ export function createMissingCodes(list: StudentList): ListEdit {
 }
 
 /** Saves an edit that the teacher makes now to a class's list. */
-export const editClass = (group: LoadedClass, edit: ListEdit): Promise<void> =>
-  saveEdit(group, stampEdit(edit, group.edits, connection.time()));
+export async function editClass(group: LoadedClass, edit: ListEdit): Promise<void> {
+  if (!hasList(group)) throw new MissingLessonsError(group.unread);
+  await saveEdit(group, stampEdit(edit, group.edits, connection.time()));
+}
 
 /**
  * Saves an edit to a class's list. The names stay sealed, unless the run in progress has this

@@ -10,6 +10,7 @@ import { lastImportedPdf, importPdf } from "../import/pdf";
 import { viewedLessonId } from "../model/place";
 import { connection, createTag, send, state } from "../model/server";
 import { watchDecks } from "../slides/decks";
+import { MissingMaterial } from "../slides/missing-material";
 import { watchPhones } from "../slides/phones";
 import { SlidesOnPhonesSwitch } from "../slides/phones-switch";
 import {
@@ -108,6 +109,7 @@ export function Material(): VNode {
   return (
     <>
       <UploadProgress />
+      <MissingMaterial lesson={lesson} />
       <p class="edit-note" role="status">
         {last && decks.value?.[last.deck] && (
           <span data-testid="slides-ready">{t("slidesReady", last.pages)}</span>

@@ -3,9 +3,10 @@
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
+import { isAwaitingList } from "../classes/awaited-list";
 import { lacksList, pastRuns, sendList } from "../classes/class-store";
 import { normalizeName } from "../model/names";
-import { send, state } from "../model/server";
+import { lesson, send, state } from "../model/server";
 import { Button } from "../ui/controls";
 import { waitUntil } from "../ui/wait-until";
 import { askForClass, checkClassName } from "./class-dialog";
@@ -53,9 +54,28 @@ export async function offerList(): Promise<void> {
   scheduleList(id, name);
 }
 
+/** Says how students get in while the list's files are missing. Only the teacher waives codes. */
+function AwaitedList(): VNode {
+  const { codes_required } = lesson.value.names;
+  const admitByName = () => send("await_list", { run: runId.value, by_name: true });
+  return (
+    <>
+      <p data-testid="list-awaited">
+        {t(codes_required ? "codesAwaited" : "listAwaited", runName.value)}
+      </p>
+      {codes_required && (
+        <Button class="primary" data-testid="admit-by-name" onPress={admitByName}>
+          {t("admitByName")}
+        </Button>
+      )}
+      <p>{t("filesComeBack")}</p>
+    </>
+  );
+}
+
 export const MissingListNote = (): VNode => (
   <div class="fold lacking small">
-    <p>{t("listLacking", runName.value)}</p>
+    {isAwaitingList(runId.value) ? <AwaitedList /> : <p>{t("listLacking", runName.value)}</p>}
     {isShuttingOut() ? (
       <p>{t("listAfterCode")}</p>
     ) : (

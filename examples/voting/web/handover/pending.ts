@@ -5,11 +5,14 @@
 // run is archived. A phone that stands by gets the whole state, so the new code is made only once
 // that run has left it, and the list is sent only once those phones are out.
 
+import { computed } from "@preact/signals";
 import { newCode } from "/ftweb/door.js";
 import { explain } from "/lib/words.js";
-import { sendList } from "../classes/class-store";
+import { isAwaitingList } from "../classes/awaited-list";
+import { loadClass, pastRuns, sendList } from "../classes/class-store";
 import { hasBegun, listUnsavedRuns } from "../classes/runs";
-import { connection, state, status } from "../model/server";
+import { connection, lesson, state, status } from "../model/server";
+import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";
 import { createSessionSignal } from "./session-signal";
 
@@ -128,7 +131,31 @@ function advanceHandover(): void {
   if (isListPending() && !isShuttingOut() && !listing) void sendPendingList();
 }
 
+/** Matches the students of the runs that have ended without their list, if that can be read now. */
+function matchPastRuns(): void {
+  const awaiting = pastRuns.peek().filter(({ id }) => isAwaitingList(id));
+  for (const name of new Set(awaiting.map((run) => run.name)))
+    loadClass(name).catch(() => undefined); // the class's next table tries again
+}
+
+/** Gives runs the list that they had to do without, once files have come or a lesson is deleted. */
+function watchAwaitedList(): void {
+  let awaiting = "";
+  const changes = computed(() => {
+    const { run, _archive } = state.value;
+    return [fileArrivals.value, Object.keys(_archive).length, isAwaitingList(run.id)].join();
+  });
+  changes.subscribe(() => {
+    matchPastRuns();
+    const { id, _name: name } = state.peek().run;
+    // A table may have matched its students already, which ends the wait.
+    if (isAwaitingList(id)) awaiting = id;
+    if (awaiting === id && isAdmitted() && !lesson.peek().names._listed) scheduleList(id, name);
+  });
+}
+
 export function watchHandover(): void {
+  watchAwaitedList();
   connection.onState(advanceHandover);
   connection.onStatus(advanceHandover);
 }

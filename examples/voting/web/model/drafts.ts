@@ -1,6 +1,5 @@
 // Turns what the teacher wrote into the members of a message, and a stored question into a draft.
 
-import { download } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { parseRightAnswers } from "./corrections";
 import { splitOffKey, mergeKey } from "./draft-key";
@@ -10,6 +9,7 @@ import { makeKey, openSolution } from "./keys";
 import type { Key } from "./keys";
 import { readAsDataUrl, sharePicture } from "./pictures";
 import { connection, state } from "./server";
+import { readStoredFile } from "./stored-files";
 
 export interface SealedDraft {
   members: object;
@@ -103,6 +103,6 @@ export async function toDraft(stored: Question): Promise<EditedDraft> {
   };
   if (!picture) return draft;
   const { id, alt, _manifest } = picture;
-  const source = await readAsDataUrl(await download(_manifest).done, _manifest.media_type);
+  const source = await readAsDataUrl(await readStoredFile(_manifest), _manifest.media_type);
   return { ...draft, picture: { alt, source }, shared: id };
 }

@@ -1,12 +1,12 @@
 // The projector's picture of one poll. Several can be on one page, or in another window.
 
 import type { ComponentChildren, HTMLAttributes, VNode } from "preact";
-import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { download } from "/ftweb/files.js";
+import { useContext, useLayoutEffect, useRef } from "preact/hooks";
 import { heading } from "/lib/ballot.js";
 import { isWritten } from "/lib/polls.js";
 import type { PollWithId } from "../model/polls";
 import { PdfPage } from "../slides/pdf-page";
+import { Picture } from "../slides/picture";
 import { WrittenAnswers } from "./answers";
 import { Bars } from "./bars";
 import { useFit } from "./fit";
@@ -57,7 +57,7 @@ export function Slide({ id = "", poll, earlier = [], covered, source }: Props): 
     <article class="slide" data-kind={poll.kind}>
       <Heading poll={poll} />
       <div class="result" hidden={poll.kind === "slide" && !pictured}>
-        {pictured && <Picture key={poll.picture?.id} poll={poll} source={source} />}
+        {pictured && <Picture key={poll.picture?.id} picture={poll.picture} source={source} />}
         {hasOwnView(poll) ? (
           <SolutionView id={id} poll={poll} earlier={compared} covered={covered} />
         ) : isWritten(poll) ? (
@@ -92,27 +92,4 @@ function Heading({ poll }: { poll: Poll }): VNode {
     [poll.question],
   );
   return <div class="question" data-testid={handle("poll-question")} ref={element} />;
-}
-
-function Picture({ poll: { picture }, source }: Pick<Props, "poll" | "source">): VNode {
-  const [copy, setCopy] = useState("");
-  useLayoutEffect(() => () => URL.revokeObjectURL(copy), [copy]);
-  /**
-   * Fetches the picture from the browser's store or another bridge, since this page's bridge may be
-   * gone.
-   */
-  function fetchCopy(): void {
-    if (!picture || source || copy) return;
-    download(picture._manifest).done.then(
-      (blob) => setCopy(URL.createObjectURL(blob)),
-      () => undefined, // its description stands in for it
-    );
-  }
-  return (
-    <img
-      src={source || copy || `/ftweb/files/${picture?.id}`}
-      alt={picture?.alt ?? ""}
-      onError={fetchCopy}
-    />
-  );
 }

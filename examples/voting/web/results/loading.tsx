@@ -1,32 +1,50 @@
-// Loads what the results show, and loads it again when the state changes.
+// Loads what the results show, and loads it again when the state changes or files come.
 
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
-import { lacksList, loadClass } from "../classes/class-store";
+import {
+  describeUnread,
+  hasList,
+  lacksList,
+  loadClass,
+  MissingLessonsError,
+} from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
 import { loadRun, addRightAnswers } from "../classes/runs";
 import { normalizeName } from "../model/names";
 import { connection, state } from "../model/server";
+import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";
 import { canShareBallots, copyMarking, foldCatchUps, isCatchUpRun } from "./catch-up-marks";
 import type { Ignored } from "./catch-up-marks";
 import { findOriginalId, listCatchUpIds } from "./catch-up-runs";
 import type { MarkedRun } from "./marks";
+import { MissingLessons } from "./missing-lessons";
 import { buildColumn, buildTerm } from "./term";
 import type { Term } from "./term";
 
 /** The pause between two loads, since every vote is a change. */
 const RELOAD_PAUSE_MS = 300;
 
-/** Loads a run's class, unless it has none, or its files are out of reach. */
+/**
+ * Loads a run's class, unless it has none, or its list is out of reach. Rejects if marks would be
+ * missing, since a catch-up of the run cannot be read.
+ */
 async function tryLoadClass({ id, name }: Run): Promise<LoadedClass | undefined> {
   const isStranded = !connection.status().bridges.length && !state.peek()._archive[id]?.file;
   if (!normalizeName(name) || isStranded) return undefined;
   const group = await loadClass(name);
-  if (group.problems.length) showNotice(group.problems.join(" "));
-  return group;
+  const catchUps = group.unread.filter(({ run }) => listCatchUpIds(id).includes(run.id));
+  if (catchUps.length) throw new MissingLessonsError(group.unread);
+  if (hasList(group) && (group.unread.length === 0 || id === state.peek().run.id)) return group;
+  showNotice(`${t("namesAsThen")} ${describeUnread(group.unread)}`);
+  return undefined;
 }
+
+/** Returns a run as its class has it. Loading that may have matched its students with the list. */
+const findLoaded = (group: LoadedClass | undefined, run: ArchivedRun): ArchivedRun =>
+  group?.runs.find(({ id }) => id === run.id) ?? run;
 
 /**
  * Loads a run with its right answers, its students as they are called today, and the answers of
@@ -34,9 +52,10 @@ async function tryLoadClass({ id, name }: Run): Promise<LoadedClass | undefined>
  */
 export async function loadMarkedRun(id: string): Promise<MarkedRun> {
   if (findOriginalId(id)) return (await loadCatchUp(id)).run;
-  const run = await addRightAnswers(await loadRun(id));
+  const saved = await loadRun(id);
   const isWhole = id === state.peek().run.id && !lacksList.peek() && !listCatchUpIds(id).length;
-  const group = isWhole ? undefined : await tryLoadClass(run);
+  const group = isWhole ? undefined : await tryLoadClass(saved);
+  const run = await addRightAnswers(findLoaded(group, saved));
   return group ? { ...foldCatchUps(run, group.runs, group.list).run, list: group.list } : run;
 }
 
@@ -51,8 +70,9 @@ export interface LoadedCatchUp {
 
 /** Loads a catch-up with its original's right answers, and finds what of it does not count. */
 export async function loadCatchUp(id: string): Promise<LoadedCatchUp> {
-  const run = await addRightAnswers(await loadRun(id));
-  const group = await tryLoadClass(run);
+  const saved = await loadRun(id);
+  const group = await tryLoadClass(saved);
+  const run = await addRightAnswers(findLoaded(group, saved));
   if (!group) return { run, ignored: [], changed: [] };
   const { runs, list } = group;
   const found = runs.find((one) => one.id === run.names._catch_up);
@@ -71,11 +91,13 @@ export async function loadCatchUp(id: string): Promise<LoadedCatchUp> {
 
 export type ProgressCallback = (done: number, all: number) => void;
 
+/** Loads a class's term. Rejects while a lesson cannot be read, since all totals would be wrong. */
 export async function loadTerm(
   name: string,
   onProgress: ProgressCallback,
-): Promise<{ term: Term; problems: string[] }> {
-  const { runs, list, problems } = await loadClass(name, onProgress);
+): Promise<{ term: Term }> {
+  const { runs, list, unread } = await loadClass(name, onProgress);
+  if (unread.length) throw new MissingLessonsError(unread);
   const columns = [];
   for (const run of runs.filter((one) => !isCatchUpRun(one))) {
     // oxlint-disable-next-line no-await-in-loop -- the page reacts between two lessons
@@ -85,7 +107,7 @@ export async function loadTerm(
     ]);
     columns.push(buildColumn(foldCatchUps(ready, runs, list).run, list));
   }
-  return { term: buildTerm(columns, list), problems };
+  return { term: buildTerm(columns, list) };
 }
 
 interface Props<Value> {
@@ -95,7 +117,7 @@ interface Props<Value> {
 }
 
 export function Loader<Value>({ job, children }: Props<Value>): VNode {
-  const [result, setResult] = useState<{ value?: Value; problem?: string }>({});
+  const [result, setResult] = useState<{ value?: Value; error?: unknown }>({});
   const [share, setShare] = useState(0);
   const again = useRef(() => {});
   useEffect(() => {
@@ -108,7 +130,7 @@ export function Loader<Value>({ job, children }: Props<Value>): VNode {
       setResult(
         await loading.then(
           (value) => ({ value }),
-          (error: unknown) => ({ problem: explain(error) }),
+          (error: unknown) => ({ error }),
         ),
       );
       first = false;
@@ -117,15 +139,18 @@ export function Loader<Value>({ job, children }: Props<Value>): VNode {
       if (due) again.current();
     }
     again.current = () => void work();
-    return state.subscribe(again.current);
+    const stops = [state.subscribe(again.current), fileArrivals.subscribe(again.current)];
+    return () => stops.forEach((stop) => stop());
   }, []);
 
   if (result.value) return <>{children(result.value)}</>;
-  if (!result.problem)
+  if (result.error instanceof MissingLessonsError)
+    return <MissingLessons lessons={result.error.lessons} />;
+  if (!result.error)
     return <progress value={share} aria-label={t("loadingResults")} data-testid="loading" />;
   return (
     <p class="problem" role="alert">
-      {result.problem}{" "}
+      {explain(result.error)}{" "}
       <button type="button" class="quiet" onClick={again.current}>
         {t("loadAgain")}
       </button>

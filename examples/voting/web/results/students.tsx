@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { askToAddStudents } from "../classes/add-students";
-import { isInProgress, loadClass } from "../classes/class-store";
+import { hasList, isInProgress, loadClass } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
 import { cleanName } from "../classes/list-edits";
 import { chosenClass } from "../model/results-tab";
@@ -13,13 +13,25 @@ import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 import { Loader } from "./loading";
+import { MissingLessons } from "./missing-lessons";
 import { PersonalCodes } from "./personal-codes";
 import { FormerStudents, listStudents, StudentRow } from "./student-row";
 import { useShowMore } from "./table-parts";
 
 export const Students = ({ name }: { name: string }): VNode => (
   <Loader key={name} job={(onProgress) => loadClass(name, onProgress)}>
-    {(group) => <Roster group={group} />}
+    {(group) => (
+      <>
+        {group.unread.length > 0 && <MissingLessons lessons={group.unread} />}
+        {hasList(group) ? (
+          <Roster group={group} />
+        ) : (
+          <div class="row">
+            <DeleteButton group={group} />
+          </div>
+        )}
+      </>
+    )}
   </Loader>
 );
 
@@ -37,9 +49,6 @@ function Roster({ group }: { group: LoadedClass }): VNode {
   const why = group.codesRequired ? t("listNeedsCodes") : t("listWhy");
   return (
     <>
-      {group.problems.map((problem) => (
-        <p class="problem">{t("termLacks", problem)}</p>
-      ))}
       <div class="row">
         {group.name && (
           <>
@@ -69,15 +78,18 @@ function Roster({ group }: { group: LoadedClass }): VNode {
       <FormerStudents group={group} />
       <div class="row">
         {more}
-        {!isInProgress(group.name) && (
-          <Button class="quiet" data-testid="delete-class" onPress={() => askToDelete(group)}>
-            {t("deleteClass")}
-          </Button>
-        )}
+        <DeleteButton group={group} />
       </div>
     </>
   );
 }
+
+const DeleteButton = ({ group }: { group: LoadedClass }): VNode | null =>
+  isInProgress(group.name) ? null : (
+    <Button class="quiet" data-testid="delete-class" onPress={() => askToDelete(group)}>
+      {t("deleteClass")}
+    </Button>
+  );
 
 function askToRenameClass({ name }: LoadedClass): Promise<boolean> {
   const field = (
@@ -104,8 +116,8 @@ function askToRenameClass({ name }: LoadedClass): Promise<boolean> {
   });
 }
 
-async function askToDelete({ name, runs, problems }: LoadedClass): Promise<void> {
-  const sure = t("deleteClassSure", name, runs.length + problems.length);
+async function askToDelete({ name, runs, unread }: LoadedClass): Promise<void> {
+  const sure = t("deleteClassSure", name, runs.length + unread.length);
   if (await showDialog(sure, t("delete"), () => send("delete_class", { name })))
     chosenClass.value = undefined;
 }

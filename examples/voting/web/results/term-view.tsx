@@ -29,22 +29,17 @@ const DAY = { day: "numeric", month: "short" } as const;
 interface TermProps {
   term: Term;
   name: string;
-  /** No lesson is missing. */
-  whole: boolean;
 }
 
 export function TermView({ name }: { name: string }): VNode {
   return (
     <Loader key={name} job={(onProgress) => loadTerm(name, onProgress)}>
-      {({ term, problems }) => (
+      {({ term }) => (
         <>
-          {problems.map((problem) => (
-            <p class="problem">{t("termLacks", problem)}</p>
-          ))}
           <NamelessNotice term={term} />
           <UnlistedNotice term={term} />
           {term.columns.length ? (
-            <TermTable term={term} name={name} whole={!problems.length} />
+            <TermTable term={term} name={name} />
           ) : (
             <p class="soft">{t("termEmpty")}</p>
           )}
@@ -83,14 +78,9 @@ function UnlistedNotice({ term: { lines, list } }: { term: Term }): VNode | null
   );
 }
 
-function TermButtons({ term, name, whole }: TermProps): VNode {
+function TermButtons({ term, name }: TermProps): VNode {
   const w = translateHeadings();
-  const file = [
-    sanitizeFileName(name),
-    t("term"),
-    new Date().toLocaleDateString("sv"),
-    !whole && t("termIncomplete"),
-  ]
+  const file = [sanitizeFileName(name), t("term"), new Date().toLocaleDateString("sv")]
     .filter(Boolean)
     .join(", ");
   const toExcel = (): Promise<void> =>
@@ -118,7 +108,7 @@ function TermButtons({ term, name, whole }: TermProps): VNode {
   );
 }
 
-function TermTable({ term, name, whole }: TermProps): VNode {
+function TermTable({ term, name }: TermProps): VNode {
   const w = translateHeadings();
   const [search, found] = useSearch(t("findName"), term.lines, (line) => line.name);
   const [lines, more] = useShowMore(found);
@@ -135,7 +125,7 @@ function TermTable({ term, name, whole }: TermProps): VNode {
   return (
     <>
       <div class="row">
-        <TermButtons term={term} name={name} whole={whole} />
+        <TermButtons term={term} name={name} />
         {search}
       </div>
       <div class="tables term-scroller" tabIndex={0} role="region" aria-label={t("term")}>

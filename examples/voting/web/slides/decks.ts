@@ -3,10 +3,11 @@
 
 import { computed, effect } from "@preact/signals";
 import { loadModule } from "/ftweb/client.js";
-import { download, link } from "/ftweb/files.js";
+import { link } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { viewedLessonId } from "../model/place";
 import { connection, state } from "../model/server";
+import { fileArrivals, readStoredFile, UnavailableFileError } from "../model/stored-files";
 import type * as Engine from "./engine";
 
 export type Page = NonNullable<Question["page"]>;
@@ -28,8 +29,10 @@ async function fetchDeck(tag: string): Promise<Engine.Pdf> {
   const [{ cipher, openPdf }, key, file] = await Promise.all([
     loadEngine(),
     connection.open(deck.key),
-    // A private window in Safari stores no files.
-    download(manifest).done.catch(() => fetch(link(deck.id, manifest.name))),
+    readStoredFile(manifest).catch((error: unknown) => {
+      if (error instanceof UnavailableFileError) throw error;
+      return fetch(link(deck.id, manifest.name)); // a private window in Safari stores no files
+    }),
   ]);
   return openPdf(cipher(key as number[]).decrypt(new Uint8Array(await file.arrayBuffer())));
 }
@@ -65,6 +68,7 @@ export function watchDecks(): () => void {
   );
   return effect(() => {
     const tags = needed.value.split(",").filter(Boolean);
+    void fileArrivals.value; // a PDF that was missing is opened as soon as it has come
     for (const tag of tags) void openDeck(tag);
     for (const [tag, pdf] of openDecks) {
       if (tags.includes(tag)) continue;

@@ -5,6 +5,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import { lesson, state } from "../model/server";
+import { fileArrivals } from "../model/stored-files";
 import { drawPage } from "./decks";
 import type { Page } from "./decks";
 import type { DrawnPage, Size } from "./engine";
@@ -92,7 +93,7 @@ export function PdfPage({ page, look, handle }: Props): VNode {
     const wanted = new AbortController();
     if (size && (look !== "thumbnail" || text === undefined)) void show(size, wanted.signal);
     return () => wanted.abort();
-  }, [page.deck, page.number, size?.join()]);
+  }, [page.deck, page.number, size?.join(), fileArrivals.value]);
 
   const note = look === "thumbnail" ? problem && "⚠" : (problem ?? t("slideLoading"));
   return (
@@ -103,7 +104,14 @@ export function PdfPage({ page, look, handle }: Props): VNode {
       data-drawn={text === undefined ? undefined : page.number}
     >
       <canvas ref={canvas} role="img" aria-label={text || t("slideNumber", page.number)} />
-      {note && <span class={problem ? "problem" : "soft"}>{note}</span>}
+      {note && (
+        <span
+          class={problem ? "problem" : "soft"}
+          title={look === "thumbnail" ? problem : undefined}
+        >
+          {note}
+        </span>
+      )}
     </span>
   );
 }

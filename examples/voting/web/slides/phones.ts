@@ -7,7 +7,9 @@ import { share } from "/ftweb/files.js";
 import { explain, t } from "/lib/words.js";
 import { dataUrlToBlob } from "../model/pictures";
 import { lesson, send, state, status } from "../model/server";
+import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";
+import { waitUntil } from "../ui/wait-until";
 import { drawPage } from "./decks";
 import type { Page } from "./decks";
 
@@ -62,7 +64,8 @@ async function shareMissingPages(): Promise<void> {
   while (missingPages.peek().length > 0) {
     await sharePages(missingPages.peek().slice(0, PER_FILE)).catch((error) => {
       showNotice(t("slidesNotShared", explain(error)));
-      return sleep(RETRY_MS);
+      const arrivals = fileArrivals.peek();
+      return Promise.race([sleep(RETRY_MS), waitUntil(() => fileArrivals.value > arrivals)]);
     });
   }
   working = false;

@@ -6,12 +6,20 @@ import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { formatDate } from "../classes/runs";
 import { checkClassName } from "../handover/class-dialog";
-import { runHasBegun, runIsOver, runDate, runId, runName } from "../handover/current-run";
+import {
+  runHasBegun,
+  runIsOver,
+  runDate,
+  runId,
+  runLesson,
+  runName,
+} from "../handover/current-run";
 import { endClass } from "../handover/handover";
 import { MissingListNote, needsList } from "../handover/naming";
 import { isAdmitted } from "../handover/pending";
 import { showResults } from "../model/results-tab";
 import { lesson, onlineCount, send } from "../model/server";
+import { MissingMaterial } from "../slides/missing-material";
 import { Button, useAttempt } from "../ui/controls";
 import { AttendeeList } from "./attendees";
 
@@ -29,6 +37,7 @@ export const CurrentClass = (): VNode => (
     </p>
     <ClassNameField key={runId.value} />
     {needsList.value && !runIsOver.value && <MissingListNote />}
+    <MissingMaterial lesson={runLesson.value} />
     <p class="attendance">
       {t("startOnline")}{" "}
       <b id="participants" data-testid="participants">
