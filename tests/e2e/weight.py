@@ -17,6 +17,7 @@ STANDBY_LIMIT = 7_000_000
 AHEAD = (
     "/joined.js",
     "/ftweb/text.js",
+    "/name.css",
     "/quiz.css",
     "/kinds.css",
     "/handouts.css",

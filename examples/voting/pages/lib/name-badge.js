@@ -29,7 +29,7 @@ export function createBadge(send, complain) {
     { class: "elsewhere", role: "status", "data-testid": "not-listed" },
     t("notListed"),
   );
-  // quiz.css shows this while the question on the screen is anonymous.
+  // name.css shows this while the question on the screen is anonymous.
   const anonymous = h("p", { class: "anonymous", "data-testid": "anonymous" }, t("isAnonymous"));
   const code = h("b", { "data-testid": "my-code", dir: "ltr" });
   // Folded, since neighbours look on.

@@ -13,7 +13,7 @@ import { t } from "./words.js";
 /** @param {VotingConnection} connection @param {() => void} render @returns {Promise<PhoneHooks>} */
 export async function addQuiz(connection, render) {
   // Better unstyled than missing.
-  await loadStyles("/quiz.css").catch(() => {});
+  await Promise.all(["/name.css", "/quiz.css"].map((path) => loadStyles(path).catch(() => {})));
   const [verdict, pace] = [createVerdict(), new Pace(render)];
   byId("quiz").append(verdict.element, verdict.note, createName(connection), createFinalScore(connection));
   return {
