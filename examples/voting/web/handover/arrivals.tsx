@@ -13,7 +13,7 @@ import {
   listSilentStudents,
   sortByName,
 } from "../classes/roll-call";
-import type { NamelessPhone } from "../classes/roll-call";
+import type { NamedStudent, NamelessPhone } from "../classes/roll-call";
 import { offerIfFew, StudentPicker } from "../classes/student-picker";
 import { UnlistedChoice } from "../classes/unlisted-choice";
 import { students } from "../model/scene";
@@ -76,7 +76,12 @@ export function NamelessPhones(): VNode | null {
         <>
           <ul class="scroller">
             {all.map((phone) => (
-              <OwnerChoice key={phone.device} {...phone} />
+              <OwnerChoice
+                key={phone.device}
+                {...phone}
+                subject={describePhone(phone.device)}
+                guesses={offerIfFew(absentStudents.value)}
+              />
             ))}
           </ul>
           <RollCallButton />
@@ -86,14 +91,23 @@ export function NamelessPhones(): VNode | null {
   );
 }
 
-function OwnerChoice({ device, answers }: NamelessPhone): VNode {
+interface OwnerProps extends NamelessPhone {
+  /** What the teacher knows the phone by: its number, or the student who has left it. */
+  subject: string;
+  guesses: NamedStudent[];
+}
+
+function OwnerChoice({ device, answers, subject, guesses }: OwnerProps): VNode {
   const run = runId.value;
   return (
     <li>
-      <b>{describePhone(device)}</b> · {t("namelessAnswers", answers)}
+      <b>
+        <bdi>{subject}</bdi>
+      </b>{" "}
+      · {t("namelessAnswers", answers)}
       <StudentPicker
-        subject={describePhone(device)}
-        guesses={offerIfFew(absentStudents.value)}
+        subject={subject}
+        guesses={guesses}
         students={[...absentStudents.value, ...approved.value]}
         onPick={(id) => amendRun(run, { owners: { [device]: id } })}
       />
@@ -102,26 +116,15 @@ function OwnerChoice({ device, answers }: NamelessPhone): VNode {
 }
 
 export function DoubtedPhones(): VNode | null {
-  const [all, run] = [useStableDuringPress(doubtedPhones.value), runId.value];
+  const all = useStableDuringPress(doubtedPhones.value);
   if (all.length === 0) return null;
   return (
     <section class="fold doubt" data-testid="doubted">
       <h3>{t("doubtedCount", all.length)}</h3>
       <p class="soft">{t("doubtedHow")}</p>
       <ul class="scroller">
-        {all.map(({ device, answers, student }) => (
-          <li key={device}>
-            <b>
-              <bdi>{student.name}</bdi>
-            </b>{" "}
-            · {t("namelessAnswers", answers)}
-            <StudentPicker
-              subject={student.name}
-              guesses={[student]}
-              students={[...absentStudents.value, ...approved.value]}
-              onPick={(id) => amendRun(run, { owners: { [device]: id } })}
-            />
-          </li>
+        {all.map(({ student, ...phone }) => (
+          <OwnerChoice key={phone.device} {...phone} subject={student.name} guesses={[student]} />
         ))}
       </ul>
     </section>
