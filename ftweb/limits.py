@@ -18,9 +18,9 @@ FRAME_BYTES: Final = 256 * 1024
 entries is cut at ``BATCH_BYTES``. With 16 MiB, a usual default of servers, one phone
 could take a quarter of the bridge's memory budget with a dozen frames in flight."""
 
-STREAM_BYTES: Final = 8 * 1024 * 1024
-"""Largest frame that a client accepts from a bridge: a whole state (``STATE_BYTES``) with
-its envelope, and room for escapes."""
+STREAM_BYTES: Final = 24 * 1024 * 1024
+"""Largest frame that a client accepts from a bridge: a whole state (``STATE_BYTES_MOST``) with
+its envelope, and room for escapes and aliases."""
 
 PAYLOAD_BYTES: Final = 64 * 1024
 """Largest app payload (request, reply, message) once encoded."""
@@ -44,8 +44,12 @@ PROOFS_KNOWN: Final = 8_192
 # --- replicated state -------------------------------------------------------------------
 
 STATE_BYTES: Final = 4 * 1024 * 1024
-"""Largest app state. It is sent whole to every late joiner: 4 MiB is 0.3 s for one phone
-on a 100 Mbit/s Wi-Fi, and 100 phones still finish within half a minute."""
+"""Largest app state, unless the app asks for more. It is sent whole to every late joiner: 4 MiB is
+0.3 s for one phone on a 100 Mbit/s Wi-Fi, and 100 phones still finish within half a minute."""
+
+STATE_BYTES_MOST: Final = 12 * 1024 * 1024
+"""The most that an app may ask for, if it hides nearly all of it. A presenter's page may get it
+over a data channel, for which Chromium buffers 16 MiB."""
 
 CHANGE_BYTES: Final = 128 * 1024
 """Largest change of one request; with its request and reply it still fits in a frame."""
@@ -108,9 +112,9 @@ NEW_TOKENS_PER_ADDRESS: Final = 500
 UNREAD_ROWS: Final = 250_000
 """Rows that are read ahead for a cursor whose request waits. A query may have no end."""
 
-SNAPSHOT_CHARS: Final = 6 * STATE_BYTES + 3 * DISK_BYTES // 2 + WRITES_CHARS
-"""Largest snapshot that a replica assembles. State, replies and journal may have ``STATE_BYTES``
-each; a full table of sessions takes 10 MB. Databases and files are in base64."""
+SNAPSHOT_CHARS: Final = STATE_BYTES_MOST + 5 * STATE_BYTES + 3 * DISK_BYTES // 2 + WRITES_CHARS
+"""Largest snapshot that a replica assembles. Beside the state, replies and journal may have
+``STATE_BYTES`` each; a full table of sessions takes 10 MB. Databases and files are in base64."""
 
 COPY_BYTES: Final = 2 * SNAPSHOT_CHARS
 """Largest copy of a tab's replica that a rescue takes: a snapshot, and the log after it."""
@@ -349,7 +353,8 @@ above a lecture hall behind one NAT."""
 
 SLOW_READER_BYTES: Final = 2 * STATE_BYTES
 """Bytes queued for one socket before it is closed as a slow reader (1013): one whole state
-plus what comes while it is being read."""
+plus what comes while it is being read. A socket that is sent a larger state may queue as much
+more."""
 
 UNREAD_BYTES: Final = 64 * 1024
 """A client with more unread data gets no state changes until it catches up, and then one combined
@@ -673,14 +678,21 @@ FILE_PAUSE_SECONDS: Final = 0.25
 FILE_PAUSE_SECONDS_MOST: Final = 4.0
 """Longest backoff: a bridge that recovers is used again within this time."""
 
-FILES_KEPT: Final = 1_000
-"""Manifests that a bridge keeps: a school year of one class."""
+FILES_KEPT: Final = 10_000
+"""Manifests that a bridge keeps. 400 lessons with slides, pictures and results have 2,800."""
+
+FILES_CHUNKS_KEPT: Final = 1_000 * FILE_CHUNKS
+"""Chunks that those manifests list together, whether or not they have come: 60 MB of memory."""
 
 FILES_DISK_BYTES: Final = 16 * 1024 * 1024 * 1024
 """Disk space for all chunks on a bridge."""
 
 FILES_FREE_BYTES: Final = 512 * 1024 * 1024
 """Disk space that files leave free for the replica, which must save before it acknowledges."""
+
+FILES_LOW: Final = FILES_KEPT // 10
+FILES_LOW_BYTES: Final = 512 * 1024 * 1024
+"""With room for fewer files or bytes than this, a bridge warns: weeks of lessons are left."""
 
 FILES_ARCHIVED_SECONDS: Final = 7 * 24 * 3600.0
 """A file of the archive is deleted this long after the state last named it. A dated copy may still

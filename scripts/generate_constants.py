@@ -34,7 +34,7 @@ RENAMED = {
     # rank, and no bridge may be left for signals.
     "CHANNELS_WANTED": Settings().max_tabs,
     # Data channels have the limits of a bridge's sockets, and spares those of signals.
-    "CHANNEL_BACKLOG_BYTES": limits.SLOW_READER_BYTES,
+    "CHANNEL_BACKLOG_BYTES": limits.STATE_BYTES_MOST + limits.STATE_BYTES,
     "FRAME_CHARS": limits.FRAME_BYTES,
     "PIECES_CHARS": limits.STREAM_BYTES,
     "SDP_CHARS": limits.SIGNAL_CHARS,

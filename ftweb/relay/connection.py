@@ -28,6 +28,7 @@ from ftweb.limits import (
     NEW_SESSIONS_SECONDS,
     NODES_PER_MINUTE,
     SLOW_READER_BYTES,
+    STATE_BYTES,
 )
 from ftweb.protocol import codec
 from ftweb.protocol.frames import Error, FinalPosition, Frame, Leads, Source
@@ -148,6 +149,8 @@ class RelayConnection:
     resync_at: float = float("-inf")
     """The earliest time at which another ``resync`` is answered."""
     resync_waits: bool = False
+    backlog_limit: int = SLOW_READER_BYTES
+    """How much may wait to be sent. It grows if the client is sent a state beyond STATE_BYTES."""
 
     @property
     def source(self) -> Source:
@@ -166,8 +169,10 @@ class RelayConnection:
     def send_prepared(self, prepared: Prepared) -> None:
         """Send an encoded frame."""
         wire = self.wire
-        backlog = wire.backlog
-        if backlog and backlog + len(prepared) > SLOW_READER_BYTES:
+        backlog, size = wire.backlog, len(prepared)
+        if size > STATE_BYTES:
+            self.backlog_limit = SLOW_READER_BYTES + size - STATE_BYTES
+        if backlog and backlog + size > self.backlog_limit:
             wire.close(CLOSE_CODES["slow_reader"], "slow_reader")
         else:
             wire.write(prepared)

@@ -350,7 +350,7 @@ class Stream:
         return frames.MissingRequests(epoch=self._epoch, index=index, serials=serials)
 
     def resync(self, connection: RelayConnection) -> None:
-        """Send the whole state on request. It can be 4 MiB, so repeated requests must wait."""
+        """Send the whole state on request. It can be megabytes, so repeated requests must wait."""
         wait = connection.resync_at - self._loop.time()
         if connection.resync_waits:
             return

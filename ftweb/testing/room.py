@@ -37,7 +37,6 @@ from ftweb.app.state.view import view
 from ftweb.errors import LimitError, RequestError
 from ftweb.files import chunk_bytes_for, describe
 from ftweb.flyweb.prepare import prepare_disk
-from ftweb.limits import STATE_BYTES
 from ftweb.protocol.frames import ArchiveFile, EarlierReply, Forward, Presence, Source
 from ftweb.protocol.live import channel_of
 from ftweb.relay.disputes import NOT_REPEATABLE
@@ -182,7 +181,7 @@ class Room:
         )
         self._machine.apply(1, genesis)
         if state is not None:
-            saved = check(state, what="The saved state", limit=STATE_BYTES)
+            saved = check(state, what="The saved state", limit=server.state_limit)
             self._machine.state = upgrade_state(server, saved, version)
         if server.has_disk:
             self._machine.disk = self._await(prepare_disk(server))

@@ -20,7 +20,7 @@ export const CONNECTING_MS = 12_000;
 export const ROAM_MS = 2_500;
 
 /**
- * Replaces PONG_MS while a whole state is on its way. It is one message of up to 4 MiB, and a page
+ * Replaces PONG_MS while a whole state is on its way. It is one message of megabytes, and a page
  * sees nothing of it until the last byte. If a hundred phones join at once, each has its state
  * within half a minute.
  */

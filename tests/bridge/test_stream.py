@@ -22,6 +22,7 @@ from ftweb.limits import (
     HOSTLESS_SECONDS,
     SLOW_READER_BYTES,
     STATE_BYTES,
+    STATE_BYTES_MOST,
     STATUS_PER_SECOND,
     STREAM_BYTES,
 )
@@ -150,11 +151,12 @@ def connection(wire: Wire) -> RelayConnection:
     )
 
 
-async def test_catching_up_does_not_make_a_client_a_slow_reader() -> None:
+@pytest.mark.parametrize("size", [STATE_BYTES, STATE_BYTES_MOST])
+async def test_catching_up_does_not_make_a_client_a_slow_reader(size: int) -> None:
     registry = Registry()
     stream = module.Stream(registry=registry, loop=asyncio.get_running_loop())
     machine = Machine()
-    machine.state, machine.applied_index = "x" * (STATE_BYTES - 2), 10
+    machine.state, machine.applied_index = "x" * (size - 2), 10
     stream.on_restored(1, machine)
 
     hello = frames.Hello(version=frames.PROTOCOL_VERSION, epoch=1, state_index=10)
@@ -166,7 +168,9 @@ async def test_catching_up_does_not_make_a_client_a_slow_reader() -> None:
     stream.join(back, msgspec.structs.replace(hello, state_index=0))
     stream.close()
     assert not back.wire.closing
-    assert STATE_BYTES < back.wire.backlog < SLOW_READER_BYTES
+    assert size < back.wire.backlog < size + SLOW_READER_BYTES - STATE_BYTES
+    back.send_prepared(Prepared("x" * STATE_BYTES))
+    assert back.wire.closing
 
 
 # --- messages ---------------------------------------------------------------------------------

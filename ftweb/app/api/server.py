@@ -40,7 +40,7 @@ from ftweb.app.machine.agenda import Agenda
 from ftweb.app.state import payload
 from ftweb.app.state.view import view
 from ftweb.errors import FtwebError
-from ftweb.limits import CHANGE_BYTES, CONNECTIONS, STANDBYS
+from ftweb.limits import CHANGE_BYTES, CONNECTIONS, STANDBYS, STATE_BYTES, STATE_BYTES_MOST
 from ftweb.protocol.frames import Topic
 from ftweb.raft.types import Json
 
@@ -101,6 +101,7 @@ class Server:
         ack: Literal["quorum", "leader"] = "quorum",
         version: int = 1,
         leave_after: float | None = None,
+        state_limit: int = STATE_BYTES,
     ) -> None:
         self.name = check_name(name)
         self.on_quorum_loss = _check_choice("on_quorum_loss", on_quorum_loss, ("wait", "continue"))
@@ -111,6 +112,7 @@ class Server:
         if type(standbys) is not int or not 1 <= standbys <= CONNECTIONS:
             raise ValueError(f"standbys is a number from 1 to {CONNECTIONS}, not {standbys!r}.")
         self.standbys = standbys
+        self.state_limit = _check_state_limit(state_limit)
         self.replication = _check_choice("replication", replication, ("passive", "active"))
         self.ack = _check_choice("ack", ack, ("quorum", "leader"))
         if replication == "active" and ack == "leader":
@@ -439,7 +441,7 @@ class Server:
             TypeError, ValueError, LimitError: the value is not JSON, or too large.
             FtwebError: no handler is running.
         """
-        self._require_transaction("commit_state()").commit_state(value)
+        self._require_transaction("commit_state()").commit_state(value, limit=self.state_limit)
 
     def move(self, source: str, target: str) -> None:
         """Move a value of any size within the state. Both are JSON Pointers, such as ``/polls``.
@@ -462,11 +464,26 @@ class Server:
         """
         self._require_transaction("archive()").archive(key, source, about)
 
-    def state_bytes(self) -> int:
-        """The size of the state as JSON. It is measured each time, so do not ask with each vote."""
+    def state_bytes(self, member: str | None = None) -> int:
+        """The size of the state as JSON, or of one of its members; 0 if it has no such member.
+
+        It is measured each time, so do not ask with each vote.
+        """
         transaction = self._current_transaction()
         root = self._committed.state if transaction is None else transaction.recorder.root
-        return payload.size(root)
+        if member is None:
+            return payload.size(root)
+        return payload.size(root[member]) if isinstance(root, dict) and member in root else 0
+
+    def has_room(self, size: int) -> bool:
+        """Whether the state could grow by so many bytes, and stay within its limit.
+
+        In a handler it is measured only when it is nearly that large, so this is usually fast.
+        """
+        transaction, most = self._current_transaction(), self.state_limit - size
+        if transaction is None:
+            return self.state_bytes() <= most
+        return transaction.is_state_within(most)
 
     def get_state(self) -> Any:
         """A plain copy of the state, with what this request has changed so far.
@@ -657,6 +674,7 @@ def init_server(
     ack: Literal["quorum", "leader"] = "quorum",
     version: int = 1,
     leave_after: float | None = None,
+    state_limit: int = STATE_BYTES,
 ) -> Server:
     """Create an app's server.
 
@@ -675,6 +693,8 @@ def init_server(
             as the host has run it; it may be lost with the host (``docs/strategies.md``).
         version: raise it when the state gets another shape, and add a :meth:`Server.upgrade`.
         leave_after: how many seconds a device may be away before it has left; 30 if left out.
+        state_limit: how many bytes the state may have as JSON: 4 MiB if left out, and up to 12 MiB.
+            Ask for more only for hidden parts, since every page loads the public ones.
 
     Raises:
         ValueError: a name that cannot be published, or an option that is not supported.
@@ -691,7 +711,17 @@ def init_server(
         ack=ack,
         version=version,
         leave_after=leave_after,
+        state_limit=state_limit,
     )
+
+
+def _check_state_limit(limit: int) -> int:
+    if type(limit) is not int or not STATE_BYTES <= limit <= STATE_BYTES_MOST:
+        raise ValueError(
+            f"state_limit is a number of bytes from {STATE_BYTES} to {STATE_BYTES_MOST}, "
+            f"not {limit!r}."
+        )
+    return limit
 
 
 def check_name(name: object) -> str:

@@ -11,6 +11,7 @@ not part of the block.
 
 from __future__ import annotations
 
+import math
 import random
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -87,6 +88,8 @@ class Transaction:
         """The members of the groups that it has changed."""
         self._added = 0
         self.recorder = Recorder(root)
+        self.bytes_before: float = math.inf
+        """An upper bound of the state's size before this transaction."""
         self.request = request
         self.disk: DiskHead | None = None
         """The app's databases and files, while this transaction has them."""
@@ -196,14 +199,20 @@ class Transaction:
             self.recorder.rollback(mark)
             raise
 
-    def commit_state(self, value: Any) -> None:
-        """Replace the whole state.
+    def is_state_within(self, size: int) -> bool:
+        """Whether the state has at most so many bytes. It is measured only if it may have more."""
+        recorder = self.recorder
+        bound = self.bytes_before + payload.size(recorder.operations)
+        return bound <= size or payload.size(recorder.root) <= size
+
+    def commit_state(self, value: Any, *, limit: int = STATE_BYTES) -> None:
+        """Replace the whole state by one of at most ``limit`` bytes.
 
         Raises:
             TypeError, ValueError, LimitError: the value is not JSON, or differs too much.
         """
         self._open_scope("commit_state()")
-        copied = payload.check(value, what="The new state", limit=STATE_BYTES)
+        copied = payload.check(value, what="The new state", limit=limit)
         if payload.size(copied) > CHANGE_BYTES:  # refuse it here, where the handler can catch that
             length = payload.size(diff(self.recorder.root, copied, ""))
             if length > CHANGE_BYTES:

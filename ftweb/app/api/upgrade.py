@@ -14,7 +14,6 @@ from ftweb.app.api.hooks import name_of
 from ftweb.app.api.server import Server
 from ftweb.app.state import payload
 from ftweb.errors import AppLoadError, LimitError
-from ftweb.limits import STATE_BYTES
 from ftweb.raft.types import Json
 
 
@@ -55,9 +54,9 @@ def upgrade_state(server: Server, state: Json, version: int) -> Json:
             state = payload.plain(state if result is None else result, what="The state")
         except (TypeError, ValueError, LimitError) as error:
             raise _upgrade_error(f"{which} failed. {str(error).rstrip('.')}") from None
-    if (size := payload.size(state)) > STATE_BYTES:
+    if (size := payload.size(state)) > server.state_limit:
         raise _upgrade_error(
-            f"The upgraded state would have {size} bytes; {STATE_BYTES} are allowed"
+            f"The upgraded state would have {size} bytes; {server.state_limit} are allowed"
         )
     return state
 

@@ -52,7 +52,7 @@ class Executor:
         on_end: Callable[[], None] | None,
         on_wait: Callable[[Forward], None] | None,
         seconds: float,
-        state_bytes: int,
+        state_bytes: int | None,
         at: int,
     ) -> None:
         self.server = server
@@ -184,6 +184,8 @@ class Executor:
     async def _call(
         self, watched: Forward, transaction: Transaction, name: str, function: Callable[[], Any]
     ) -> Any:
+        if transaction.recorder.root is self.state:  # a dry run has another, whose size is unknown
+            transaction.bytes_before = self.bytes
         if self.disk is not None and self.disk.owner not in (None, transaction):
             # A route has the files, and reports its own steps to the watchdog.
             return await call(self.server, transaction, name, function, self._seconds)
@@ -247,14 +249,14 @@ class Executor:
             )
         except FtwebError as error:
             raise CallError(error.code, f"{name}: {error.message}") from None
-        bound = self.bytes + recorded.size
-        if bound > self._state_bytes:  # the state is measured only when it may be too large
+        bound, limit = self.bytes + recorded.size, self._state_bytes or self.server.state_limit
+        if bound > limit:  # the state is measured only when it may be too large
             bound = payload.size(transaction.recorder.root)
-            if bound > self._state_bytes:
+            if bound > limit:
                 raise CallError(
                     "state_too_large",
                     f"{name} would make the state {bound} bytes large; at most "
-                    f"{self._state_bytes} are allowed. Nothing was changed.",
+                    f"{limit} are allowed. Nothing was changed.",
                 )
         self.bytes = bound
         self.stamper.record_stamp(stamp)

@@ -51,7 +51,6 @@ from ftweb.limits import (
     EARLY_REQUESTS,
     HANDLER_SECONDS,
     SESSION_SECONDS,
-    STATE_BYTES,
 )
 from ftweb.protocol import frames
 from ftweb.protocol.frames import Failure, Forward
@@ -75,7 +74,7 @@ class Host:
         on_wait: called again and again while a handler only waits: the watchdog must not end it.
         on_hashed: gets a request that has waited for a password's hash, to be run again.
         seconds: the timeout for asynchronous handlers. Only a watchdog can end synchronous ones.
-        state_bytes: the largest state; tests pass a small one.
+        state_bytes: the largest state, in place of the app's limit; tests pass a small one.
 
     Raises:
         AppLoadError: the state is of another version than the app.
@@ -93,7 +92,7 @@ class Host:
         on_wait: Callable[[Forward], None] | None = None,
         on_hashed: Callable[[Forward], None] = lambda _: None,
         seconds: float = HANDLER_SECONDS,
-        state_bytes: int = STATE_BYTES,
+        state_bytes: int | None = None,
     ) -> None:
         if machine.version != server.version:
             raise AppLoadError(

@@ -2,7 +2,7 @@
  * JSON Patch (RFC 6902) on immutable values.
  *
  * - `applyPatch` copies only the containers on the paths to the changes, each once, and shares the
- *   rest. So the cost does not depend on the size of the state, which may be 4 MiB and change 20
+ *   rest. So the cost does not depend on the size of the state, which may be 12 MiB and change 20
  *   times a second on a phone. A frame with 50 votes copies the 500 ballots once, not 50 times.
  * - It is strict: if an operation does not fit, it throws, and the caller fetches the whole state.
  *   Otherwise a copy could drift unnoticed.
