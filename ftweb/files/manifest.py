@@ -14,7 +14,7 @@ from __future__ import annotations
 import hashlib
 import re
 import unicodedata
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final
@@ -189,15 +189,19 @@ def chunk_bytes_for(size: int) -> int:
     return chosen
 
 
-def find_manifests(state: Any) -> Iterator[Manifest]:
-    """Yield every manifest in an app's state, last first."""
+def find_manifests(
+    state: Any, parse: Callable[[Any], Manifest] = parse_manifest
+) -> Iterator[Manifest]:
+    """Yield every manifest in an app's state, last first. ``parse`` may use a cache."""
     stack = [state]
     while stack:
         value = stack.pop()
+        if type(value) is str:  # most values are, and this is the quickest test
+            continue
         if isinstance(value, dict):
-            if value.keys() == KEYS:
+            if "chunks" in value and value.keys() == KEYS:
                 try:
-                    yield parse_manifest(value)
+                    yield parse(value)
                     continue
                 except FileError:
                     pass  # app data that only resembles a manifest

@@ -2,8 +2,8 @@
 
 - The replicated state names the files, so no list is exchanged. If there are more than FILES_KEPT,
   the archive's count, and then the last ones.
-- It checks every MIRROR_SECONDS and fetches one file at a time with two streams, since people's
-  downloads come first and all bridges do this at once.
+- It checks every MIRROR_SECONDS, or less often if listing the files takes long. It fetches one file
+  at a time with two streams, since people's downloads come first and all bridges do this at once.
 - It first asks the others what they have of a file, so that a file that nobody has does not hold
   up the rest. After each failure it waits longer, up to RETRY_SECONDS_MOST, but tries again at
   once when a new bridge appears.
@@ -28,6 +28,8 @@ from ftweb.limits import FILES_KEPT
 from ftweb.relay.bridge_relay import BridgeRelay
 
 MIRROR_SECONDS = 2.0
+LISTING_SHARE = 0.01
+"""How much of its time a bridge may spend on listing the files. It relays nothing meanwhile."""
 RETRY_SECONDS_MOST = 60.0
 STALL_SECONDS = 5.0
 STREAMS = 2
@@ -48,13 +50,14 @@ class Mirror:
         """When each of these files is tried again."""
         self._refused: set[str] = set()
         """Why files were not mirrored in the last round."""
+        self._listing_seconds = 0.0
 
     async def run(self, relay: BridgeRelay) -> None:
         """Fetch missing files, and run the upkeep of the others, until cancelled."""
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(Upkeep(self._files, relay).run(), name="upkeep of files")
             while True:
-                await asyncio.sleep(MIRROR_SECONDS)
+                await asyncio.sleep(max(MIRROR_SECONDS, self._listing_seconds / LISTING_SHARE))
                 urls = {url for bridge in relay.others() for url in bridge.urls}
                 await self.round({url for url in urls if url.startswith("http://")})
 
@@ -67,7 +70,11 @@ class Mirror:
         if not origins:
             return
         refused: Counter[str] = Counter()
-        needed = {file.manifest.id: file.manifest for file in await self._files.list_required()}
+        await self._files.open_archive()
+        began = time.thread_time()
+        required = self._files.inventory.list_required(self._files.state)
+        self._listing_seconds = time.thread_time() - began
+        needed = {file.manifest.id: file.manifest for file in required}
         manifests = dict(islice(needed.items(), FILES_KEPT))
         for file_id, manifest in manifests.items():
             if self._later.get(file_id, 0.0) > time.monotonic():

@@ -97,11 +97,15 @@ class Files:
 
     async def list_required(self) -> list[RequiredFile]:
         """The files that the state needs, as far as its archive is here."""
+        await self.open_archive()
+        return self.inventory.list_required(self.state)
+
+    async def open_archive(self) -> None:
+        """Find out which files the archived values refer to, as far as those are here."""
         chunks = Chunks(self.data_dir)
         for manifest in self.inventory.list_unopened(self.state):
             if not self.store.list_missing(manifest):
                 await asyncio.to_thread(self.inventory.open, manifest, chunks.read)
-        return self.inventory.list_required(self.state)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
@@ -232,7 +236,10 @@ class Files:
         local = self._hosts.is_local(request.scope)
         answer = self.keepers.record(report, self._named, now, local=local)
         counts = self.keepers.counts(self._named, now)
-        await request.send_json(200, answer.to_dict() | {"browsers": counts})
+        more: dict[str, Any] = {"browsers": counts}
+        if low := self.store.find_low_room():
+            more["low"] = low
+        await request.send_json(200, answer.to_dict() | more)
 
     async def _put_manifest(self, request: FileRequest, file_id: str) -> None:
         self._check_token(request)

@@ -33,6 +33,7 @@ import time
 from collections.abc import Collection
 from contextlib import suppress
 from pathlib import Path
+from typing import TypedDict
 
 from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.private import DIRECTORY_MODE, FILE_MODE, write_private
@@ -41,9 +42,12 @@ from ftweb.errors import FileError
 from ftweb.files import Manifest, parse_manifest
 from ftweb.limits import (
     FILES_ARCHIVED_SECONDS,
+    FILES_CHUNKS_KEPT,
     FILES_DISK_BYTES,
     FILES_FREE_BYTES,
     FILES_KEPT,
+    FILES_LOW,
+    FILES_LOW_BYTES,
     FILES_UNNAMED_SECONDS,
 )
 
@@ -51,6 +55,13 @@ _log = logging.getLogger(__name__)
 
 READ_BYTES = 256 * 1024
 """How much is read at once in a thread."""
+
+
+class LowRoom(TypedDict, total=False):
+    """How many more files and bytes a bridge takes. Each is given only if it is nearly used up."""
+
+    files: int
+    bytes: int
 
 
 class FileStore:
@@ -72,6 +83,8 @@ class FileStore:
         self._quota = quota
         self._free = free
         self._manifests: dict[str, Manifest] = {}
+        self._listed = 0
+        """How many chunks the manifests list together."""
         self._touched: dict[str, float] = {}
         self._chunks: dict[str, int] = {}
         self._checked: set[str] = set()
@@ -98,9 +111,8 @@ class FileStore:
                 _log.warning("%s is damaged, and is kept in %s.", path, self._folder / DAMAGED)
                 move_damaged(path, self._folder)
                 continue
-            self._manifests[manifest.id] = manifest
             latest = time.time() + FILES_ARCHIVED_SECONDS
-            self._touched[manifest.id] = min(path.stat().st_mtime, latest)
+            self._register(manifest, touched=min(path.stat().st_mtime, latest))
         # Only the state can tell whether a chunk without a manifest is needed, so it stays for now.
         sizes = {
             (sha256, manifest.chunk_size(index))
@@ -117,6 +129,17 @@ class FileStore:
     def used(self) -> int:
         """Bytes of all chunks, those that are being written included."""
         return self._used
+
+    def find_low_room(self) -> LowRoom:
+        """Return the room that is left, as far as it is low."""
+        low, files, size = LowRoom(), FILES_KEPT - len(self._manifests), self._quota - self._used
+        with suppress(OSError):  # the next upload reports that
+            size = min(size, shutil.disk_usage(self._folder).free - self._free)
+        if files < FILES_LOW:
+            low["files"] = max(0, files)
+        if size < FILES_LOW_BYTES:
+            low["bytes"] = max(0, size)
+        return low
 
     def manifests(self) -> list[Manifest]:
         return list(self._manifests.values())
@@ -138,6 +161,10 @@ class FileStore:
             raise FileError(
                 f"This bridge keeps {FILES_KEPT} files; remove some first.", code="files_full"
             )
+        if self._listed + len(manifest.chunks) > FILES_CHUNKS_KEPT:
+            raise FileError(
+                "This bridge knows of too many large files; remove some first.", code="files_full"
+            )
         path = self._folder / "manifests" / f"{manifest.id}.json"
         temporary = self._new_path()
         try:
@@ -146,9 +173,13 @@ class FileStore:
             temporary.replace(path)
         except OSError as error:
             raise _full(error) from error
-        self._manifests[manifest.id] = manifest
-        self._touched[manifest.id] = time.time()
+        self._register(manifest, touched=time.time())
         return True
+
+    def _register(self, manifest: Manifest, *, touched: float) -> None:
+        if manifest.id not in self._manifests:
+            self._listed += len(manifest.chunks)
+        self._manifests[manifest.id], self._touched[manifest.id] = manifest, touched
 
     def save(self, manifest: Manifest, data: bytes) -> None:
         """Save a file of the bridge's own, so that it survives a power cut. No quota applies, since
@@ -180,7 +211,7 @@ class FileStore:
         for sha256, part in parts.items():
             self._used += len(part) - self._chunks.get(sha256, 0)
             self._chunks[sha256] = len(part)
-        self._manifests[manifest.id], self._touched[manifest.id] = manifest, time.time()
+        self._register(manifest, touched=time.time())
 
     def flush(self, manifest: Manifest, index: int) -> None:
         """Make a received chunk and its manifest survive a power cut. This may run in a thread.
@@ -222,7 +253,8 @@ class FileStore:
         now = time.time()
         for file_id in self._manifests.keys() - {manifest.id for manifest in named}:
             if now - self._touched[file_id] >= FILES_UNNAMED_SECONDS:
-                del self._manifests[file_id], self._touched[file_id]
+                self._listed -= len(self._manifests.pop(file_id).chunks)
+                del self._touched[file_id]
                 (self._folder / "manifests" / f"{file_id}.json").unlink(missing_ok=True)
         staying = [*self._manifests.values(), *named]
         wanted = {name for manifest in staying for name in (manifest.id, *manifest.chunks)}

@@ -5,6 +5,7 @@
   another history, or has requests left to replay.
 - While an archived value cannot be read, any file from before the start may be one of its
   pictures, and stays.
+- The terminal is warned once when room runs low.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from contextlib import suppress
 from typing import Final
 
 from ftweb.bridge.files.routes import Files
+from ftweb.bridge.files.store import LowRoom
 from ftweb.bridge.replica.chunks import Chunks, how_to_mend
 from ftweb.bridge.replica.inventory import SEALED_NAME, RequiredFile, describe_files
 from ftweb.errors import FileError
@@ -39,6 +41,8 @@ class Upkeep:
         self._missing: set[RequiredFile] | None = None
         """The files that were missing in the last round."""
         self._reported: set[RequiredFile] = set()
+        self._low = LowRoom()
+        """The room that was low in the last round."""
 
     async def run(self) -> None:
         """Check the files every SWEEP_SECONDS, until cancelled."""
@@ -68,6 +72,22 @@ class Upkeep:
         self._report([file for file in required if self._store.list_missing(file.manifest)])
         if self._has_complete_state():
             self._sweep()
+        self._warn_of_low_room()
+
+    def _warn_of_low_room(self) -> None:
+        before, low = self._low, self._store.find_low_room()
+        if "files" in low and "files" not in before:
+            _log.warning(
+                "This laptop has room for only %d more shared files. Delete old ones in the app.",
+                low["files"],
+            )
+        if "bytes" in low and "bytes" not in before:
+            _log.warning(
+                "This laptop has room for only %d MB more of shared files. Free some space on its "
+                "disk, or delete old ones in the app.",
+                low["bytes"] // 10**6,
+            )
+        self._low = low
 
     def _has_complete_state(self) -> bool:
         """Return whether the replica's state is complete enough to judge files by."""

@@ -10,18 +10,21 @@ import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Final
+
+import msgspec
 
 from ftweb.app.machine import archive
 from ftweb.client.sealing import derive_presenter_pairs, open_sealed
 from ftweb.errors import FileError, RequestError
 from ftweb.files import Manifest, find_manifests, parse_manifest
-from ftweb.limits import STATE_BYTES
+from ftweb.limits import FILES_KEPT, STATE_BYTES_MOST
 from ftweb.raft.types import Json
 
 SEALED_NAME: Final = "archive.sealed"
 
-_SEALED_BYTES: Final = 3 * STATE_BYTES
+_SEALED_BYTES: Final = 3 * STATE_BYTES_MOST
 """Sealing doubles a value. A host that lies could name a far larger file, which is not opened."""
 
 _NAME_CHARS: Final = 120
@@ -50,10 +53,16 @@ class Inventory:
     def __init__(self, presenter_token: str) -> None:
         self._keys = derive_presenter_pairs(presenter_token)
         self._inside: dict[str, list[Manifest]] = {}
+        self._parse = lru_cache(FILES_KEPT)(_parse_encoded)
+
+    def _parse_once(self, value: Json) -> Manifest:
+        """Validate a manifest. It is cached, since a bridge lists thousands again and again."""
+        return self._parse(msgspec.json.encode(value))
 
     def list_unopened(self, state: Json) -> list[Manifest]:
         """Return the manifests of the archived values that have not been opened yet."""
-        return [one.manifest for one in _values(state) if one.manifest.id not in self._inside]
+        values = _values(state, self._parse_once)
+        return [one.manifest for one in values if one.manifest.id not in self._inside]
 
     def open(self, manifest: Manifest, read: Callable[[str], bytes | None]) -> None:
         """Note the files that an archived value refers to, if ``read`` has all its chunks.
@@ -73,14 +82,15 @@ class Inventory:
 
     def list_required(self, state: Json) -> list[RequiredFile]:
         """Return the archived values, then the files in the opened ones, then all other files."""
-        values = _values(state)
+        values = _values(state, self._parse_once)
         required = values + [
             RequiredFile(manifest, value.item)
             for value in values
             for manifest in self._inside.get(value.manifest.id, ())
         ]
         archived = {file.manifest.id for file in required}
-        others = {one.id: one for one in find_manifests(state) if one.id not in archived}
+        named = find_manifests(state, self._parse_once)
+        others = {one.id: one for one in named if one.id not in archived}
         return required + [RequiredFile(manifest) for manifest in others.values()]
 
 
@@ -96,12 +106,16 @@ def printable(text: str) -> str:
     return "".join(one if one.isprintable() else " " for one in text)
 
 
-def _values(state: Json) -> list[RequiredFile]:
+def _parse_encoded(encoded: bytes) -> Manifest:
+    return parse_manifest(msgspec.json.decode(encoded))
+
+
+def _values(state: Json, parse: Callable[[Json], Manifest]) -> list[RequiredFile]:
     """Return the files that hold the archive's values."""
     found = []
     for key, item in archive.items(state).items():
         with suppress(FileError):
-            manifest = parse_manifest(item.get(archive.FILE))
+            manifest = parse(item.get(archive.FILE))
             found.append(RequiredFile(manifest, _describe(key, item["about"]), is_value=True))
     return found
 

@@ -6,6 +6,7 @@ export {
   keep,
   held,
   onHeld,
+  onLowRoom,
   onCounted,
   copying,
   link,
@@ -13,4 +14,4 @@ export {
 export type { Options, Task, Sharing } from "../files/page";
 export { filesFrom } from "../files/brought";
 export type { Manifest } from "../files/manifest";
-export type { FileProgress } from "../files/messages";
+export type { FileProgress, LowRoom } from "../files/messages";

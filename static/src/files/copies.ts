@@ -28,7 +28,7 @@ import {
   FILES_TOLD_SECONDS,
   FILES_UNNAMED_SECONDS,
 } from "./limits";
-import type { CopyBounds, Counts } from "./messages";
+import type { CopyBounds, Counts, LowRoom } from "./messages";
 import { randomKey } from "../client/keys";
 import { Manifest } from "./manifest";
 
@@ -46,6 +46,7 @@ const Answer = v.object({
   give: v.array(Id),
   named: v.array(Id),
   browsers: v.record(Id, v.number()),
+  low: v.optional(v.object({ files: v.optional(v.number()), bytes: v.optional(v.number()) }), {}),
 });
 
 export type Shelf = Pick<ChunkStore, "files" | "forget" | "have" | "use">;
@@ -67,8 +68,8 @@ export interface Means {
   give(manifest: Manifest): void;
   /** Called in each round with the complete files here. */
   holds(files: ReadonlyMap<string, Manifest>): void;
-  /** Called in each round with the bridge's counts; empty if no bridge answered. */
-  counted(browsers: Counts): void;
+  /** Called in each round with the bridge's counts and room; empty if no bridge answered. */
+  counted(browsers: Counts, low: LowRoom): void;
 }
 
 interface Copying {
@@ -163,7 +164,7 @@ export class Copies {
       // eslint-disable-next-line no-await-in-loop -- the next one only if this one is silent
       const answer = await this.ask(origin, JSON.stringify(report));
       if (answer === undefined) continue;
-      means.counted(answer.browsers);
+      means.counted(answer.browsers, answer.low);
       for (const id of answer.give) {
         const manifest = held.get(id);
         if (manifest !== undefined) means.give(manifest);
@@ -175,7 +176,7 @@ export class Copies {
       await this.forgetUnnamed(new Set(answer.named));
       return;
     }
-    means.counted({});
+    means.counted({}, {});
   }
 
   private async ask(

@@ -49,10 +49,16 @@ export type PageToFiles =
 /** How many browsers hold each file, by its id. */
 export type Counts = Readonly<Record<string, number>>;
 
+/** How many more files and bytes a bridge takes. Each is given only if it is nearly used up. */
+export interface LowRoom {
+  readonly files?: number | undefined;
+  readonly bytes?: number | undefined;
+}
+
 export type FilesToPage =
   /** The set of complete files in this tab has changed. */
   | { readonly kind: "held"; readonly hashes: readonly string[] }
-  | { readonly kind: "counted"; readonly browsers: Counts }
+  | { readonly kind: "counted"; readonly browsers: Counts; readonly low: LowRoom }
   | AboutJob;
 
 export type AboutJob =

@@ -12,6 +12,7 @@ import type {
   Counts,
   FileProgress,
   FilesToPage,
+  LowRoom,
   PageToFiles,
 } from "./messages";
 import { browserKey, findTokens, TICKET } from "../client/keys";
@@ -75,6 +76,7 @@ let lastJob = 0;
 let worker: PageWorker | undefined;
 const watchers = new Set<(hashes: readonly string[]) => void>();
 const countWatchers = new Set<(browsers: Counts) => void>();
+const roomWatchers = new Set<(low: LowRoom) => void>();
 let lastHeld: readonly string[] | undefined;
 
 /** Read once: without storage, each call would return a new key. */
@@ -98,6 +100,7 @@ function start(): PageWorker {
       lastHeld = data.hashes;
       for (const watcher of watchers) watcher(data.hashes);
     } else if (data.kind === "counted") {
+      for (const watcher of roomWatchers) watcher(data.low);
       for (const watcher of countWatchers) watcher(data.browsers);
     } else hear(data);
   };
@@ -249,6 +252,17 @@ export function onHeld(watcher: (hashes: readonly string[]) => void): () => void
 export function onCounted(watcher: (browsers: Counts) => void): () => void {
   countWatchers.add(watcher);
   return () => void countWatchers.delete(watcher);
+}
+
+/**
+ * Call `watcher` about every ten seconds with the room for files that the bridge has left, as far
+ * as it is low.
+ *
+ * @returns a function that unsubscribes.
+ */
+export function onLowRoom(watcher: (low: LowRoom) => void): () => void {
+  roomWatchers.add(watcher);
+  return () => void roomWatchers.delete(watcher);
 }
 
 /**

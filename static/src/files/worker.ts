@@ -76,7 +76,7 @@ class Files {
       },
       give: (manifest) => void keeping.offer(manifest).catch(() => undefined),
       holds: (files) => this.tellHeld(files),
-      counted: (browsers) => tell({ kind: "counted", browsers }),
+      counted: (browsers, low) => tell({ kind: "counted", browsers, low }),
     });
     return { ...world, store, keeping, copies };
   }

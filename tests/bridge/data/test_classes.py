@@ -22,6 +22,7 @@ from ftweb.bridge.data import backup, copies
 from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.files import mirror, upkeep
 from ftweb.bridge.files.routes import Files
+from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.replica.chunks import chunk_name
 from ftweb.cli.diagnose.doctor import check_data
 from ftweb.files import describe, parse_manifest
@@ -288,6 +289,22 @@ async def test_only_a_whole_state_gets_a_file_deleted(config, days_pass, doubt):
     days_pass(60)
     await upkeep.Upkeep(files, SimpleNamespace(life=facts, others=list)).round()
     assert chunk(config.data_dir, PICTURE).exists() is bool(doubt)
+
+
+async def test_the_terminal_is_warned_once_of_low_room(config, caplog, monkeypatch):
+    monkeypatch.setattr("ftweb.bridge.files.store.FILES_KEPT", 8)
+    facts = SimpleNamespace(state={}, phase=life.Listening(0), replaying=False)
+    files = Files(
+        config.data_dir / "files",
+        gate=Gate(config.identity),
+        hosts=AllowedHosts(port=80),
+        replica=SimpleNamespace(machine=facts, node=facts),
+    )
+    files.store = FileStore(config.data_dir / "files", quota=5_000_000, free=0)
+    keeper = upkeep.Upkeep(files, SimpleNamespace(life=facts, others=list))
+    await keeper.round()
+    await keeper.round()
+    assert [caplog.text.count(f"room for only {left} more") for left in ("8", "5 MB")] == [1, 1]
 
 
 async def test_a_deleted_class_leaves_backups_at_once_and_the_disk_in_a_month(

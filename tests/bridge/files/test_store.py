@@ -16,7 +16,7 @@ import pytest
 from ftweb.bridge.files.store import FileStore
 from ftweb.errors import FileError, StorageError
 from ftweb.files import Manifest, describe
-from ftweb.limits import FILES_KEPT, FILES_UNNAMED_SECONDS
+from ftweb.limits import FILES_KEPT, FILES_LOW, FILES_LOW_BYTES, FILES_UNNAMED_SECONDS
 
 CONTENT = random.Random(1).randbytes(150_000)
 
@@ -186,12 +186,43 @@ def test_chunks_are_written_in_binary_mode_for_windows(
 
 def test_the_number_of_files_is_bounded(rig: Rig) -> None:
     for number in range(FILES_KEPT):
+        if number in (FILES_KEPT - FILES_LOW, FILES_KEPT - FILES_LOW + 1):
+            left = FILES_KEPT - number
+            assert rig.store.find_low_room().get("files") == (left if left < FILES_LOW else None)
         rig.store.add_manifest(cut(b"", f"{number}"))
     with pytest.raises(FileError) as caught:
         rig.store.add_manifest(MANIFEST)
     assert caught.value.code == "files_full"
     assert len(rig.store._touched) == FILES_KEPT, "a refused manifest takes no memory"
     assert not rig.store.add_manifest(cut(b"", "7"))
+
+
+def test_the_chunks_that_manifests_list_are_bounded(
+    rig: Rig, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("ftweb.bridge.files.store.FILES_CHUNKS_KEPT", 5)
+    rig.store.add_manifest(MANIFEST)
+    rig.store.save(MANIFEST, CONTENT)
+    rig.store.add_manifest(cut(CONTENT[:70_000], "two chunks"))
+    for store in (rig.store, rig.open()):
+        with pytest.raises(FileError, match="too many large files"):
+            store.add_manifest(cut(b"x"))
+    rig.now += 10**10
+    rig.store.sweep([MANIFEST])
+    assert rig.store.add_manifest(cut(b"x"))
+
+
+def test_room_is_low_before_the_quota_or_the_disk_is_full(
+    rig: Rig, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    disk = SimpleNamespace(free=2**40)
+    monkeypatch.setattr("ftweb.bridge.files.store.shutil.disk_usage", lambda _: disk)
+    rig.open(quota=FILES_LOW_BYTES, free=1000).add_manifest(MANIFEST)
+    assert rig.store.find_low_room() == {}
+    rig.put(0)
+    assert rig.store.find_low_room() == {"bytes": FILES_LOW_BYTES - 65536}
+    disk.free = 1700
+    assert rig.store.find_low_room() == {"bytes": 700}
 
 
 def test_unreferenced_files_are_deleted_after_a_while(rig: Rig) -> None:
