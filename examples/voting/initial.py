@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
+import capacity
 import classes
 import lessons
 
@@ -25,5 +26,11 @@ START: Final = {
 }
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=6)
+server = ftweb.init_server(
+    "classroom-vote",
+    state=START,
+    on_quorum_loss="continue",
+    version=6,
+    state_limit=capacity.STATE_BYTES,
+)
 server.describe_with("describing")

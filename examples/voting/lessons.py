@@ -12,9 +12,9 @@ from rounds import is_settled, prepare_opening
 
 from ftweb import Refusal, Server
 
-LESSONS: Final = 200
+LESSONS: Final = 500
 POLLS: Final = 50
-"""The most questions in a lesson. With 500 ballots each they fill a third of the state's limit."""
+"""The most questions in a lesson. With 500 ballots each they fill a third of the room for runs."""
 
 PAGES: Final = 500
 """The most pages of PDFs in a lesson. They do not count as questions."""
@@ -59,8 +59,8 @@ def find(state: Any, lesson_id: str) -> Any:
 def lesson_of(state: Any, poll_id: str) -> str:
     """Return the id of the lesson that holds a question."""
     if poll_id in state["_questions"]:
-        for lesson_id, lesson in state["lessons"].items():
-            if poll_id in lesson["_order"]:
+        for lesson_id in (state["lesson"], *state["lessons"]):  # the likeliest of hundreds first
+            if poll_id in state["lessons"].get(lesson_id, {}).get("_order", ()):
                 return str(lesson_id)
     raise Refusal("unknown_poll", "There is no such poll; it may have been deleted.")
 

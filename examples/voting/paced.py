@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+import capacity
 import lessons
 import msgspec
 import runs
@@ -37,11 +38,10 @@ CLASS_SIZE: Final = 30
 def start_paced(run: str | None = None) -> Reply:
     """Give the current lesson to the phones. ``left`` counts the steps that they still lack."""
     runs.make_room(server)
-    used = server.state_bytes()
     with server.change() as state:
         runs.check_current(state, run)
         if "paced" not in state["run"]:
-            _check(state, runs.ROOMY_BYTES - used)
+            _check(state)
             lessons.present(server, state, None)
             state["run"].pop("review", None)
             state["run"]["paced"] = {"order": []}
@@ -128,7 +128,7 @@ def _steps(state: Any) -> list[str]:
     return list(latest.values())
 
 
-def _check(state: Any, room: int) -> None:
+def _check(state: Any) -> None:
     """Refuse the teacher now, rather than her students halfway through."""
     questions, names = state["_questions"], get_roll(state)
     order = state["lessons"][state["lesson"]]["_order"]
@@ -137,12 +137,13 @@ def _check(state: Any, room: int) -> None:
     if not (steps := _steps(state)):
         raise Refusal("bad_question", "This lesson has nothing for the phones.")
     expected = max(CLASS_SIZE, len(names["_of"]), len(names.get("_students", ())))
+    needed = 0
     for poll_id in steps:
         poll = state["polls"].get(poll_id, {})
-        room -= 0 if poll else _size(state, poll_id)
+        needed += 0 if poll else _size(state, poll_id)
         if questions[poll_id]["kind"] != "slide":
-            room -= BALLOT_BYTES * max(0, expected - poll.get("voters", 0))
-    if room < 0:
+            needed += BALLOT_BYTES * max(0, expected - poll.get("voters", 0))
+    if not capacity.has_room(server, needed):
         raise Refusal("no_room", "There is no room for all the answers. Delete a lesson.")
 
 

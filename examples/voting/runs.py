@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+import capacity
 import classes
 import digest
 import lessons
@@ -29,14 +30,10 @@ from roll_upgrade import convert_roll
 
 from ftweb import Refusal, Server
 
-ARCHIVED: Final = 500
-"""The most runs in the archive. Each is a file, and a bridge keeps 1,000 of those."""
+ARCHIVED: Final = 1_500
+"""The most runs in the archive: three for each lesson."""
 COPIED_BYTES: Final = 96 * 1024
 """All copies of one restart. Unlike a move, they must fit into one state change."""
-PAUSED_BYTES: Final = 3072 * 1024
-"""Paused runs are archived beyond this size, so that they leave before questions are refused."""
-ROOMY_BYTES: Final = 3584 * 1024
-"""Beyond this size no question is added or asked. The rest is room for the one that is open."""
 
 _LESSON_PARTS: Final = ("names", "scores", "quiz", "maths", "gained", "handouts")
 
@@ -44,17 +41,13 @@ _LESSON_PARTS: Final = ("names", "scores", "quiz", "maths", "gained", "handouts"
 def make_room(server: Server) -> None:
     """Archive the oldest paused runs if the state is filling. No sooner: ``tally`` needs them."""
     for lesson_id in _paused_lessons(server):
-        if (excess := server.state_bytes() - PAUSED_BYTES) <= 0:
-            return
-        with server.change() as state:
-            leaving = [item.copy() for item in state["_archive"].values() if "waiting" in item]
-        if len(msgspec.json.encode(leaving)) >= excess or not _archive(server, lesson_id):
+        if not capacity.is_crowded(server) or not _archive(server, lesson_id):
             return
 
 
 def check_room(server: Server) -> None:
     """Refuse the presenter before the state is so full that a student would be refused."""
-    if server.state_bytes() > ROOMY_BYTES:
+    if not capacity.has_room(server):
         raise Refusal("no_room", "The storage is nearly full. End this class, or delete a lesson.")
 
 
@@ -227,8 +220,8 @@ def _archive(server: Server, lesson_id: str) -> bool:
         run = state["_paused"][lesson_id]
         run_id = run["id"]
         state["_archive"].pop(run_id, None)
-        for key, item in state["_archive"].copy().items():
-            if "file" in item and item["about"].get("unused"):
+        for key, item in list(state["_archive"].items()):
+            if "unused" in item["about"] and "file" in item:
                 del state["_archive"][key]
         if len(state["_archive"]) >= ARCHIVED:
             return False

@@ -22,8 +22,8 @@ from serving import Tag, server
 from ftweb import Refusal, files
 
 FILE_MB: Final = 100
-FILES: Final = 300
-"""Of all lessons. The rest of a bridge's 1,000 files is for the archive and for pictures."""
+FILES: Final = 2_000
+"""Of all lessons. The rest of a bridge's 10,000 files is for the archive and for pictures."""
 HANDOUTS: Final = 20
 NAME_CHARS: Final = 200
 

@@ -144,5 +144,7 @@ def test_the_longest_lesson_comes_in_parts(voting):
 
     add_to = do(voting, "create_lesson")
     do(voting, "select_lesson", **add_to)
-    add_longest(voting, 35)
+    add_longest(voting, 50)
+    students = {f"s{number}": {"name": f"Student {number}"} for number in range(800)}
+    do(voting, "put_students", run=voting.state["run"]["id"], changes=students)
     assert refused(teacher(voting), {"type": "start_paced"}) == "no_room"

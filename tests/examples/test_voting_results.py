@@ -259,9 +259,12 @@ def test_the_parts_of_a_run_bring_it_back_whole(voting: Room, tmp_path: Path, fi
 
 
 def test_the_presenter_is_warned_before_each_limit(voting: Room, tmp_path: Path) -> None:
-    source = "".join(path.read_text() for path in PAGES.parent.glob("*.py"))
+    modules = ("capacity", "runs", "roll", "lessons", "slides", "ballots")
+    source = "".join((PAGES.parent / f"{name}.py").read_text() for name in modules)
     constants = dict(re.findall(r"^(\w+): Final = ([\d_ *]+)$", source, re.M))
-    theirs = ["ROOMY_BYTES", "ARCHIVED", "NAMES", "LESSONS", "POLLS", "POLL_BYTES"]
+    theirs = [f"{constants['STATE_BYTES']} - {constants['SPARE_BYTES']}"]
+    names = "RUNS_BYTES ARCHIVED NAMES LESSONS FILES POLLS PAGES HANDOUTS POLL_BYTES"
+    theirs += [constants[name] for name in names.split()]
     boss = teacher(voting)
     boss.send({"type": "keep_open", "poll_id": ask(boss, "questions")})
     ask(boss, "rating")
@@ -273,11 +276,15 @@ def test_the_presenter_is_warned_before_each_limit(voting: Room, tmp_path: Path)
             Object.assign(state.lessons, many(share * LIMITS.lessons - 1));
             state._archive = many(share * LIMITS.archive);
             lesson.names._of = many(share * LIMITS.names);
-            lesson._order = Object.keys(many(share * LIMITS.questions));
+            lesson._files = many(share * LIMITS.files);
+            lesson._order = Object.keys(many(share * (LIMITS.questions + LIMITS.slides)));
+            for (const id in many(share * LIMITS.slides)) state._questions[id] = {{ page: {{}} }};
+            lesson._handouts = Object.values(many(share * LIMITS.handouts));
             state.polls.p1._bytes = share * LIMITS.answers;
-            return findNearLimits(state, "l0", share * LIMITS.storage).map(({{ limit }}) => limit);
+            const bytes = {{ storage: share * LIMITS.storage, runs: share * LIMITS.runs }};
+            return findNearLimits(state, "l0", bytes).map(({{ limit }}) => limit);
         }};
-        const theirs = [{", ".join(constants[name] for name in theirs)}];
+        const theirs = [{", ".join(theirs)}];
         console.log(JSON.stringify([LIMITS, theirs, near(0.5), near(0.9)]));
     """
     limits, server, at_half, nearly_full = run(tmp_path, script, boss.state)

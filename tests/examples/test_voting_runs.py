@@ -139,7 +139,7 @@ def test_a_full_semester_of_1_0_opens_whole_and_then_leaves_for_the_archive():
     with play(EXAMPLES / "voting", state=saved) as room:
         assert list(ada(room).state["polls"]) == saved["lessons"]["l0"]["_order"]
         assert do(room, "tally", poll_id="p7-3")["counts"] == {"0": 0, "1": 400}
-        assert refused(teacher(room), PLANETS) == "no_room"
+        assert "poll_id" in teacher(room).send({**PLANETS, "open": False})
         do(room, "start_run", lesson_id="l0")
         assert len(json.dumps(room.state)) < 50_000
         runs = room.archived.values()

@@ -151,7 +151,7 @@ def test_a_restart_archives_all_lessons_as_in_1_1(
 def test_a_full_archive_stops_no_script_for_1_0_and_loses_no_class() -> None:
     with play(TODAY) as room:
         about = {"name": "", "class_id": room.state["run"]["_class"]}
-        full = {f"old{number}": {"about": about, "file": {}} for number in range(500)}
+        full = {f"old{number}": {"about": about, "file": {}} for number in range(1500)}
         state = room.state | {"_archive": full}
     with play(TODAY, state=state, version=3) as room:
         restart_another(room)

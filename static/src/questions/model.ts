@@ -326,7 +326,7 @@ export const LIMITS = {
   acceptedChars: 200,
   unitChars: 30,
   explanationChars: 2_000,
-  /** As many as 200 lessons hold. */
+  /** Those of 200 full lessons. */
   questions: 10_000,
   /** An exported lesson with 50 photos has about 20. */
   fileMegabytes: 50,

@@ -1,55 +1,111 @@
 // Finds the server's limits that are near.
+//
+// This runs with every vote. A change leaves the rest of the state the same objects, so whatever
+// reads all lessons or all runs remembers its result by the object.
 
 /** The server's limits. Each is that of the Python file beside it. */
 export const LIMITS = {
-  storage: 3584 * 1024, // runs.py
-  archive: 500, // runs.py
+  storage: 11_776 * 1024, // capacity.py
+  runs: 3584 * 1024, // capacity.py
+  archive: 1500, // runs.py
   names: 1000, // roll.py
-  lessons: 200, // lessons.py
+  lessons: 500, // lessons.py
+  files: 2000, // slides.py
   questions: 50, // lessons.py
+  slides: 500, // lessons.py
+  handouts: 20, // slides.py
   answers: 300_000, // ballots.py
 };
 
-/**
- * The share of a limit at which the presenter is warned. A class can fill the last two in a minute.
- */
-const NEAR = { archive: 0.9, names: 0.9, lessons: 0.9, questions: 0.9, storage: 0.8, answers: 0.7 };
+type Limit = keyof typeof LIMITS;
+
+/** The share of a limit at which the presenter is warned. */
+const NEAR = 0.9;
+/** A class can fill these in a minute. */
+const NEAR_SOONER: Partial<Record<Limit, number>> = { runs: 0.8, answers: 0.7 };
 
 interface Usage {
-  limit: keyof typeof LIMITS;
+  limit: Limit;
   /** An id, for limits that hold for each lesson or poll. */
   of: string;
   used: number;
   most: number;
 }
 
-const makeUsage = (limit: Usage["limit"], used = 0, of = ""): Usage => ({
+/** The bytes of the whole state, and of the runs in progress and paused. */
+interface Sizes {
+  storage: number;
+  runs: number;
+}
+
+const makeUsage = (limit: Limit, used = 0, of = ""): Usage => ({
   limit,
   of,
   used,
   most: LIMITS[limit],
 });
 
+/** Returns a function that calls `count` once for each object. */
+function memoize<Value extends object>(count: (value: Value) => number): (value: Value) => number {
+  const known = new WeakMap<Value, number>();
+  return (value) => {
+    const result = known.get(value) ?? count(value);
+    known.set(value, result);
+    return result;
+  };
+}
+
+const measureJson = (value: unknown): number =>
+  new TextEncoder().encode(JSON.stringify(value)).length;
+const measurePart = memoize(measureJson);
+
+/** Returns the bytes of the state as JSON, within a few hundred. */
+export function measureState(state: VotingState): Sizes {
+  const parts = Object.values(state).filter((part) => typeof part === "object" && part !== null);
+  return {
+    storage: parts.reduce((sum: number, part: object) => sum + measurePart(part), 0),
+    runs: measurePart(state.polls) + measurePart(state._paused),
+  };
+}
+
+const countKeys = memoize((value: object) => Object.keys(value).length);
+
+const countFiles = memoize((lessons: VotingState["lessons"]) =>
+  Object.values(lessons).reduce((sum, { _files = {} }) => sum + countKeys(_files), 0),
+);
+
 /** Counts the runs that are archived, paused, or both. */
 const countPastRuns = ({ _archive, _paused }: VotingState): number =>
-  Object.keys(_archive).length +
-  Object.values(_paused).filter(({ id }) => !(id in _archive)).length;
+  countKeys(_archive) + Object.values(_paused).filter(({ id }) => !(id in _archive)).length;
 
-/**
- * Returns the limits that are near. `lessonId` is the lesson that is being prepared, and `bytes`
- * the state's size.
- */
-export function findNearLimits(state: VotingState, lessonId: string, bytes: number): Usage[] {
+/** Counts the names that phones have given, or the students on the list if those are more. */
+function countNames({ lessons, lesson }: VotingState): number {
+  const { _of = {}, _students = {} } = lessons[lesson]?.names ?? {};
+  return Math.max(countKeys(_of), countStudents(_students));
+}
+
+const countStudents = memoize(
+  (students: Record<string, { deleted?: boolean }>) =>
+    Object.values(students).filter(({ deleted }) => !deleted).length,
+);
+
+/** Returns the limits that are near. `lessonId` is the lesson that is being prepared. */
+export function findNearLimits(state: VotingState, lessonId: string, bytes: Sizes): Usage[] {
   const open = [...new Set([state.current, state.run.kept_open])].flatMap((id) =>
     id && state.polls[id]?.status === "open" ? id : [],
   );
-  const written = state.lessons[lessonId]?._order.filter((id) => !state._questions[id]?.page);
+  const { _order = [], _handouts = [] } = state.lessons[lessonId] ?? {};
+  const slides = _order.filter((id) => state._questions[id]?.page).length;
   return [
-    makeUsage("storage", bytes),
+    makeUsage("storage", bytes.storage),
+    makeUsage("runs", bytes.runs),
     makeUsage("archive", countPastRuns(state)),
-    makeUsage("names", Object.keys(state.lessons[state.lesson]?.names._of ?? {}).length),
-    makeUsage("lessons", Object.keys(state.lessons).length),
-    makeUsage("questions", written?.length, lessonId),
+    makeUsage("names", countNames(state)),
+    makeUsage("lessons", countKeys(state.lessons)),
+    makeUsage("files", countFiles(state.lessons)),
+    makeUsage("questions", _order.length - slides, lessonId),
+    makeUsage("slides", slides, lessonId),
+    makeUsage("handouts", _handouts.length, lessonId),
     ...open.map((id) => makeUsage("answers", state.polls[id]?._bytes, id)),
-  ].filter(({ limit, used, most }) => used >= NEAR[limit] * most);
+  ].filter(({ limit, used, most }) => used >= (NEAR_SOONER[limit] ?? NEAR) * most);
 }

@@ -20,7 +20,7 @@ import type { Page } from "./decks";
 const SIZE = [1280, 1600] as const;
 /**
  * How many slides go into one file. A self-paced lesson shows all its slides, and a bridge keeps
- * only 1,000 files.
+ * a limited number of files.
  */
 const PER_FILE = 10;
 /** A remote leaves the work to the laptop's page, if there is one. */

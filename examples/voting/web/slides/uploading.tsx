@@ -12,7 +12,7 @@ import type { Page } from "./decks";
 import { PdfPage } from "./pdf-page";
 
 /** The server's limits, so that nothing is uploaded in vain. */
-export const UPLOAD_LIMITS = { megabytes: 100, files: 300, slides: 500, handouts: 20, name: 200 };
+export const UPLOAD_LIMITS = { megabytes: 100, files: 2000, slides: 500, handouts: 20, name: 200 };
 
 interface Job {
   name: string;
