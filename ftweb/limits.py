@@ -122,6 +122,11 @@ COPY_BYTES: Final = 2 * SNAPSHOT_CHARS
 COPIES_AT_ONCE: Final = 6
 """How many of them are read at a time, each from another address."""
 
+SAVED_CLASSES: Final = 6
+SAVED_CLASSES_BYTES: Final = 64 * 1024 * 1024
+"""Once so many copies from phones are set aside, or they take so much room, no other is saved. A
+phone can invent them, and only a person deletes them."""
+
 SESSIONS: Final = 50_000
 """Client sessions kept. One per page load: 10,000 phones that load a page five times. The least
 recently used is evicted first, by log order. All replicas must drop the same one, so this number

@@ -200,6 +200,7 @@ class _Bridge:
             backups=BackupDownload(storage, config, self._hosts),
             playground=playground,
         )
+        self._web.catch_up.saver.on_saved = self._keeper.tidy
 
     async def run(
         self,

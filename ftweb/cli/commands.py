@@ -339,7 +339,12 @@ def types(app_dir: Path, output: Path | None) -> None:
     "--data",
     metavar="DIR",
     type=click.Path(path_type=Path, file_okay=False),
-    help="An empty directory for the class; default: one among the user's data.",
+    help="A directory that is empty, or has data of this class; default: as for `ftweb run`.",
+)
+@click.option(
+    "--own-laptop/--borrowed-laptop",
+    default=None,
+    help="Whether data that another installation has here is yours to set aside; default: ask.",
 )
 @_host
 @click.option(
@@ -355,6 +360,7 @@ def rescue(
     app_dir: Path,
     link: str,
     data: Path | None,
+    own_laptop: bool | None,
     port: int | None,
     no_browser: bool,
     as_json: bool,
@@ -363,7 +369,8 @@ def rescue(
     """Take a running class over from its phones, when its laptop is lost.
 
     APP is the same app, in the same version. The class keeps its join code, its answers and what is
-    sealed, if one phone that stands by is awake. From then on this is `ftweb run`.
+    sealed, if one phone that stands by is awake. Your own work on this laptop is set aside, and
+    offered on the presenter's page. From then on this is `ftweb run`.
 
     \b
     Examples:
@@ -384,7 +391,7 @@ def rescue(
         audit=False,
         as_json=as_json,
     )
-    rescue_class(options, token)
+    rescue_class(options, token, is_own_laptop=own_laptop)
 
 
 @cli.command()

@@ -63,6 +63,11 @@ def joined_data_dir(name: str, guid: str) -> Path:
     return user_data_dir() / "ftweb" / f"bridge-{_slug(name)}-{guid[:8]}"
 
 
+def list_joined_data_dirs() -> list[Path]:
+    """Return the directories of the servers that were joined without ``--data``."""
+    return sorted(path.parent for path in (user_data_dir() / "ftweb").glob("bridge-*/server.json"))
+
+
 def _slug(name: str) -> str:
     """Make a readable part of a file name. It need not be unique."""
     plain = unicodedata.normalize("NFKD", name).encode("ascii", "ignore").decode().lower()

@@ -11,7 +11,7 @@ from tests.e2e.ledger import voting
 from tests.e2e.returning import phones_go_on, time_to_one_class
 from tests.e2e.sleeping import now
 from tests.lan.avahi import Avahi
-from tests.lan.browsers import PHONE, Device
+from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.lan import NETWORK, Host
 
 
@@ -24,6 +24,24 @@ class Rescuer(Bridge):
 
     def command(self):
         return ["rescue", self.app, self.link, "--no-browser"]
+
+
+async def prepare_at_home(made: Classroom, home: Bridge, *, questions: int) -> None:
+    """Save questions one by one, in a browser on a laptop that no other device can reach."""
+    browser = Device(home.host, "home", LAPTOP)
+    home.options = ("--host", "127.0.0.1", "--no-mdns")
+    home.host.unplug()
+    await asyncio.gather(home.start(), browser.start(made.playwright))
+    try:
+        tab = Tab(browser, await browser.open(home.presenter_url))
+        await tab.until("s.ready && s.hostId", 60)
+        for number in range(questions):
+            question = {"kind": "single", "question": f"At home {number}?", "options": ["a", "b"]}
+            await tab.send({"type": "create_poll", "open": False, **question})
+    finally:
+        await browser.stop()
+        home.kill()
+        home.host.plug()
 
 
 @contextlib.asynccontextmanager

@@ -8,6 +8,8 @@ import shlex
 import pytest
 from playwright.async_api import expect
 
+from ftweb.bridge.data.set_aside import read_set_aside_records
+from ftweb.bridge.finding.histories import read_history
 from tests.e2e import finding
 from tests.e2e.classroom import VOTING, Bridge, Classroom, Tab, until
 from tests.e2e.ledger import compare, report_of, voting
@@ -138,6 +140,51 @@ async def test_a_quiz_is_rescued_and_the_first_laptop_joins_later(classroom: Cla
     await lost.start()
     await teacher.until("s.bridges.length === 2 && s.bridges.every(b => s.successors.includes(b))")
     assert (await teacher.status())["notices"] == []
+
+
+@scene(VOTING, phones=3, fresh=True, spoils=True)
+async def test_a_quiz_is_rescued_onto_a_laptop_with_forty_prepared_questions(
+    classroom: Classroom, tmp_path
+):
+    lost, teacher, (ada, ben, _) = classroom.bridge, classroom.presenter, classroom.phone_tabs
+    classroom.lan.demand_hosts()
+    home, backup = Bridge(classroom.lan.host("laptop2"), VOTING, port=lost.port), tmp_path / "b.zip"
+    lost.host.run(*classroom.lan.ftweb, "backup", backup, "--data", lost.data)
+    home.host.run(*classroom.lan.ftweb, "restore", backup, "--data", home.data)
+    classroom.further.append(home)
+    await finding.prepare_at_home(classroom, home, questions=40)
+
+    await teacher.get("manage").locator("summary").click()
+    await teacher.get("import").set_input_files(VOTING.parent / "solar-system.md")
+    await expect(teacher.get("select-poll")).to_have_count(6)
+    await teacher.get("next").click()
+    await write(ada, "name", "Ada")
+    await ada.option("1").click()
+    await recorded(ada, "B")
+    await classroom.settled()
+    link = await teacher.evaluate("connection.presenterUrl")
+    lost.kill()
+    await classroom.close_tab(teacher)
+    await ben.option("0").click()
+    await recorded(ben, "A")
+
+    new = finding.Rescuer(home.host, lost, link)
+    new.data = home.data
+    classroom.further.append(new)
+    await finding.type_address(ben, f"{new.host.address}:{new.port}")
+    await new.start()
+    page = await classroom.laptop.open(new.presenter_url.replace("localhost", new.host.address))
+    classroom.tabs["laptop"] = teacher = Tab(classroom.laptop, page)
+    await step(classroom, "Reveal")
+    await expect(teacher.tally("1", 1)).to_be_visible()
+    await expect(teacher.tally("0", 1)).to_be_visible()
+    await expect(ada.get("verdict")).to_have_text(re.compile("Correct!"))
+    await expect(ada.get("my-name")).to_have_text("Ada")
+    await expect(teacher.get("select-poll")).to_have_count(6)
+    await teacher.until("s.notices.some(({kind}) => kind === 'data')")
+    ((folder, record),) = read_set_aside_records(new.data).items()
+    assert (record.kind, record.replayed) == ("data", False)
+    assert len(read_history(folder).machine.state["_questions"]) == 40
 
 
 @pytest.mark.release(part="failover")

@@ -298,8 +298,8 @@ LAYOUT: Final = (
         expiry=Expiry.NEVER,
     ),
     Row(
-        names=("nats-NUMBER.conf", "audience.json", "restored"),
-        holds="notes of this laptop: NATS settings, the size of the class, the last restore",
+        names=("nats-NUMBER.conf", "audience.json", "restored", "rescued"),
+        holds="notes of this laptop: NATS settings, the size of the class, a restore or rescue",
         backup=InBackup.NO,  # each is written anew when it is needed
         restore=OnRestore.MOVED,
         set_aside=False,

@@ -64,7 +64,7 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
                 )
                 if label := label or backup.about.label:
                     save_label(unpacked, label)
-                aside = _set_aside(data_dir) if has_data(data_dir) else None
+                aside = move_to_replaced(data_dir) if has_data(data_dir) else None
                 delete_paths(find_paths(data_dir, lambda row: row.restore is OnRestore.DELETED))
                 _move_in(unpacked, data_dir)
         beside = file.resolve().parent
@@ -118,7 +118,7 @@ def _check_unpacked(unpacked: Path) -> Json:
         return database.machine.state
 
 
-def _set_aside(data_dir: Path) -> Path:
+def move_to_replaced(data_dir: Path) -> Path:
     """Move or copy the present data into a new folder ``replaced-*``, and return that folder."""
     prefix = time.strftime("replaced-%Y-%m-%d-%H%M-")
     aside = Path(tempfile.mkdtemp(prefix=prefix, dir=data_dir))

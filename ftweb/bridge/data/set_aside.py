@@ -87,6 +87,8 @@ class SetAsideRecord(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tr
     """How many changes or requests the surviving history lacks."""
     replayed: bool = False
     """Only for ``data``: its changes were run again after all, as far as the log had them."""
+    from_phones: bool = False
+    """Only for ``data``: it is a class that phones had, and not this laptop's own history."""
     changed: int = 0
     """How many requests got another answer."""
     unsaved: int = 0

@@ -14,11 +14,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from ftweb.app import Machine
+from ftweb.app.api.describer import VersionedState
+from ftweb.app.machine import archive
 from ftweb.bridge.access.vouchers import Voucher
-from ftweb.bridge.data import wording
+from ftweb.bridge.data import contents, wording
 from ftweb.bridge.data.survey import list_required_files, survey_files
 from ftweb.bridge.replica.chunks import Chunks
-from ftweb.bridge.replica.inventory import describe_files
+from ftweb.bridge.replica.inventory import RequiredFile, describe_files
 from ftweb.errors import FrameError
 from ftweb.limits import SESSION_SECONDS
 from ftweb.protocol.proof import Verifier
@@ -50,26 +53,56 @@ class ReplicaOffer:
             return later > 0
         return (self.copy.progress, self.presenter) > (other.copy.progress, other.presenter)
 
-    def report(self, data_dir: Path) -> str:
-        """Tell the presenter whose copy was taken, and which files the data directory lacks."""
+    def describe_sender(self) -> str:
+        """Name the device as its page does, and its address."""
         digits = f"{int(self.voucher.device_id[:12], 16) % 10**6:06}"
         who = "a presenter's device" if self.presenter else f"device {digits[:3]} {digits[3:]}"
+        return f"{who}, at {self.address}"
+
+    def report(self, data_dir: Path, app_dir: Path | None) -> str:
+        """Tell the presenter whose copy was taken, and which files the data directory lacks.
+
+        What the archive lacks is named in the words of the app in ``app_dir``, if it has any.
+        """
         machine, chunks = self.copy.machine, Chunks(data_dir)
         text = (
-            f"The class was taken over on the word of {who}, at {self.address}. Its last change was"
+            f"The class was taken over on the word of {self.describe_sender()}. Its last change was"
             f" on {wording.format_moment(machine.lineage.work.last.at)}."
         )
         lacking = survey_files(list_required_files(machine.state, chunks), chunks).missing
-        if archived := [one for one in lacking if one.item]:
+        if archived := _name_archived(machine, [one for one in lacking if one.item], app_dir):
             text += (
-                f" Phones do not have the archive: {describe_files(archived)}. The first laptop"
-                " brings it if it returns."
+                f" Phones do not have the archive: {archived}. The first laptop brings it if it"
+                " returns."
             )
         if files := [one for one in lacking if not one.item]:
             text += (
                 f" Missing, unless a phone or that laptop brings a copy: {describe_files(files)}."
             )
         return text
+
+
+def _name_archived(machine: Machine, lacking: list[RequiredFile], app_dir: Path | None) -> str:
+    """Name the archive's missing values and their files."""
+    values = {one.manifest.sha256 for one in lacking if one.is_value}
+    if app_dir is None or not values or not isinstance(machine.state, dict):
+        return describe_files(lacking)
+    present = {
+        key: item
+        for key, item in archive.items(machine.state).items()
+        if not (
+            isinstance(file := item.get(archive.FILE), dict) and str(file.get("sha256")) in values
+        )
+    }
+    states = [machine.state, machine.state | {archive.ARCHIVE: present}]
+    versioned = [VersionedState(state, machine.version) for state in states]
+    whole, rest = contents.list_contents(app_dir, versioned).contents
+    if whole is None or rest is None:
+        return describe_files(lacking)
+    texts = contents.list_differences(whole, [rest])
+    if files := sum(not one.is_value for one in lacking):
+        texts.append(f"shared files of other items ({files:,})")
+    return contents.join_texts(texts)
 
 
 class ReplicaCollector:
@@ -95,14 +128,28 @@ class ReplicaCollector:
         """Whether pages should send their copies."""
         return True
 
-    @property
-    def is_blocking_joins(self) -> bool:
-        """Whether pages must not join yet."""
+    async def make_room(self, voucher: Voucher) -> bool:
+        """Try to make room for a page's copy. Return False if it has to be sent again later."""
         return True
+
+    async def may_join(self, device_id: str) -> bool:
+        """Return whether a page that has shown its voucher may join now."""
+        return False
+
+    def is_of_interest(self, voucher: Voucher) -> bool:
+        """Return whether the copy of the page with this voucher is worth decoding."""
+        return voucher.may_host
 
     def can_use(self, offer: ReplicaOffer) -> bool:
         """Return whether a valid offer is of use here."""
         return True
+
+    def is_better(self, offer: ReplicaOffer, other: ReplicaOffer) -> bool:
+        """Return whether an offer should replace the best so far."""
+        return offer.beats(other)
+
+    def on_unused(self, offer: ReplicaOffer) -> None:
+        """Handle a valid offer that is of no use."""
 
     def add(self, voucher: Voucher, text: str, *, proof: str, host: str, address: str) -> None:
         """Verify a page's answer, and remember its copy if that is the best so far.
@@ -121,13 +168,15 @@ class ReplicaCollector:
         if source.device_id != voucher.device_id:
             raise FrameError("The voucher is another device's.", code="bad_proof")
         self.vouchers[source.device_id] = voucher
-        if not (text and voucher.may_host):
+        if not (text and self.is_of_interest(voucher)):
             return
         copy = read_copy(text, voucher.guid, verifier)
         offer = ReplicaOffer(
             copy=copy, voucher=voucher, presenter=source.presenter, address=address
         )
-        if self.can_use(offer) and (self.best is None or offer.beats(self.best)):
+        if not self.can_use(offer):
+            self.on_unused(offer)
+        elif self.best is None or self.is_better(offer, self.best):
             self.best = offer
             self._has_offer.set()
 

@@ -44,6 +44,7 @@ class FindEndpoint:
 
     Attributes:
         other_class_asked: a page has asked for another presenter's bridge.
+        neighbours: the keys of servers whose pages do not count for that.
     """
 
     def __init__(
@@ -57,6 +58,7 @@ class FindEndpoint:
         self._sending: set[str] = set()
         """The addresses from which a copy is on its way."""
         self.other_class_asked = False
+        self.neighbours: set[str] = set()
 
     def routes(self) -> list[Route]:
         return [
@@ -68,8 +70,8 @@ class FindEndpoint:
         nonce = request.query_params.get("nonce", "")
         if not _NONCE.fullmatch(nonce):
             return _answer(400, "The nonce must be 32 hex digits.")
-        if request.query_params.get("key") != self._prover.key:
-            self.other_class_asked = True
+        if (key := request.query_params.get("key")) != self._prover.key:
+            self.other_class_asked |= key not in self.neighbours
             return _answer(403, "This bridge belongs to another class.")
         collects = self._collector.nonce if self._collector.is_collecting else ""
         proof = self._prover.prove(nonce, await self._origin(request), collects)
@@ -99,7 +101,8 @@ class FindEndpoint:
             self._hosts.allow_former_origins([voucher.page])
         if self._collector.is_collecting and "proof" in request.query_params:
             sender = request.client.host if request.client else ""
-            if sender in self._sending or len(self._sending) >= COPIES_AT_ONCE:
+            has_room = await self._collector.make_room(voucher)
+            if not has_room or sender in self._sending or len(self._sending) >= COPIES_AT_ONCE:
                 return _answer(429, "Other copies are on their way. Try again.")
             self._sending.add(sender)
             try:
@@ -108,7 +111,7 @@ class FindEndpoint:
                 return _answer(400, error.message)
             finally:
                 self._sending.discard(sender)
-        return _answer(202 if self._collector.is_blocking_joins else 204)
+        return _answer(204 if await self._collector.may_join(voucher.device_id) else 202)
 
     async def _collect(self, request: Request, voucher: Voucher) -> None:
         """Read the copy in a request's body, and pass it to the collector."""

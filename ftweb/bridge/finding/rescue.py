@@ -1,8 +1,9 @@
-"""Gets a running class onto a laptop that has only the app and the presenter's link.
+"""Gets a running class onto a laptop that needs only the app and the presenter's link.
 
 For ``ftweb rescue``, the laptop listens and announces itself like a bridge. But it only proves its
 address and collects what pages send: their vouchers hold the keys, and a member sends its replica.
-Both are saved in a data directory, from which a bridge then starts as usual.
+Both are saved in a data directory (:mod:`.takeover`), from which a bridge then starts as usual.
+No page can join until then, so none gives up its replica for data that the laptop has.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ import asyncio
 import contextlib
 import logging
 import math
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -20,17 +21,19 @@ from starlette.applications import Starlette
 
 from ftweb.bridge.access.security import AllowedHosts, SecurityMiddleware
 from ftweb.bridge.access.vouchers import Voucher
-from ftweb.bridge.base.config import Identity, save_identity
-from ftweb.bridge.base.private import DATABASE_FILE
+from ftweb.bridge.base.config import Identity
 from ftweb.bridge.finding.collector import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.finding.endpoint import FindEndpoint
+from ftweb.bridge.finding.histories import has_more_work
+from ftweb.bridge.finding.takeover import take_over
 from ftweb.bridge.group.join import save_bridges
-from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.bridge.sockets.http_server import run_http_server
 from ftweb.bridge.sockets.listener import listen
 from ftweb.errors import AppLoadError, ConnectError
+from ftweb.mdns.addresses import is_loopback
 from ftweb.mdns.publisher import Publisher, TxtRecord, aliases_of, host_name
 from ftweb.protocol.whereabouts import AddressProver
+from ftweb.rejoin.tab_copy import TabCopy
 
 _log = logging.getLogger(__name__)
 
@@ -54,19 +57,43 @@ class Search:
 
 
 class Rescue(ReplicaCollector):
-    """Collects tabs' replicas on a laptop that has no data. It takes only those of its own app."""
+    """Collects tabs' replicas while no bridge runs. It takes only those of its own app.
 
-    def __init__(self, search: Search) -> None:
+    Args:
+        histories: the laptop's own replicas of that server, by their directories.
+        other_tokens: the presenter tokens of its other servers, whose pages may still be open.
+    """
+
+    def __init__(
+        self,
+        search: Search,
+        histories: Mapping[Path, TabCopy] | None = None,
+        other_tokens: Iterable[str] = (),
+    ) -> None:
         super().__init__(search.presenter_token)
         self._search = search
+        self._histories = histories or {}
         self._aliases = aliases_of(AddressProver(search.presenter_token).key)
         self._hosts = AllowedHosts(
             port=0, names=[*self._aliases, host_name(search.name).rstrip(".")]
         )
         self._endpoint = FindEndpoint(search.presenter_token, self._hosts, search.host, self)
+        self._endpoint.neighbours = {AddressProver(token).key for token in other_tokens}
 
     def can_use(self, offer: ReplicaOffer) -> bool:
+        is_here = is_loopback(offer.address) or self._hosts.owns_ip(offer.address)
+        if offer.presenter and is_here and not self._has_news(offer):
+            return False  # the page on which this laptop's own work was done
         return self._search.bundle.startswith(offer.voucher.bundle)
+
+    def is_better(self, offer: ReplicaOffer, other: ReplicaOffer) -> bool:
+        has_news = self._has_news(offer)
+        return offer.beats(other) if has_news == self._has_news(other) else has_news
+
+    def _has_news(self, offer: ReplicaOffer) -> bool:
+        """Return whether a copy has a change that each of the laptop's own replicas lacks."""
+        summary = offer.copy.summary
+        return all(has_more_work(summary, own.summary) for own in self._histories.values())
 
     @contextlib.asynccontextmanager
     async def listen_for_pages(self) -> AsyncIterator[int]:
@@ -125,15 +152,18 @@ class Rescue(ReplicaCollector):
             )
         _log.warning("Phones are here, but none of them has the lesson. Wake the other phones.")
 
-    def save(self, offer: ReplicaOffer, data_dir: Path) -> None:
-        """Save the keys and the copy in an empty data directory. May raise ``StorageError``."""
+    def save(self, offer: ReplicaOffer, data_dir: Path) -> list[Path]:
+        """Save the keys and the copy. Return the folders in which own work was set aside.
+
+        Raises:
+            StorageError: the directory is in use, or cannot be written.
+        """
         voucher = self._find_latest_voucher()
         keys = Identity(
             guid=offer.voucher.guid,
             join_token=voucher.join_token,
             presenter_token=self._search.presenter_token,
         )
-        save_identity(data_dir, keys)
+        folders = take_over(offer.copy, keys, data_dir, self._histories)
         save_bridges(data_dir, (voucher.bridge,))
-        with SqliteStorage(data_dir / DATABASE_FILE) as storage:
-            storage.replace(offer.copy.saved, [])
+        return folders

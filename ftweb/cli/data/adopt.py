@@ -59,14 +59,14 @@ def _earlier(own: Path, initial_state: Any) -> list[Path]:
     ranks = {}
     for path in own.parent.glob(own.name[:-8] + "[0-9a-f]" * 8):
         state = _state_in(path)
-        fits = isinstance(state, dict) and _is_same_app(state, initial_state)
+        fits = isinstance(state, dict) and is_same_app(state, initial_state)
         if path == own or (fits and read_label(path) is None):
             ranks[path] = (state == initial_state, path != own, -path.stat().st_mtime)
     return sorted(ranks, key=ranks.__getitem__)
 
 
-def _is_same_app(state: dict[str, Any], initial_state: Any) -> bool:
-    """Releases have added a few members to the states, and dropped a few."""
+def is_same_app(state: dict[str, Any], initial_state: Any) -> bool:
+    """Return whether a state is this app's. Releases have added a few members, and dropped some."""
     return 2 * len(state.keys() & initial_state.keys()) > len(state)
 
 

@@ -21,6 +21,7 @@ from ftweb.bridge.replica.inventory import describe_files, printable
 from ftweb.cli.builtin import built_in_apps, find_app
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.data.adopt import find_data_dir
+from ftweb.cli.data.second_laptop import find_joined_data
 from ftweb.cli.datadir import label_of, user_data_dir
 from ftweb.errors import StorageError
 
@@ -59,6 +60,12 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
             raise make_data_lost_error(data_dir, database)
         if database.machine is None:
             raise StorageError(f"Nothing is saved in {data_dir}.")
+        if options.data is None and (joined := find_joined_data(data_dir, database.machine.state)):
+            commands = (quote_for_shell("ftweb", "backup", file, "--data", one) for one in joined)
+            raise StorageError(
+                f"Nothing was ever done in {data_dir}, so it is not saved. This laptop has a copy "
+                f"of another laptop's data. To save that, run: {' or '.join(commands)}"
+            )
         load_keys(data_dir)
         try:
             written = write_backup(

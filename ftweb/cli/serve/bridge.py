@@ -32,7 +32,7 @@ from ftweb.bridge.group.join import (
 from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.data.backup import offering_copy
-from ftweb.cli.datadir import joined_data_dir, user_data_dir
+from ftweb.cli.datadir import joined_data_dir, list_joined_data_dirs
 from ftweb.cli.network import NetworkOptions, check_nats
 from ftweb.cli.serve.run import serve_and_print
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
@@ -111,7 +111,7 @@ async def _choose_server(options: BridgeOptions) -> tuple[Path | None, Presenter
         return data_dir, None
     found = [] if options.network.no_mdns else await _find()
     if not found:
-        kept = _list_default_data_dirs() if data_dir is None else []
+        kept = list_joined_data_dirs() if data_dir is None else []
         if len(kept) == 1:
             return kept[0], None
         raise ConnectError(
@@ -159,12 +159,6 @@ def _prompt(name: str) -> str:
     return token.strip()
 
 
-def _list_default_data_dirs() -> list[Path]:
-    """Servers joined earlier without --data."""
-    folder = user_data_dir() / "ftweb"
-    return sorted(path.parent for path in folder.glob("bridge-*/server.json"))
-
-
 async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
     """Join through the given bridge. If it is unreachable, fall back on saved data."""
     try:
@@ -186,7 +180,7 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
 
 
 def _find_joined_data_dir(presenter: Presenter, data_dir: Path | None) -> Path | None:
-    for folder in [data_dir] if data_dir is not None else _list_default_data_dirs():
+    for folder in [data_dir] if data_dir is not None else list_joined_data_dirs():
         if load_joined(folder) is not None and load_keys(folder).presenter_token == presenter.token:
             return folder
     return None

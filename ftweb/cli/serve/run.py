@@ -35,6 +35,7 @@ from ftweb.cli.checks.sent_files import describe_data_files
 from ftweb.cli.data.adopt import find_data_dir
 from ftweb.cli.data.audit import note_app
 from ftweb.cli.data.backup import offering_copy
+from ftweb.cli.data.second_laptop import describe_joined_data
 from ftweb.cli.datadir import label_of
 from ftweb.cli.network import NetworkOptions
 from ftweb.cli.serve import banner
@@ -88,6 +89,9 @@ def _run(options: RunOptions) -> None:
     data_dir = (options.data or find_data_dir(app_dir, name, facts.state)).absolute()
     if is_in_use(data_dir):
         raise make_in_use_error(data_dir)
+    if options.data is None:
+        for note in describe_joined_data(data_dir, facts.state):
+            click.echo(f"Note: {note}", err=True)
     load_keys(data_dir, new_join_code=options.new_join_code)
     save_label(data_dir, label)
     bundle = make_bundle(app_dir)  # only now, so that a new data directory in it is recognised

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import dataclasses
 import json
+import re
 import shutil
 
 import pytest
@@ -14,6 +15,7 @@ from ftweb.bridge.base.config import load_bridge_id, load_identity
 from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.restore import restore
+from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.bridge.finding import catch_up, rescue
 from ftweb.bridge.finding import collector as collection
 from ftweb.bridge.group.join import load_bridges
@@ -32,7 +34,7 @@ def quickly(monkeypatch):
 
 
 @contextlib.asynccontextmanager
-async def rescuing(config, **other):
+async def rescuing(config, histories=None, other_tokens=(), **other):
     search = rescue.Search(
         presenter_token=config.identity.presenter_token,
         name="any",
@@ -41,7 +43,7 @@ async def rescuing(config, **other):
         port=0,
         mdns=False,
     )
-    made = rescue.Rescue(dataclasses.replace(search, **other))
+    made = rescue.Rescue(dataclasses.replace(search, **other), histories, other_tokens)
     async with asyncio.timeout(PATIENCE), made.listen_for_pages() as port:
         yield made, f"http://127.0.0.1:{port}"
 
@@ -69,6 +71,16 @@ async def count_at(bridge):
     return (await (await bridge.join()).wait(frames.State)).value["count"]
 
 
+def count_in(data_dir):
+    with read_database(data_dir) as database:
+        return database.machine.state["count"]
+
+
+def counts_set_aside(data_dir):
+    records = read_set_aside_records(data_dir).items()
+    return sorted(count_in(folder) for folder, record in records if record.kind == "data")
+
+
 async def test_the_first_laptop_brings_the_archive(config, tmp_path):
     app = load_app(voting.VOTING)
     config = dataclasses.replace(
@@ -82,7 +94,9 @@ async def test_the_first_laptop_brings_the_archive(config, tmp_path):
     async with rescuing(config) as (made, origin):
         assert await offer(tab, origin) == 202
         made.save(taken := await made.wait(), tmp_path / "new")
-    assert "Phones do not have the archive: " in taken.report(tmp_path / "new")
+    report = taken.report(tmp_path / "new", voting.VOTING)
+    assert re.search(r"Phones do not have the archive: a class, \d+ \w+, 1 student\. ", report)
+    assert "archived as r1" in taken.report(tmp_path / "new", None)
     assert load_identity(tmp_path / "new") == config.identity
     assert load_bridges(tmp_path / "new") == (first.origin,)
     async with running(config, tmp_path / "new") as new, voting.teacher_at(new) as teacher:
@@ -201,13 +215,16 @@ async def test_going_back_on_purpose_is_not_undone(config, tab_of_today, tmp_pat
     async with running(config, config.data_dir) as bridge:
         assert await offer(tab_of_today, bridge.origin) == 204
         assert await count_at(bridge) == 1
+    assert counts_set_aside(config.data_dir) == [], "what the restore has replaced has it all"
 
 
-async def test_a_backup_that_has_taught_takes_no_copy(config, tab_of_today, tmp_path):
+async def test_a_backup_that_has_taught_takes_no_copy_but_saves_it(config, tab_of_today, tmp_path):
     restore(tmp_path / "old.zip", tmp_path / "new")
     async with running(config, tmp_path / "new") as bridge:
         await lesson(bridge, *[1] * 33)
         assert await offer(tab_of_today, bridge.origin) == 204
+        assert counts_set_aside(tmp_path / "new") == [21]
+        assert await count_at(bridge) == 34
     assert not (tmp_path / "new" / "restored").exists()
 
 

@@ -1,0 +1,134 @@
+"""Saves a class that only phones have as set-aside data, if a bridge goes on with its own history.
+
+A phone that joins gives up its replica. So it waits until the replica is on the laptop's disk.
+
+- The bridge's own data does not change, and nothing is ever deleted for a copy.
+- Several phones have the same class. Only the most advanced of those that come together is saved,
+  and none that is in earlier data already.
+- A phone can invent copies, so there is room for only a few. Beyond that, it goes on waiting.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Callable
+from pathlib import Path
+from typing import Final
+
+from ftweb.bridge.base.layout import Expiry, find_paths
+from ftweb.bridge.base.private import DATABASE_FILE
+from ftweb.bridge.data.set_aside import SET_ASIDE, read_set_aside_records
+from ftweb.bridge.finding import collector
+from ftweb.bridge.finding.collector import ReplicaOffer
+from ftweb.bridge.finding.histories import has_more_work, read_history, set_aside_history
+from ftweb.errors import StorageError
+from ftweb.limits import SAVED_CLASSES, SAVED_CLASSES_BYTES
+from ftweb.rejoin.set_aside import OwnWork
+
+_log = logging.getLogger(__name__)
+
+EARLIER_FOLDERS: Final = 8
+"""How many of the newest folders of earlier data are searched for a class."""
+
+RETRY_SECONDS: Final = 5.0
+
+UNSAVED_COPIES: Final = 2
+"""How many copies wait in memory while none can be saved. Further phones send theirs again."""
+
+
+class ClassSaver:
+    """Sets phones' copies aside, and knows which devices have to wait for that.
+
+    Attributes:
+        on_saved: called when there may be a new folder.
+    """
+
+    def __init__(self, data_dir: Path) -> None:
+        self.on_saved: Callable[[], None] = lambda: None
+        self._data_dir = data_dir
+        self._unsaved: list[tuple[ReplicaOffer, OwnWork]] = []
+        self._waiting: set[str] = set()
+        self._lock = asyncio.Lock()
+        self._due = 0.0
+        self._problem = ""
+
+    @property
+    def is_full(self) -> bool:
+        """Whether no further copy should be read for now."""
+        return len(self._unsaved) >= UNSAVED_COPIES
+
+    def is_waiting(self, device_id: str) -> bool:
+        """Return whether a device's copy may not be on the disk yet."""
+        return device_id in self._waiting
+
+    def add(self, offer: ReplicaOffer, work: OwnWork) -> None:
+        """Queue a copy. ``work`` is what the bridge lacks of it."""
+        if not self._unsaved:
+            self._due = asyncio.get_running_loop().time() + collector.GATHER_SECONDS
+        self._waiting.add(offer.voucher.device_id)
+        new = offer.copy.summary
+        if all(has_more_work(new, one.copy.summary) for one, _ in self._unsaved):
+            others = [one for one in self._unsaved if has_more_work(one[0].copy.summary, new)]
+            self._unsaved = [*others, (offer, work)]
+
+    async def save_queued(self) -> None:
+        """Wait a moment for better copies, and save all. After a failure they stay queued."""
+        clock = asyncio.get_running_loop().time
+        if self._problem and clock() < self._due:
+            return
+        await asyncio.sleep(self._due - clock())
+        async with self._lock:
+            try:
+                while self._unsaved:
+                    first = self._unsaved[0]
+                    await asyncio.to_thread(self._save_copy, *first)
+                    self._unsaved = [one for one in self._unsaved if one is not first]
+                    self.on_saved()
+            except StorageError as error:
+                if error.message != self._problem:
+                    _log.error("Phones wait, since their class is not saved. %s", error.message)
+                self._problem, self._due = error.message, clock() + RETRY_SECONDS
+                return
+            self._waiting.clear()
+            self._problem = ""
+
+    def _save_copy(self, offer: ReplicaOffer, work: OwnWork) -> None:
+        if self._is_in_earlier_data(offer):
+            return
+        self._check_room()
+        data_dir = self._data_dir
+        folder = set_aside_history(
+            offer.copy.saved, work, source=data_dir, data_dir=data_dir, from_phones=True
+        )
+        _log.warning(
+            "Phones had a class that this laptop lacks. It is saved in %s, on the word of %s.",
+            folder,
+            offer.describe_sender(),
+        )
+
+    def _is_in_earlier_data(self, offer: ReplicaOffer) -> bool:
+        """Return whether data that was set aside, or replaced by a restore, has all of a copy."""
+        try:
+            folders = find_paths(self._data_dir, lambda row: row.expiry is Expiry.BY_HAND)
+            folders = [one for one in folders if (one / DATABASE_FILE).is_file()]
+            folders.sort(key=lambda one: one.stat().st_mtime, reverse=True)
+        except OSError:
+            return False
+        copy = offer.copy
+        return any(
+            one.machine.guid == copy.machine.guid and not has_more_work(copy.summary, one.summary)
+            for one in map(read_history, folders[:EARLIER_FOLDERS])
+            if one is not None
+        )
+
+    def _check_room(self) -> None:
+        records = read_set_aside_records(self._data_dir).items()
+        files = [folder / DATABASE_FILE for folder, record in records if record.from_phones]
+        sizes = [file.stat().st_size for file in files if file.is_file()]
+        if len(sizes) >= SAVED_CLASSES or sum(sizes) >= SAVED_CLASSES_BYTES:
+            names = ", ".join(file.parent.name for file in files)
+            raise StorageError(
+                f"{self._data_dir / SET_ASIDE} has no room for another class from phones. Add "
+                f"what you need from these folders, and delete them: {names}."
+            )
