@@ -15,6 +15,9 @@ import { explain, explainOutcome, t, words } from "/lib/words.js";
 import { Claims } from "./alerts/claims";
 import { Warnings } from "./alerts/warnings";
 import { watchIdle } from "./classes/idle";
+import { AddNotices } from "./exchange/add-controls";
+import { AddDialog } from "./exchange/add-dialog";
+import { watchSetAside } from "./exchange/set-aside";
 import { watchHandover } from "./handover/pending";
 import { Header } from "./header";
 import { watchFlags } from "./model/flags";
@@ -36,12 +39,14 @@ const Page = (): VNode => (
           <div id="alerts">
             <Claims />
             <Warnings />
+            <AddNotices />
           </div>
         )}
         <Notice />
       </div>
     </header>
     {ready.value ? <Places /> : <WaitingScreen />}
+    <AddDialog />
     <Dialogs />
   </>
 );
@@ -80,6 +85,7 @@ async function startPage(connection: VotingConnection): Promise<void> {
   watchIdle();
   watchFlags();
   watchMissingFiles();
+  watchSetAside();
   ready.value = true;
 }
 

@@ -5,13 +5,19 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { Edit } from "./edit/edit";
+import { AddControls } from "./exchange/add-controls";
 import { goTo, place, PLACES, stageOnly } from "./model/place";
 import { scrollToCurrentPlace, watchStrip } from "./place-scrolling";
 import { Present } from "./present/present";
 import { Results } from "./results/results";
 import { Start } from "./start/start";
 
-const CONTENT = { start: <Start />, edit: <Edit />, present: <Present />, results: <Results /> };
+const CONTENT = {
+  start: <Start />,
+  edit: <Edit />,
+  present: <Present />,
+  results: <Results adding={<AddControls />} />,
+};
 
 export function Places(): VNode {
   const strip = useRef<HTMLElement>(null);

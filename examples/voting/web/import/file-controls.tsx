@@ -5,6 +5,7 @@ import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { save } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
+import { takeExchangeFiles } from "../exchange/adding";
 import { toDraft } from "../model/drafts";
 import { getFlag } from "../model/flags";
 import { listQuestions, getLessonTitle } from "../model/lessons";
@@ -54,24 +55,44 @@ function allowDrop(event: DragEvent): void {
 
 const isPicture = ({ type, name }: File) => type.startsWith("image/") || /\.hei[cf]$/i.test(name);
 
+/** Offers what comes from another laptop, and imports the other files. */
+async function takeFiles(files: File[]): Promise<void> {
+  const others = await takeExchangeFiles(files);
+  if (others.length > 0) await importFiles(others);
+}
+
+/** The drops that `passOnMaterial` has made. */
+const passedOn = new WeakSet<Event>();
+
+/** Drops files on the handouts or slides again, without those that hold right answers or keys. */
+async function passOnMaterial(target: Element, files: File[]): Promise<void> {
+  const dataTransfer = new DataTransfer();
+  for (const file of await takeExchangeFiles(files)) dataTransfer.items.add(file);
+  const drop = new DragEvent("drop", { bubbles: true, dataTransfer });
+  passedOn.add(drop);
+  target.dispatchEvent(drop);
+}
+
 /**
- * Imports files that are dropped anywhere. But the editor takes a picture, and a dialog or the
- * handouts any file.
+ * Imports files that are dropped anywhere. But the editor takes a picture, and another dialog or
+ * the handouts any file.
  */
 function importDroppedFiles(event: DragEvent): void {
-  const files = [...(event.dataTransfer?.files ?? [])];
-  if (files.length === 0) return;
+  const [files, target] = [[...(event.dataTransfer?.files ?? [])], event.target];
+  if (files.length === 0 || passedOn.has(event)) return;
   event.preventDefault();
-  const takers = files.every(isPicture) ? "dialog, #material, #editor" : "dialog, #material";
-  if (event.target instanceof Element && event.target.closest(takers)) return;
+  const isWithin = (part: string): boolean => target instanceof Element && !!target.closest(part);
+  if (isWithin("dialog:not(.add-dialog)") || (files.every(isPicture) && isWithin("#editor")))
+    return;
   event.stopPropagation();
+  if (isWithin("#material")) return void passOnMaterial(target as Element, files);
   const items = [...(event.dataTransfer?.items ?? [])];
   if (items.some((item) => item.webkitGetAsEntry()?.isDirectory)) showNotice(t("importFolder"));
-  else void importFiles(files);
+  else void takeFiles(files);
 }
 
 function importChosenFiles({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
-  if (input.files?.length) void importFiles([...input.files]);
+  if (input.files?.length) void takeFiles([...input.files]);
   input.value = "";
 }
 

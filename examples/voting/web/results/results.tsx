@@ -54,7 +54,8 @@ const TabButton = ({
   </button>
 );
 
-export function Results(): VNode {
+/** Draws the place. `adding` has the controls for adding from another laptop. */
+export function Results({ adding }: { adding: VNode }): VNode {
   const { id } = latestRun.value;
   // Tables cost time at every vote, and have names and right answers.
   const shown = useStableDuringPress(place.value === "results" && tab.value);
@@ -96,6 +97,7 @@ export function Results(): VNode {
         <p id="backup-hint" class="soft small">
           {t("backupHint")}
         </p>
+        {adding}
       </div>
     </div>
   );
