@@ -54,10 +54,11 @@ export async function offerList(): Promise<void> {
   scheduleList(id, name);
 }
 
+const admitByName = () => send("await_list", { run: runId.value, by_name: true });
+
 /** Says how students get in while the list's files are missing. Only the teacher waives codes. */
 function AwaitedList(): VNode {
   const { codes_required } = lesson.value.names;
-  const admitByName = () => send("await_list", { run: runId.value, by_name: true });
   return (
     <>
       <p data-testid="list-awaited">
