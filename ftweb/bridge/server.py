@@ -222,8 +222,9 @@ class _Bridge:
         server = HttpServer(uvicorn_config(self._web.app, config.proxy), listener, tls)
         copier = Copier(self._storage, self._config)
         notices = Notices(
-            self._member.relay,
+            self._member,
             self._keeper,
+            app_dir=config.app_dir,
             data_dir=config.data_dir,
             local_url=self._started.local_url,
         )

@@ -720,7 +720,8 @@ def restore(file: Path, app: Path | None, name: str | None, data: Path | None, f
     """Restore a backup or a dated copy, on this or another laptop.
 
     Without options the data goes where `ftweb run` looks for it. Data that is already there is
-    replaced only if you agree, and is then kept in a folder beside the new data.
+    replaced only if you agree, and is then kept in a folder beside the new data. The command first
+    says what that data has and the backup lacks, also with --force.
 
     \b
     Examples:

@@ -50,7 +50,7 @@ def status_of(session: ClientSession) -> ConnectionStatus:
         state = "no-quorum"
     elif status.host is None:
         state = "taking-over"
-    elif status.provisional:
+    elif status.provisional and not status.misses_nobody:
         state = "provisional"
     return ConnectionStatus(
         state=state,

@@ -45,6 +45,7 @@ link_hello            bridge → bridge    open a link; both sides are already a
 link_welcome          bridge → bridge    linked: what a newcomer has to know of the server
 link_state            bridge → bridges   which nodes and clients are behind that bridge
 link_live             bridge → bridge    the live values of its clients
+link_describe         bridge → bridge    a piece of a state that the app shall put into words
 decision              bridge → bridge    which history a presenter keeps
 routed                bridge → bridge    a frame for a node or bridge further on
 ====================  =================  ====================================================
@@ -372,6 +373,8 @@ class Status(_Frame, frozen=True, tag="status"):
     """This bridge's replica has stopped, since it could not be saved."""
     overruled: list[Count] = []
     """Epochs of tabs that this bridge will not join. They have to follow it."""
+    misses_nobody: bool = False
+    """It is provisional only because of phones from before a restart, whose class has ended."""
 
 
 class Continue(_Frame, frozen=True, tag="continue"):
@@ -733,6 +736,19 @@ class Neighbour(msgspec.Struct, frozen=True, kw_only=True):
     rtt: Duration
 
 
+class Comparison(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """A bridge's part in finding words for notices."""
+
+    subjects: list[Id] = []
+    """The states that it wants described: its own, under its id, and those that it set aside."""
+    describes: bool = False
+    """It has the app's own files, and takes ``link_describe``."""
+    descriptions: dict[Id, str | None] = {}
+    """What only each subject of any bridge has, in the app's words; null if the app has none."""
+    advice: str = ""
+    """The app's sentence on how to get back what was set aside."""
+
+
 class LinkState(_Frame, frozen=True, tag="link_state"):
     """A bridge's report to all other bridges. The latest one replaces earlier ones."""
 
@@ -766,6 +782,8 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     notices: list[Notice] = []
     live: bool = False
     """It knows ``link_live``."""
+    comparison: Comparison | None = None
+    """Absent up to ftweb 1.2."""
 
 
 class LinkLive(_Frame, frozen=True, tag="link_live"):
@@ -779,6 +797,18 @@ class LinkLive(_Frame, frozen=True, tag="link_live"):
     values: list[LiveValue] = []
     ask: Count = 0
     seen: Count = 0
+
+
+class LinkDescribe(_Frame, frozen=True, tag="link_describe"):
+    """A piece of a subject's state, inside ``routed``. The state is JSON, compressed with zlib."""
+
+    subject: Id
+    version: Count
+    """The app's version that has saved it."""
+    size: Count
+    """Of all pieces together."""
+    offset: Count
+    data: bytes
 
 
 class Decision(_Frame, frozen=True, tag="decision"):
@@ -804,5 +834,5 @@ type Frame = (
     | State | Change | Resync | Live | Status | Continue | Answer | Volunteer | Invite
     | NodeUp | NodeUpdate | NodeDown | Directory | Lost | Enter | Resign | NewApp
     | Recall | Recalled | Kept | Forward | Forwards | Raft | Signal
-    | LinkHello | LinkWelcome | LinkState | LinkLive | Decision | Routed
+    | LinkHello | LinkWelcome | LinkState | LinkLive | LinkDescribe | Decision | Routed
 )  # fmt: skip

@@ -76,6 +76,9 @@ class BridgeRelay(Relay, LinkListener):
     ) -> None:
         self.owes_tokens: Callable[[], bool] = lambda: False
         """Whether the host has yet to hear of tokens from a history that this bridge gave up."""
+        self._epoch_at_start = startup.before.epoch if startup.before else 0
+        self._missed_nobody = False
+        """As the last status has said."""
         self.links = Links(bridge=info.bridge, start=info.start, loop=loop, listener=self)
         super().__init__(
             info=info,
@@ -159,6 +162,13 @@ class BridgeRelay(Relay, LinkListener):
             for connection in self._registry:
                 if connection.presenter:
                     self._welcome(connection)
+
+    def post_comparison(self, **changes: object) -> None:
+        """Change members of the board's comparison, and tell the other bridges."""
+        comparison = msgspec.structs.replace(self.board.comparison, **changes)
+        if comparison != self.board.comparison:
+            self.board.comparison = comparison
+            self.links.tell()
 
     # --- clients ------------------------------------------------------------------------------
 
@@ -261,6 +271,8 @@ class BridgeRelay(Relay, LinkListener):
             super().on_applied(index, effects)
         else:  # clients repeat their requests, which are held until the bridge has saved
             super().on_applied(index, [effect for effect in effects if type(effect) is not Replied])
+        if self._misses_nobody() != self._missed_nobody:
+            self.announce(News.STATUS)
         self.early.review()
         self.life.on_applied(effects)
 
@@ -307,6 +319,7 @@ class BridgeRelay(Relay, LinkListener):
 
     def _describe_status(self) -> frames.Status:
         status, info = self._replica.status, self.info
+        self._missed_nobody = self._misses_nobody()
         return msgspec.structs.replace(
             super()._describe_status(),
             bridges=bridges(
@@ -317,6 +330,21 @@ class BridgeRelay(Relay, LinkListener):
             ),
             storage_failed=status.failed,
             overruled=self.life.overruled,
+            misses_nobody=self._missed_nobody,
+        )
+
+    def _misses_nobody(self) -> bool:
+        """Return whether all awaited voters are from before the start, and their class has ended.
+
+        A class has ended if something was archived with or after the last work that they saw.
+        """
+        lineage = self._replica.machine.lineage
+        finished = lineage.work.finished.count
+        if lineage.unheard or not (lineage.open_epochs and finished):
+            return False
+        last = max(one.epoch for one in lineage.open_epochs)
+        return last <= self._epoch_at_start and any(
+            fork.epoch == last and fork.work.count <= finished for fork in lineage.forks
         )
 
     # --- for the life of the epoch ------------------------------------------------------------
@@ -415,6 +443,7 @@ class BridgeRelay(Relay, LinkListener):
             app=self.info.whole_bundle if self.info.has_app else "",
             notices=self.board.own,
             live=True,
+            comparison=self.board.comparison,
         )
 
     def clock(self) -> float:
@@ -452,6 +481,8 @@ class BridgeRelay(Relay, LinkListener):
                 signaling.deliver(frame, self._registry)
             case frames.Answer():
                 self.board.answers.append(frame)
+            case frames.LinkDescribe() if self.board.comparison.describes:
+                self.board.pieces.append(frame)
             case frames.Decision():
                 self.life.decide(keep=frame.keep, drop=frame.drop)
             case _:

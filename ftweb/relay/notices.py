@@ -14,6 +14,9 @@ from ftweb.protocol import frames
 NOTICES: Final = 16
 """How many are passed on or shown at a time. The next appear as these are dismissed."""
 
+PIECES: Final = 256
+"""How many pieces of states may wait while the app describes others. The largest state has 43."""
+
 
 @dataclass(slots=True)
 class Board:
@@ -24,3 +27,6 @@ class Board:
     shown: list[frames.Notice] = field(default_factory=list)
     """What presenters are told."""
     answers: deque[frames.Answer] = field(default_factory=lambda: deque(maxlen=NOTICES))
+    comparison: frames.Comparison = field(default_factory=frames.Comparison)
+    """What the other bridges are told by :mod:`ftweb.bridge.status.comparing`."""
+    pieces: deque[frames.LinkDescribe] = field(default_factory=lambda: deque(maxlen=PIECES))

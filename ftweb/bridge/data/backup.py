@@ -206,13 +206,14 @@ class Backup:
         if (damaged := self._archive.testzip()) is not None:
             raise ValueError(f"the checksum of {damaged} is wrong")
 
-    def unpack(self, folder: Path) -> None:
-        """Write the members into an empty folder.
+    def unpack(self, folder: Path, *, only: str = "") -> None:
+        """Write the members into an empty folder: all, or ``only`` the one of that name.
 
         Raises:
             OSError: they cannot be written.
         """
         members = [one for one in self._archive.infolist() if one.filename != ABOUT_FILE]
+        members = [one for one in members if only in ("", one.filename)]
         size = sum(one.file_size for one in members)
         if size > shutil.disk_usage(folder).free:
             raise StorageError(

@@ -87,11 +87,16 @@ def list_differences(items: Sequence[Item], others: Sequence[Sequence[Item]]) ->
     return texts
 
 
-def join_texts(texts: Sequence[str], most: int = NAMED_ITEMS) -> str:
+def join_texts(texts: Sequence[str]) -> str:
     """Join the first texts with semicolons, and count the rest."""
-    if len(texts) > most + 1:  # "and 1 more" would save nothing
-        texts = [*texts[:most], f"and {len(texts) - most:,} more"]
-    return "; ".join(texts)
+    return "; ".join(shorten_list(texts, NAMED_ITEMS))
+
+
+def shorten_list(texts: Sequence[str], most: int) -> list[str]:
+    """Replace all but the first texts with their count."""
+    if len(texts) <= most + 1:  # "and 1 more" would save nothing
+        return list(texts)
+    return [*texts[:most], f"and {len(texts) - most:,} more"]
 
 
 def clean_text(text: str, most: int = SENTENCE_CHARS) -> str:

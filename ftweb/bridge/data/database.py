@@ -62,6 +62,13 @@ def read_database(data_dir: Path) -> Iterator[Database]:
         raise make_storage_error(data_dir, error) from error
 
 
+def read_machine(data_dir: Path) -> Machine | None:
+    """Return the machine that a data directory has saved, or None if none can be read."""
+    with suppress(StorageError), read_database(data_dir) as database:
+        return database.machine
+    return None
+
+
 def _read(path: Path, copy: Path) -> Database:
     """Copy and open the database, and compare it with what the other files say it must hold."""
     expected = read_save_count(path)  # first, since a running bridge only adds saves

@@ -37,6 +37,7 @@ from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.layout import find_paths
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, FILE_MODE, write_private
 from ftweb.bridge.data.copies import add_copy, list_dated_copies
+from ftweb.bridge.data.database import read_machine
 from ftweb.bridge.data.export import export_disk
 from ftweb.bridge.data.restore import copy_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -136,6 +137,22 @@ def read_requests(folder: Path) -> list[SetAsideRequest]:
                 with suppress(ValueError):
                     found.append(msgspec.json.decode(line, type=SetAsideRequest))
     return found
+
+
+def dismiss_restored_records(data_dir: Path) -> None:
+    """End the notices of data that was set aside, and that a restore has put back."""
+    records = read_set_aside_records(data_dir)
+    unread = {
+        folder: one for folder, one in records.items() if one.kind == "data" and one.is_unread
+    }
+    if not unread or (present := read_machine(data_dir)) is None:
+        return
+    for folder, record in unread.items():
+        aside = read_machine(folder)
+        if aside is not None and aside.lineage.work.last == present.lineage.work.last:
+            dismissed = replace(record, dismissed=int(time.time() * 1000))
+            with suppress(OSError):  # the presenter can still dismiss it
+                write_private(folder / NOTICE_FILE, msgspec.json.encode(dismissed) + b"\n")
 
 
 def list_exports(folder: Path) -> list[Path]:

@@ -10,14 +10,32 @@ from typing import Final
 from ftweb.bridge.data.set_aside import CHANGED_DAYS, SetAsideRecord
 from ftweb.rejoin.set_aside import OwnWork
 
-CONFLICT: Final = (
+_CONFLICT: Final = (
     "The laptops were used apart, and have different results. Nothing changes until you choose "
     "which to keep, and you can teach meanwhile. The other results are set aside, not deleted."
 )
 
 
-def describe_set_aside(record: SetAsideRecord, laptop: str, exports: Sequence[Path] = ()) -> str:
-    """Describe what was set aside. ``exports`` are its SQLite files and the zip of its uploads."""
+def describe_conflict(advice: str) -> str:
+    """Ask for a choice between laptops. ``advice`` is the app's, and may be empty."""
+    return f"{_CONFLICT} {advice}".rstrip()
+
+
+def describe_set_aside(
+    record: SetAsideRecord,
+    laptop: str,
+    exports: Sequence[Path] = (),
+    *,
+    contents: str | None = None,
+    advice: str = "",
+) -> str:
+    """Describe what was set aside.
+
+    Args:
+        exports: its SQLite files and the zip of its uploads.
+        contents: what only that data has, in the app's words; None if the app has none.
+        advice: the app's sentence on how to get it back.
+    """
     files = " and ".join(map(str, exports))
     if record.kind == "database":
         return (
@@ -27,13 +45,17 @@ def describe_set_aside(record: SetAsideRecord, laptop: str, exports: Sequence[Pa
             f"log in or sign up again. That side's data is on that laptop, in {files}."
         )
     if record.kind == "data":
-        work = describe_work(OwnWork(changes=record.left_out, after=record.first, last=record.last))
+        work = OwnWork(changes=record.left_out, after=record.first, last=record.last)
         fate = "They are not in the present results."
-        if record.replayed:
+        if contents:
+            fate = f"That is not in the present results. {advice}".rstrip()
+        elif contents is not None:
+            fate = "The app finds nothing in it that the present results lack."
+        elif record.replayed:
             fate = "They were added to the present results as far as possible."
         if exports:
             fate += f" Its database and uploads are on that laptop, in {files}."
-        return f"The data of {laptop} was set aside. It has {work}. {fate}"
+        return f"The data of {laptop} was set aside. It {describe_holdings(work, contents)}. {fate}"
     parts = []
     if record.left_out:
         parts.append(
@@ -46,6 +68,11 @@ def describe_set_aside(record: SetAsideRecord, laptop: str, exports: Sequence[Pa
         text += f" There was no room to list {record.unsaved:,} more."
     until = "" if record.left_out else f", until {CHANGED_DAYS} days after you dismiss this"
     return f"{text} The list is kept on {laptop}{until}."
+
+
+def describe_holdings(work: OwnWork, contents: str | None) -> str:
+    """Say what only one history has, in the app's words if there are any: "has: …"."""
+    return f"has: {contents}" if contents else f"has {describe_work(work)}"
 
 
 def describe_work(work: OwnWork) -> str:
@@ -67,7 +94,7 @@ def describe_other_app(laptop: str, source: str) -> str:
 
 def describe_old_release(laptop: str) -> str:
     """Describe a conflict that cannot be decided until ``laptop`` has this release."""
-    return f"{CONFLICT} To choose, first install this release of ftweb on {laptop}."
+    return f"{_CONFLICT} To choose, first install this release of ftweb on {laptop}."
 
 
 def format_moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:

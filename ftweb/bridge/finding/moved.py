@@ -48,12 +48,17 @@ class MoveWatch:
         with suppress(OSError, ValueError):
             self._last = msgspec.json.decode(self._path.read_bytes(), type=Audience)
 
-    def update(self, now: Audience, *, goodbyes: int = 0) -> str:
+    def update(self, now: Audience, *, goodbyes: int = 0, has_ended: bool = False) -> str:
         """Record the present audience, and return the notice's text, or "" if none is needed.
 
         ``goodbyes`` is the running count of devices that left on purpose. They are not missed.
+        Nor is anybody if the class ``has_ended``.
         """
         left, self._goodbyes = goodbyes - self._goodbyes, goodbyes
+        if has_ended:
+            if self._last.devices:
+                self.dismiss()
+            return ""
         if left and now.origin == self._last.origin:
             expected = max(now.devices, self._last.devices - left)
             self._save(Audience(now.origin, expected, self._last.at))

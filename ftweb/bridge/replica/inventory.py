@@ -69,16 +69,33 @@ class Inventory:
 
         This may run in a thread.
         """
-        value = None
-        if manifest.size <= _SEALED_BYTES:
-            sealed = bytearray()
-            for index, sha256 in enumerate(manifest.chunks):
-                if (chunk := read(sha256)) is None:
-                    return
-                sealed += chunk[: manifest.chunk_size(index)]
-            with suppress(RequestError):  # sealed for keys that were lost
-                value = open_sealed(sealed.decode("latin-1"), self._keys)
+        try:
+            value = self._read_value(manifest, read)
+        except LookupError:
+            return
         self._inside[manifest.id] = list({one.id: one for one in find_manifests(value)}.values())
+
+    def read_archive(self, state: Json, read: Callable[[str], bytes | None]) -> dict[str, Json]:
+        """Return the archived values by their keys, without those that cannot be read."""
+        values = archive.list_waiting_values(state)
+        for key, item in archive.items(state).items():
+            with suppress(FileError, LookupError):
+                values[key] = self._read_value(parse_manifest(item.get(archive.FILE)), read)
+        return {key: value for key, value in values.items() if value is not None}
+
+    def _read_value(self, manifest: Manifest, read: Callable[[str], bytes | None]) -> Json:
+        """Return a value, or None if it cannot be opened. Raise ``LookupError`` without a chunk."""
+        if manifest.size > _SEALED_BYTES:
+            return None
+        sealed = bytearray()
+        for index, sha256 in enumerate(manifest.chunks):
+            if (chunk := read(sha256)) is None:
+                raise LookupError(sha256)
+            sealed += chunk[: manifest.chunk_size(index)]
+        with suppress(RequestError):  # sealed for keys that were lost
+            value: Json = open_sealed(sealed.decode("latin-1"), self._keys)
+            return value
+        return None
 
     def list_required(self, state: Json) -> list[RequiredFile]:
         """Return the archived values, then the files in the opened ones, then all other files."""

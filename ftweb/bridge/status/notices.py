@@ -4,6 +4,8 @@
   dismissal.
 - Each bridge describes a conflict by itself, with one choice for each history. The notice's id
   names them all, so an answer never sets aside a history that the presenter has not seen.
+- Data is named in the app's words if it has any (:mod:`.comparing`). A notice waits a moment for
+  them, since the terminal prints it only once.
 """
 
 from __future__ import annotations
@@ -21,10 +23,11 @@ from ftweb.bridge.data import wording
 from ftweb.bridge.data.check import quote_for_shell
 from ftweb.bridge.data.set_aside import FolderKeeper, list_exports
 from ftweb.bridge.finding.moved import Audience, MoveWatch
+from ftweb.bridge.member import Member
+from ftweb.bridge.status.comparing import DescriptionClient, DescriptionServer
 from ftweb.errors import StorageError
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.set_aside import Conflict, OwnWork
-from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.notices import NOTICES
 
 _log = logging.getLogger(__name__)
@@ -40,13 +43,23 @@ class Notices:
     """Builds this bridge's notices again and again, and carries out the presenter's answers.
 
     Args:
+        app_dir: the app's folder; None for a bridge that has joined others.
         local_url: where commands on this machine reach the bridge.
     """
 
     def __init__(
-        self, relay: BridgeRelay, keeper: FolderKeeper, *, data_dir: Path, local_url: str
+        self,
+        member: Member,
+        keeper: FolderKeeper,
+        *,
+        app_dir: Path | None,
+        data_dir: Path,
+        local_url: str,
     ) -> None:
-        self._relay = relay
+        self._relay = relay = member.relay
+        self._replica = replica = member.replica
+        self._words = DescriptionClient(relay, lambda: replica.machine)
+        self._describer = app_dir and DescriptionServer(relay, lambda: replica.machine, app_dir)
         self._keeper = keeper
         self._where = ("--at", urlsplit(local_url).netloc, "--data", str(data_dir))
         self._terminal = Terminal()
@@ -54,6 +67,13 @@ class Notices:
 
     async def run(self) -> None:
         """Post the notices and handle the answers, until cancelled."""
+        async with asyncio.TaskGroup() as tasks:
+            tasks.create_task(self._words.run())
+            if self._describer:
+                tasks.create_task(self._describer.run())
+            await self._post_notices()
+
+    async def _post_notices(self) -> None:
         relay, clock, tidied = self._relay, asyncio.get_running_loop().time, -math.inf
         while True:
             if clock() - tidied >= TIDY_SECONDS:
@@ -61,6 +81,7 @@ class Notices:
                 self._keeper.tidy()
             while relay.board.answers:
                 self._handle_answer(relay.board.answers.popleft())
+            self._ask_for_words()
             others = sorted(relay.others(), key=lambda other: other.bridge)
             own = [*self._make_app_notices(others), *self._make_set_aside_notices()][:NOTICES]
             theirs = [notice for other in others for notice in other.notices]
@@ -74,24 +95,41 @@ class Notices:
 
     # --- notices ------------------------------------------------------------------------------
 
+    def _ask_for_words(self) -> None:
+        unread = [
+            folder
+            for folder, record in self._keeper.records.items()
+            if record.is_unread and record.kind == "data"
+        ]
+        self._words.update(
+            rivals=[rival.bridge for rival in self._rivals()],
+            folders={self._id(folder.name): folder for folder in unread[-NOTICES:]},
+        )
+
     def _make_set_aside_notices(self) -> list[frames.Notice]:
         return [
             frames.Notice(
                 id=self._id(folder.name),
                 kind=record.kind,
                 text=wording.describe_set_aside(
-                    record, self._laptop(self._relay.info.bridge), list_exports(folder)
+                    record,
+                    self._laptop(self._relay.info.bridge),
+                    list_exports(folder),
+                    contents=self._words.descriptions.get(self._id(folder.name)),
+                    advice=self._words.advice,
                 ),
                 command=quote_for_shell("ftweb", "open", folder),
             )
             for folder, record in reversed(self._keeper.records.items())
-            if record.is_unread
+            if record.is_unread and not self._words.is_awaited(self._id(folder.name))
         ]
 
     def _make_address_notices(self) -> list[frames.Notice]:
         relay = self._relay
         now = Audience(relay.info.urls[0], relay.audience, time.time())
-        text = self._move.update(now, goodbyes=relay.goodbyes)
+        work = self._replica.machine.lineage.work
+        has_ended = work.finished.count == work.last.count > 0  # the last work has archived it
+        text = self._move.update(now, goodbyes=relay.goodbyes, has_ended=has_ended)
         return [frames.Notice(id=self._id("address"), kind="address", text=text)] if text else []
 
     def _make_app_notices(self, others: list[frames.LinkState]) -> list[frames.Notice]:
@@ -104,12 +142,13 @@ class Notices:
         return [frames.Notice(id=self._id("app"), kind="app", text=text)]
 
     def _make_conflict_notices(self) -> list[frames.Notice]:
-        if not (rivals := self._rivals()):
+        rivals = self._rivals()
+        if not rivals or self._words.is_awaited(self._relay.info.bridge):
             return []
         mine = max((rival.mine for rival in rivals), key=lambda work: work.changes)
         choices = [self._choice(self._relay.info.bridge, mine, "This laptop")]
         choices += [self._choice(rival.bridge, rival.theirs, "Another laptop") for rival in rivals]
-        text = wording.CONFLICT
+        text = wording.describe_conflict(self._words.advice)
         for other in self._relay.others():
             if not other.laptop and any(other.bridge == rival.bridge for rival in rivals):
                 text, choices = wording.describe_old_release(self._laptop(other.bridge)), []
@@ -122,9 +161,10 @@ class Notices:
         return list({one.epoch: one for one in conflicts}.values())
 
     def _choice(self, bridge: str, work: OwnWork, which: str) -> frames.Choice:
+        laptop, contents = f"{which}, {self._laptop(bridge)},", self._words.descriptions.get(bridge)
         return frames.Choice(
             id=_short(bridge),
-            text=f"{which}, {self._laptop(bridge)}, has {wording.describe_work(work)}.",
+            text=f"{laptop} {wording.describe_holdings(work, contents)}.",
             command=quote_for_shell("ftweb", "keep", _short(bridge), *self._where),
         )
 

@@ -15,12 +15,15 @@ from ftweb.bridge.data.check import DataLostError, load_keys, make_data_lost_err
 from ftweb.bridge.data.database import format_time, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.restore import has_data, restore
+from ftweb.bridge.data.set_aside import dismiss_restored_records
 from ftweb.bridge.data.survey import describe_earlier_data, survey_directory
 from ftweb.bridge.replica.chunks import how_to_mend
 from ftweb.bridge.replica.inventory import describe_files, printable
 from ftweb.cli.builtin import built_in_apps, find_app
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.data.adopt import find_data_dir
+from ftweb.cli.data.dropping import describe_dropped_work
+from ftweb.cli.data.own_app import find_own_app
 from ftweb.cli.data.second_laptop import find_joined_data
 from ftweb.cli.datadir import label_of, user_data_dir
 from ftweb.errors import StorageError
@@ -147,6 +150,10 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     data_dir = options.directory()
     if data_dir is None:
         raise click.UsageError("The backup does not name its app. Give --app or --data.")
+    if not is_in_use(data_dir):
+        own_app = find_app(options.app) if options.app else find_own_app(data_dir)
+        if dropped := describe_dropped_work(file, data_dir, own_app):
+            click.echo(dropped, err=True)
     question = f"{data_dir} has data. Set it aside, and restore the backup?"
     if has_data(data_dir) and not force and not _confirm(question):
         raise StorageError(
@@ -154,6 +161,7 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
             "or add --force, which sets that data aside."
         )
     aside = restore(file, data_dir, label=label)
+    dismiss_restored_records(data_dir)
     found = survey_directory(data_dir)
     # What is still borrowed could not be put back, as on a full disk.
     missing = describe_files(found.missing + found.borrowed)

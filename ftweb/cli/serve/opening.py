@@ -16,9 +16,13 @@ from typing import Any, Final
 import click
 import msgspec
 
+from ftweb.app.api.describing import PastRequest
+from ftweb.app.api.messages import Source
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
 from ftweb.bridge.base.layout import APP_BUNDLE, find_paths
-from ftweb.bridge.data.label import read_label
+from ftweb.bridge.data.contents import describe_requests
+from ftweb.bridge.data.database import read_machine
 from ftweb.bridge.data.set_aside import (
     SetAsideRecord,
     SetAsideRequest,
@@ -29,8 +33,11 @@ from ftweb.bridge.data.set_aside import (
 from ftweb.bridge.data.throwaway import make_throwaway
 from ftweb.bridge.data.wording import describe_set_aside, format_moment
 from ftweb.bridge.group.join import load_joined
-from ftweb.cli.builtin import built_in_apps, find_app
+from ftweb.bridge.replica.chunks import Chunks
+from ftweb.bridge.replica.inventory import Inventory
+from ftweb.cli.builtin import find_app
 from ftweb.cli.checks.check import check_app
+from ftweb.cli.data.own_app import find_labelled_app, find_own_app
 from ftweb.cli.serve import banner
 from ftweb.cli.serve.run import app_to_check, open_page, presenter_page
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
@@ -57,7 +64,7 @@ def open_saved(path: Path, *, app: Path | None, open_browser: bool, as_json: boo
     if path.suffix != ".zip" and path.is_file() and read_set_aside_record(path.parent):
         path = path.parent
     if (record := read_set_aside_record(path)) is not None and record.kind != "data":
-        _print_requests(path, record, as_json=as_json)
+        _print_requests(path, record, app=app, as_json=as_json)
         return
     treat_sigterm_as_ctrl_c()
     with (
@@ -87,7 +94,7 @@ def open_saved(path: Path, *, app: Path | None, open_browser: bool, as_json: boo
 
 def _configure(folder: Path, name: str, app: Path | None) -> tuple[BridgeConfig, str]:
     """Return the copy's configuration, and the path of the presenter's page."""
-    app_dir = _labelled_app(folder) if app is None else find_app(app).absolute()
+    app_dir = find_labelled_app(folder) if app is None else find_app(app).absolute()
     config = BridgeConfig.create(
         name=name,
         app_dir=app_dir,
@@ -121,19 +128,18 @@ def _configure(folder: Path, name: str, app: Path | None) -> tuple[BridgeConfig,
     return config, joined.presenter_page
 
 
-def _labelled_app(folder: Path) -> Path | None:
-    if (label := read_label(folder)) is None:
-        return None
-    found = built_in_apps().get(label.app) if label.built_in else Path(label.app)
-    return found if found is not None and found.is_dir() else None
-
-
-def _print_requests(folder: Path, record: SetAsideRecord, *, as_json: bool) -> None:
+def _print_requests(
+    folder: Path, record: SetAsideRecord, *, app: Path | None, as_json: bool
+) -> None:
     requests = read_requests(folder)
-    if not as_json:
+    if as_json:
+        for kept in requests:
+            click.echo(json.dumps(msgspec.to_builtins(kept)))
+    else:
         click.echo(describe_set_aside(record, "this laptop", list_exports(folder)))
-    for kept in requests:
-        click.echo(json.dumps(msgspec.to_builtins(kept)) if as_json else _in_words(kept))
+        texts = _ask_app(folder.resolve().parent.parent, requests, app)
+        for kept, text in zip(requests, texts, strict=True):
+            click.echo(_in_words(kept, text))
     if (missing := record.left_out + record.changed - len(requests)) > 0:
         raise StorageError(
             f"The list in {folder} is damaged: it lacks {missing} of its requests.",
@@ -141,18 +147,45 @@ def _print_requests(folder: Path, record: SetAsideRecord, *, as_json: bool) -> N
         )
 
 
-def _in_words(kept: SetAsideRequest) -> str:
-    request = kept.request
+def _ask_app(data_dir: Path, requests: list[SetAsideRequest], app: Path | None) -> list[str]:
+    """Return the app's words for each request, or "" where there are none."""
+    app_dir = find_app(app) if app else find_own_app(data_dir)
+    if app_dir is None or (machine := read_machine(data_dir)) is None:
+        return [""] * len(requests)
+    identity = None
+    with contextlib.suppress(OSError):
+        identity = parse_identity((data_dir / IDENTITY_FILE).read_bytes())
+    inventory = Inventory(identity.presenter_token if identity else "")
+    archive = inventory.read_archive(machine.state, Chunks(data_dir).read)
+    past = [PastRequest(message=one.request.request, source=_find_source(one)) for one in requests]
+    return describe_requests(app_dir, machine, past, archive)
+
+
+def _find_source(kept: SetAsideRequest) -> Source:
+    """Return a request's sender. The device's id is empty if the request has no proof."""
+    client_id = kept.request.client_id
     try:
-        source = split(request.proof).source
-        sender = "a presenter" if source.presenter else f"device {source.device_id[:12]}"
+        source = split(kept.request.proof).source
     except FrameError:
-        sender = "an unknown device"
+        return Source(client_id=client_id, device_id="")
+    return Source(client_id=client_id, device_id=source.device_id, presenter=source.presenter)
+
+
+def _in_words(kept: SetAsideRequest, description: str) -> str:
+    """Format a request: as the app describes it, or else as JSON."""
+    request, source = kept.request, _find_source(kept)
+    sender = f"device {source.device_id[:12]}" if source.device_id else "an unknown device"
+    if source.presenter:
+        sender = "a presenter"
     sent = "(not recorded)" if request.request is None else _format_for_terminal(request.request)
     answer = _format_for_terminal(request.reply if request.error is None else request.error.message)
     if request.client_id.startswith("http-"):
         sender = "a web client"
         answer = "(it succeeded)" if request.reply is None and request.error is None else answer
+    if description:
+        # No device is named, since that would tie an anonymous answer to the name that it gave.
+        refusal = "" if request.error is None else f"\n  at first refused: {answer}"
+        return f"\n{format_moment(request.at)}; {_FATES[kept.reason]}\n  {description}{refusal}"
     return (
         f"\n{format_moment(request.at)}, from {sender}; {_FATES[kept.reason]}\n"
         f"  sent:         {sent}\n  first answer: {answer}"

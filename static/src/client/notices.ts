@@ -31,13 +31,20 @@ export function createNotices(answer: Answer): (notices: readonly Notice[]) => v
   host.attachShadow({ mode: "open" }).append(styleLink(href), panel);
   document.body.append(host);
   const seen = new Set<string>();
+  const answered = new Set<string>();
   let cards = new Map<string, Card>();
   return (notices) => {
     const before = cards;
     cards = new Map();
     for (const notice of notices) {
       const key = `${notice.id} ${notice.choices.length}`;
-      const card = before.get(key) ?? createCard(notice, answer);
+      const noteAnswer: Answer = (id, choice) => {
+        answered.add(key);
+        answer(id, choice);
+      };
+      // A notice that returns after its answer is a new one, as when a choice was undone.
+      if (!before.has(key) && answered.delete(key)) seen.delete(key);
+      const card = before.get(key) ?? createCard(notice, noteAnswer);
       card.update(notice);
       cards.set(key, card);
       // Requests are noted in the middle of a lesson, when this page is on the projector.

@@ -236,7 +236,8 @@ export class StatusTracker {
       if (!HEALTHY.has(this.#state)) this.#state = hosted ? "connected" : "taking-over";
     }
     if (HEALTHY.has(this.#state)) {
-      this.#state = this.#current.status?.provisional === true ? "provisional" : "connected";
+      const { provisional, misses_nobody } = this.#current.status ?? {};
+      this.#state = provisional === true && misses_nobody !== true ? "provisional" : "connected";
     }
     for (const { due } of troubles) {
       if (due > now && !this.#current.ended) this.#alarm.within(Math.max(1, due - now));

@@ -164,6 +164,7 @@ const Status = v.object({
   helpers: v.optional(v.nullable(v.array(Helper)), null),
   storage_failed: v.optional(v.boolean()),
   overruled: v.optional(v.array(count)),
+  misses_nobody: v.optional(v.boolean()),
 });
 
 const Invite = v.object({ type: v.literal("invite") });

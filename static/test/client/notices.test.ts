@@ -60,3 +60,14 @@ test("a phone that relays cannot put a notice on the presenter's page", () => {
   assert.deepEqual(toStatus({ ...facts, via: "http://laptop" }, "connected").notices, [LIST]);
   assert.deepEqual(toStatus({ ...facts, via: "tab 1" }, "connected").notices, []);
 });
+
+test("the panel unfolds again for a conflict that returns after it was decided", () => {
+  const body = fakeDocument();
+  const show = createNotices(() => undefined);
+  show([conflict("3")]);
+  for (const label of ["Keep these results", "Yes, keep these"]) press(body, label);
+  show([]);
+  show([conflict("3")]);
+  assert.equal(body.all("details")[0]?.hasAttribute("open"), true);
+  assert.doesNotMatch(body.textContent, /Waiting/);
+});

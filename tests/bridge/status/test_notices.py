@@ -2,6 +2,7 @@
 
 import asyncio
 import dataclasses
+import re
 import shlex
 
 import pytest
@@ -16,6 +17,8 @@ from tests.bridge.conftest import Bridge, eventually
 from tests.bridge.group.test_links import dial, refusal
 from tests.bridge.laptops import WEEK, Laptops, files_of, teacher_at
 from tests.bridge.test_returning import classes_at
+
+DAY = r"\d+ [A-Z][a-z]+( \d{4})?"
 
 
 async def teach_apart(laptops):
@@ -36,6 +39,8 @@ async def teach_apart(laptops):
 async def laptops(config, monkeypatch):
     monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
     monkeypatch.setattr("ftweb.bridge.status.notices.LOOK_SECONDS", 0.02)
+    monkeypatch.setattr("ftweb.bridge.status.comparing.REFRESH_SECONDS", 1.0)
+    monkeypatch.setattr("ftweb.bridge.status.comparing.WAIT_SECONDS", 60.0)
     made = Laptops(config, monkeypatch)
     yield made
     await made.stop()
@@ -50,13 +55,14 @@ async def run(*words):
     await asyncio.to_thread(cli.main, list(map(str, words)), standalone_mode=False)
 
 
-async def test_a_presenter_teaches_on_chooses_and_is_told(laptops, caplog):
+async def test_a_presenter_teaches_on_chooses_and_is_told(laptops, caplog, capsys):
     await teach_apart(laptops)
     first, there = laptops.first, laptops.second.config.data_dir
     async with teacher_at(first) as teacher:
         (conflict,) = await told(teacher, "conflict")
         here, other = conflict.choices
-        assert f":{laptops.second.port}), has 7 changes of its own since" in other.text
+        assert re.search(rf":{laptops.second.port}\), has: a class, {DAY}, 2 students", other.text)
+        assert "Nothing is lost" in conflict.text
         await laptops.second.join()
         student = await first.join()
         student.link.send(frames.Answer(notice=conflict.id, choice=other.id))
@@ -69,12 +75,18 @@ async def test_a_presenter_teaches_on_chooses_and_is_told(laptops, caplog):
 
         await run(*shlex.split(here.command)[1:], "--yes")
         (notice,) = await told(teacher, "data")
+        printed = capsys.readouterr().out
+        assert re.search(rf"Set aside: Another .* has: a class, {DAY}, 2 students", printed)
+        assert re.search(
+            rf"set aside. It has: a class, {DAY}, 2 students.*Nothing is lost", printed
+        )
         (folder,) = read_set_aside_records(there)
         assert shlex.split(notice.command) == ["ftweb", "open", str(folder)]
         assert caplog.text.count(notice.command) == 2, "in both terminals"
         assert teacher.state["_archive"] == mine["_archive"]
         await eventually(lambda: len(student.of(frames.Status)[-1].bridges) == 2)
         assert not any(welcome.notices for welcome in student.of(frames.Welcome))
+        assert "2 students" not in repr(student.of(object))
 
         await laptops.second.stop()
         await told(teacher)
@@ -116,7 +128,7 @@ async def test_what_was_set_aside_opens_as_another_server_and_can_be_put_back(la
     await laptops.first.start()
     await laptops.start_second()
     async with teacher_at(laptops.second) as teacher:
-        conflict, _ = await told(teacher, "conflict", "data")
+        (conflict,) = await told(teacher, "conflict")  # and not of the data that is back
         teacher.answer_notice(conflict.id, conflict.choices[1].id)
         await eventually(lambda: files_of(teacher.state) == files_of(mine))
     assert "Ada" in str(await classes_at(laptops.first, mine))
