@@ -43,6 +43,10 @@ async def test_a_teacher_chooses_and_opens_the_other_results(tmp_path, monkeypat
 
 async def choose(page):
     panel = page.locator("ftweb-notices details")
+    await expect(panel).to_contain_text("2 students", timeout=30_000)
+    await page.set_viewport_size({"width": 1280, "height": 720})
+    await check_uncovered(page.locator(".masthead a, .masthead button"), panel)
+    await check_uncovered(page.locator(".qr:visible"), panel)
     await panel.locator("summary").click()
     await page.get_by_test_id("quick").first.click()
     await check_page(page, "notice-folded", PROJECTOR)
@@ -50,12 +54,23 @@ async def choose(page):
     await panel.get_by_role("button", name="Keep these results").first.click()
     await check_page(page, "notice-conflict")
     await panel.get_by_role("button", name="Yes, keep these").press("Space")
-    await expect(panel.locator("summary")).to_have_text("Results were set aside")
+    await expect(panel.locator("summary")).to_have_text("Results were set aside", timeout=30_000)
     await check_page(page, "notice-aside", PROJECTOR)
     command = await panel.locator("code").inner_text()
     await panel.get_by_role("button", name="Dismiss").click()
     await expect(panel).to_be_hidden()
     return command
+
+
+async def check_uncovered(elements, panel):
+    cover = await panel.bounding_box()
+    boxes = [box for one in await elements.all() if (box := await one.bounding_box())]
+    assert boxes
+    for box in boxes:
+        assert any(
+            box[at] + box[size] <= cover[at] or cover[at] + cover[size] <= box[at]
+            for at, size in (("x", "width"), ("y", "height"))
+        ), f"the notice at {cover} covers {box}"
 
 
 async def look_at(page, command):

@@ -28,6 +28,7 @@ export function createNotices(answer: Answer): (notices: readonly Notice[]) => v
   const host = document.createElement("ftweb-notices");
   const { href } = new URL("notices.css", import.meta.url);
   host.setAttribute("lang", "en");
+  panel.addEventListener("toggle", () => setAttribute(host, "data-open", panel.open));
   host.attachShadow({ mode: "open" }).append(styleLink(href), panel);
   document.body.append(host);
   const seen = new Set<string>();
