@@ -18,6 +18,7 @@ from ftweb import Refusal
 
 
 @server.on("await_list", presenter=True)
+@server.on("automatic:await_list", presenter=True)
 def await_list(run: str, by_name: bool = False) -> None:
     """Note that the run in progress cannot get its list. ``by_name`` waives its personal codes."""
     with server.change() as state:
@@ -65,6 +66,9 @@ def _replace_ids(roll: Roll, ids: dict[str, str]) -> None:
     roll["_students"] = students
     for seat in roll.get("_seats", {}).values():
         seat["student"] = ids.get(seat["student"], seat["student"])
+    times = roll.get("_changed", {})
+    moved = {new: times.pop(f"marks {old}") for old, new in ids.items() if f"marks {old}" in times}
+    times.update({f"marks {key}": time for key, time in moved.items()})
     amendments = roll.get("_amendments", {})
     if owners := amendments.get("owners"):
         amendments["owners"] = {device: key and ids.get(key, key) for device, key in owners.items()}

@@ -136,7 +136,9 @@ class School(ExitStack):
         if file["sha256"] in self.uploads:
             return self.uploads[file["sha256"]]
         archive = self.room.state["_archive"]
-        run_id = next(key for key in archive if archive[key]["file"] == file)
+        run_id = next((key for key in archive if archive[key]["file"] == file), None)
+        if run_id is None:
+            raise RequestError("There is no such file.", code="file_missing")
         return self.key + json.dumps(self.read(run_id)).encode().hex()
 
     def back_up(self):

@@ -269,6 +269,30 @@ def test_a_class_with_an_unreadable_lesson_is_left_out(home, other):
     assert [one["about"]["name"] for one in home.room.state["_archive"].values()] == ["9b"]
 
 
+def test_the_backup_of_a_rescuing_laptop_needs_no_file_that_the_first_one_has(home, restore):
+    lesson_id = home.prepare("Cells")
+    first = home.teach("9a", lesson_id, {"Addda": 0, "Ben": 1})
+    home.page("rename", "9a", "Addda", "Ada Lovelace")
+    home.teach("9a", lesson_id, {"Ben": 0})
+    rescuer = restore(home)
+    rescuer.room.wait(60)
+    rescuer.do("start_run", lesson_id=lesson_id, name="9a")
+    rescuer.do("await_list", run=rescuer.room.state["run"]["id"])
+    rescuer.desks = {name: name for name in ("lovelace ada", "Cem")}
+    for name in rescuer.desks:
+        rescuer.tap(name, "set_name", name=name)
+    rescuer.ask(get_order(home, lesson_id)[0], dict.fromkeys(rescuer.desks, 0))
+    backup = rescuer.back_up()
+    del backup["files"][backup["state"]["_archive"][first]["file"]["sha256"]]
+    assert home.add(backup) is None
+    assert home.list_marks("9a") == {
+        "Ada Lovelace": [1, "absent", 1],
+        "Ben": [0, 1, "absent"],
+        "Cem": ["absent", "absent", 1],
+    }
+    assert home.list_offers(backup) == []
+
+
 @pytest.mark.parametrize("kind", ["put_questions", "put_run"])
 def test_nothing_is_replaced_that_has_changed_since_the_comparison(home, restore, kind):
     lesson_id = home.prepare("Cells", "abcdefgh")

@@ -20,6 +20,8 @@ import type { RunSummary } from "./runs";
 
 /** This many students fit into one message, both sealed and plain. */
 const STUDENTS_PER_MESSAGE = 25;
+/** A list follows from the class's runs and edits, so sending it is not the teacher's work. */
+const PUT_BY_ITSELF = "automatic:put_students";
 
 export interface UnreadLesson {
   run: RunSummary;
@@ -170,21 +172,21 @@ export async function sendList(): Promise<void> {
   const { list, runs, edits, unread } = await loadClass(name);
   if (!isInProgress(name)) return;
   if (unread.length) {
-    if (!isAwaitingList(run)) await send("await_list", { run });
+    if (!isAwaitingList(run)) await send("automatic:await_list", { run });
     throw new MissingLessonsError(unread);
   }
   const isFirst = !lesson.peek().names._listed;
   for (const changes of splitEdit(findListChanges(list, lesson.peek().names)))
-    await send("put_students", { run, changes });
-  await send("put_students", { run, changes: {}, edits: edits.length });
+    await send(PUT_BY_ITSELF, { run, changes });
+  await send(PUT_BY_ITSELF, { run, changes: {}, edits: edits.length });
   const codes = createMissingCodes(list);
-  await sendEditToRun(run, name, codes);
+  await sendEditToRun(run, name, codes, PUT_BY_ITSELF);
   if (!isFirst) return;
   const listed = buildList(
     runs.filter(({ id }) => id !== run),
     edits,
   );
-  await sendEditToRun(run, name, placeEarlyArrivals(listed, lesson.peek().names));
+  await sendEditToRun(run, name, placeEarlyArrivals(listed, lesson.peek().names), PUT_BY_ITSELF);
 }
 
 /**
@@ -239,9 +241,14 @@ export async function saveEdit(
     await send("edit_class", { name, sealed: await connection.seal(part) });
 }
 
-async function sendEditToRun(run: string, name: string, edit: ListEdit): Promise<void> {
+async function sendEditToRun(
+  run: string,
+  name: string,
+  edit: ListEdit,
+  type = "put_students",
+): Promise<void> {
   for (const changes of splitEdit(edit)) {
-    await send("put_students", {
+    await send(type, {
       run,
       changes: Object.fromEntries(
         Object.entries(changes).map(([id, change]) => [id, omitGradebook(change)]),

@@ -2,16 +2,18 @@
 
 /* oxlint-disable no-await-in-loop -- one file at a time keeps the page responsive */
 
-import { download } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { explain } from "/lib/words.js";
+import { matchRoll } from "../classes/awaited-list";
 import { buildList, listEditTimes } from "../classes/list";
 import type { ListEdit } from "../classes/list";
 import { removeMine } from "../classes/reopen-parts";
 import { describeRun, findRunInState, hasBegun, ownReader, readArchivedRun } from "../classes/runs";
 import type { ArchiveReader } from "../classes/runs";
+import { applyAmendment } from "../model/amendments";
 import { numberQuestions } from "../model/rounds";
 import { state } from "../model/server";
+import { readStoredFile } from "../model/stored-files";
 import type {
   ClassDocument,
   Collection,
@@ -95,15 +97,35 @@ async function readRun(now: VotingState, id: string, reader: ArchiveReader): Pro
   return { run: await readArchivedRun(id, item, reader), corrections: Object.fromEntries(dated) };
 }
 
+/**
+ * Matches the runs that were held without the list, as `loadClass` would on their laptop. Returns the
+ * edits that add their new students.
+ */
+function matchAwaiting(runs: Run[], edits: ListEdit[], awaiting: string[] = []): ListEdit[] {
+  const unmatched = runs.filter(({ id, names }) => awaiting.includes(id) && !names._listed);
+  const [others, added] = [runs.filter((run) => !unmatched.includes(run)), [] as ListEdit[]];
+  for (const run of unmatched) {
+    const all = [...edits, ...added];
+    const history = [...others.map(({ names }) => names._students ?? {}), ...all];
+    const matching = matchRoll(run.names, buildList(others, all), history);
+    run.names = applyAmendment(run.names, { filed: { from: run.class_id, ids: matching.ids } });
+    others.push(run);
+    added.push(matching.added);
+  }
+  return added;
+}
+
 async function readClass(
+  now: VotingState,
   id: string,
-  entry: SchoolClass,
   runs: Run[],
   reader: ArchiveReader,
 ): Promise<ClassDocument> {
+  const entry = now._classes[id] as SchoolClass;
   const edits = (await Promise.all(entry.edits.map((one) => reader.open(one)))) as ListEdit[];
-  const times = listEditTimes(edits);
   const inOrder = [...runs].sort((a, b) => (a.date ?? 0) - (b.date ?? 0));
+  edits.push(...matchAwaiting(inOrder, edits, now._awaiting));
+  const times = listEditTimes(edits);
   const students = Object.entries(buildList(inOrder, edits)).map(
     ([key, student]) => [key, Object.assign({}, student, { changed: times[key] ?? {} })] as const,
   );
@@ -139,10 +161,10 @@ async function collectResults(
     }
   }
   const classes: ClassDocument[] = [];
-  for (const [id, entry] of Object.entries(now._classes)) {
+  for (const id of Object.keys(now._classes)) {
     if (!wanted.has(id) || broken.has(id)) continue;
     const runs = read.flatMap(({ run }) => (run.class_id === id ? run : []));
-    classes.push(await readClass(id, entry, runs, reader));
+    classes.push(await readClass(now, id, runs, reader));
   }
   const used = new Set(labels.flatMap(({ id, isUsed }) => (isUsed && chosen.has(id) ? id : [])));
   const runs = read.filter(({ run }) => used.has(run.id) && !broken.has(run.class_id));
@@ -159,7 +181,11 @@ export async function collectBackup(
 ): Promise<Collection> {
   const now = backup.state;
   const open = (sealed: string): Promise<unknown> => backup.open(sealed);
-  const read = (file: Manifest): Promise<Blob> => backup.read(file);
+  // A laptop that has rescued a class lacks the earlier files, which this one may have.
+  const read = (file: Manifest): Promise<Blob> =>
+    backup
+      .read(file)
+      .catch((error: unknown) => readStoredFile(file).catch(() => Promise.reject(error)));
   const openFile = async (file: Manifest): Promise<unknown> =>
     open(await (await read(file)).text());
   const everything = {
@@ -180,6 +206,6 @@ export async function collectOwn(chosen: Selection, report?: ReportProgress): Pr
     ...(await collectResults(now, chosen, ownReader, report)),
     isDeliberate: true,
     open: (sealed) => ownReader.open(sealed),
-    read: (file) => download(file).done,
+    read: readStoredFile,
   };
 }

@@ -1,5 +1,7 @@
 // Compares a collection with this laptop's data, and lists what could be added.
 
+import { isAwaitingList } from "../classes/awaited-list";
+import { loadClass, pastRuns } from "../classes/class-store";
 import { summarizeRun } from "../classes/runs";
 import { numberQuestions } from "../model/rounds";
 import { state } from "../model/server";
@@ -57,6 +59,10 @@ export async function compareCollection(
   collection: Collection,
   report: ReportProgress = () => {},
 ): Promise<Comparison> {
+  // A backup may have brought the files that a class was waiting for. Loading it matches its runs.
+  const awaiting = pastRuns.peek().filter(({ id }) => isAwaitingList(id));
+  // oxlint-disable-next-line no-await-in-loop -- each may edit a list
+  for (const name of new Set(awaiting.map((run) => run.name))) await loadClass(name);
   const now = state.peek();
   const lessons = await planLessons(now, collection);
   const classes = await planClasses(now, collection, (done) => report(0.9 * done));

@@ -65,6 +65,9 @@ function refile(run: ArchivedRun, { name, class_id, names: there }: ArchivedRun)
 /** Adds what only `other` has of polls, ballots and seats. No student gets a second ballot. */
 function addAnswers(base: ArchivedRun, other: ArchivedRun): void {
   const [roll, seats] = [base.names as SavedRoll, (base.names._seats ??= {})];
+  const hasParked = Object.keys({ ...seats, ...other.names._seats }).some((key) =>
+    key.startsWith("~"),
+  );
   const listKeys = (student: string): string[] =>
     Object.keys(seats).filter((key) => seats[key]?.student === student);
   /** Returns the key for a device's ballots. If it is somebody else's here, they are parked. */
@@ -91,6 +94,8 @@ function addAnswers(base: ArchivedRun, other: ArchivedRun): void {
     )) {
       const student = other.names._seats?.[device]?.student;
       if ((student ? listKeys(student) : [device]).some((key) => poll._of?.[key])) continue;
+      // Unless a device has changed hands, this is the same ballot, and its student was corrected.
+      if (poll._of?.[device] && !hasParked) continue;
       const [key, left] = [seat(device), theirs._left?.[device]];
       if (left !== undefined) (poll._left ??= {})[key] ??= left;
       addBallot(poll, key, choice);
