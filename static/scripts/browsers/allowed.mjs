@@ -40,7 +40,7 @@ export const ALLOWED = {
   ...only(/built\/presenter/, ".requestFullscreen, document.exitFullscreen"),
   ...only(/built\/presenter/, "document.fullscreenElement, documentPictureInPicture"),
   // So do these libraries.
-  ...only(/digest|files-worker|passwords|sealing/, ".toHex, Uint8Array.fromHex"),
+  ...only(/backups|digest|files-worker|passwords|sealing/, ".toHex, Uint8Array.fromHex"),
   ...only(/questions-worker|sealing|xlsx/, "Error.captureStackTrace"),
   ...only(/sealing/, "SharedArrayBuffer, Uint8Array.fromBase64"),
   ...only(/built\/presenter/, ".moveBefore, Symbol.dispose"),

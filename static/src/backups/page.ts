@@ -110,8 +110,9 @@ export function openBackup<State = unknown>(
     return finishOpening(await begun, signal, async (handle) => {
       for (let done = 0; done < total; done += PIECE_BYTES) {
         onProgress?.({ phase: "sending", done, total });
-        const piece = await readPiece(file.slice(done, done + PIECE_BYTES));
-        await post("append", { handle, body: piece, signal });
+        const reading = readPiece(file.slice(done, done + PIECE_BYTES));
+        // oxlint-disable-next-line no-await-in-loop -- the bridge appends them in their order
+        await reading.then((piece) => post("append", { handle, body: piece, signal }));
       }
       onProgress?.({ phase: "checking", done: total, total });
     });

@@ -33,6 +33,7 @@ export class Unsealer {
   }
 
   private async sendAll(): Promise<void> {
+    // oxlint-disable-next-line no-await-in-loop -- calls that come meanwhile fill the next batch
     while (this.waiting.length > 0) await this.send(this.takeBatch());
     this.isSending = false;
   }
