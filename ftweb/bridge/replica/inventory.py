@@ -10,7 +10,6 @@ import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import lru_cache
 from typing import Final
 
 import msgspec
@@ -19,7 +18,7 @@ from ftweb.app.machine import archive
 from ftweb.client.sealing import derive_presenter_pairs, open_sealed
 from ftweb.errors import FileError, RequestError
 from ftweb.files import Manifest, find_manifests, parse_manifest
-from ftweb.limits import FILES_KEPT, STATE_BYTES_MOST
+from ftweb.limits import STATE_BYTES_MOST
 from ftweb.raft.types import Json
 
 SEALED_NAME: Final = "archive.sealed"
@@ -53,11 +52,15 @@ class Inventory:
     def __init__(self, presenter_token: str) -> None:
         self._keys = derive_presenter_pairs(presenter_token)
         self._inside: dict[str, list[Manifest]] = {}
-        self._parse = lru_cache(FILES_KEPT)(_parse_encoded)
+        self._parsed: dict[bytes, Manifest] = {}
+        """The state's manifests, by their JSON."""
 
     def _parse_once(self, value: Json) -> Manifest:
         """Validate a manifest. It is cached, since a bridge lists thousands again and again."""
-        return self._parse(msgspec.json.encode(value))
+        encoded = msgspec.json.encode(value)
+        if encoded not in self._parsed:
+            self._parsed[encoded] = parse_manifest(value)
+        return self._parsed[encoded]
 
     def list_unopened(self, state: Json) -> list[Manifest]:
         """Return the manifests of the archived values that have not been opened yet."""
@@ -108,6 +111,8 @@ class Inventory:
         archived = {file.manifest.id for file in required}
         named = find_manifests(state, self._parse_once)
         others = {one.id: one for one in named if one.id not in archived}
+        listed = archived | others.keys()
+        self._parsed = {key: one for key, one in self._parsed.items() if one.id in listed}
         return required + [RequiredFile(manifest) for manifest in others.values()]
 
 
@@ -121,10 +126,6 @@ def describe_files(required: Iterable[RequiredFile]) -> str:
 def printable(text: str) -> str:
     """Replace unprintable characters with spaces, so that the text cannot control a terminal."""
     return "".join(one if one.isprintable() else " " for one in text)
-
-
-def _parse_encoded(encoded: bytes) -> Manifest:
-    return parse_manifest(msgspec.json.decode(encoded))
 
 
 def _values(state: Json, parse: Callable[[Json], Manifest]) -> list[RequiredFile]:

@@ -61,9 +61,11 @@ const measurePart = memoize(measureJson);
 
 /** Returns the bytes of the state as JSON, within a few hundred. */
 export function measureState(state: VotingState): Sizes {
-  const parts = Object.values(state).filter((part) => typeof part === "object" && part !== null);
+  const sizes = Object.values(state).map((part: unknown) =>
+    typeof part === "object" && part !== null ? measurePart(part) : 0,
+  );
   return {
-    storage: parts.reduce((sum: number, part: object) => sum + measurePart(part), 0),
+    storage: sizes.reduce((sum, size) => sum + size, 0),
     runs: measurePart(state.polls) + measurePart(state._paused),
   };
 }

@@ -95,7 +95,12 @@ function listCodeWarnings(): Warning[] {
 
 export function Warnings(): VNode {
   const [dismissed, setDismissed] = useState<string[]>([]);
-  const all = [...listLimitWarnings(), ...listLaptopWarnings(), ...useArchiveWarnings(), ...listCodeWarnings()];
+  const all = [
+    ...listLimitWarnings(),
+    ...listLaptopWarnings(),
+    ...useArchiveWarnings(),
+    ...listCodeWarnings(),
+  ];
   // What has passed may be warned of again.
   const lasting = dismissed.filter((id) => all.some((warning) => warning.id === id));
   if (lasting.length < dismissed.length) setDismissed(lasting);
