@@ -24,6 +24,7 @@ import classes
 import digest
 import erasing  # noqa: F401
 import filing  # noqa: F401 - this and the others that are unused have further handlers
+import late_votes  # noqa: F401
 import lessons
 import paced  # noqa: F401
 import preparing  # noqa: F401

@@ -13,9 +13,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import NotRequired, TypedDict
+from typing import Final, NotRequired, TypedDict
 
 from ftweb import Refusal
+
+NOTED_SECONDS: Final = 60.0
+"""Outside a quiz the time of a vote is noted this rarely, so that it stays a small change."""
 
 
 class Round(TypedDict):
@@ -90,12 +93,13 @@ def prepare_opening(rounds: Rounds, poll_id: str) -> None:
 
 
 def note_vote(poll: Round, at: float) -> None:
-    """Remember when the latest vote in a quiz question was cast."""
-    if "commitment" in poll:
-        poll["_voted_at"] = max(at, poll.get("_voted_at", at))
+    """Remember when the latest vote was cast, so that no late one replaces a newer ballot."""
+    step = 0 if "commitment" in poll else NOTED_SECONDS
+    if "_voted_at" not in poll or at > poll["_voted_at"] + step:
+        poll["_voted_at"] = at
 
 
 def note_reveal(poll: Round, at: float) -> None:
     """Note if a vote was cast after the teacher showed the right answer, at this time."""
-    if poll.pop("_voted_at", at) > at:
+    if poll.get("_voted_at", at) > at:
         poll["_voted_after_reveal"] = True

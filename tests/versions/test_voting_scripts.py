@@ -140,6 +140,7 @@ def test_a_restart_archives_all_lessons_as_in_1_1(
         runs = {key: room.archived[key] | {"date": 0} for key in room.state["_archive"]}
         for poll in (poll for one in runs.values() for poll in one["polls"].values()):
             poll.pop("_interrupted", None)  # a member that 1.1 lacks, as are those below
+            poll.pop("_voted_at", None)
         for one in runs.values():
             one.pop("class_id", None)
             one["names"] = {"_of": one["names"]["_of"]}

@@ -17,6 +17,7 @@ import { Warnings } from "./alerts/warnings";
 import { watchIdle } from "./classes/idle";
 import { AddNotices } from "./exchange/add-controls";
 import { AddDialog } from "./exchange/add-dialog";
+import { LateVotesBox } from "./exchange/late-box";
 import { watchSetAside } from "./exchange/set-aside";
 import { watchHandover } from "./handover/pending";
 import { Header } from "./header";
@@ -40,6 +41,7 @@ const Page = (): VNode => (
             <Claims />
             <Warnings />
             <AddNotices />
+            <LateVotesBox />
           </div>
         )}
         <Notice />

@@ -1,0 +1,114 @@
+"""Adds votes that phones have handed in too late to a run that is in progress or paused.
+
+The presenter's page reads them from the bridge, and works out what the run lacks
+(``web/exchange/late-votes.ts``). It rewrites the file of an archived run by itself.
+"""
+
+from __future__ import annotations
+
+import math
+from typing import Annotated, Any, Final, NotRequired, TypedDict
+
+import ballots
+import digest
+import lessons
+import runs
+import scores
+from ballots import Choice
+from msgspec import Meta
+from questions import SOLVED
+from roll import Id, Seat, ShortId, Student, copy_students, get_roll
+from serving import apply_moderation, server
+from students import put_students
+
+from ftweb import Refusal
+
+REMEMBERED_LISTS: Final = 200
+
+
+class LateBallot(TypedDict):
+    """A choice, when it was confirmed, and the share of the time that was left."""
+
+    choice: Choice
+    at: float
+    left: NotRequired[Annotated[float, Meta(ge=0, le=1)]]
+
+
+@server.on("add_late_seats", presenter=True)
+def add_late_seats(run_id: str, seats: dict[ShortId, Seat], students: dict[Id, Student]) -> None:
+    """Seat devices that gave their names while the laptop was away. A seat that is taken stays."""
+    runs.check_room(server)
+    with server.change() as state:
+        roll = _find_run(state, run_id)["names"]
+        known = copy_students(roll)
+        put_students(roll, {key: one for key, one in students.items() if key not in known})
+        for device_id, seat in seats.items():
+            if seat["student"] not in roll["_students"]:
+                raise Refusal("bad_name", "This class has no such student.")
+            roll.setdefault("_seats", {}).setdefault(device_id, seat)
+        scores.publish(state)
+
+
+@server.on("add_late_poll", presenter=True)
+def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> None:
+    """Add a closed poll for a question that a remote asked while the laptop was away."""
+    runs.check_room(server)
+    with server.change() as state:
+        run = _find_run(state, run_id)
+        if poll_id in run["polls"]:
+            return
+        order = state["lessons"][run["lesson_id"]]["_order"]
+        is_prepared = poll_id in order and "quick" not in question
+        if not is_prepared and (poll_id in state["_questions"] or "quick" not in question):
+            raise Refusal("bad_question", "This question belongs to another lesson.")
+        named = state["settings"]["names"] or "commitment" in question
+        poll = {**question, "counts": {}, "voters": 0, "_of": {}, "named": named}
+        if "commitment" in question or question.get("kind") in SOLVED:
+            poll["_counts"] = {}
+        run["polls"][poll_id] = poll | {"status": "closed", "shown": False}
+        apply_moderation(state, run["polls"][poll_id])
+        if not is_prepared:
+            state["_questions"][poll_id] = {
+                key: question[key] for key in question if key != "_asked"
+            }
+            order.append(poll_id)
+            lessons.gather_rounds(state, state["lessons"][run["lesson_id"]])
+
+
+@server.on("add_late_ballots", presenter=True)
+def add_late_ballots(run_id: str, poll_id: str, cast: dict[ShortId, LateBallot]) -> None:
+    """Put ballots into a poll, open or not. None replaces a ballot that may be newer."""
+    with server.change() as state:
+        poll = _find_run(state, run_id)["polls"].get(poll_id)
+        if poll is None:
+            raise Refusal("unknown_poll", "This class was not asked that question.")
+        for device_id, late in sorted(cast.items(), key=lambda one: one[1]["at"]):
+            if device_id in poll["_of"] and late["at"] < poll.get("_voted_at", math.inf):
+                continue
+            poll["_voted_at"] = max(late["at"], poll.get("_voted_at", 0))
+            ballots.cast(poll, device_id, ballots.check_choice(poll, late["choice"]))
+            if "left" in late:
+                poll.setdefault("_left", {})[device_id] = late["left"]
+        digest.note_change(poll, server.time())
+        digest.renew(poll)
+        scores.publish(state)
+
+
+@server.on("settle_late_requests", presenter=True)
+def settle_late_requests(list_id: ShortId, count: Annotated[int, Meta(ge=0)]) -> None:
+    """Note that the teacher has decided about the first requests in a set-aside list."""
+    with server.change() as state:
+        seen = state.setdefault("_late_seen", {})
+        seen[list_id] = max(count, seen.get(list_id, 0))
+        for oldest in list(seen)[:-REMEMBERED_LISTS]:
+            del seen[oldest]
+
+
+def _find_run(state: Any, run_id: str) -> Any:
+    """Return the ``lesson_id``, ``polls`` and ``names`` of a run that is not finished."""
+    if run_id == state["run"]["id"]:
+        return {"lesson_id": state["lesson"], "polls": state["polls"], "names": get_roll(state)}
+    for run in state["_paused"].values():
+        if run["id"] == run_id:
+            return run
+    raise Refusal("unknown_run", "That class has just ended. Try again.")

@@ -1,0 +1,89 @@
+// The box in the header that offers the votes which phones have handed in too late.
+
+import type { VNode } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import { t } from "/lib/words.js";
+import { describeRun } from "../classes/runs";
+import { place, stageOnly } from "../model/place";
+import { Button } from "../ui/controls";
+import { showDialog } from "../ui/dialog";
+import { showNotice } from "../ui/notice";
+import { useStableDuringPress } from "../ui/stable-value";
+import type { LateOffer } from "./late-offers";
+import { decideLateVotes, lateVotes, watchLateVotes } from "./late-store";
+import type { LateVotes } from "./late-store";
+import type { LatePhone } from "./late-votes";
+
+const describePhone = ({ added, changed, isUnproven }: LatePhone): string =>
+  [
+    added && t("lateAdded", added),
+    changed && t("lateChanged", changed),
+    !added && !changed && t("latePresent"),
+    isUnproven && t("lateUnproven"),
+  ]
+    .filter(Boolean)
+    .join(" · ");
+
+function Offers({ votes }: { votes: LateVotes }): VNode {
+  const [unticked, setUnticked] = useState<string[]>([]);
+  const isTicked = ({ id }: LateOffer, device: string): boolean =>
+    !unticked.includes(`${id} ${device}`);
+  const toggle = (key: string): void =>
+    setUnticked(
+      unticked.includes(key) ? unticked.filter((one) => one !== key) : [...unticked, key],
+    );
+  async function add(): Promise<void> {
+    await decideLateVotes(votes, isTicked);
+    showNotice(t("lateDone"));
+  }
+  const leaveOut = (): Promise<boolean> =>
+    showDialog(t("lateLeaveSure"), t("lateLeave"), () => decideLateVotes(votes, () => false));
+  return (
+    <div>
+      <p class="small">{votes.problem ?? t("lateHow")}</p>
+      {votes.offers.map((offer) => (
+        <fieldset key={offer.id}>
+          <legend>{describeRun(offer.label)}</legend>
+          {offer.phones.map((phone) => (
+            <label key={phone.device} data-testid="late-phone">
+              <input
+                type="checkbox"
+                checked={isTicked(offer, phone.device)}
+                onChange={() => toggle(`${offer.id} ${phone.device}`)}
+              />
+              <span>
+                <bdi>{phone.name || t("lateNameless")}</bdi>{" "}
+                <small class="soft">{describePhone(phone)}</small>
+              </span>
+            </label>
+          ))}
+        </fieldset>
+      ))}
+      <div class="row">
+        {!votes.problem && (
+          <Button data-testid="add-late-votes" onPress={add}>
+            {t("lateAdd")}
+          </Button>
+        )}
+        <Button class="quiet" onPress={leaveOut}>
+          {t("lateLeave")}
+        </Button>
+      </div>
+    </div>
+  );
+}
+
+/** It names the students of another class, so it stays away while a question is on the screen. */
+export function LateVotesBox(): VNode | null {
+  useEffect(watchLateVotes, []);
+  const votes = useStableDuringPress(lateVotes.value);
+  if (!votes || stageOnly.value || place.value === "present") return null;
+  return (
+    <details class="fold late-votes" data-testid="late-votes" open>
+      <summary>
+        <span role="status">{t("lateVotes")}</span>
+      </summary>
+      <Offers votes={votes} />
+    </details>
+  );
+}

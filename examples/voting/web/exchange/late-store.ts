@@ -1,0 +1,93 @@
+// Watches the requests that this laptop has set aside, for votes that the teacher has not seen.
+
+/* oxlint-disable no-await-in-loop -- one file or message at a time keeps the page responsive */
+
+import { computed, signal } from "@preact/signals";
+import type * as Backups from "/ftweb/backups.js";
+import { loadModule } from "/ftweb/client.js";
+import { explain } from "/lib/words.js";
+import { connection, send, state, status } from "../model/server";
+import { addLateVotes, listLateOffers } from "./late-offers";
+import type { LateOffer } from "./late-offers";
+import { readLateRequests } from "./late-requests";
+import type { LateRequest } from "./late-requests";
+
+declare global {
+  interface VotingState {
+    /** By a list of set-aside requests, how many of them the teacher has decided about. */
+    _late_seen?: Record<string, number>;
+  }
+}
+
+/** What the teacher is asked about. Her click adds nothing that has come since. */
+export interface LateVotes {
+  requests: LateRequest[];
+  /** How long each list was. */
+  counts: Record<string, number>;
+  offers: LateOffer[];
+  /** Why the offers are not known. */
+  problem?: string;
+}
+
+export const lateVotes = signal<LateVotes | undefined>(undefined);
+
+/** Returns what is new in the lists, and the presenters' earlier requests, which may explain it. */
+export async function findLateVotes(
+  lists: Record<string, readonly Backups.SetAsideRequest[]>,
+): Promise<LateVotes> {
+  const seen = state.peek()._late_seen ?? {};
+  const found = Object.entries(lists).flatMap(([id, list]) =>
+    list.filter(({ presenter }, at) => presenter || at >= (seen[id] ?? 0)),
+  );
+  const requests = readLateRequests(found, connection.time());
+  const longer = Object.entries(lists).filter(([id, { length }]) => length > (seen[id] ?? 0));
+  const counts = Object.fromEntries(longer.map(([id, { length }]) => [id, length]));
+  try {
+    return { requests, counts, offers: await listLateOffers(requests) };
+  } catch (error) {
+    return { requests, counts, offers: [], problem: explain(error) };
+  }
+}
+
+/** Adds the late votes of the phones that she has ticked, and stops offering all of them. */
+export async function decideLateVotes(
+  { requests, counts, offers }: LateVotes,
+  isTicked: (offer: LateOffer, device: string) => boolean,
+): Promise<void> {
+  for (const offer of offers) {
+    const shown = offer.phones.map(({ device }) => device);
+    const ticked = new Set(shown.filter((device) => isTicked(offer, device)));
+    const wanted = requests.filter(({ presenter, device }) => presenter || ticked.has(device));
+    if (ticked.size) await addLateVotes(offer.id, wanted);
+  }
+  for (const [list_id, count] of Object.entries(counts))
+    await send("settle_late_requests", { list_id, count });
+}
+
+async function readLists(): Promise<Record<string, Backups.SetAsideRequest[]>> {
+  const { listSetAside, readSetAsideRequests } =
+    await loadModule<typeof Backups>("/ftweb/backups.js");
+  const lists: Record<string, Backups.SetAsideRequest[]> = {};
+  for (const { id, kind } of await listSetAside(connection))
+    if (kind === "requests") lists[id] = await readSetAsideRequests(connection, id);
+  return lists;
+}
+
+/** Looks again whenever the bridge has news, or a run may have changed its place or its file. */
+export function watchLateVotes(): () => void {
+  const cause = computed(() => {
+    const { notices, bridges } = status.value;
+    const { run, _archive, _late_seen } = state.value;
+    const files = lateVotes.value && Object.values(_archive).map(({ file }) => file?.sha256);
+    return JSON.stringify([notices, bridges.length, _late_seen, files && [run.id, files]]);
+  });
+  let latest = 0;
+  async function look(): Promise<void> {
+    const turn = ++latest;
+    // Only a page on the laptop itself can read the lists.
+    const found = await readLists().then(findLateVotes, () => undefined);
+    if (turn === latest)
+      lateVotes.value = found?.offers.length || found?.problem ? found : undefined;
+  }
+  return cause.subscribe(() => void look());
+}

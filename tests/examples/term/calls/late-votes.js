@@ -1,0 +1,15 @@
+// What the box with late votes calls. `lists` stands for the requests that the bridge has set aside.
+
+import { decideLateVotes, findLateVotes } from "web/exchange/late-store";
+import { checkChoice } from "web/exchange/late-requests";
+
+export default {
+  checkLateChoice: checkChoice,
+  async listLatePhones(lists) {
+    const { offers, problem } = await findLateVotes(lists);
+    return problem ?? offers.flatMap(({ phones }) => phones);
+  },
+  async addLateVotes(lists, unticked = []) {
+    await decideLateVotes(await findLateVotes(lists), (_, device) => !unticked.includes(device));
+  },
+};
