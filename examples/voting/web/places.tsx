@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { Edit } from "./edit/edit";
 import { AddControls } from "./exchange/add-controls";
+import { SaveTermButton } from "./exchange/save-term";
 import { goTo, place, PLACES, stageOnly } from "./model/place";
 import { scrollToCurrentPlace, watchStrip } from "./place-scrolling";
 import { Present } from "./present/present";
@@ -16,7 +17,7 @@ const CONTENT = {
   start: <Start />,
   edit: <Edit />,
   present: <Present />,
-  results: <Results adding={<AddControls />} />,
+  results: <Results adding={<AddControls />} saving={<SaveTermButton />} />,
 };
 
 export function Places(): VNode {

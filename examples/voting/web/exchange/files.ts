@@ -3,7 +3,6 @@
 import { loadModule } from "/ftweb/client.js";
 import { t } from "/lib/words.js";
 import { connection } from "../model/server";
-import { readStoredFile } from "../model/stored-files";
 import type { Collection, ReportProgress } from "./collection";
 import type * as Formats from "./file-formats";
 import type { FileProblem } from "./file-problem";
@@ -55,7 +54,5 @@ export async function writeCollectionFile(
 ): Promise<Blob> {
   if (collection.problems.length > 0)
     throw new Error(t("packIncomplete", collection.problems.join(" ")));
-  // A download would wait for ever for a file that is missing.
-  const own = { ...collection, read: readStoredFile };
-  return (await loadFormats()).writeFile(kind, own, report).catch(throwInWords);
+  return (await loadFormats()).writeFile(kind, collection, report).catch(throwInWords);
 }

@@ -17,13 +17,15 @@ import { fileWithCatchUps, findOriginalId, listCatchUpIds } from "./catch-up-run
 import { SaveButtons } from "./export";
 import { showRun } from "./run-results";
 
-export function Archive(): VNode {
+/** Draws the list. `saving` is the button that saves a term as a file. */
+export function Archive({ saving }: { saving: VNode }): VNode {
   const [search, runs] = useSearch(t("findRun"), pastRuns.value, describeRun);
   return (
     <>
       <div class="row">
         <h2>{t("archive")}</h2>
         {search}
+        {saving}
       </div>
       {pastRuns.value.length === 0 && <p class="soft">{t("archiveEmpty")}</p>}
       <ol class="records">

@@ -54,8 +54,8 @@ const TabButton = ({
   </button>
 );
 
-/** Draws the place. `adding` has the controls for adding from another laptop. */
-export function Results({ adding }: { adding: VNode }): VNode {
+/** Draws the place. `adding` and `saving` are the controls for adding a file, and saving a term. */
+export function Results({ adding, saving }: { adding: VNode; saving: VNode }): VNode {
   const { id } = latestRun.value;
   // Tables cost time at every vote, and have names and right answers.
   const shown = useStableDuringPress(place.value === "results" && tab.value);
@@ -79,7 +79,7 @@ export function Results({ adding }: { adding: VNode }): VNode {
           </>
         )}
         {(shown === "term" || shown === "students") && <ClassPane />}
-        {tab.value === "archive" && <Archive />}
+        {tab.value === "archive" && <Archive saving={saving} />}
       </div>
       <div class="results-files">
         <h2>{t("saveLatest")}</h2>
