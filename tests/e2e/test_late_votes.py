@@ -1,4 +1,4 @@
-"""Votes that only phones have count on the next day, after another class has begun."""
+"""Votes that only phones have count on the next day, though the page has ended their class."""
 
 import asyncio
 import csv
