@@ -40,8 +40,11 @@ export const ALLOWED = {
   ...only(/built\/presenter/, ".requestFullscreen, document.exitFullscreen"),
   ...only(/built\/presenter/, "document.fullscreenElement, documentPictureInPicture"),
   // So do these libraries.
-  ...only(/backups|digest|files-worker|passwords|sealing/, ".toHex, Uint8Array.fromHex"),
-  ...only(/questions-worker|sealing|xlsx/, "Error.captureStackTrace"),
+  ...only(
+    /backups|digest|file-formats|files-worker|passwords|sealing/,
+    ".toHex, Uint8Array.fromHex",
+  ),
+  ...only(/file-formats|questions-worker|sealing|xlsx/, "Error.captureStackTrace"),
   ...only(/sealing/, "SharedArrayBuffer, Uint8Array.fromBase64"),
   ...only(/built\/presenter/, ".moveBefore, Symbol.dispose"),
   // Alpine only passes on a page's own calls.
