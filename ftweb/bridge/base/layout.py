@@ -348,7 +348,7 @@ LAYOUT: Final = (
     ),
     Row(
         names=(".restoring.*/",),
-        holds="a restore that was interrupted",
+        holds="a restore that was interrupted, or a backup that a page is reading",
         backup=InBackup.NO,
         restore=OnRestore.UNTOUCHED,  # it is also where the present one unpacks
         set_aside=False,
