@@ -13,7 +13,7 @@ LISTED = "c.state?.lessons[c.state.lesson].names._listed"
 HOLD_THE_DOOR = """() => {
     const all = Object.getPrototypeOf(c), { send } = all;
     all.send = function (message) {
-        if (message.type === "put_students") globalThis.listed = true;
+        if (message.type?.endsWith("put_students")) globalThis.listed = true;
         if (message.ftweb !== "door") return send.call(this, message);
         return new Promise(() => (globalThis.held = true));
     };
