@@ -79,7 +79,7 @@ def list_live(entries):
 
 
 @pytest.mark.parametrize(
-    ("lost", "back"),
+    "lost, back",
     [((1,), "in the lesson"), ((0,), "while it is paused"), ((0, 1), "afterwards")],
 )
 def test_a_lesson_without_the_files_changes_no_earlier_week(laptop, lost, back):
