@@ -72,7 +72,9 @@ const ProblemList = ({ problems }: { problems: string[] }): VNode | null =>
   problems.length === 0 ? null : (
     <ul class="problem scroller" data-testid="add-problems" tabIndex={0}>
       {problems.map((one) => (
-        <li>{one}</li>
+        <li>
+          <bdi>{one}</bdi>
+        </li>
       ))}
     </ul>
   );

@@ -111,8 +111,10 @@ function OfferGroup({ group: { name, offers }, ticks, drawRow }: GroupProps): VN
   const free = offers.filter(({ relation }) => relation !== "busy");
   const ticked = completeChoice(offers, ticks.value);
   const count = free.filter((one) => ticked.has(one)).length;
+  // A class's own row may delete students, so it is never folded away.
   const isLong = offers.length > SHORT_LIST;
-  const rows = (!isLong || isOpen) && <ul>{offers.map(drawRow)}</ul>;
+  const shown = offers.filter(({ kind }) => !isLong || kind === "class");
+  const folded = offers.filter(({ kind }) => isLong && kind !== "class");
   return (
     <div class="offers" role="group" aria-label={name} data-testid="offer-group">
       <label class="switch">
@@ -129,13 +131,14 @@ function OfferGroup({ group: { name, offers }, ticks, drawRow }: GroupProps): VN
         </b>
         <span class="soft small">{t("addTicked", count, offers.length)}</span>
       </label>
-      {isLong ? (
+      {shown.length > 0 && <ul>{shown.map(drawRow)}</ul>}
+      {folded.length > 0 && (
         <details open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
-          <summary class="small">{countRelations(offers)}</summary>
-          {rows}
+          <summary class="small">
+            {t(folded[0]?.kind === "run" ? "addRuns" : "addLessons")} · {countRelations(folded)}
+          </summary>
+          {isOpen && <ul>{folded.map(drawRow)}</ul>}
         </details>
-      ) : (
-        rows
       )}
     </div>
   );

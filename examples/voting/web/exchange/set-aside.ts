@@ -43,8 +43,13 @@ export function markRead(id: string | undefined): void {
   if (notice) connection.answerNotice(notice);
 }
 
+/** Whether this is the page that ftweb opens on the laptop. Any other would only be refused. */
+export const isLaptopsOwnPage = (): boolean =>
+  /^(localhost|127(\.\d+){3}|\[::1\])$/.test(location.hostname);
+
 /** Lists the data anew whenever a notice or a laptop comes or goes. */
 export function watchSetAside(): void {
+  if (!isLaptopsOwnPage()) return;
   const cue = computed(() => {
     const { notices, bridges } = status.value;
     return [...notices.map(({ id }) => id), ...bridges].join();
@@ -57,6 +62,6 @@ export function watchSetAside(): void {
         if (asked === cue.peek()) setAsideData.value = all.filter(({ kind }) => kind === "data");
         return all;
       })
-      .catch(() => undefined); // on a phone, or while ftweb is not running
+      .catch(() => undefined); // ftweb is not running
   });
 }

@@ -35,7 +35,9 @@ const OPENING_SHARE = 0.5;
 
 /** Loads the module that opens backups. It comes from the laptop when it is first needed. */
 export const loadBackups = (): Promise<typeof Backups> =>
-  loadModule<typeof Backups>("/ftweb/backups.js").catch(() => Promise.reject(new Error(t("no_reader"))));
+  loadModule<typeof Backups>("/ftweb/backups.js").catch(() =>
+    Promise.reject(new Error(t("no_reader"))),
+  );
 
 /** Rejects with a backup's error in the teacher's language. */
 function translateError(error: unknown): never {
