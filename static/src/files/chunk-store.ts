@@ -6,7 +6,7 @@
  *   to them, so a file of a gigabyte is saved without being in memory.
  * - A file is stored as its manifest. Its chunks are stored by their hashes, once for all files
  *   that contain them.
- * - The size is limited to FILES_KEPT_IN_TAB_BYTES. Copies that are kept only for others are
+ * - The size is FILES_KEPT_IN_TAB_BYTES, give or take 1%. Copies that are kept only for others are
  *   deleted first (copies.ts), then the files used longest ago, and never a file in use.
  */
 
@@ -14,6 +14,8 @@ import { FILES_KEPT_IN_TAB_BYTES } from "./limits";
 import { chunkSize, type Manifest } from "./manifest";
 
 const NAME = "ftweb-files";
+/** Making room reads the list of all files. So a term's many small ones share one such pass. */
+const SWEEP_BYTES = FILES_KEPT_IN_TAB_BYTES / 100;
 
 export interface Kept {
   readonly id: string;
@@ -24,6 +26,9 @@ export interface Kept {
 }
 
 export class ChunkStore {
+  /** The size of the files that were used since room was last made. */
+  private unswept = SWEEP_BYTES;
+
   private constructor(private readonly database: IDBDatabase) {}
 
   static async open(): Promise<ChunkStore> {
@@ -48,10 +53,15 @@ export class ChunkStore {
     inUse: ReadonlySet<string>,
     copy = false,
   ): Promise<void> {
-    const known = (await this.files()).find((file) => file.id === id);
+    const known = await settled(
+      this.store("files", "readonly").get(id) as IDBRequest<Kept | undefined>,
+    );
     if (copy && known !== undefined && known.copy !== true) return;
     const used: Kept = { id, manifest, usedAt: Date.now(), copy };
     await this.write("files", (store) => store.put(used));
+    this.unswept += manifest.size;
+    if (this.unswept < SWEEP_BYTES) return;
+    this.unswept = 0;
     for (const gone of tooMany(await this.files(), id, inUse)) {
       // eslint-disable-next-line no-await-in-loop -- each deletion affects the next
       await this.forget(gone);
