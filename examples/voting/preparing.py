@@ -50,7 +50,10 @@ def create_poll(
     """
     basics = (kind, question, options, key, seconds, picture, weight, partial)
     checked = check(Draft(*basics, targets, unit, strict, shuffled, explanation, flag, page))
-    return _create(checked, tag, replaces, lesson_id, is_asked=open)
+    reply = _create(checked, tag, replaces, lesson_id, is_asked=open)
+    with server.change() as state:
+        _note_edit(state, reply["poll_id"])
+    return reply
 
 
 def _create(
@@ -97,6 +100,7 @@ def add_polls(
         made = _insert(state, lesson_id, len(lesson["_order"]) if at is None else at, checked)
         if at is not None:
             lessons.gather_rounds(state, lesson)
+        versions.note_edit(state, lesson_id, server.accepted_at())
     return {"poll_ids": made}
 
 
@@ -143,7 +147,10 @@ def quick_poll(
     kind: Kind, question: str, options: list[str] | None = None, tag: Tag | None = None
 ) -> Reply:
     """Ask a question on the spur of the moment. It belongs to this run only."""
-    return _create(check(Draft(kind, question, options)) | {"quick": True}, tag, is_asked=True)
+    reply = _create(check(Draft(kind, question, options)), tag, is_asked=True)
+    with server.change() as state:
+        state["_questions"][reply["poll_id"]]["quick"] = True
+    return reply
 
 
 @server.on("move_poll", presenter=True)
@@ -239,8 +246,6 @@ def _insert(
         order.insert(place + len(made) - 1, made[-1])
     check_size(state, state["lessons"][lesson_id])
     _tell_phones(state, lesson_id, made)
-    if made:
-        _note_edit(state, made[0])
     return made
 
 
