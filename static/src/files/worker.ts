@@ -207,7 +207,8 @@ class Files {
         throw new FileFailure("chunk_missing", "The browser has lost part of it. Try again.");
       }
       tell({ kind: "downloaded", job: number, blob });
-      world.copies.soon();
+      // A report reads the whole store, so hundreds of downloads in a row must share a few.
+      world.copies.soon(LISTED_SECONDS);
     } finally {
       this.inUse.delete(id);
     }
