@@ -153,6 +153,51 @@ def test_a_deleted_student_does_not_come_back_nor_lend_her_marks(home, is_for_go
     assert home.list_marks("9a") == {"Ben": [0, 1], "Zelda": ["absent", "absent"]}
 
 
+def test_a_deletion_for_good_takes_no_mark_from_the_other_laptop(home, restore):
+    lesson_id = home.prepare("Cells")
+    run = home.teach("9a", lesson_id, {"Zelda": 0, "Ben": 1, "Yusuf": 0})
+    school = restore(home)
+    for laptop, name in ((home, "Zelda"), (school, "Yusuf")):
+        laptop.room.wait(60)
+        laptop.page("setDeleted", "9a", name, True)
+        laptop.page("erase", "9a", name)
+        assert (home.list_offers(school), school.list_offers(home))[laptop is home] == []
+    home.page("setHandMark", run, "Ben", 2)
+    assert (school.add(home), home.add(school)) == (None, None)
+    assert school.list_marks("9a") == {"Ben": [2], "Zelda": [1]}
+    assert home.list_marks("9a") == {"Ben": [2], "Yusuf": [1]}
+    assert (home.find("Zelda"), school.find("Yusuf")) == ([], [])
+
+
+def test_corrections_of_one_question_on_both_laptops_are_joined(home, other):
+    lesson_id = home.prepare("Forces")
+    key = home.page("makeKey", ["force"])["key"]
+    typed = home.add_question(lesson_id, "What?", kind="short", options=[], key=key)
+    chosen = get_order(home, lesson_id)[0]
+    run = home.begin("9a", lesson_id, ["Ada", "Ben", "Cem"])
+    home.ask(chosen, {"Ada": 1, "Ben": 0})
+    home.ask(typed, {"Ada": "sila", "Ben": "Kraft", "Cem": "force"})
+    home.end()
+    assert other.add(home) is None
+
+    def correct(laptop, right, weight):
+        form = [("question", "Why?"), ("weight", weight), (f"right{right}", "on")]
+        laptop.page("correct", run, chosen, form + [("option", one) for one in "ABC"])
+
+    correct(home, 1, 1)
+    home.page("accept", run, typed, ["sila"], True)
+    correct(other, 0, 4)
+    other.page("accept", run, typed, ["Kraft"], True)
+    earlier = home.back_up()
+    assert (home.add(other), other.add(earlier)) == (None, None)
+    assert home.list_marks("9a") == other.list_marks("9a") == {"Ada": [5], "Ben": [1], "Cem": [1]}
+    assert home.list_offers(other) == other.list_offers(home) == other.list_offers(earlier) == []
+
+    home.page("accept", run, typed, ["Kraft"], False)
+    assert (home.add(other), other.add(home)) == (None, None)
+    assert home.list_marks("9a") == other.list_marks("9a") == {"Ada": [5], "Ben": [0], "Cem": [1]}
+
+
 def test_students_are_matched_by_name_where_ids_differ(home, other):
     home.teach("9a", home.prepare("A"), {"Max": 0, "Zoë Park": 0, "Addda": 0})
     home.page("rename", "9a", "Max", "Max Berg")

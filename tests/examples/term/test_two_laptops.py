@@ -160,7 +160,9 @@ class Weeks:
     def correct(self, laptop):
         for run, held in self.pick_run(laptop):
             poll_id, poll = self.draw.choice(list(laptop.read(run)["polls"].items()))
-            right = held.keys[poll["question"]] = self.draw.randrange(3)
+            shown = laptop.page("rightAnswers", run)[poll_id]
+            right = self.draw.choice([one for one in range(3) if [str(one)] != shown])
+            held.keys[poll["question"]] = right
             form = [("question", poll["question"]), ("weight", 1), (f"right{right}", "on")]
             laptop.page("correct", run, poll_id, form + [("option", one) for one in OPTIONS])
 

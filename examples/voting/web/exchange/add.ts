@@ -83,8 +83,11 @@ async function carryRun({ run, corrections }: RunDocument, carrier: Carrier): Pr
   const carried: RunDocument = { run: { ...run, polls: {} }, corrections: {} };
   for (const [id, poll] of Object.entries(run.polls))
     carried.run.polls[id] = await carrier.carryQuestion(poll);
-  for (const [id, { sealed, at }] of Object.entries(corrections))
-    carried.corrections[id] = { sealed: await carrier.carryCorrection(sealed), at };
+  for (const [id, { sealed, at, isOwn }] of Object.entries(corrections))
+    carried.corrections[id] = {
+      sealed: isOwn ? sealed : await carrier.carryCorrection(sealed),
+      at,
+    };
   return carried;
 }
 

@@ -43,8 +43,8 @@ export interface ClassDocument {
 /** A run with the teacher's amendments in its roll. Corrected keys stay beside it, to be undone. */
 export interface RunDocument {
   run: ArchivedRun;
-  /** By a question's first round. */
-  corrections: Record<string, { sealed: string; at: number }>;
+  /** By a question's first round. `isOwn` marks one that a comparison has sealed for this laptop. */
+  corrections: Record<string, { sealed: string; at: number; isOwn?: true }>;
 }
 
 /**

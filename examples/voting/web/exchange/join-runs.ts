@@ -21,11 +21,9 @@ const listBallots = ({ polls, order }: ArchivedRun): unknown[] =>
 function measureProgress(run: ArchivedRun): (number | string)[] {
   const [polls, roll] = [Object.values(run.polls), run.names as SavedRoll];
   return [
-    // The other still has the answers of a student who is deleted for good.
-    roll._changed?.["erased"] ?? 0,
     roll._sitting ?? 0,
     polls.length,
-    polls.reduce((all, { voters }) => all + voters, 0),
+    polls.reduce((all, { _of = {} }) => all + Object.keys(_of).length, 0),
     polls.filter(({ right }) => right).length,
     Number(!roll._partial),
     toCanonicalJson(listBallots(run)),
@@ -63,7 +61,7 @@ function refile(run: ArchivedRun, { name, class_id, names: there }: ArchivedRun)
 }
 
 /** Adds what only `other` has of polls, ballots and seats. No student gets a second ballot. */
-function addAnswers(base: ArchivedRun, other: ArchivedRun): void {
+function addAnswers(base: ArchivedRun, other: ArchivedRun, needsSeat: boolean): void {
   const [roll, seats] = [base.names as SavedRoll, (base.names._seats ??= {})];
   const hasParked = Object.keys({ ...seats, ...other.names._seats }).some((key) =>
     key.startsWith("~"),
@@ -93,6 +91,7 @@ function addAnswers(base: ArchivedRun, other: ArchivedRun): void {
       canShareBallots(poll, theirs) ? (theirs._of ?? {}) : {},
     )) {
       const student = other.names._seats?.[device]?.student;
+      if (needsSeat && !student) continue;
       if ((student ? listKeys(student) : [device]).some((key) => poll._of?.[key])) continue;
       // Unless a device has changed hands, this is the same ballot, and its student was corrected.
       if (poll._of?.[device] && !hasParked) continue;
@@ -113,7 +112,7 @@ function removeBallots(poll: Poll): Poll {
 }
 
 /** Gives `base` the amendments of `other` that are later than its own, or that it lacks. */
-function addAmendments(base: Names, other: Names, isKnown: (student: string) => boolean): void {
+function addAmendments(base: Names, other: Names): void {
   const times = (base._changed ??= {});
   for (const kind of AMENDMENT_KINDS) {
     const mine: Record<string, unknown> = ((base._amendments ??= {})[kind] ??= {});
@@ -124,8 +123,7 @@ function addAmendments(base: Names, other: Names, isKnown: (student: string) => 
     for (const key of new Set([...Object.keys(theirs), ...undone])) {
       const [at, value] = [other._changed?.[`${kind} ${key}`] ?? 0, theirs[key]];
       const lead = at - (times[`${kind} ${key}`] ?? 0);
-      const student = kind === "marks" ? key : kind === "owners" && (value as string | undefined);
-      if (lead < 0 || (lead === 0 && key in mine) || (student && !isKnown(student))) continue;
+      if (lead < 0 || (lead === 0 && key in mine)) continue;
       times[`${kind} ${key}`] = at;
       if (value === undefined) Reflect.deleteProperty(mine, key);
       else mine[key] = value;
@@ -149,17 +147,22 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
     run: run.class_id === filing.class_id ? run : refile(run, filing),
     corrections,
   })) as [RunDocument, RunDocument];
-  const [base, rest] = wentFurther(other.run, mine.run) ? [other, mine] : [mine, other];
+  // Somebody was deleted for good here. A later student may have her name, and so her id.
+  const erasedAt = mine.run.names._changed?.["erased"];
+  const [base, rest] =
+    !erasedAt && wentFurther(other.run, mine.run) ? [other, mine] : [mine, other];
   const run = copyJson(base.run);
-  const erasedAt = run.names._changed?.["erased"] ?? 0;
-  const isErased = erasedAt > (rest.run.names._changed?.["erased"] ?? 0);
   const { _listed, _students = {} } = mine.run.names;
-  const students = isErased ? { ...run.names._students } : { ...other.run.names._students };
+  if (erasedAt) {
+    const names = translateStudents(other.run.names, (id) => (id in _students ? id : undefined));
+    other.run = { ...other.run, names };
+  }
   // This laptop's entries may be the class's list (list.ts).
-  run.names._students = { ...students, ..._students };
+  run.names._students = { ...other.run.names._students, ..._students };
   if (_listed) run.names._listed = _listed;
-  if (!isErased) addAnswers(run, rest.run);
-  addAmendments(run.names, rest.run.names, (id) => !isErased || id in students);
+  if (!erasedAt) Reflect.deleteProperty(run.names._changed ?? {}, "erased");
+  addAnswers(run, rest.run, !!erasedAt);
+  addAmendments(run.names, rest.run.names);
   const filedAt = filing.names._changed?.["class"];
   if (filedAt) run.names._changed = { ...run.names._changed, class: filedAt };
   const { id, lesson_id, title } = own.run;

@@ -5,6 +5,7 @@ import { hashName, createIdFinder } from "../model/names";
 import { collectOwn, listRunLabels } from "./collect";
 import type { Collection, Relation, ReportProgress, RunDocument } from "./collection";
 import { claimId, getRunKey, getStem, groupBy, isRandomId } from "./ids";
+import { joinKeys } from "./join-keys";
 import { describeResults, joinRuns } from "./join-runs";
 import type { ClassPlan } from "./plan-classes";
 import type { LessonPlan } from "./plan-lessons";
@@ -82,6 +83,19 @@ function matchPolls(
   return new Map(ids);
 }
 
+/** Finds what a run adds to its copy here, if it has one. */
+async function relateToOwn(
+  plan: RunPlan,
+  collection: Collection,
+  unfinished: Set<string>,
+): Promise<void> {
+  const { own, theirs } = plan;
+  if (!own) return;
+  theirs.corrections = await joinKeys(own, theirs, collection);
+  const isSame = describeResults(joinRuns(own, theirs)) === describeResults(own);
+  plan.relation = isSame ? "same" : unfinished.has(own.run.id) ? "busy" : "newer";
+}
+
 export async function planRuns(
   now: VotingState,
   collection: Collection,
@@ -114,11 +128,10 @@ export async function planRuns(
     const theirs = translatePolls(fileRun(given, group), (id) => ids.get(id) ?? id);
     theirs.run.lesson_id = lesson.id;
     runIds.set(given.run.id, (theirs.run.id = own?.run.id ?? claimId(given.run.id, taken)));
-    if (!own) return [{ theirs, own, group, relation: deleted.has(key) ? "deleted" : "new" }];
-    const isSame = describeResults(joinRuns(own, theirs)) === describeResults(own);
-    const relation = isSame ? "same" : unfinished.has(own.run.id) ? "busy" : "newer";
-    return [{ theirs, own, group, relation }];
+    return [{ theirs, own, group, relation: deleted.has(key) ? "deleted" : "new" }];
   });
+  // oxlint-disable-next-line no-await-in-loop -- one run at a time keeps the page responsive
+  for (const plan of plans) await relateToOwn(plan, collection, unfinished);
   for (const { names } of plans.map(({ theirs }) => theirs.run))
     if (names._catch_up) names._catch_up = runIds.get(names._catch_up) ?? names._catch_up;
   return { plans, problems: loaded.problems };

@@ -10,7 +10,10 @@ import { listRounds } from "./rounds";
 export type Correction = Pick<
   Poll,
   "question" | "options" | "weight" | "partial" | "strict" | "commitment" | "_sealed" | "right"
->;
+> & {
+  /** When each part was changed (correction-times.ts). */
+  changed?: Record<string, number>;
+};
 
 declare global {
   interface ArchivedRun {
@@ -26,7 +29,7 @@ export function applyCorrections(
 ): ArchivedRun {
   const polls = { ...run.polls };
   const corrections = stored.filter((one): one is [string, Correction] => one[1] !== null);
-  for (const [first, { right, question, options, ...marking }] of corrections) {
+  for (const [first, { right, question, options, changed: _, ...marking }] of corrections) {
     for (const id of listRounds(polls, first)) {
       const poll = polls[id];
       if (!poll) continue;

@@ -2,6 +2,8 @@
 // progress.
 
 import { t } from "/lib/words.js";
+import { unsealChange } from "../classes/runs";
+import { stampCorrection } from "../model/correction-times";
 import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { toMessageMembers } from "../model/drafts";
@@ -40,10 +42,14 @@ export async function sendCorrection(
       ...key,
       ...(made && { right: parseRightAnswers(made.opened) }),
     };
+    const { corrections, corrected_at } = state.peek()._archive[run.id]?.about ?? {};
+    const [stored, at = 0] = [corrections?.[poll_id], corrected_at?.[poll_id]];
+    const value = stored ? await unsealChange<Correction | null>(stored) : undefined;
+    const changed = stampCorrection(poll, correction, { value, at }, connection.time());
     await send("correct_run", {
       run_id: run.id,
       poll_id,
-      sealed: await connection.seal(correction),
+      sealed: await connection.seal({ ...correction, changed }),
     });
   } else {
     const stored = state.peek()._questions[poll_id] ?? poll;

@@ -1,6 +1,7 @@
 // What dropping a backup on the page calls. A backup is what `back_up` in page.py returns.
 
 import { errors, toBlob, unseal } from "../runtime.js";
+import { addRightAnswers, loadRun } from "web/classes/runs";
 import { addOffers } from "web/exchange/add";
 import { collectBackup } from "web/exchange/collect";
 import { compareCollection } from "web/exchange/compare";
@@ -15,6 +16,10 @@ async function compare({ state, files, key }) {
 }
 
 export default {
+  async rightAnswers(runId) {
+    const { polls } = await addRightAnswers(await loadRun(runId));
+    return Object.fromEntries(Object.entries(polls).map(([id, { right }]) => [id, right]));
+  },
   explainErrors: () => (errors.areExpected = true),
   offers: async (backup) => (await compare(backup)).offers,
   /** Adds what is ticked, or else the offers with these keys. Returns the error that stopped it. */

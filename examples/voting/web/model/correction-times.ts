@@ -1,0 +1,41 @@
+// Notes when each part of a corrected question was changed, so that two laptops' corrections of one
+// question can be joined: a new key here, a new weight or one more accepted answer there.
+
+import { same } from "/lib/polls.js";
+import { TICK } from "./amendments";
+import type { Correction } from "./corrections";
+
+/** The parts of a correction beside its key, with what each is if it is not given. */
+export const SETTINGS = { question: "", options: [], weight: 1, partial: false, strict: false };
+export type Setting = keyof typeof SETTINGS;
+
+export const getSetting = (correction: Correction, name: Setting): unknown =>
+  correction[name] ?? SETTINGS[name];
+
+/** Returns when a setting, the `key`, or `=` and an accepted answer was last changed. */
+export const getChangeTime = ({ changed = {} }: Correction, part: string): number =>
+  changed[part] ?? changed["all"] ?? 0;
+
+/**
+ * Returns the times for a correction of a poll. `earlier` is the correction that it replaces, which
+ * is null if that was undone.
+ */
+export function stampCorrection(
+  poll: Poll,
+  correction: Correction,
+  earlier: { value: Correction | null | undefined; at: number },
+  now: number,
+): Record<string, number> {
+  const [before = [], after = []] = [poll.right, correction.right ?? poll.right];
+  const answers = [...before, ...after].filter(
+    (one) => before.includes(one) !== after.includes(one),
+  );
+  const settings = (Object.keys(SETTINGS) as Setting[]).filter(
+    (name) => !same(getSetting(poll, name), getSetting({ ...poll, ...correction }, name)),
+  );
+  const parts = [...settings, ...answers.map((one) => `=${one}`)];
+  if (!same(before, after)) parts.push("key");
+  const at = Math.max(now, earlier.at + TICK);
+  const times = earlier.value?.changed ?? { all: earlier.at };
+  return { ...times, ...Object.fromEntries(parts.map((part) => [part, at])) };
+}
