@@ -6,6 +6,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { detailOf, linkOf } from "/lib/handouts.js";
 import { t } from "/lib/words.js";
 import { deleteDeck, deleteHandout } from "../authoring/deleting";
+import { takeExchangeFiles } from "../exchange/adding";
 import { lastImportedPdf, importPdf } from "../import/pdf";
 import { viewedLessonId } from "../model/place";
 import { connection, createTag, send, state } from "../model/server";
@@ -81,7 +82,11 @@ interface ChooserProps {
 
 function FileChooser({ label, handle, onFile }: ChooserProps): VNode {
   function add(files: FileList | null | undefined): void {
-    for (const file of files ?? []) onFile(file, viewedLessonId.value);
+    const lesson = viewedLessonId.value;
+    // A backup or a lesson file has keys or right answers, which must not be handed out.
+    void takeExchangeFiles([...(files ?? [])]).then((others) =>
+      others.map((file) => onFile(file, lesson)),
+    );
   }
   function choose({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
     add(input.files);

@@ -11,6 +11,7 @@ import { addLateVotes, listLateOffers } from "./late-offers";
 import type { LateOffer } from "./late-offers";
 import { readLateRequests } from "./late-requests";
 import type { LateRequest } from "./late-requests";
+import { isLaptopsOwnPage } from "./set-aside";
 
 declare global {
   interface VotingState {
@@ -84,10 +85,9 @@ export function watchLateVotes(): () => void {
   let latest = 0;
   async function look(): Promise<void> {
     const turn = ++latest;
-    // Only a page on the laptop itself can read the lists.
     const found = await readLists().then(findLateVotes, () => undefined);
     if (turn === latest)
       lateVotes.value = found?.offers.length || found?.problem ? found : undefined;
   }
-  return cause.subscribe(() => void look());
+  return isLaptopsOwnPage() ? cause.subscribe(() => void look()) : () => {};
 }

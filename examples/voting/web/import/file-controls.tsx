@@ -61,31 +61,21 @@ async function takeFiles(files: File[]): Promise<void> {
   if (others.length > 0) await importFiles(others);
 }
 
-/** The drops that `passOnMaterial` has made. */
-const passedOn = new WeakSet<Event>();
-
-/** Drops files on the handouts or slides again, without those that hold right answers or keys. */
-async function passOnMaterial(target: Element, files: File[]): Promise<void> {
-  const dataTransfer = new DataTransfer();
-  for (const file of await takeExchangeFiles(files)) dataTransfer.items.add(file);
-  const drop = new DragEvent("drop", { bubbles: true, dataTransfer });
-  passedOn.add(drop);
-  target.dispatchEvent(drop);
-}
-
 /**
  * Imports files that are dropped anywhere. But the editor takes a picture, and another dialog or
- * the handouts any file.
+ * the buttons for slides and handouts any file.
  */
 function importDroppedFiles(event: DragEvent): void {
   const [files, target] = [[...(event.dataTransfer?.files ?? [])], event.target];
-  if (files.length === 0 || passedOn.has(event)) return;
+  if (files.length === 0) return;
   event.preventDefault();
   const isWithin = (part: string): boolean => target instanceof Element && !!target.closest(part);
-  if (isWithin("dialog:not(.add-dialog)") || (files.every(isPicture) && isWithin("#editor")))
+  if (
+    isWithin("dialog:not(.add-dialog), #material .file-chooser") ||
+    (files.every(isPicture) && isWithin("#editor"))
+  )
     return;
   event.stopPropagation();
-  if (isWithin("#material")) return void passOnMaterial(target as Element, files);
   const items = [...(event.dataTransfer?.items ?? [])];
   if (items.some((item) => item.webkitGetAsEntry()?.isDirectory)) showNotice(t("importFolder"));
   else void takeFiles(files);

@@ -4,7 +4,7 @@
 import { useSignal } from "@preact/signals";
 import { createContext } from "preact";
 import type { ButtonHTMLAttributes, ComponentChildren, VNode } from "preact";
-import { useContext, useState } from "preact/hooks";
+import { useContext, useRef, useState } from "preact/hooks";
 import { explain } from "/lib/words.js";
 import { showNotice } from "./notice";
 
@@ -81,9 +81,14 @@ interface SwitchProps {
 /** A checkbox that shows what the server has, so the click itself does not change it. */
 export function Switch({ on, onSwitch, children, ...rest }: SwitchProps): VNode {
   const { busy, attempt } = useAttempt();
+  const latest = useRef(on);
+  latest.current = on;
   function click(event: MouseEvent): void {
+    const box = event.currentTarget as HTMLInputElement;
     event.preventDefault();
     attempt(() => onSwitch(!on));
+    // The browser undoes the click after this handler, and with it a change that took no time.
+    setTimeout(() => (box.checked = latest.current));
   }
   return (
     <label class="switch">
