@@ -79,6 +79,7 @@ async def test_yesterdays_votes_count_by_one_click(classroom: Classroom, monkeyp
     await check_page(teacher.page, "late-votes", LAPTOP)
     await teacher.get("add-late-votes").click()
     await expect(phones).to_have_count(0)
+    await expect(teacher.page.get_by_text("Some answers need a look")).to_be_hidden()
 
     await teacher.get("to-results").click()
     text = (await saved(classroom, "export-students", tmp_path)).read_text("utf-8-sig")

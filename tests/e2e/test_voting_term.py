@@ -203,6 +203,7 @@ async def third_week(term, code):
     await term.step("Start voting")
     await answer((zoe, JOULE), (ben, NEWTON))
     await term.press("view-students", "show-codes")
+    await expect(term.get("show-codes")).to_be_checked()
     await term.teacher.get_by_label("Merge: Benny").click()
     await term.get("merge-into").select_option(label="Ben")
     await term.press("confirm-delete")

@@ -48,8 +48,9 @@ export function createNotices(answer: Answer): (notices: readonly Notice[]) => v
       const card = before.get(key) ?? createCard(notice, noteAnswer);
       card.update(notice);
       cards.set(key, card);
-      // Requests are noted in the middle of a lesson, when this page is on the projector.
-      if (!seen.has(key) && notice.kind !== "requests") setAttribute(panel, "open", true);
+      // These come in the middle of a lesson, unless the presenter has just made a choice.
+      const canWait = notice.kind === "requests" || (notice.kind === "data" && answered.size === 0);
+      if (!seen.has(key) && !canWait) setAttribute(panel, "open", true);
       seen.add(key);
     }
     const more = notices.length > 1 ? ` (and ${notices.length - 1} more)` : "";

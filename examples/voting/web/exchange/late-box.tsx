@@ -7,10 +7,9 @@ import { describeRun } from "../classes/runs";
 import { place, stageOnly } from "../model/place";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
-import { showNotice } from "../ui/notice";
 import { useStableDuringPress } from "../ui/stable-value";
 import type { LateOffer } from "./late-offers";
-import { decideLateVotes, lateVotes, watchLateVotes } from "./late-store";
+import { decideLateVotes, dismissLateNotices, lateVotes, watchLateVotes } from "./late-store";
 import type { LateVotes } from "./late-store";
 import type { LatePhone } from "./late-votes";
 
@@ -34,7 +33,7 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
     );
   async function add(): Promise<void> {
     await decideLateVotes(votes, isTicked);
-    showNotice(t("lateDone"));
+    await dismissLateNotices(votes);
   }
   const leaveOut = (): Promise<boolean> =>
     showDialog(t("lateLeaveSure"), t("lateLeave"), () => decideLateVotes(votes, () => false));

@@ -4,7 +4,6 @@
 
 import { computed, signal } from "@preact/signals";
 import type * as Backups from "/ftweb/backups.js";
-import { loadModule } from "/ftweb/client.js";
 import { explain } from "/lib/words.js";
 import { connection, send, state, status } from "../model/server";
 import { addLateVotes, listLateOffers } from "./late-offers";
@@ -12,6 +11,7 @@ import type { LateOffer } from "./late-offers";
 import { readLateRequests } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { isLaptopsOwnPage } from "./set-aside";
+import { loadBackups } from "./sources";
 
 declare global {
   interface VotingState {
@@ -65,9 +65,14 @@ export async function decideLateVotes(
     await send("settle_late_requests", { list_id, count });
 }
 
+/** Dismisses ftweb's own notices about these lists, which say that their votes do not count. */
+export async function dismissLateNotices({ counts }: LateVotes): Promise<void> {
+  for (const { id, notice } of await (await loadBackups()).listSetAside(connection))
+    if (notice && id in counts) connection.answerNotice(notice);
+}
+
 async function readLists(): Promise<Record<string, Backups.SetAsideRequest[]>> {
-  const { listSetAside, readSetAsideRequests } =
-    await loadModule<typeof Backups>("/ftweb/backups.js");
+  const { listSetAside, readSetAsideRequests } = await loadBackups();
   const lists: Record<string, Backups.SetAsideRequest[]> = {};
   for (const { id, kind } of await listSetAside(connection))
     if (kind === "requests") lists[id] = await readSetAsideRequests(connection, id);

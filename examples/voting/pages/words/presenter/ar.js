@@ -876,7 +876,6 @@ export default {
   lateUnproven: "كُتب الاسم على هاتف جديد",
   lateNameless: "هاتف بلا اسم",
   lateAdd: "احتساب هذه الإجابات",
-  lateDone: "احتُسبت الإجابات في درسها.",
   lateLeave: "استبعادها",
   lateLeaveSure: "لن تُعرض هذه الإجابات مرة أخرى.",
   lateNotAdded: "تغيّر الدرس للتو. حاول مرة أخرى.",

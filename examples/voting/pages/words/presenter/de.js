@@ -878,7 +878,6 @@ export default {
   lateUnproven: "Name auf neuem Handy getippt",
   lateNameless: "Ein Handy ohne Namen",
   lateAdd: "Diese Antworten zählen",
-  lateDone: "Die Antworten zählen in ihrer Stunde.",
   lateLeave: "Weglassen",
   lateLeaveSure: "Diese Antworten werden nicht noch einmal angeboten.",
   lateNotAdded: "Die Stunde hat sich gerade geändert. Bitte noch einmal versuchen.",

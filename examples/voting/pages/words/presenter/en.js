@@ -821,7 +821,6 @@ export default {
   lateUnproven: "name typed on a new phone",
   lateNameless: "A phone without a name",
   lateAdd: "Count these answers",
-  lateDone: "The answers count in their lesson.",
   lateLeave: "Leave them out",
   lateLeaveSure: "These answers will not be offered again.",
   lateNotAdded: "The lesson has just changed. Try again.",

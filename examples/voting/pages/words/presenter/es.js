@@ -878,7 +878,6 @@ export default {
   lateUnproven: "nombre escrito en un móvil nuevo",
   lateNameless: "Un móvil sin nombre",
   lateAdd: "Contar estas respuestas",
-  lateDone: "Las respuestas cuentan en su clase.",
   lateLeave: "Dejarlas fuera",
   lateLeaveSure: "Estas respuestas no se volverán a ofrecer.",
   lateNotAdded: "La clase acaba de cambiar. Inténtalo de nuevo.",

@@ -877,7 +877,6 @@ export default {
   lateUnproven: "nom saisi sur un nouveau téléphone",
   lateNameless: "Un téléphone sans nom",
   lateAdd: "Compter ces réponses",
-  lateDone: "Les réponses comptent dans leur séance.",
   lateLeave: "Les écarter",
   lateLeaveSure: "Ces réponses ne seront plus proposées.",
   lateNotAdded: "La séance vient de changer. Réessayez.",
