@@ -31,13 +31,16 @@ async def prepare_at_home(made: Classroom, home: Bridge, *, questions: int) -> N
     browser = Device(home.host, "home", LAPTOP)
     home.options = ("--host", "127.0.0.1", "--no-mdns")
     home.host.unplug()
-    await asyncio.gather(home.start(), browser.start(made.playwright))
     try:
+        await asyncio.gather(home.start(), browser.start(made.playwright))
         tab = Tab(browser, await browser.open(home.presenter_url))
         await tab.until("s.ready && s.hostId", 60)
+        await tab.evaluate(
+            "import('/ftweb/client.js').then(async m => { connection = await m.connect() })"
+        )
         for number in range(questions):
             question = {"kind": "single", "question": f"At home {number}?", "options": ["a", "b"]}
-            await tab.send({"type": "create_poll", "open": False, **question})
+            assert "poll_id" in await tab.send({"type": "create_poll", "open": False, **question})
     finally:
         await browser.stop()
         home.kill()

@@ -151,7 +151,6 @@ async def test_a_quiz_is_rescued_onto_a_laptop_with_forty_prepared_questions(
     home, backup = Bridge(classroom.lan.host("laptop2"), VOTING, port=lost.port), tmp_path / "b.zip"
     lost.host.run(*classroom.lan.ftweb, "backup", backup, "--data", lost.data)
     home.host.run(*classroom.lan.ftweb, "restore", backup, "--data", home.data)
-    classroom.further.append(home)
     await finding.prepare_at_home(classroom, home, questions=40)
 
     await teacher.get("manage").locator("summary").click()
@@ -162,7 +161,7 @@ async def test_a_quiz_is_rescued_onto_a_laptop_with_forty_prepared_questions(
     await ada.option("1").click()
     await recorded(ada, "B")
     await classroom.settled()
-    link = await teacher.evaluate("connection.presenterUrl")
+    link = lost.presenter_url.replace("localhost", lost.host.address)
     lost.kill()
     await classroom.close_tab(teacher)
     await ben.option("0").click()

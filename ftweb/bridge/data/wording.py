@@ -55,7 +55,10 @@ def describe_set_aside(
             fate = "They were added to the present results as far as possible."
         if exports:
             fate += f" Its database and uploads are on that laptop, in {files}."
-        return f"The data of {laptop} was set aside. It {describe_holdings(work, contents)}. {fate}"
+        event = f"The data of {laptop} was set aside."
+        if record.from_phones:
+            event = f"Phones had a class that {laptop} lacks, so it was set aside there."
+        return f"{event} It {describe_holdings(work, contents)}. {fate}"
     parts = []
     if record.left_out:
         parts.append(

@@ -166,7 +166,7 @@ async def test_the_class_is_saved_before_a_phone_joins_a_laptop_with_much_work(
             assert counts_set_aside(home) == [21]
             assert not await is_turned_away(bridge, tab_of_today)
             told = await teacher.wait(frames.Welcome, lambda frame: frame.notices)
-            assert told.notices[0].kind == "data"
+            assert "Phones had a class" in told.notices[0].text
         assert count_in(home) == 4001
 
 
