@@ -180,7 +180,7 @@ async def test_a_quiz_is_rescued_onto_a_laptop_with_forty_prepared_questions(
     await expect(ada.get("verdict")).to_have_text(re.compile("Correct!"))
     await expect(ada.get("my-name")).to_have_text("Ada")
     await expect(teacher.get("select-poll")).to_have_count(6)
-    await teacher.until("s.notices.some(({kind}) => kind === 'data')")
+    await teacher.until("s.notices.some(({kind, text}) => kind === 'data' && /lesson/.test(text))")
     ((folder, record),) = read_set_aside_records(new.data).items()
     assert (record.kind, record.replayed) == ("data", False)
     assert len(read_history(folder).machine.state["_questions"]) == 40

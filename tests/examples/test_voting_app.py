@@ -383,7 +383,11 @@ def test_state_from_an_earlier_version_is_upgraded(
     poll.pop("_bytes", None)
 
     with play(EXAMPLES / "voting", state=old) as later:
-        assert later.state == now
+        upgraded = later.state
+    if not lessons:  # 0.1 had no marks of edits, so the lesson begins with one
+        assert len(upgraded["lessons"]["l0"].pop("_versions")) == 6
+        del now["lessons"]["l0"]["_versions"]
+    assert upgraded == now
 
 
 def test_an_upgrade_keeps_more_answers_than_a_poll_takes_today() -> None:

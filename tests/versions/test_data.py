@@ -72,6 +72,8 @@ def loose_polls(state):
 def without_ids(state, saved):
     """An upgraded voting state as 1.2 had it, which knew classes and students by name."""
     del state["run"]["_class"]
+    for lesson in state["lessons"].values():
+        assert len(lesson.pop("_versions", "")) == 6 * bool(lesson["_title"] or lesson["_order"])
     for item in state["_archive"].values():
         about = item["about"]
         assert state["_classes"][about.pop("class_id")]["name"] == about["name"]

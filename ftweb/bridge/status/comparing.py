@@ -159,8 +159,8 @@ class DescriptionServer:
         compared: dict[str, tuple[str, int]] = {}
         while True:
             await asyncio.sleep(LOOK_SECONDS)
-            if not relay.life.summary().epoch:
-                continue  # its state is about to be replaced
+            if not relay.life.summary().epoch or not self._get_machine().guid:
+                continue  # its state is about to be replaced, or has not been loaded yet
             states = self._take_states()
             if is_due := bool(states or (compared and self._is_own_list_stale())):
                 await self._list_items(states)
