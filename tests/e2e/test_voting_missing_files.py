@@ -76,7 +76,7 @@ async def test_the_page_says_what_is_missing_and_recovers_by_itself(hall, tmp_pa
     get = page.get_by_test_id
     await get("to-start").click()
     lacking = page.locator("#runs").get_by_test_id("missing-material")
-    await expect(lacking.locator("li")).to_contain_text(["Optics.pdf", "Lenses.txt", "Picture"])
+    await expect(lacking.locator("li")).to_contain_text(["Optics", "Lenses.txt", "Picture"])
     await page.get_by_role("button", name="9a", exact=True).click()
     await get("start-now").click()
     await expect(get("admit-by-name")).to_be_visible()

@@ -8,7 +8,7 @@ const COUNTS = new Set(["counts", "_counts", "_all"]);
 /** The members that list written answers by their fold. */
 const VERDICTS = ["_hidden", "_approved", "answered"] as const;
 
-type SavedPoll = Poll & { _approved?: string[]; _held?: Record<string, true> };
+export type SavedPoll = Poll & { _approved?: string[]; _held?: Record<string, true> };
 
 /** Returns a poll without the ballots of some devices, and without all that only they wrote. */
 export function eraseBallots(given: Poll, devices: Set<string>): Poll {
@@ -28,7 +28,11 @@ function eraseBallot(poll: SavedPoll, device: string): void {
     poll.voters -= 1;
     if (poll._bytes) poll._bytes -= new TextEncoder().encode(chosen.join("")).length;
     for (const counts of [poll.counts, poll._counts, poll._all])
-      if (counts) subtract(counts, weighBallot(poll, device, counts));
+      if (counts)
+        subtract(
+          counts,
+          weighBallot(poll, chosen, (text) => wasCounted(poll, device, text, counts)),
+        );
   }
   for (const [member, value] of Object.entries(poll) as [string, unknown][]) {
     const isByDevice = member.startsWith("_") && !COUNTS.has(member) && !Array.isArray(value);
@@ -36,21 +40,28 @@ function eraseBallot(poll: SavedPoll, device: string): void {
   }
 }
 
-/** Returns what a device's ballot has added to `counts`. */
-function weighBallot(
-  poll: SavedPoll,
-  device: string,
-  counts: Poll["counts"],
+/** Returns what a ballot adds to `counts`. Of written answers, only some may count. */
+export function weighBallot(
+  poll: Poll,
+  chosen: string[],
+  isCounted: (text: string) => boolean,
 ): [name: string, votes: number][] {
-  const chosen = listOf(poll._of?.[device]);
   if (poll.kind === "ranking") return chosen.map((id, place) => [id, chosen.length - place]);
   if (isArranged(poll)) return chosen.map((id, at) => [`${at}:${id}`, 1]);
   if (!isWritten(poll)) return chosen.map((id) => [id, 1]);
-  // The answers of a device that is held count once they are approved, and then everybody's do.
-  const written = Object.values(poll._of ?? {}).flatMap(listOf);
-  const isCounted = (text: string): boolean =>
-    !poll._held?.[device] || counts[`=${text}`] === written.filter((one) => one === text).length;
   return chosen.filter(isCounted).map((text) => [`=${text}`, 1]);
+}
+
+/** The answers of a device that is held count once they are approved, and then everybody's do. */
+function wasCounted(
+  poll: SavedPoll,
+  device: string,
+  text: string,
+  counts: Poll["counts"],
+): boolean {
+  if (!poll._held?.[device]) return true;
+  const written = Object.values(poll._of ?? {}).flatMap(listOf);
+  return counts[`=${text}`] === written.filter((one) => one === text).length;
 }
 
 function subtract(counts: Poll["counts"], change: [string, number][]): void {
