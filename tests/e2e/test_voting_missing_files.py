@@ -2,6 +2,7 @@
 
 import io
 import json
+import shutil
 
 import pytest
 from PIL import Image
@@ -53,6 +54,7 @@ async def prepare_term(hall):  # noqa: F811
 async def restart_without_files(hall, folder):  # noqa: F811
     await hall.bridge.stop()
     (hall.bridge.config.data_dir / "files").rename(folder)
+    shutil.rmtree(hall.bridge.config.data_dir / "copies")  # they would bring the archive back
     await hall.bridge.start()
     await (await hall.bridge.tab(load_app(VOTING), hall.bridge.prover(presenter=True))).hosts()
 

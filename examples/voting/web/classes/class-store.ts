@@ -181,6 +181,13 @@ export async function sendList(): Promise<void> {
   await send(PUT_BY_ITSELF, { run, changes: {}, edits: edits.length });
   const codes = createMissingCodes(list);
   await sendEditToRun(run, name, codes, PUT_BY_ITSELF);
+  // A further try on a state that lags would give the same students other codes.
+  const count = edits.length + splitEdit(codes).length;
+  await waitUntil(() => {
+    if (state.value.run.id !== run || currentName.value !== name) return true;
+    const stored = classes.value[currentClass.value]?.edits.length ?? 0;
+    return !!lesson.value.names._listed && stored >= count;
+  });
   if (!isFirst) return;
   const listed = buildList(
     runs.filter(({ id }) => id !== run),

@@ -32,11 +32,11 @@ function computeId(file: Manifest): Promise<string> {
 }
 
 /** Asks the page's bridge whether it has all of a file. Resolves to undefined without an answer. */
-async function askBridge(id: string): Promise<boolean | undefined> {
+async function askBridge(id: string, patience = ANSWER_MS): Promise<boolean | undefined> {
   const { bridge } = connection.status();
   if (!bridge) return undefined;
   const asking = new AbortController();
-  const timer = setTimeout(() => asking.abort(), ANSWER_MS);
+  const timer = setTimeout(() => asking.abort(), patience);
   try {
     const address = new URL(`/ftweb/files/${id}/status`, bridge);
     const response = await fetch(address, { signal: asking.signal, cache: "no-store" });
@@ -51,10 +51,10 @@ async function askBridge(id: string): Promise<boolean | undefined> {
 }
 
 /** Whether the page's bridge says that it lacks a file. `fileArrivals` tells when it has come. */
-export async function isMissing(file: Manifest): Promise<boolean> {
+export async function isMissing(file: Manifest, patience?: number): Promise<boolean> {
   if (!connection.status().bridge) return false;
   const id = await computeId(file);
-  if ((await askBridge(id)) !== false) return false;
+  if ((await askBridge(id, patience)) !== false) return false;
   missingIds.add(id);
   return true;
 }
@@ -106,7 +106,7 @@ async function downloadWithin(file: Manifest, patience: number): Promise<Blob> {
 /** Asks about the next few missing files. Resolves to whether any has come. */
 async function findArrivals(): Promise<boolean> {
   const ids = [...missingIds].slice(0, WATCHED_AT_ONCE);
-  const answers = await Promise.all(ids.map(askBridge));
+  const answers = await Promise.all(ids.map((id) => askBridge(id)));
   for (const [at, id] of ids.entries()) {
     missingIds.delete(id);
     if (!answers[at]) missingIds.add(id);

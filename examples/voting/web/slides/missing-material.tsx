@@ -7,6 +7,9 @@ import { t } from "/lib/words.js";
 import { state, status } from "../model/server";
 import { fileArrivals, isMissing } from "../model/stored-files";
 
+/** Nothing waits for this list, and a laptop that has just started may be slow to answer. */
+const PATIENCE_MS = 30_000;
+
 interface LessonFile {
   name: string;
   file: Manifest;
@@ -30,7 +33,9 @@ export function MissingMaterial({ lesson }: { lesson: string }): VNode | null {
   const [missing, setMissing] = useState<string[]>([]);
   useEffect(() => {
     let isWanted = true;
-    const asking = files.map(async ({ file }) => ((await isMissing(file)) ? file.sha256 : []));
+    const asking = files.map(async ({ file }) =>
+      (await isMissing(file, PATIENCE_MS)) ? file.sha256 : [],
+    );
     void Promise.all(asking).then((hashes) => isWanted && setMissing(hashes.flat()));
     return () => (isWanted = false);
   }, [files.map(({ file }) => file.sha256).join(), status.value.bridge, fileArrivals.value]);
