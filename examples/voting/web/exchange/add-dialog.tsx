@@ -96,7 +96,7 @@ function Choice(props: LeaveProps & { job: AddJob; findings: Findings }): VNode 
   const isEmpty = offers.length === 0;
   return (
     <>
-      <div class="add-body scroller">
+      <div class="add-body scroller" data-listing={isEmpty ? undefined : ""}>
         <Said>
           <p>
             {t(isEmpty ? "addNothingNew" : "addChoose")} {same > 0 && t("addSame", same)}
