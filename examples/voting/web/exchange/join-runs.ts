@@ -15,6 +15,18 @@ import { translateStudents } from "./translate-run";
 
 type SavedRoll = Names & { _sitting?: number; _disowned?: Record<string, number> };
 
+/** The members of a poll that a correction can change. */
+const CORRECTED = [
+  "question",
+  "options",
+  "weight",
+  "partial",
+  "strict",
+  "commitment",
+  "_sealed",
+  "right",
+] as const;
+
 const listBallots = ({ polls, order }: ArchivedRun): unknown[] =>
   order.map((id) => polls[id]?._of ?? {});
 
@@ -131,11 +143,26 @@ function addAmendments(base: Names, other: Names): void {
   }
 }
 
-/** Returns the later of each corrected key, unless reopening has put it into the base's poll. */
-function joinCorrections(base: RunDocument, other: RunDocument): RunDocument["corrections"] {
-  const joined = { ...base.corrections };
-  for (const [id, correction] of Object.entries(other.corrections))
-    if (correction.at > (joined[id]?.at ?? base.run.names._changed?.[`key ${id}`] ?? -1))
+/** Takes over the corrections that reopening has put into the other copy's polls, if they are later. */
+function addFinalKeys(base: ArchivedRun, other: ArchivedRun): void {
+  const before = { ...base.names._changed };
+  for (const [id, poll] of Object.entries(base.polls)) {
+    const [key, theirs] = [`key ${poll.first ?? id}`, other.polls[id]];
+    const at = other.names._changed?.[key] ?? 0;
+    if (!theirs || at <= (before[key] ?? 0) || !canShareBallots(poll, theirs)) continue;
+    base.names._changed = { ...base.names._changed, [key]: at };
+    for (const member of CORRECTED) {
+      if (theirs[member] === undefined) Reflect.deleteProperty(poll, member);
+      else Object.assign(poll, { [member]: theirs[member] });
+    }
+  }
+}
+
+/** Returns the latest correction of each question, unless a later one is in the run's poll. */
+function joinCorrections(roll: Names, ...copies: RunDocument[]): RunDocument["corrections"] {
+  const joined: RunDocument["corrections"] = {};
+  for (const [id, correction] of copies.flatMap(({ corrections }) => Object.entries(corrections)))
+    if (correction.at > (joined[id]?.at ?? roll._changed?.[`key ${id}`] ?? -1))
       joined[id] = correction;
   return joined;
 }
@@ -162,11 +189,15 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   if (_listed) run.names._listed = _listed;
   if (!erasedAt) Reflect.deleteProperty(run.names._changed ?? {}, "erased");
   addAnswers(run, rest.run, !!erasedAt);
+  addFinalKeys(run, rest.run);
   addAmendments(run.names, rest.run.names);
   const filedAt = filing.names._changed?.["class"];
   if (filedAt) run.names._changed = { ...run.names._changed, class: filedAt };
   const { id, lesson_id, title } = own.run;
-  return { run: { ...run, id, lesson_id, title }, corrections: joinCorrections(base, rest) };
+  return {
+    run: { ...run, id, lesson_id, title },
+    corrections: joinCorrections(run.names, mine, other),
+  };
 }
 
 /** Returns all of a run that its results depend on, as text. */
