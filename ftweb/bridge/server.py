@@ -144,8 +144,7 @@ class _Bridge:
         records = open_records(storage, config, bundle.tab_sha256)
         self._keeper = FolderKeeper(storage, config.data_dir)
         self._is_running = False
-        self._config = config
-        self._on_moved = on_moved
+        self._config, self._on_moved = config, on_moved
         self._home = _home(bundle)
         self._addresses = shown_addresses(config.host)
         self._started = started = describe(config, port, self._addresses, home=self._home)

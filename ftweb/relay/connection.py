@@ -149,8 +149,8 @@ class RelayConnection:
     resync_at: float = float("-inf")
     """The earliest time at which another ``resync`` is answered."""
     resync_waits: bool = False
-    backlog_limit: int = SLOW_READER_BYTES
-    """How much may wait to be sent. It grows if the client is sent a state beyond STATE_BYTES."""
+    extra_backlog: int = 0
+    """How much more may wait to be sent, since the client was sent a state beyond STATE_BYTES."""
 
     @property
     def source(self) -> Source:
@@ -171,8 +171,8 @@ class RelayConnection:
         wire = self.wire
         backlog, size = wire.backlog, len(prepared)
         if size > STATE_BYTES:
-            self.backlog_limit = SLOW_READER_BYTES + size - STATE_BYTES
-        if backlog and backlog + size > self.backlog_limit:
+            self.extra_backlog = size - STATE_BYTES
+        if backlog and backlog + size > SLOW_READER_BYTES + self.extra_backlog:
             wire.close(CLOSE_CODES["slow_reader"], "slow_reader")
         else:
             wire.write(prepared)

@@ -14,7 +14,9 @@ from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.data.label import Label, save_label
 from ftweb.bridge.files.store import FileStore
+from ftweb.bridge.finding.histories import read_history
 from ftweb.bridge.finding.moved import Audience, MoveWatch
+from ftweb.bridge.finding.takeover import take_over
 from ftweb.bridge.group.join import Presenter, ask, join, remember_nats, save_bridges
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.tokens import TokenFilter
@@ -122,6 +124,12 @@ async def write_notes(data_dir, census, monkeypatch):
     task.cancel()
 
 
+def rescue(data_dir, identity, census):
+    rescued = data_dir.with_name("rescued")
+    take_over(read_history(data_dir), identity, rescued, {})
+    census.take(rescued)
+
+
 def double_click(data_dir, census, monkeypatch):
     monkeypatch.setattr(adopt, "find_data_dir", lambda *_: data_dir)
     monkeypatch.setattr(network, "free_port", lambda *_: 8765)
@@ -137,6 +145,7 @@ async def test_the_features_write_exactly_the_files_of_the_table(config, laptops
     await upgrade_and_audit(config, census)
     await join_and_share(dataclasses.replace(config, version=2), census)
     damage_and_restore(config.data_dir, census, monkeypatch)
+    rescue(config.data_dir, config.identity, census)
     await write_notes(config.data_dir, census, monkeypatch)
     double_click(config.data_dir, census, monkeypatch)
     assert census.find_unused_patterns() - NOT_WRITTEN == set(), "add the feature that writes it"
