@@ -54,7 +54,8 @@ def test_every_other_template_goes_on_without_sleeping_phones_and_says_why(templ
 
 def test_the_server_is_named_in_whichever_module_makes_it(ftweb: Any) -> None:
     assert ftweb("new", "mine", "--template", "voting").returncode == 0
-    assert 'init_server("mine"' in (ftweb.home / "mine" / "initial.py").read_text("utf-8")
+    source = (ftweb.home / "mine" / "initial.py").read_text("utf-8")
+    assert 'init_server("mine",' in "".join(source.split())
 
 
 def test_it_never_overwrites_files(ftweb: Any) -> None:
