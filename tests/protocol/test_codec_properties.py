@@ -43,6 +43,8 @@ def strategy(kind: types.Type) -> st.SearchStrategy[Any]:
             return st.integers(-WHOLE if ge is None else ge, WHOLE if le is None else le)
         case types.FloatType(ge=ge, le=le):
             return st.floats(-1e15 if ge is None else ge, 1e15 if le is None else le)
+        case types.BytesType():
+            return st.binary(max_size=64)
         case types.StrType(pattern=str() as pattern):
             return st.from_regex(pattern.removesuffix("$") + r"\Z", fullmatch=True)
         case types.StrType(min_length=least, max_length=most):
