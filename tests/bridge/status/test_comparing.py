@@ -110,7 +110,9 @@ async def test_a_late_vote_is_listed_with_its_student_question_and_answer(laptop
         await teacher.send({"type": "settings", "names": True})
         await teacher.send({"type": "start_run", "lesson_id": "l0", "name": "9a"})
         asked = await teacher.send(QUESTION | {"question": "Half of 8?", "options": ["3", "four"]})
-        vote = {"type": "vote", **asked, "choice": "1", "run": teacher.state["run"]["id"]}
+        # A reply may arrive before the state that it has changed.
+        state = await teacher.wait_for(lambda state: asked["poll_id"] in state["polls"], PATIENCE)
+        vote = {"type": "vote", **asked, "choice": "1", "run": state["run"]["id"]}
         ada = await bridge.join(prover := bridge.prover())
         await ada.request({"type": "set_name", "name": "Ada"})
         await teacher.send({"type": "start_run", "lesson_id": "l0"})
