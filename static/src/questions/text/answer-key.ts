@@ -9,7 +9,7 @@ import { isTrueOrFalse } from "../answers/without-options";
 import { last } from "../model";
 import { type Block, hasFirstLetter, isAnswered, isOption, isStemOpen } from "./blocks";
 import { parseLinks } from "./matching-and-ordering";
-import type { Token } from "./tokenize";
+import type { Token } from "./tokens";
 
 interface KeyEntry {
   number: number;

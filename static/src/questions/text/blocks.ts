@@ -5,7 +5,7 @@
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { last } from "../model";
-import type { Token } from "./tokenize";
+import type { Token } from "./tokens";
 
 export interface Block {
   /** Its first token is the heading or numbered line, if there is one. */

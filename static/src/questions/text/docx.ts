@@ -23,7 +23,7 @@ import {
 } from "../model";
 import { readEmbeddedTable, readSheet, type Row } from "../tables/table";
 import { listSourceLines, readText } from "./read";
-import type { Line } from "./tokenize";
+import type { Line } from "./tokens";
 
 interface DocumentState {
   targets: Map<string | undefined, string>;

@@ -21,8 +21,10 @@ import {
   LIMITS,
   type ReaderResult,
 } from "../model";
+import { takeLetter } from "./classify-line";
 import { listSourceLines, readText } from "./read";
-import { ANSWER_BEHIND, type Line, takeLetter } from "./tokenize";
+import { ANSWER_BEHIND } from "./split-line";
+import type { Line } from "./tokens";
 
 export const AS_TYPED = "<!-- as typed -->";
 const KIND = new RegExp(`^kind: (${KINDS.join("|")})$`);

@@ -14,7 +14,7 @@ import {
   toTextToken,
 } from "./blocks";
 import { parseLinks } from "./matching-and-ordering";
-import type { Token } from "./tokenize";
+import type { Token } from "./tokens";
 
 /** Returns the numbered lines that follow each other from here, counting up. */
 function findNumberedRun(tokens: Token[], from: number): Token[] {

@@ -13,7 +13,7 @@ import {
   startBlockFromRest,
   toTextToken,
 } from "./blocks";
-import type { Token } from "./tokenize";
+import type { Token } from "./tokens";
 
 /**
  * Returns a line as plain text if it only looks like an option, as "A. Lincoln was born in …" and

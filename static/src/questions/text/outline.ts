@@ -22,7 +22,7 @@ import {
 } from "./blocks";
 import { addNumberedLine } from "./numbered-lines";
 import { addOption } from "./option-lines";
-import type { Token } from "./tokenize";
+import type { Token } from "./tokens";
 
 export interface Outline {
   /** The first is what precedes all questions. */

@@ -14,9 +14,10 @@ import { looksLikeQuestion, ORDER, parseKind, setTime } from "../answers/keyword
 import { addExplanation, isTrueOrFalse, parsePair, setAnswer } from "../answers/without-options";
 import { createNote, createQuestion, type FoundQuestion, last, toLetter } from "../model";
 import { type Block, isPlaceholder } from "./blocks";
+import { takeLetter } from "./classify-line";
 import { trySetLinkedLists, trySetOrder, trySetPairs } from "./matching-and-ordering";
 import { continuesOption } from "./option-lines";
-import { listLineNumbers, takeLetter, type Token } from "./tokenize";
+import { listLineNumbers, type Token } from "./tokens";
 
 /** What holds for all questions of a file. */
 export interface TextStyle {

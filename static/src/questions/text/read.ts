@@ -15,7 +15,8 @@ import type { Block } from "./blocks";
 import { buildOutline } from "./outline";
 import { readBlock, type TextStyle } from "./question";
 import { reclassifyTokens } from "./reclassify";
-import { type Line, listLineNumbers, type Token, tokenize } from "./tokenize";
+import { tokenize } from "./tokenize";
+import { type Line, listLineNumbers, type Token } from "./tokens";
 
 /** Lists the lines for the report. The lines of one paragraph share its number, and are joined. */
 export function listSourceLines(lines: Line[]): SourceLine[] {

@@ -2,7 +2,7 @@
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { hasFirstLetter, isOption } from "./blocks";
-import type { Token } from "./tokenize";
+import type { Token } from "./tokens";
 import {
   markPlainLinesAsOptions,
   markUnpunctuatedLetters,

@@ -2,7 +2,7 @@
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { isOption } from "./blocks";
-import type { Token } from "./tokenize";
+import type { Token } from "./tokens";
 
 const GUESSED_OPTION = { type: "bullet", label: "", guessed: true } as const;
 const BOLD = /\*\*|\uFDD0/g;
