@@ -44,6 +44,8 @@ export const isContent = ({ type }: Token): boolean => /^(text|code|picture|quot
 export const isStemOpen = (one: Block): boolean =>
   !one.closed && one.options.length === 0 && one.stem.length > 0;
 
+export const hasOptions = ({ options }: Block): boolean => options.length > 0;
+
 export const isAnswered = ({ settings }: Block): boolean =>
   settings.some(({ type }) => type === "answer");
 
