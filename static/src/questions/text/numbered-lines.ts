@@ -34,45 +34,63 @@ function findNumberedRun(tokens: Token[], from: number): Token[] {
   return run;
 }
 
+/** Whether a numbered line asks, or options or an answer follow it: "2. Which barks?". */
+function hasSignsOfQuestion(token: Token, next: Token | undefined): boolean {
+  return (
+    /^(answer|key|letter)$/.test(next?.type ?? "") ||
+    next?.box !== undefined ||
+    /[?؟？]|___/.test(token.text)
+  );
+}
+
+/**
+ * Whether a line outside a list has the next question's number: "4. Name a pet" after the third.
+ */
+const hasNextQuestionNumber = (head: Token, token: Token, before: Token): boolean =>
+  Number(token.label) === Number(head.label) + 1 &&
+  before.type !== "number" &&
+  token.indent <= head.indent;
+
+/** Whether a block has an answer, or ends with feedback: "Explanation: Dogs bark." */
+const isExplained = (block: Block): boolean =>
+  isAnswered(block) || last(block.rest)?.type === "feedback";
+
+/**
+ * Whether a line begins a list that an explanation introduces, or goes on with one: "1. Add the
+ * tens" below "The steps are:".
+ */
+function isInIntroducedList(current: Block, token: Token, before: Token): boolean {
+  if (token.label === "1")
+    return isExplained(current) && (before.type === "feedback" || /:\**$/.test(before.raw));
+  return (
+    !token.apart &&
+    last(current.rest)?.line === before.line &&
+    Number(before.label) === Number(token.label) - 1
+  );
+}
+
+/**
+ * Whether a numbered line looks unlike the first line of the question above it: "1. Add the tens"
+ * below "## Q3. What is 12 + 30?".
+ */
+const isUnlikeHead = (head: Token, token: Token, next: Token | undefined): boolean =>
+  head.named === true ||
+  (head.type === "heading" && (head.label !== undefined || !isOption(next))) ||
+  token.indent > head.indent + 1;
+
 /**
  * Whether a numbered line after the options or the answer explains them. It does if it looks unlike
  * the questions.
  */
 function isExplanationItem(current: Block, tokens: Token[], at: number): boolean {
-  const {
-    stem: [head],
-    options,
-    rest,
-  } = current;
-  const [token, before] = [tokens[at], tokens[at - 1]];
+  const { stem, options } = current;
+  const [head, token, before] = [stem[0], tokens[at], tokens[at - 1]];
   if (!head || !token || !before) return false;
-  const explained = isAnswered(current) || last(rest)?.type === "feedback";
-  if (!explained && (options.length === 0 || last(options)?.[0].type === "number")) return false;
+  if (!isExplained(current) && (options.length === 0 || last(options)?.[0].type === "number"))
+    return false;
   const next = tokens.slice(at + 1, at + 4).find((one) => !isContent(one));
-  if (
-    /^(answer|key|letter)$/.test(next?.type ?? "") ||
-    next?.box !== undefined ||
-    /[?؟？]|___/.test(token.text)
-  )
-    return false;
-  if (
-    Number(token.label) === Number(head.label) + 1 &&
-    before.type !== "number" &&
-    token.indent <= head.indent
-  )
-    return false;
-  const introduced =
-    token.label === "1"
-      ? explained && (before.type === "feedback" || /:\**$/.test(before.raw))
-      : !token.apart &&
-        last(rest)?.line === before.line &&
-        Number(before.label) === Number(token.label) - 1;
-  return (
-    introduced ||
-    head.named === true ||
-    (head.type === "heading" && (head.label !== undefined || !isOption(next))) ||
-    token.indent > head.indent + 1
-  );
+  if (hasSignsOfQuestion(token, next) || hasNextQuestionNumber(head, token, before)) return false;
+  return isInIntroducedList(current, token, before) || isUnlikeHead(head, token, next);
 }
 
 /** Whether a line goes on with numbered options. */
@@ -87,6 +105,112 @@ function continuesNumberedOptions({ options }: Block, token: Token): boolean {
   );
 }
 
+/** Numbered lines that count up from 1, or any other numbered line by itself. */
+interface NumberedList {
+  items: Token[];
+  /** The next lines after it. */
+  ahead: Token[];
+  /** The first of those that is neither content nor a time, kind or marking. */
+  following: Token | undefined;
+}
+
+/** Returns the list that begins at a numbered line, such as "1. Mercury". */
+function findNumberedList(tokens: Token[], at: number): NumberedList {
+  const items = tokens[at]?.label === "1" ? findNumberedRun(tokens, at) : tokens.slice(at, at + 1);
+  const ahead = tokens.slice(at + items.length, at + items.length + 40);
+  const following = ahead.find((one) => !isContent(one) && !/^(time|kind|marking)$/.test(one.type));
+  return { items, ahead, following };
+}
+
+/** Whether a list is matched with the options above it, by a line such as "Answer: 1-B, 2-A". */
+const isMatchedWithOptions = ({ items, following }: NumberedList, { options }: Block): boolean =>
+  items.length > 1 &&
+  options.length > 0 &&
+  following?.type === "answer" &&
+  parseLinks(following.text) !== undefined;
+
+/** Whether lines are a section's title and instructions, with questions below them: "Part B". */
+const isSectionIntroduction = (lines: Token[]): boolean =>
+  lines[0]?.section === true && !/[?؟？]/.test(last(lines)?.text ?? "");
+
+/** Whether a stem begins with a number: "3. Which barks?". */
+const isNumbered = ([head]: Token[]): boolean =>
+  head?.type === "number" || head?.label !== undefined;
+
+/** Whether one of some lines asks something: "Which barks?". */
+const hasQuestionLine = (lines: Token[]): boolean =>
+  lines.some(({ text }) => looksLikeQuestion(text));
+
+/** Whether an item is marked as right, or an answer line follows the list: "2. Dog ✓". */
+const hasMarkOrAnswer = ({ items, following }: NumberedList): boolean =>
+  items.some(
+    ({ box, text }) =>
+      box !== undefined || (/^\*|\*$|[✓✔✅]|\(correct\)/u.test(text) && !looksLikeQuestion(text)),
+  ) || following?.type === "answer";
+
+/**
+ * Whether a list can be part of one question, because at most half of its items ask, or because
+ * its stem is a numbered question: "3. Which would you ask first?".
+ */
+function canBeInQuestion(list: NumberedList, stem: Token[]): boolean {
+  const { items, following } = list;
+  if (items.length < 2) return false;
+  // Below a numbered title, lines that ask are questions.
+  const owned =
+    isNumbered(stem) && (hasMarkOrAnswer(list) || isOption(following) || hasQuestionLine(stem));
+  return owned || items.filter(({ text }) => looksLikeQuestion(text)).length <= items.length / 2;
+}
+
+/** Whether options with letters or bullets follow a list: "a) Only 1 and 2". */
+const hasOptionsBelow = ({ ahead, following }: NumberedList, current: Block): boolean =>
+  isOption(following) &&
+  following?.type !== "number" &&
+  (ahead[0] === following || isStemOpen(current));
+
+/**
+ * Whether a list with options below it holds a question's statements: "1. Ice floats." below "Which
+ * are true?". Unless that question has a number, a list whose count goes on later holds questions.
+ */
+function isListOfStatements({ items, ahead }: NumberedList, stem: Token[]): boolean {
+  const next = ahead.find(({ type, box }) => type === "number" && box === undefined);
+  return isNumbered(stem) || (hasQuestionLine(stem) && next?.label !== String(items.length + 1));
+}
+
+/**
+ * Whether a list's items are the options of the stem above it: "1. Cat" below "Which barks?". Below
+ * a subheading they are if none is a sentence, and the questions before have no numbered lines.
+ */
+function isListOfOptions(list: NumberedList, stem: Token[], blocks: Block[]): boolean {
+  const [head] = stem;
+  if (!head) return false;
+  if (isNumbered(stem) || hasQuestionLine(stem) || hasMarkOrAnswer(list)) return true;
+  return (
+    (head.level ?? 0) > 1 &&
+    !blocks.slice(-4).some((one) => one.stem[0]?.type === "number") &&
+    !list.items.some(({ text }) => /[.?؟？。]\W*$/.test(text))
+  );
+}
+
+/**
+ * Adds a list such as "1. Cat", "2. Dog" to the question above it, as its statements or its
+ * options. Returns whether it did.
+ */
+function tryAddListToQuestion(list: NumberedList, current: Block, blocks: Block[]): boolean {
+  const open = isStemOpen(current);
+  const above = open ? current.stem : findLastParagraph(current.rest);
+  const stem = isSectionIntroduction(above) ? [] : above;
+  if (!canBeInQuestion(list, stem)) return false;
+  if (hasOptionsBelow(list, current)) {
+    if (!isListOfStatements(list, stem)) return false;
+    (open ? current.stem : current.rest).push(...list.items.map(toTextToken));
+    return true;
+  }
+  if (!isListOfOptions(list, stem, blocks)) return false;
+  if (!open) startBlockFromRest(blocks, above);
+  last(blocks)?.options.push(...list.items.map((one): [Token] => [one]));
+  return true;
+}
+
 /**
  * Adds a numbered line, or the list that it begins, to the blocks. Returns the index of the last
  * token that it used.
@@ -94,69 +218,19 @@ function continuesNumberedOptions({ options }: Block, token: Token): boolean {
 export function addNumberedLine(tokens: Token[], at: number, blocks: Block[]): number {
   const [token, current] = [tokens[at], last(blocks)];
   if (!token || !current) return at;
-
-  const run = token.label === "1" ? findNumberedRun(tokens, at) : [token];
-  const end = at + run.length;
-  const ahead = tokens.slice(end, end + 40);
-  const following = ahead.find((one) => !isContent(one) && !/^(time|kind|marking)$/.test(one.type));
-  if (
-    run.length > 1 &&
-    current.options.length > 0 &&
-    following?.type === "answer" &&
-    parseLinks(following.text)
-  ) {
-    current.stem.push(...run.map(toTextToken));
-    return end - 1;
+  const list = findNumberedList(tokens, at);
+  const lastItem = at + list.items.length - 1;
+  if (isMatchedWithOptions(list, current)) {
+    current.stem.push(...list.items.map(toTextToken));
+    return lastItem;
   }
   if (isExplanationItem(current, tokens, at)) {
     current.rest.push(toTextToken(token));
     return at;
   }
-  const paragraph = isStemOpen(current) ? [] : findLastParagraph(current.rest);
-  const above = isStemOpen(current) ? current.stem : paragraph;
-  // A section's title and its instructions have questions below them.
-  const stem = above[0]?.section && !/[?؟？]/.test(last(above)?.text ?? "") ? [] : above;
-  const numbered = stem[0]?.type === "number" || stem[0]?.label !== undefined;
-  const marked =
-    run.some(
-      ({ box, text }) =>
-        box !== undefined || (/^\*|\*$|[✓✔✅]|\(correct\)/u.test(text) && !looksLikeQuestion(text)),
-    ) || following?.type === "answer";
-  // Below a numbered title, lines that ask are questions.
-  const owned =
-    numbered && (marked || isOption(following) || stem.some(({ text }) => looksLikeQuestion(text)));
-  const listed =
-    run.length > 1 &&
-    (owned || run.filter(({ text }) => looksLikeQuestion(text)).length <= run.length / 2);
-  const asked = numbered || stem.some(({ text }) => looksLikeQuestion(text));
-  const onward =
-    ahead.find(({ type, box }) => type === "number" && box === undefined)?.label ===
-    String(run.length + 1);
-  const optioned =
-    isOption(following) &&
-    following?.type !== "number" &&
-    (ahead[0] === following || isStemOpen(current));
-  if (listed && optioned && asked && (numbered || !onward)) {
-    const statements = run.map(toTextToken);
-    (isStemOpen(current) ? current.stem : current.rest).push(...statements);
-  } else if (
-    listed &&
-    !optioned &&
-    stem.length > 0 &&
-    (asked ||
-      marked ||
-      ((stem[0]?.level ?? 0) > 1 &&
-        !blocks.slice(-4).some((one) => one.stem[0]?.type === "number") &&
-        !run.some(({ text }) => /[.?؟？。]\W*$/.test(text))))
-  ) {
-    if (!isStemOpen(current)) startBlockFromRest(blocks, paragraph);
-    last(blocks)?.options.push(...run.map((one): [Token] => [one]));
-  } else if (continuesNumberedOptions(current, token) && !isOption(tokens[at + 1])) {
+  if (tryAddListToQuestion(list, current, blocks)) return lastItem;
+  if (continuesNumberedOptions(current, token) && !isOption(tokens[at + 1]))
     current.options.push([token]);
-    return at;
-  } else {
-    blocks.push(createBlock([token]));
-    return at;
-  }
-  return end - 1;
+  else blocks.push(createBlock([token]));
+  return at;
 }

@@ -35,6 +35,10 @@ function toStatement(
     : undefined;
 }
 
+/**
+ * Adds a line such as "b) Dog" as an option of the current question or of a new one, or as a
+ * statement or remark if it is no option.
+ */
 export function addOption(token: Token, next: Token | undefined, blocks: Block[]): void {
   const current = last(blocks);
   if (!current) return;
@@ -42,43 +46,19 @@ export function addOption(token: Token, next: Token | undefined, blocks: Block[]
   const statement = toStatement(token, previous?.[0], next);
   if (statement) return void (isStemOpen(current) ? current.stem : current.rest).push(statement);
   const paragraph = findLastParagraph(current.rest);
-  if (!previous) {
-    if (!isStemOpen(current) && paragraph.length > 0) startBlockFromRest(blocks, paragraph);
-    else if (current.stem.length === 0) blocks.push(createBlock([]));
-    else if (current.closed && token.type === "bullet" && token.box === undefined)
-      return void current.rest.push(token);
-    last(blocks)?.options.push([token]);
-    return;
-  }
+  if (!previous) return addFirstOption(token, current, paragraph, blocks);
   const since = current.rest.slice(-200).filter(({ line }) => line > previous[0].line);
   const answered = current.settings.some(
     ({ type, line }) => type === "answer" && line > previous[0].line,
   );
-  const restarts =
-    token.type === "letter"
-      ? hasFirstLetter(token)
-      : current.options.length > 1 && isOption(next) && next?.type === token.type;
-  const headed = current.stem[0]?.type === "heading" || current.stem[0]?.type === "number";
-  const boxed = token.box !== undefined || next?.box !== undefined;
-  const questionLike = current.stem[0]?.named
-    ? paragraph.some(({ text }) => /[?؟？]\W*$/.test(text))
-    : token.type === "letter" ||
-      !headed ||
-      paragraph.some(({ text }) => looksLikeQuestion(text) && (boxed || /[?؟？]/.test(text))) ||
-      (boxed && !next?.apart && paragraph[0]?.indent === 0);
-  if (
-    !answered &&
-    (since.length === 0 || (current.stem[0]?.named && since.every(isContent))) &&
-    areStatements(current, token)
+  if (!answered && canStemGoOn(current, since) && areStatements(current, token))
+    moveOptionsIntoStem(current, token, since);
+  else if (
+    canRestartOptions(current, token, next) &&
+    paragraph.length > 0 &&
+    paragraph.length <= since.length &&
+    isNewQuestion(paragraph, current, token, next)
   ) {
-    // With the same letters twice, two questions may have run together.
-    token.guessed ||= token.type === "letter" && token.label === current.options[0]?.[0].label;
-    current.stem.push(
-      ...current.options.flat().map(toTextToken),
-      ...current.rest.splice(current.rest.length - since.length),
-    );
-    current.options = [[token]];
-  } else if (restarts && paragraph.length > 0 && paragraph.length <= since.length && questionLike) {
     startBlockFromRest(blocks, paragraph);
     last(blocks)?.options.push([token]);
   } else if (answered || !isNextOption(current, previous[0], token, since))
@@ -92,6 +72,69 @@ export function addOption(token: Token, next: Token | undefined, blocks: Block[]
     for (const one of since) (continuesOption(one, previous) ? previous : current.rest).push(one);
     current.options.push([token]);
   }
+}
+
+/**
+ * Adds a line such as "a) Cat" where the current block has no options yet. Below a closed stem, it
+ * belongs to the paragraph before it, if there is one.
+ */
+function addFirstOption(token: Token, current: Block, paragraph: Token[], blocks: Block[]): void {
+  if (!isStemOpen(current) && paragraph.length > 0) startBlockFromRest(blocks, paragraph);
+  else if (current.stem.length === 0) blocks.push(createBlock([]));
+  else if (current.closed && token.type === "bullet" && token.box === undefined)
+    return void current.rest.push(token);
+  last(blocks)?.options.push([token]);
+}
+
+/**
+ * Whether the stem can take the lines since the last option, such as "Which of these hold?". If
+ * there are any, the question must be named, as by "Q1.".
+ */
+const canStemGoOn = ({ stem }: Block, since: Token[]): boolean =>
+  since.length === 0 || (stem[0]?.named === true && since.every(isContent));
+
+/**
+ * Moves the options so far and the lines since into the stem, and begins the options again with a
+ * line such as "a) Only the first".
+ */
+function moveOptionsIntoStem(current: Block, token: Token, since: Token[]): void {
+  // With the same letters twice, two questions may have run together.
+  token.guessed ||= token.type === "letter" && token.label === current.options[0]?.[0].label;
+  current.stem.push(
+    ...current.options.flat().map(toTextToken),
+    ...current.rest.splice(current.rest.length - since.length),
+  );
+  current.options = [[token]];
+}
+
+/**
+ * Whether a line can begin another list of options: "a) Cat". A bullet can if the list before has
+ * several, and one more follows.
+ */
+const canRestartOptions = ({ options }: Block, token: Token, next: Token | undefined): boolean =>
+  token.type === "letter"
+    ? hasFirstLetter(token)
+    : options.length > 1 && isOption(next) && next?.type === token.type;
+
+/**
+ * Whether the paragraph between two lists is the next question: "Which purrs?". The more clearly
+ * the current question is headed, the more the paragraph must look like one.
+ */
+function isNewQuestion(
+  paragraph: Token[],
+  { stem: [head] }: Block,
+  token: Token,
+  next: Token | undefined,
+): boolean {
+  if (head?.named) return paragraph.some(({ text }) => /[?؟？]\W*$/.test(text));
+  const headed = head?.type === "heading" || head?.type === "number";
+  const boxed = token.box !== undefined || next?.box !== undefined;
+  return (
+    token.type === "letter" ||
+    !headed ||
+    paragraph.some(({ text }) => looksLikeQuestion(text) && (boxed || /[?؟？]/.test(text))) ||
+    (boxed && !next?.apart && paragraph[0]?.indent === 0)
+  );
 }
 
 /**
