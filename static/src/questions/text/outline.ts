@@ -7,6 +7,7 @@
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { last } from "../model";
+import { addAnswerBelow } from "./answer-below";
 import { AnswerKeyReader } from "./answer-key";
 import {
   type Block,
@@ -51,11 +52,7 @@ export function buildOutline(given: Token[]): Outline {
   const tokens = moveTypeLinesDown(given);
   const blocks = [createBlock([], true)];
   const keys = new AnswerKeyReader(tokens, blocks);
-  // In text2qti's format, lines that begin with + or - are feedback.
-  const starred = tokens.some(
-    ({ type, raw }) =>
-      (type === "letter" && /^\*[^*]/.test(raw)) || /^(= +[-\d[]|Quiz title:)/.test(raw),
-  );
+  const text2qti = tokens.some(isSignOfText2qti);
   for (let at = 0; at < tokens.length; at++) {
     const [token, current] = [tokens[at], last(blocks)];
     if (!token || !current) break;
@@ -74,23 +71,10 @@ export function buildOutline(given: Token[]): Outline {
       at = addNumberedLine(tokens, at, blocks);
     else if (token.type === "key") at = addAnswerBelow(tokens, at, current);
     else if (/^(answer|time|kind|marking|title)$/.test(token.type)) addSetting(token, blocks);
-    else if (
-      starred &&
-      token.type === "bullet" &&
-      /^[-+*]$/.test(token.label ?? "") &&
-      token.box === undefined &&
-      token.indent === 0 &&
-      current.stem[0]?.type === "number"
-    ) {
-      if (token.label === "*" && current.options.length === 0)
-        current.settings.push({ ...token, type: "answer" });
-      else if (token.label === "*")
-        addOption({ ...token, styles: ["star"] }, tokens[at + 1], blocks);
-      else current.rest.push({ ...token, type: "feedback", label: "hint" });
-    } else if (isOption(token)) addOption(token, tokens[at + 1], blocks);
-    else if (isContent(token) && isStemOpen(current) && !closeStemIfAnswered(current, token))
-      current.stem.push(token);
-    else if (token.label !== "options") current.rest.push(token);
+    else if (text2qti && hasText2qtiBullet(current, token))
+      addText2qtiLine(token, tokens[at + 1], current, blocks);
+    else if (isOption(token)) addOption(token, tokens[at + 1], blocks);
+    else addToStemOrRest(token, current);
   }
   return { blocks, frame: keys.frame };
 }
@@ -164,6 +148,43 @@ function isPartOfOption({ options, rest }: Block, token: Token): boolean {
   );
 }
 
+/** Whether a line shows that its file has text2qti's format: "*b) Dog". */
+const isSignOfText2qti = ({ type, raw }: Token): boolean =>
+  (type === "letter" && /^\*[^*]/.test(raw)) || /^(= +[-\d[]|Quiz title:)/.test(raw);
+
+/** Whether a line below a numbered question has a bullet that text2qti defines: "+ Well done". */
+const hasText2qtiBullet = ({ stem }: Block, token: Token): boolean =>
+  token.type === "bullet" &&
+  /^[-+*]$/.test(token.label ?? "") &&
+  token.box === undefined &&
+  token.indent === 0 &&
+  stem[0]?.type === "number";
+
+/**
+ * Adds a line by text2qti's rules. "* Dog" is an answer, or the right option if there are options.
+ * A line that begins with + or - is feedback.
+ */
+function addText2qtiLine(
+  token: Token,
+  next: Token | undefined,
+  current: Block,
+  blocks: Block[],
+): void {
+  if (token.label !== "*") current.rest.push({ ...token, type: "feedback", label: "hint" });
+  else if (current.options.length === 0) current.settings.push({ ...token, type: "answer" });
+  else addOption({ ...token, styles: ["star"] }, next, blocks);
+}
+
+/**
+ * Adds a line such as "Look at the map." to the stem while that is open, and else to the rest. The
+ * line "Options:" is dropped.
+ */
+function addToStemOrRest(token: Token, current: Block): void {
+  if (isContent(token) && isStemOpen(current) && !closeStemIfAnswered(current, token))
+    current.stem.push(token);
+  else if (token.label !== "options") current.rest.push(token);
+}
+
 /**
  * Adds an answer, time, kind, marking or title to the current block. A second answer belongs to the
  * paragraph before it, which is a question without options.
@@ -191,53 +212,4 @@ function closeStemIfAnswered(current: Block, token: Token): boolean {
   const explained = current.rest.some(({ type }) => type === "feedback" || type === "rule");
   current.closed = token.type !== "picture" && (explained || isAnswered(current));
   return current.closed;
-}
-
-const getItemType = ({ type, raw }: Token) =>
-  type === "feedback" && /^([-*]|\w[.)]) /.test(raw) ? "item" : type;
-
-/**
- * Adds the answer that stands below a line "Answer:", unless that line introduces the options.
- * Returns the index of the last token that it used.
- */
-function addAnswerBelow(tokens: Token[], at: number, current: Block): number {
-  const next = tokens.slice(at + 1, at + 4).find(({ type }) => type !== "other");
-  if (!next || next.type === "answer" || next.type === "heading" || next.named) return at;
-  if (next.type === "key" || next.type === "rule" || next.section) return at;
-  // Code may stand between the options.
-  const second = tokens.slice(at + 2, at + 9).find((one) => one !== next && one.type !== "code");
-  const labelled = next.box !== undefined || next.type === "letter";
-  if (labelled && second?.type === next.type && current.options.length === 0) return at;
-  const values = [next];
-  let end = tokens.indexOf(next, at);
-  const counts = (one: Token) =>
-    one.type !== "number" ||
-    (Number(one.label) === values.length + 1 && !looksLikeQuestion(one.text) && !one.apart);
-  if (/^(letter|bullet|number|item)$/.test(getItemType(next)))
-    for (
-      let more = tokens[end + 1];
-      more && getItemType(more) === getItemType(next) && counts(more);
-      more = tokens[++end + 1]
-    )
-      values.push(more);
-  const listed = values.length > 1;
-  const offered =
-    values.some(({ box, text }) => box !== undefined || /[✓✔✅]|\(correct\)/u.test(text)) ||
-    tokens[end + 1]?.type === "answer";
-  if (listed && offered && current.options.length === 0) return at;
-  // The line was left empty for the student, and the next question follows.
-  if (
-    !listed &&
-    (next.type === "number"
-      ? (current.options[0]?.[0].type !== "number" && next.label !== "1") ||
-        looksLikeQuestion(next.text)
-      : /[?؟？]$/.test(next.text))
-  )
-    return at;
-  const bulleted = listed && current.options.length === 0;
-  const text = values
-    .map((one) => (/^(bullet|quote)$/.test(one.type) && !bulleted ? one.text : one.raw))
-    .join("\n");
-  current.settings.push({ ...next, type: "answer", text, end: next.end ?? tokens[end]?.line });
-  return end;
 }
