@@ -140,13 +140,14 @@ function readKeyEntry(
   return { answers: [{ value, line: entry.line }], reasons: lines };
 }
 
+/** Sets a question's options and what is right, from its marks and lines such as "Answer: B". */
 function readAnswers(
   block: Block,
   question: FoundQuestion,
   answers: StatedAnswer[],
   style: TextStyle,
 ): void {
-  const [answer, ...others] = answers;
+  const [answer] = answers;
   const typed = listRawOptions(block);
   const values = answers.map(({ value }) => convertText(value, style));
   const [value = ""] = values;
@@ -157,56 +158,101 @@ function readAnswers(
   if (trySetLinkedLists(question, shown, value) || trySetOrder(question, shown, value)) return;
   if (typed.length === 0) {
     if (answer) setAnswer(question, values, answer.line);
-    else if (/\b(true ?(\/|or) ?false|T ?\/ ?F)\W*$|^true or false\b/i.test(question.question))
+    else if (isTrueOrFalseQuestion(question.question))
       question.options = ["True", "False"].map((text) => ({ text, right: false }));
     return;
   }
-  // The arrow of a match that belongs to nothing is no mark.
-  const spare =
-    !answer &&
-    typed.every(({ text }) => parsePair(text)) &&
-    typed.some(({ text }) => !parsePair(text)?.text);
-  const options = spare
-    ? typed.map(({ text }) => ({ text, right: false }))
-    : markCorrectOptions(question, typed, answer);
+  const options =
+    !answer && hasSpareMatch(typed)
+      ? typed.map(({ text }) => ({ text, right: false }))
+      : markCorrectOptions(question, typed, answer);
   question.options = options.map(({ text, right }) => ({ text: convertText(text, style), right }));
-  // A letter that is missing may have run into the option before it.
-  const letters = typed.map(({ label }) => label?.toUpperCase() ?? "");
-  const missing = letters.findIndex((letter, at) => letter !== toLetter(at));
-  if (missing >= 0 && letters.every((letter) => /^[A-H]$/.test(letter)))
-    question.notes.push(createNote("letterGap", question.line, toLetter(missing)));
+  noteLetterGap(question, typed);
+  const further = [...answers.slice(1), ...findAnswerInNextLine(block, answer)];
+  noteConflictingAnswers(question, typed, further);
   const rights = question.options.filter(({ right }) => right);
-  // The line below an answer may name a further option.
-  const near = block.rest.length < typed.length - 1 ? 2 : 1;
-  const below = [
-    ...block.rest.filter(({ line }) => answer && line >= answer.line && line <= answer.line + near),
-    ...block.key.slice(1),
-  ];
-  for (const { raw, line } of below.slice(0, 1))
-    others.push({ value: raw.replace(/^(?:[-*•&]|\p{Ll}{1,3}) /u, ""), line });
-  for (const other of others)
-    if (resolveAnswer(other, typed)?.some((at) => !question.options[at]?.right))
-      question.notes.push(createNote("twoReadings", other.line, other.value));
-  // An answer that says more than its options gives a reason.
-  const repeated = rights.reduce((sum, { text }) => sum + text.length + 3, 8);
   for (const text of values) {
-    const reason = text.replace(/^\(?\p{L}[.):]?\s+[-–—]\s+|^\(?\p{L}[.):]\s+/u, "");
-    const other =
-      /\S \S+ \S+.*[.!]$/.test(reason) &&
-      !rights.some((one) => stripToLetters(one.text) === stripToLetters(reason));
-    if ((reason.length > repeated || other) && !matchByList(text, shown))
-      addExplanation(question, reason);
+    const reason = findReason(text, rights);
+    if (reason && !matchByList(text, shown)) addExplanation(question, reason);
   }
   if (answer || rights.length > 0 || trySetPairs(question) || question.kind) return;
-  // Quizdown lists the items in their right order. A worksheet does not.
-  const counted =
-    typed.length > 1 &&
-    block.options.every(([one]) => one.type === "number" && one.box === undefined);
-  if (counted && (style.boxes || ORDER.test(question.question))) {
+  if (isListedInOrder(block, question.question, style)) {
     question.kind = "ordering";
     question.notes.push(createNote("guessedKind", question.line));
   }
 }
+
+/** Whether a question names its own two options: "True or false: ice floats." */
+const isTrueOrFalseQuestion = (text: string): boolean =>
+  /\b(true ?(\/|or) ?false|T ?\/ ?F)\W*$|^true or false\b/i.test(text);
+
+/**
+ * Whether the options are pairs, with a match that belongs to nothing: "-> Rome". Its arrow is no
+ * mark.
+ */
+const hasSpareMatch = (typed: RawOption[]): boolean =>
+  typed.every(({ text }) => parsePair(text)) && typed.some(({ text }) => !parsePair(text)?.text);
+
+/**
+ * Notes a missing letter, which may have run into the option before it: "a) Cat b) Dog", "c) Cow".
+ */
+function noteLetterGap(question: FoundQuestion, typed: RawOption[]): void {
+  const letters = typed.map(({ label }) => label?.toUpperCase() ?? "");
+  const missing = letters.findIndex((letter, at) => letter !== toLetter(at));
+  if (missing >= 0 && letters.every((letter) => /^[A-H]$/.test(letter)))
+    question.notes.push(createNote("letterGap", question.line, toLetter(missing)));
+}
+
+/**
+ * Returns the line below an answer, if there is one, since it may name a further option: "and C".
+ */
+function findAnswerInNextLine(
+  { options, rest, key }: Block,
+  answer: StatedAnswer | undefined,
+): StatedAnswer[] {
+  const near = rest.length < options.length - 1 ? 2 : 1;
+  const below = [
+    ...rest.filter(({ line }) => answer && line >= answer.line && line <= answer.line + near),
+    ...key.slice(1),
+  ];
+  return below
+    .slice(0, 1)
+    .map(({ raw, line }) => ({ value: raw.replace(/^(?:[-*•&]|\p{Ll}{1,3}) /u, ""), line }));
+}
+
+/**
+ * Notes each further answer that names an option which is not right: "Answer: C" after "Answer: B".
+ */
+function noteConflictingAnswers(
+  question: FoundQuestion,
+  typed: RawOption[],
+  further: StatedAnswer[],
+): void {
+  for (const answer of further)
+    if (resolveAnswer(answer, typed)?.some((at) => !question.options[at]?.right))
+      question.notes.push(createNote("twoReadings", answer.line, answer.value));
+}
+
+/**
+ * Returns the reason in an answer that says more than the right options: "B. Only dogs can bark."
+ */
+function findReason(answer: string, rights: { text: string }[]): string | undefined {
+  const reason = answer.replace(/^\(?\p{L}[.):]?\s+[-–—]\s+|^\(?\p{L}[.):]\s+/u, "");
+  const repeated = rights.reduce((sum, { text }) => sum + text.length + 3, 8);
+  const sentence =
+    /\S \S+ \S+.*[.!]$/.test(reason) &&
+    !rights.some(({ text }) => stripToLetters(text) === stripToLetters(reason));
+  return reason.length > repeated || sentence ? reason : undefined;
+}
+
+/**
+ * Whether numbered options are items to be put in order: "1. Egg" below "Sort the stages". Quizdown
+ * lists the items in their right order. A worksheet does not.
+ */
+const isListedInOrder = ({ options }: Block, text: string, { boxes }: TextStyle): boolean =>
+  options.length > 1 &&
+  options.every(([one]) => one.type === "number" && one.box === undefined) &&
+  (boxes || ORDER.test(text));
 
 /**
  * Collects the lines that are set off as an explanation, those that go on with one, and the rest of

@@ -102,6 +102,18 @@ function markOptionsAroundSign(tokens: Token[], from: number): void {
     if (!hasCorrectSign(one)) Object.assign(one, { type: "bullet", label: "" });
 }
 
+/** Whether a list stands first in the file, or below a title that is no question: "## Warm-up". */
+const isBelowTitle = (above: Token | undefined): boolean =>
+  !above || (/^(heading|text)$/.test(above.type) && !above.label && !/[?؟？]/.test(above.text));
+
+/**
+ * Whether a list stands last in the file, or above a heading: "## Round 2". Bullets may also end at
+ * a rule or a text.
+ */
+const isAtEndOfPart = (first: Token, below: Token | undefined): boolean =>
+  !below ||
+  (first.type === "text" ? below.type === "heading" : /^(heading|rule|text)$/.test(below.type));
+
 /**
  * Marks lines that all ask something, below one that does not, as questions instead of its options.
  */
@@ -111,17 +123,11 @@ function markListedQuestions(tokens: Token[]): void {
     if (!first) break;
     while (tokens[end]?.type === first.type && tokens[end]?.indent === first.indent) end++;
     if (first.type !== "bullet" && first.type !== "text") continue;
+    if (!isBelowTitle(above) || !isAtEndOfPart(first, tokens[end])) continue;
     const list = tokens.slice(from, end);
-    const headed =
-      !above || (/^(heading|text)$/.test(above.type) && !above.label && !/[?؟？]/.test(above.text));
-    const ended =
-      !tokens[end] ||
-      (first.type === "text"
-        ? tokens[end]?.type === "heading"
-        : /^(heading|rule|text)$/.test(tokens[end]?.type ?? ""));
     if (first.type === "text" && !above && !endsWithQuestionMark(first)) list.shift();
+    if (list.some(({ box }) => box !== undefined)) continue;
     const asking = list.filter(endsWithQuestionMark).length;
-    if (!headed || !ended || list.some(({ box }) => box !== undefined)) continue;
     const sure =
       first.type === "text"
         ? asking === list.length && (asking > 1 || !above)
