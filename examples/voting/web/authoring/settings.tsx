@@ -4,24 +4,9 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { canShuffle, hasParts, QUESTION_LIMITS } from "../model/fields";
+import { canShuffle, hasParts, KINDS, QUESTION_LIMITS } from "../model/fields";
 import { changeFields, fields, locked, openedDraft, takePicture } from "./editor";
 import { TextField } from "./text-field";
-
-const KINDS: Kind[] = [
-  "single",
-  "multiple",
-  "short",
-  "number",
-  "matching",
-  "ordering",
-  "rating",
-  "ranking",
-  "text",
-  "cloud",
-  "questions",
-  "slide",
-];
 
 export const KindChoice = (): VNode => (
   <fieldset id="kinds" class="kinds">

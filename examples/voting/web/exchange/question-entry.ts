@@ -2,25 +2,12 @@
 
 import * as v from "valibot";
 import { parseRightAnswers } from "../model/corrections";
+import { KINDS } from "../model/fields";
 import { addSalt, formatKey } from "../model/key-text";
 import { describePlace, FileReference, hashText } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
 
-export const KINDS: Kind[] = [
-  "single",
-  "multiple",
-  "rating",
-  "ranking",
-  "text",
-  "cloud",
-  "questions",
-  "slide",
-  "short",
-  "number",
-  "matching",
-  "ordering",
-];
 const WITH_OPTIONS = new Set<Kind>(["single", "multiple", "ranking", "matching", "ordering"]);
 const NEEDING_KEYS = new Set<Kind>(["short", "matching", "ordering"]);
 /** A number, perhaps with its tolerance, as in scores.py. */

@@ -8,11 +8,12 @@
 import * as v from "valibot";
 import type { Correction } from "../model/corrections";
 import { parseRightAnswers } from "../model/corrections";
+import { KINDS } from "../model/fields";
 import type { RunDocument } from "./collection";
 import { checkDocument, describePlace, FileReference } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
-import { Id, KINDS, limitText } from "./question-entry";
+import { Id, limitText } from "./question-entry";
 
 const SEALED_MEMBERS = ["_sealed", "_explanation", "_flag"] as const;
 type WithSealed = Partial<Record<(typeof SEALED_MEMBERS)[number], string>>;

@@ -5,6 +5,22 @@ import { isArranged } from "/lib/marks.js";
 import { showNumber } from "/lib/numbers.js";
 import { readRange } from "./ranges";
 
+/** The kinds of question, in the order in which the form offers them. */
+export const KINDS: Kind[] = [
+  "single",
+  "multiple",
+  "short",
+  "number",
+  "matching",
+  "ordering",
+  "rating",
+  "ranking",
+  "text",
+  "cloud",
+  "questions",
+  "slide",
+];
+
 /** The server's limits for a question, as in questions.py. */
 export const QUESTION_LIMITS = {
   options: 20,
