@@ -84,6 +84,16 @@ function lessonOf(seed: number): { title: string; drafts: Draft[] } {
     while (texts.size < count) texts.add(text(lines));
     return [...texts];
   }
+  function drawTypedKey(kind: Draft["kind"]): Partial<Draft> {
+    return {
+      ...(kind === "short" && { accepted: distinct(1 + random(3), false) }),
+      ...(kind === "short" && random(2) === 0 && { strict: true }),
+      ...(kind === "number" &&
+        random(4) > 0 && { accepted: NUMBERS.slice(random(NUMBERS.length)) }),
+      ...(kind === "number" &&
+        random(2) === 0 && { unit: ["m/s²", "%", "° C", "€", "10³ t"][random(5)] }),
+    };
+  }
   const drafts = Array.from({ length: 1 + random(6) }, (): Draft => {
     const kind = KINDS[random(2) ? random(2) : random(KINDS.length)] ?? "text";
     const choice = kind === "single" || kind === "multiple";
@@ -104,12 +114,7 @@ function lessonOf(seed: number): { title: string; drafts: Draft[] } {
         ...(kind === "matching" && { match: matches[at > 1 && random(4) === 0 ? 0 : at] }),
       })),
       ...(matches.length > count && { distractors: matches.slice(count) }),
-      ...(kind === "short" && { accepted: distinct(1 + random(3), false) }),
-      ...(kind === "short" && random(2) === 0 && { strict: true }),
-      ...(kind === "number" &&
-        random(4) > 0 && { accepted: NUMBERS.slice(random(NUMBERS.length)) }),
-      ...(kind === "number" &&
-        random(2) === 0 && { unit: ["m/s²", "%", "° C", "€", "10³ t"][random(5)] }),
+      ...drawTypedKey(kind),
       ...(kind !== "slide" && random(3) === 0 && { explanation: text() }),
       ...((choice || kind === "ranking") && random(4) === 0 && { shuffled: true }),
       ...(kind !== "slide" && random(3) === 0 && { seconds: 5 + random(3_596) }),

@@ -120,6 +120,30 @@ export function convertScript(text: string, where: "sup" | "sub"): string {
 const BLOCKS =
   /^(p|div|h\d|li|ul|ol|tr|table|blockquote|prompt|dt|dd|hr|figure|figcaption|caption)$/;
 
+/** Whether a browser would not show an element, as with `<p style="display: none">`. */
+const isHidden = ({ name, attributes }: Tag): boolean =>
+  /^(script|style|head|annotation)$/.test(name) ||
+  /display:\s*none/.test(attributes["style"] ?? "");
+
+/** Returns the TeX of a formula, as in `<img class="equation_image" title="x^2">`. */
+function findFormula(tag: Tag): string | undefined {
+  const { name, attributes } = tag;
+  const tex =
+    attributes["dataequationcontent"] ??
+    (attributes["class"] === "equation_image" ? attributes["title"] : undefined);
+  return tex ?? (name === "math" ? convertMathMl(tag) : undefined);
+}
+
+/** Converts an element whose children are not converted one by one, such as `<code>x</code>`. */
+function convertLeaf(tag: Tag): string | undefined {
+  const { name } = tag;
+  if (name === "br") return "\n";
+  if (name === "pre") return `\uFDD4${CODE}${getCodeText(tag).trimEnd()}\n${CODE}\uFDD4`;
+  if (/^(code|tt|kbd|samp)$/.test(name))
+    return getText(tag).trim() && CODE + getCodeText(tag).trim() + CODE;
+  return name === "sup" || name === "sub" ? convertScript(getText(tag), name) : undefined;
+}
+
 /** Converts the content of an HTML element. */
 export function convertHtml(tag: Tag): RichText {
   const pictures: Picture[] = [];
@@ -131,15 +155,9 @@ export function convertHtml(tag: Tag): RichText {
       return node.replace(/[ \t\n]+/g, " ").replace(/[\uFDD0-\uFDD4]/g, "");
     const { name, attributes } = node;
     const style = /^(b|strong)$/.test(name) ? BOLD : /^(i|em|u|mark)$/.test(name) ? ITALIC : "";
-    const tex =
-      attributes["dataequationcontent"] ??
-      (attributes["class"] === "equation_image" ? attributes["title"] : undefined);
-    if (
-      /^(script|style|head|annotation)$/.test(name) ||
-      /display:\s*none/.test(attributes["style"] ?? "")
-    )
-      return "";
-    if (tex !== undefined || name === "math") return MATHS + (tex ?? convertMathMl(node)) + MATHS;
+    if (isHidden(node)) return "";
+    const tex = findFormula(node);
+    if (tex !== undefined) return MATHS + tex + MATHS;
     if (name === "img" || name === "object") {
       pictures.push({
         alt: attributes["alt"] ?? getText(node).trim(),
@@ -147,11 +165,8 @@ export function convertHtml(tag: Tag): RichText {
       });
       return "";
     }
-    if (name === "br") return "\n";
-    if (name === "pre") return `\uFDD4${CODE}${getCodeText(node).trimEnd()}\n${CODE}\uFDD4`;
-    if (/^(code|tt|kbd|samp)$/.test(name))
-      return getText(node).trim() && CODE + getCodeText(node).trim() + CODE;
-    if (name === "sup" || name === "sub") return convertScript(getText(node), name);
+    const leaf = convertLeaf(node);
+    if (leaf !== undefined) return leaf;
     if (style && !within.includes(style)) return style + inner(node, within + style) + style;
     if (name === "ol" && parent.name !== "li") item = 0;
     const text = inner(node, within);

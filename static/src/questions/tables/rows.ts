@@ -150,23 +150,28 @@ function splitRow(
 const isAmongNumericOptions = (value: string, options: RawOption[]): boolean =>
   /^\d+$/.test(value) && options.every(({ text }) => /^$|^\W?\d/.test(text));
 
+/** What the cells of the answers' column may be. "number" is a place among numeric options. */
+type AnswerSign = "place" | "number" | "text" | "both" | "zero" | "other";
+
+/** Returns how a row names its right option: "B" by its place, "Oak" by its text. */
+function listAnswerSigns(row: Row, layout: TableLayout): AnswerSign[] {
+  const { value, typed } = splitRow(row, layout);
+  const options = typed.slice(0, 50);
+  if (value === "" || !options.some(({ text }) => text)) return [];
+  const [place, text] = [matchByLabel(value, options), matchByText(value, options)];
+  if (text) return [place ? "both" : "text"];
+  const byPlace = isAmongNumericOptions(value, options) ? "number" : "place";
+  if (place) return [byPlace];
+  if (value === "0") return [byPlace, "zero"];
+  return [/^\(?\p{L}([.):]| -|$)/u.test(value) ? "both" : "other"];
+}
+
 /**
  * Decides for the whole column whether "2" is an option's place or its text, and whether places
  * start at 0. The result goes into `layout`.
  */
 export function detectAnswerStyle(rows: Row[], layout: TableLayout, told: boolean): void {
-  const seen = new Set<"place" | "number" | "text" | "both" | "zero" | "other">();
-  for (const row of rows) {
-    const { value, typed } = splitRow(row, layout);
-    const options = typed.slice(0, 50);
-    if (value === "" || !options.some(({ text }) => text)) continue;
-    const [place, text] = [matchByLabel(value, options), matchByText(value, options)];
-    if (text) seen.add(place ? "both" : "text");
-    else if (place) seen.add(isAmongNumericOptions(value, options) ? "number" : "place");
-    else if (value === "0")
-      seen.add(isAmongNumericOptions(value, options) ? "number" : "place").add("zero");
-    else seen.add(/^\(?\p{L}([.):]| -|$)/u.test(value) ? "both" : "other");
-  }
+  const seen = new Set(rows.flatMap((row) => listAnswerSigns(row, layout)));
   const places = seen.has("place") || (seen.has("number") && !seen.has("other"));
   if (layout.format !== "table" || (places && !seen.has("text"))) layout.prefer = "place";
   else if (seen.has("text") && !places) layout.prefer = "text";
@@ -282,15 +287,10 @@ function readAnswers(
   const listed = texts.length > 0;
   const value =
     layout.fromZero && listed ? given.replace(/\d+/g, (at) => String(Number(at) + 1)) : given;
-  // A blank with options and a key is a choice. Templates list a blank's spellings as options.
-  const written =
-    (kind === "short" || kind === "number") &&
-    (texts.length < 2 || !value || layout.format !== "table");
+  const isTyped = kind === "short" || kind === "number";
+  const written = isTyped && !isChoiceInBlank(texts, value, layout);
   if (kind === "matching" || matches.some(Boolean)) {
-    question.kind = "matching";
-    question.options = (listed ? typed : splitList(value)).map(({ text }, at) =>
-      Object.assign({ text, right: false }, matches[at] ? { match: matches[at] } : parsePair(text)),
-    );
+    readPairs(question, listed ? typed : splitList(value), matches);
     // Then the pairs may stand as they are shown, and not as they belong.
     if (listed && value) notes.push(createNote("twoReadings", line, value));
   } else if (kind === "ordering" || kind === "ranking")
@@ -314,12 +314,31 @@ function readAnswers(
       notes.push(createNote("noOptions", line));
     return;
   }
-  if (kind === "short" || kind === "number") question.kind = undefined;
+  if (isTyped) question.kind = undefined;
   if (layout.guessed && value) notes.push(createNote("twoReadings", line, given));
-  // A column with an unknown header may hold the answers.
-  const unmarked = !question.kind && !question.options.some(({ right }) => right);
-  if (unmarked && !layout.columns.right && filled("unknown").length > 0)
-    notes.push(createNote("noAnswer", line));
+  if (mayHaveUnreadAnswer(question, row, layout)) notes.push(createNote("noAnswer", line));
+}
+
+/**
+ * Whether a blank has options and a key, as in `fill in,Oaks have ___,acorns,cones,A`. Templates
+ * list a blank's spellings as options.
+ */
+const isChoiceInBlank = (options: string[], answer: string, { format }: TableLayout): boolean =>
+  options.length > 1 && answer !== "" && format === "table";
+
+/** Whether no option is right, and a column with an unknown header may hold the answer. */
+const mayHaveUnreadAnswer = (question: FoundQuestion, row: Row, layout: TableLayout): boolean =>
+  !question.kind &&
+  !question.options.some(({ right }) => right) &&
+  !layout.columns.right &&
+  getCells(row, layout, "unknown").some(Boolean);
+
+/** Reads a matching question. An item without a cell for its match is a pair: "Oak -> acorn". */
+function readPairs(question: FoundQuestion, items: RawOption[], matches: string[]): void {
+  question.kind = "matching";
+  question.options = items.map(({ text }, at) =>
+    Object.assign({ text, right: false }, matches[at] ? { match: matches[at] } : parsePair(text)),
+  );
 }
 
 function readChoice(
