@@ -110,21 +110,32 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
     hosting: node?.hosting ?? false,
     ready: facts.nodeId !== undefined,
     standby: facts.standby,
-    standbys: status?.standbys ?? 0,
-    awakeStandbys: status?.awake ?? 0,
-    survivesLaptop: connected && (status?.covered ?? false),
     bootMilliseconds: facts.bootMilliseconds ?? null,
-    epoch: status?.epoch ?? 0,
-    term: status?.term ?? 0,
-    hostId: status?.host ?? null,
-    hostSeen: facts.hostSeen,
-    successors: status?.successors ?? [],
+    ...describeCluster(facts),
     bridge: connected && !isTab(facts.via) ? (facts.via ?? null) : null,
     addresses: isTab(facts.via) ? [] : (status?.bridges[0]?.urls ?? []),
     bridges: bridgesOf(facts),
+    hostSeen: facts.hostSeen,
+    pending: facts.pending,
+    locked: welcome?.door?.locked ?? false,
+    notices: noticesOf(facts),
+    channels: facts.channels,
+    error: facts.error ?? storageError(facts) ?? facts.nodeError ?? null,
+  };
+}
+
+/** Build the part of the status that is about all devices. */
+function describeCluster({ status, connected }: Facts) {
+  return {
+    standbys: status?.standbys ?? 0,
+    awakeStandbys: status?.awake ?? 0,
+    survivesLaptop: connected && (status?.covered ?? false),
+    epoch: status?.epoch ?? 0,
+    term: status?.term ?? 0,
+    hostId: status?.host ?? null,
+    successors: status?.successors ?? [],
     quorum: connected && (status?.quorum ?? false),
     provisional: status?.provisional ?? false,
-    pending: facts.pending,
     participants: status?.participants ?? 0,
     presenters: status?.presenters ?? 0,
     helpers:
@@ -133,10 +144,6 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
         number,
         trusted,
       })) ?? null,
-    locked: welcome?.door?.locked ?? false,
-    notices: noticesOf(facts),
-    channels: facts.channels,
-    error: facts.error ?? storageError(facts) ?? facts.nodeError ?? null,
   };
 }
 

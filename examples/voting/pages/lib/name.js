@@ -24,10 +24,10 @@ export function createName(connection) {
   /** Whoever has lost a name is asked for one even during an anonymous question. */
   let hasGivenUp = false;
 
-  connection.onState(({ lessons, lesson, polls, current, settings, run }) => {
-    const { names, quiz } = lessons[lesson] ?? {};
-    const [name, card] = [names?.mine, names?.cards?.mine];
-    const now = { run: run.id, current, name, card: card?.id, claimed: names?.claims?.mine };
+  connection.onState((state) => {
+    const { lessons, lesson, polls, run } = state;
+    const [names, now] = [lessons[lesson]?.names, readSeen(state)];
+    const { name, card } = now;
     const isNewRun = before.run !== run.id;
     const isKnown = !!(name || card);
     const isGivenUp = !isNewRun && !isKnown && !!(before.name || before.card);
@@ -38,18 +38,29 @@ export function createName(connection) {
     hasGivenUp = isGivenUp || (hasGivenUp && !isNewRun);
 
     const hasAnswered = Object.values(polls).some((poll) => poll.named && poll.mine);
-    if (card && !name && (isNewRun || before.card !== card.id)) void badge.attend();
+    if (card && !name && (isNewRun || before.card !== card)) void badge.attend();
     badge.update(names, hasAnswered);
     if (!isKnown) form.update(names, hasAnswered);
     const told = isNewRun || isGivenUp ? describeClaim({}, now) : describeClaim(before, now);
     if (told !== undefined) setText(news, told);
     before = now;
 
-    const isAsked =
-      hasGivenUp || (polls[current ?? ""]?.named ?? (settings.names || quiz || !!names?.cards));
+    const isAsked = hasGivenUp || wantsName(state);
     setChildren(element, isKnown ? [badge.element, news] : isAsked ? [form.element, news] : [news]);
   });
   return element;
+}
+
+/** Returns what a state says about this phone. @param {VotingState} state @returns {Seen} */
+function readSeen({ lessons, lesson, current, run }) {
+  const { mine, cards, claims } = lessons[lesson]?.names ?? {};
+  return { run: run.id, current, name: mine, card: cards?.mine?.id, claimed: claims?.mine };
+}
+
+/** Whether the question, or between questions the lesson, goes by names. @param {VotingState} state */
+function wantsName({ lessons, lesson, polls, current, settings }) {
+  const { names, quiz } = lessons[lesson] ?? {};
+  return polls[current ?? ""]?.named ?? (settings.names || quiz || !!names?.cards);
 }
 
 /**

@@ -90,13 +90,12 @@ function addAnswers(base: ArchivedRun, other: ArchivedRun, needsSeat: boolean): 
     if (key === device && name) roll._of[device] ??= name;
     return key;
   }
-  for (const [place, id] of other.order.entries()) {
+  for (const id of other.order) {
     const theirs = other.polls[id];
     if (!theirs) continue;
     if (!base.polls[id]) {
       base.polls[id] = removeBallots(theirs);
-      base.order.splice(base.order.indexOf(other.order[place - 1] ?? "") + 1, 0, id);
-      if (other.numbers?.[id] && base.numbers) base.numbers[id] = other.numbers[id];
+      copyPlace(base, other, id);
     }
     const poll = base.polls[id];
     for (const [device, choice] of Object.entries(
@@ -115,6 +114,13 @@ function addAnswers(base: ArchivedRun, other: ArchivedRun, needsSeat: boolean): 
   for (const [device, { student, late }] of Object.entries(other.names._seats ?? {}))
     if (!late && !seats[device] && !roll._disowned?.[device] && listKeys(student).length === 0)
       seat(device);
+}
+
+/** Gives a poll that is new in `base` the place and the number that it has in `other`. */
+function copyPlace(base: ArchivedRun, other: ArchivedRun, id: string): void {
+  const previous = other.order[other.order.indexOf(id) - 1] ?? "";
+  base.order.splice(base.order.indexOf(previous) + 1, 0, id);
+  if (other.numbers?.[id] && base.numbers) base.numbers[id] = other.numbers[id];
 }
 
 function removeBallots(poll: Poll): Poll {

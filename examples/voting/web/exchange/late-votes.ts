@@ -121,13 +121,17 @@ export function planLateAddition(
     if (phone.added || phone.changed || (seat && !others.length)) plan.phones.push(phone);
     else Reflect.deleteProperty(plan.seats, key);
   }
-  // A further round is marked with the ones before it, even if nobody answered those.
+  addFirstRounds(plan, run, questions);
+  plan.phones.sort((a, b) => compareNames(a.name, b.name));
+  return plan;
+}
+
+/** Adds the first round of each planned question, with which it is marked, if the run lacks it. */
+function addFirstRounds(plan: LateAddition, run: ArchivedRun, questions: QuestionFinder): void {
   for (const { first } of Object.values(plan.questions)) {
     const question = first && !run.polls[first] && questions.find(first);
     if (question) plan.questions[first] = question;
   }
-  plan.phones.sort((a, b) => compareNames(a.name, b.name));
-  return plan;
 }
 
 function insertPoll(run: ArchivedRun, id: string, question: AskedQuestion, now: VotingState): void {

@@ -47,7 +47,6 @@ export function BlockRow({ block, outcome, named }: ReviewRow & { named: boolean
   const lesson = useComputed(() => getLessonTitle(state.value.lessons[findLessonId(id.value)]));
   const { format = "", file, table } = outcome?.report ?? {};
   const standing = stored ? t(`${stored.kind}Kind`) : t("reviewDeleted");
-  const why = block.id ? flag || standing : block.why || t(`fate_${block.fate}`);
   const text = () => (table ? getBlockText(block).replace(/ \| /g, "\n") : getBlockText(block));
   const edit = (typed?: string) => {
     block.typed = typed;
@@ -74,8 +73,7 @@ export function BlockRow({ block, outcome, named }: ReviewRow & { named: boolean
       <Problems>
         <p class="block-why">
           {named && <bdi>{file}: </bdi>}
-          {block.lines[0]?.file && <bdi>{block.lines[0].file}: </bdi>}
-          {block.lines[0]?.file ? why : addLineNumbers(format, block.doubted ?? block.line, why)}
+          <BlockReason block={block} format={format} standing={flag || standing} />
           {stored && outcome?.lessons[1] && (
             <>
               {" "}
@@ -152,6 +150,19 @@ export function BlockRow({ block, outcome, named }: ReviewRow & { named: boolean
         )}
       </Problems>
     </li>
+  );
+}
+
+/** Says where a block stands and what became of it. `standing` describes its question. */
+function BlockReason(props: { block: Block; format: string; standing: string }): VNode {
+  const { block, format, standing } = props;
+  const why = block.id ? standing : block.why || t(`fate_${block.fate}`);
+  const file = block.lines[0]?.file;
+  return (
+    <>
+      {file && <bdi>{file}: </bdi>}
+      {file ? why : addLineNumbers(format, block.doubted ?? block.line, why)}
+    </>
   );
 }
 
