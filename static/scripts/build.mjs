@@ -148,6 +148,7 @@ const entries = await Promise.all([
     bundle(name, { FTWEB_BUILD: JSON.stringify(id) }),
   ),
   bundle("questions.ts", { FTWEB_BUILD: JSON.stringify(id) }),
+  bundle("answers.ts"),
   bundle("backups.ts"),
   bundle("door.ts"),
   bundle("optimistic.ts"),

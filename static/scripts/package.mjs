@@ -28,6 +28,7 @@ const { version } = about(root);
 writeFileSync(join(out, "package.json"), JSON.stringify({ ...about(out), version }, null, 2));
 
 const served = [
+  "answers",
   "backups",
   "client",
   "door",

@@ -34,6 +34,7 @@ VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "rich.js", "timer.js", "w
 LANGUAGES = sorted(path.stem for path in (PAGES / "words").glob("*.js"))
 ESBUILD = PAGES.parents[2] / "node_modules" / ".bin" / "esbuild"
 KIT = [PAGES.parents[2] / "static" / "dist" / name for name in ("kit.css", "kit.js")]
+ANSWERS = PAGES.parents[2] / "static" / "src" / "entry" / "answers.ts"
 REFERENCE = PAGES.parents[2] / "docs" / "voting-api.md"
 
 
@@ -48,11 +49,10 @@ def run(tmp_path: Path, script: str, given: Any) -> Any:
         "const given = JSON.parse(readFileSync(0, 'utf8'));\n"
         f"{script}\n"
     )
-    if "./web/" in script:
+    if re.search(r"\./(web/|lib/marks|lib/numbers)|/ftweb/answers", script):
+        paths = {"/lib/*": ["./lib/*"], "/ftweb/answers.js": [str(ANSWERS)]}
         shutil.copytree(PAGES.parent / "web", tmp_path / "web", dirs_exist_ok=True)
-        (tmp_path / "tsconfig.json").write_text(
-            '{"compilerOptions": {"paths": {"/lib/*": ["./lib/*"]}}}'
-        )
+        (tmp_path / "tsconfig.json").write_text(json.dumps({"compilerOptions": {"paths": paths}}))
         options = "--bundle --platform=node --format=esm --allow-overwrite --outfile=script.js"
         subprocess.run([ESBUILD, "script.js", *options.split()], cwd=tmp_path, check=True)
     done = subprocess.run(

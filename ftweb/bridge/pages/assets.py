@@ -48,6 +48,7 @@ GZIP_HASTY = 2 * 1024 * 1024
 PUBLIC = (
     "LICENSES.txt",
     "alpine.js",
+    "answers.js",
     "backups.js",
     "client.js",
     "dev-page.js",

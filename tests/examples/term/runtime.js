@@ -3,6 +3,8 @@
 import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 
+export * from "../../../static/src/entry/answers";
+
 globalThis.document = { documentElement: { lang: "en" }, addEventListener() {} };
 globalThis.location = new URL("http://localhost/");
 Object.defineProperty(globalThis, "navigator", { value: { language: "en", languages: [] } });

@@ -1,22 +1,12 @@
 /** Decides when the options of a question may be shuffled, and when they must be. */
 
+import { refersToOptions } from "../../answers/options";
 import type { FoundQuestion } from "../model";
-
-/**
- * Texts that depend on the options' order: "None of the above", "Both A and B", or a letter of its
- * own.
- */
-const REFERENCES_TO_OPTIONS = [
-  /^\(?b[.)] /i,
-  /\b(above|below|previous|preceding|(all|none|both|neither) of (these|them)|oben|obige|genannte|vorherige|anterior|ci-dess|précédent|precedent|acima|bovenstaand|powyższ|di atas)|выше|перечисленн|以上|上述|上記|سبق|أعلاه|السابق/i,
-  /(^|[\s(])[A-Ea-e]\)?( ?[,&+和] ?| (and|n?or|und|oder|et|ou|[yeoи]) | و ?)\(?[B-Fb-f]([\s).,]|$)/,
-  /\b(options?|answers?|choices?|antwort(en)?|réponses?|opci[oó]n(es)?|both) \(?[a-e1-5]\b/i,
-];
 
 /** Lets each phone shuffle the options, unless one of them refers to the others. */
 export function allowShuffling(question: FoundQuestion): void {
   const { kind = "single", options } = question;
-  const refers = options.some(({ text }) => REFERENCES_TO_OPTIONS.some((one) => one.test(text)));
+  const refers = options.some(({ text }) => refersToOptions(text));
   if (/^(single|multiple|ranking)$/.test(kind) && options.length > 1 && !refers)
     question.shuffled = true;
 }

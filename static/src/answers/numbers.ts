@@ -1,0 +1,48 @@
+/** Reads a number as people type it. The importer, the editor and the phone share this grammar. */
+
+import { normalizeTyping } from "./typing";
+
+/** Digits in groups of three, or of two and three as in India, perhaps with decimals. */
+const GROUPED = /^([1-9]\d{0,2}([., '_])(?:\d\d\2)*\d{3}(?:\2\d{3})*)(?:(?!\2)[.,](\d+))?$/;
+const FRACTION = /^(?:(\d+) )?(\d+) ?\/ ?(\d+)$/;
+const POWER = /^(.+?) ?(?:e|[x*] ?10 ?\^ ?)([-+]?\d+)$/i;
+
+export interface NumberContext {
+  /** It may follow the number. */
+  unit?: string;
+  /** The writer's decimal sign. */
+  sign?: "." | ",";
+}
+
+/** Returns what digits with separators can mean, each with a decimal point. */
+function readDigits(digits: string, sign: string): string[] {
+  const [, whole, separator, fraction = ""] = GROUPED.exec(digits) ?? [];
+  const simple = /^(\d+[.,]?\d*|[.,]\d+)$/.test(digits) ? [digits.replace(",", ".")] : [];
+  if (!whole || (simple.length > 0 && separator === sign)) return simple;
+  return [`${whole.replace(/\D/g, "")}.${fraction}`, ...simple];
+}
+
+/** Removes a unit from the end of a text, however either is spaced. */
+function removeUnit(text: string, unit: string): string {
+  let rest = text;
+  for (const character of Array.from(unit.replaceAll(" ", "")).reverse()) {
+    if (!rest.endsWith(character)) return text;
+    rest = rest.slice(0, -character.length).trimEnd();
+  }
+  return rest;
+}
+
+/**
+ * Returns what a text can mean: no number, one or two. `1,500` is one and a half where the comma is
+ * the decimal sign. Elsewhere it may also be that, so nobody guesses.
+ */
+export function readNumber(typed: string, { unit = "", sign = "." }: NumberContext = {}): number[] {
+  const text = removeUnit(normalizeTyping(typed.replace("٫", sign)), normalizeTyping(unit));
+  const [, minus, rest = ""] = /^(?:(-)|\+)? *(.*)$/.exec(text) ?? [];
+  const [, whole = "0", above, below] = FRACTION.exec(rest) ?? [];
+  const [, digits = rest, power = "0"] = POWER.exec(rest.replace(/^10\^/, "1e")) ?? [];
+  const values = above
+    ? [(Number(whole) * Number(below) + Number(above)) / Number(below)]
+    : readDigits(digits, sign).map((one) => Number(`${one}e${power}`));
+  return values.filter(Number.isFinite).map((value) => (minus ? 0 - value : value));
+}

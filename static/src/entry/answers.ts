@@ -1,0 +1,5 @@
+/** `/ftweb/answers.js`: reads and compares typed answers; docs/javascript-api.md describes it. */
+
+export { foldAnswer } from "../answers/fold";
+export { readNumber } from "../answers/numbers";
+export { refersToOptions } from "../answers/options";

@@ -1,0 +1,79 @@
+"""The rules for typed answers, in Python and in JavaScript, with the cases of ``answers.json``."""
+
+import importlib.util
+import json
+import random
+import unicodedata
+from pathlib import Path
+
+import pytest
+
+from tests.examples.test_voting_pages import PAGES, run
+
+CASES = json.loads(Path(__file__).with_name("answers.json").read_text("utf-8"))
+GROUPS = CASES["same"] + CASES["same_unless_strict"]
+TEXTS = [text for group in GROUPS for text in group] + CASES["different"]
+
+FOLD = """
+    import { foldAnswer } from "/ftweb/answers.js";
+    const fold = (text) => [foldAnswer(text), foldAnswer(text, { strict: true })];
+    console.log(JSON.stringify(given.map(fold)));
+"""
+
+
+def fold_in_python(texts):
+    spec = importlib.util.spec_from_file_location("spelling", PAGES.parent / "spelling.py")
+    spec.loader.exec_module(module := importlib.util.module_from_spec(spec))
+    return [[module.fold_answer(one), module.fold_answer(one, strict=True)] for one in texts]
+
+
+@pytest.mark.parametrize("language", ["Python", "JavaScript"])
+def test_the_ways_to_type_an_answer_are_one_answer(language, tmp_path):
+    folded = fold_in_python(TEXTS) if language == "Python" else run(tmp_path, FOLD, TEXTS)
+    folds = dict(zip(TEXTS, folded, strict=True))
+    for group in GROUPS:
+        lenient, strict = map(set, zip(*(folds[text] for text in group), strict=True))
+        assert len(lenient) == 1, group
+        assert len(strict) == (1 if group in CASES["same"] else len(group)), group
+    answers = [group[0] for group in GROUPS] + CASES["different"]
+    assert sorted({folds[text][0]: text for text in answers}.values()) == sorted(answers)
+
+
+def test_both_languages_fold_any_text_alike(tmp_path):
+    """Characters that are newer than Unicode 3.2 are left out, so the versions need not agree."""
+    known = unicodedata.ucd_3_2_0.category
+    characters = [chr(code) for code in range(32, 0x10000) if known(chr(code))[0] in "LMNPS"]
+    characters = [one for one in characters if not "\u3400" < one < "\ud7a3"]
+    characters += map(chr, range(0xC0, 0x2B0))
+    draw = random.Random(1)
+    signs = sorted(set("".join(TEXTS)))
+    texts = [f"a{one}" for one in characters] + [f"{one}." for one in characters]
+    texts += ["".join(draw.choices(signs, k=draw.randint(1, 5))) for _ in range(5000)]
+    texts += [" ".join(draw.choices(TEXTS, k=2)) for _ in range(2000)]
+    pairs = zip(texts, fold_in_python(texts), run(tmp_path, FOLD, texts), strict=True)
+    assert [one for one in pairs if one[1] != one[2]] == []
+
+
+def test_a_number_has_the_readings_that_people_mean(tmp_path):
+    cases = [(text, sign, [value]) for text, value in CASES["numbers"].items() for sign in ".,"]
+    cases += [(text, ".", []) for text in CASES["no_numbers"]]
+    cases += [("1,500", ",", [1.5]), ("1,500", ".", [1500, 1.5]), ("1.500", ",", [1500, 1.5])]
+    cases += [("\u0663\u066b\u0661\u0664\u0662", sign, [3.142]) for sign in ".,"]
+    script = """
+        import { readings } from "./lib/numbers.js";
+        const read = ([text, sign]) => [text, sign, readings(text, "m/s²", sign)];
+        console.log(JSON.stringify(given.map(read)));
+    """
+    assert run(tmp_path, script, cases) == list(map(list, cases))
+
+
+def test_a_number_is_shown_briefly_and_reads_back_the_same(tmp_path):
+    shown = {"1/3": 1 / 3, "-22/7": -22 / 7, "5/12": 5 / 12, "0.75": 0.75, "6.02e23": 6.02e23}
+    shown |= {"3.14159265358979": 3.14159265358979}
+    script = """
+        import { readings, showNumber } from "./lib/numbers.js";
+        const show = (value) => [showNumber(value), readings(showNumber(value))[0]];
+        globalThis.navigator ??= { language: "en" };
+        console.log(JSON.stringify(Object.fromEntries(given.map(show))));
+    """
+    assert run(tmp_path, script, list(shown.values())) == shown
