@@ -104,6 +104,7 @@ export const FLAGS = [
   "unsureKey",
   "guessedKind",
   "wildcard",
+  "signsDisagree",
 ] as const;
 /** What else was changed, guessed or left out. */
 export const REMARKS = [
@@ -126,6 +127,8 @@ export const REMARKS = [
   "part",
   "moodleGrade",
   "moodleDiffers",
+  "keySplit",
+  "keyCut",
 ] as const;
 /** Why nothing of a file was read. */
 export const REFUSALS = [

@@ -3,23 +3,31 @@
  * "[1, 2]" or "1..2".
  */
 
+import { readNumber } from "../../answers/numbers";
 import { createNote, type FoundQuestion, LIMITS } from "../model";
 
-const DIGITS = String.raw`(?:\d+(?:[ '’_]\d{3}(?!\d)|[.,]\d+)*|\.\d+)(?:[eE][-+]?\d+)?`;
-const UNIT = String.raw`((?:[\p{L}\p{Sc}%‰°]|1/\p{L})[^±]*?)?`;
-const AROUND = new RegExp(`^([-+]?${DIGITS}) ?${UNIT}(?: ?\\(?± ?(${DIGITS})\\)? ?${UNIT})?$`, "u");
-const BETWEEN = new RegExp(
-  `^(?:\\[ ?(-?${DIGITS})(?:, |; ?)(-?${DIGITS}) ?\\]|(-?${DIGITS}) ?\\.\\. ?(-?${DIGITS})) ?${UNIT}$`,
-  "u",
-);
-/** A number such as "1,500", which is over a thousand in one country and under two in the next. */
-const AMBIGUOUS_NUMBER = /^[-+]?[1-9]\d{0,2}[.,]\d{3}$/;
+const UNIT = /^(?:(?:[\p{L}\p{Sc}%‰°℃℉]|1\/\p{L})[^±]*)?$/u;
+const RANGE =
+  /^(?:\[ ?(.+?)(?:, |; ?)(.+?) ?\]|(.*\d) ?\.\. ?([-−]?[\d.,]*\d(?:e[-+]?\d+)?))(.*)$/i;
 
-function parseDigits(typed: string): number {
-  const text = typed.replace(/[ '’_]/g, "");
-  const grouping = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?:\1\d{3})*(?:(?!\1)[.,]\d+)?$/.exec(text)?.[1];
-  const decimal = AMBIGUOUS_NUMBER.test(text) && grouping === "." && !text.endsWith("000");
-  return Number((grouping && !decimal ? text.replaceAll(grouping, "") : text).replace(",", "."));
+interface Quantity {
+  value: number;
+  unit: string;
+  /** It is like "1,500", which is over a thousand in one country and under two in the next. */
+  doubtful: boolean;
+}
+
+/** Splits a text into the longest number that a phone would read, and its unit. */
+function readQuantity(text: string): Quantity | undefined {
+  for (let end = text.length; end > 0; end--) {
+    const [digits, unit] = [text.slice(0, end).trim(), text.slice(end).trim()];
+    if (!UNIT.test(unit)) continue;
+    const [byPoint, byComma] = [readNumber(digits), readNumber(digits, { sign: "," })];
+    // Nobody writes one as "1.000".
+    const [value] = /\.000$/.test(digits) ? byComma : byPoint;
+    if (value !== undefined) return { value, unit, doubtful: byPoint.length + byComma.length > 2 };
+  }
+  return undefined;
 }
 
 const formatNumber = (value: number, digits: number): string =>
@@ -39,29 +47,45 @@ export const isNumberKey = (text: string): boolean =>
   /^-?[\d.]+(e[-+]?\d+)?(±[\d.]+(e[-+]?\d+)?)?$/i.test(text) &&
   text.split("±").every((part) => Number.isFinite(Number(part)));
 
-export function parseNumberAnswer(
-  given: string,
-): { key: string; unit: string; doubtful: boolean } | undefined {
-  if (given.length > LIMITS.acceptedChars) return undefined;
+export interface NumberAnswer {
+  key: string;
+  unit: string;
+  doubtful: boolean;
+}
+
+/** Reads "[1, 2] m" or "1..2 m". */
+function readRange(text: string): NumberAnswer | undefined {
+  const [, a, b, c, d, rest = ""] = RANGE.exec(text) ?? [];
+  const [low, high, unit] = [readQuantity(a ?? c ?? ""), readQuantity(b ?? d ?? ""), rest.trim()];
+  if (!low || !high || low.unit || high.unit || !UNIT.test(unit)) return undefined;
+  const key = formatNumberKey((low.value + high.value) / 2, (high.value - low.value) / 2);
+  return { key, unit, doubtful: low.doubtful || high.doubtful };
+}
+
+/** Reads "9,81 m/s²", "9,81 ± 0,05 m/s²" or "5 kg (± 10%)". */
+function readWithTolerance(text: string): NumberAnswer | undefined {
+  const [first = "", second = "0", more] = text.split(/\(?±/);
+  const [middle, width] = [readQuantity(first), readQuantity(second.replace(")", ""))];
+  if (!middle || !width || more !== undefined) return undefined;
+  const isRelative = width.unit === "%" && middle.unit !== "%";
+  const unit = middle.unit || (isRelative ? "" : width.unit);
+  if (width.unit && !isRelative && width.unit !== unit) return undefined;
+  const tolerance = isRelative ? (middle.value * width.value) / 100 : width.value;
+  // A fraction needs all its digits, to equal the one that a student types.
+  const key = tolerance ? formatNumberKey(middle.value, tolerance) : formatNumber(middle.value, 17);
+  return { key, unit, doubtful: middle.doubtful || width.doubtful };
+}
+
+export function parseNumberAnswer(given: string): NumberAnswer | undefined {
+  if (given.length > LIMITS.acceptedChars || !/\p{N}/u.test(given)) return undefined;
   const text = given
     .trim()
     .replace(/\s+/g, " ")
-    .replace(/[٠-٩۰-۹]/g, (digit) => String(digit.charCodeAt(0) % 16))
-    .replaceAll("٫", ".")
-    .replace(/−|^–/g, "-")
-    .replace(/\+\/?-/, "±")
-    .replace(/ ?[×x·*] ?10\^(?=-?\d)/, "e");
-  const [range, around] = [BETWEEN.exec(text), AROUND.exec(text)];
-  const typed = range ? [range[1] ?? range[3], range[2] ?? range[4]] : [around?.[1], around?.[3]];
-  const [first = NaN, second = 0] = typed.map((one) => (one ? parseDigits(one) : undefined));
-  const relative = around?.[4] === "%" && around[2] !== "%";
-  if (around?.[2] && around[4] && !relative && around[2] !== around[4]) return undefined;
-  const unit = range?.[5] ?? around?.[2] ?? (relative ? "" : around?.[4]) ?? "";
-  const key = range
-    ? formatNumberKey((first + second) / 2, (second - first) / 2)
-    : formatNumberKey(first, relative ? (first * second) / 100 : second);
-  if (!isNumberKey(key) || unit.length > LIMITS.unitChars) return undefined;
-  return { key, unit, doubtful: typed.some((one) => AMBIGUOUS_NUMBER.test(one ?? "")) };
+    .replace(/\+\/?-/, "±");
+  const answer = readRange(text) ?? readWithTolerance(text);
+  return answer && isNumberKey(answer.key) && answer.unit.length <= LIMITS.unitChars
+    ? answer
+    : undefined;
 }
 
 /**

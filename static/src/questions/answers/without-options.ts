@@ -29,10 +29,10 @@ const isShort = (text: string, words: number): boolean =>
   text.length <= words * (/[\p{sc=Han}\p{sc=Hiragana}]/u.test(text) ? 3 : 13) &&
   !/[,;] |[，；、\n]|\$.*\$|[^.]{2}[.。:]$|^$|\b(?:vary|varies)\b/.test(text);
 
-/** Whether an answer is a number, perhaps with a unit. "007", "3D" and "2nd" are words. */
+/** Whether an answer is a number, perhaps with a unit. "007", "3D" and "2nd" are words. So is "3/4", which may be a date or have to be in lowest terms. */
 const isNumber = (text: string): boolean =>
   /^\S*$/.test(parseNumberAnswer(text)?.unit ?? " ") &&
-  !/^0\d|^\d+(?![kcm]?[gml]\b|e-?\d)[a-z]|^\d+(\.\d+){3}/i.test(text);
+  !/^0\d|^\d+(?![kcm]?[gml]\b|e-?\d)(?!x ?10)[a-z]|^\d+(\.\d+){3}|\d ?\/ ?\d|[¼-¾⅐-⅞]/i.test(text);
 
 /**
  * Gives a question its answer. Each of `texts` is right. A kind that the question already has is
