@@ -34,6 +34,9 @@ LISTS: Final = {"cloud": (3, 30), "questions": (10, ANSWER_CHARS)}
 POLL_BYTES: Final = 300_000
 """All written answers of one poll. A prankster with many device ids must not fill the state."""
 
+UNMATCHED: Final = "-"
+"""In a matching ballot, an option that the student had not matched when the time ended."""
+
 ANSWER: Final = "="
 """The prefix of a written answer in ``counts``. A leading underscore would hide the answer."""
 
@@ -62,7 +65,7 @@ def check_choice(poll: Any, choice: Choice) -> str | list[str]:
         case "ranking" | "ordering", list(order) if sorted(order) == sorted(ids):
             return order
         case "matching", list(matched) if len(matched) == len(ids):
-            if set(matched) <= set(map(str, range(len(poll["targets"])))):
+            if set(matched) <= {UNMATCHED, *map(str, range(len(poll["targets"])))}:
                 return matched
         case "number", str() | int():
             return check_number(str(choice))

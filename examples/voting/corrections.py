@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import zip_longest
 from typing import Any, Final
 
 import lessons
@@ -27,8 +28,10 @@ def fits(poll: Any, question: dict[str, Any]) -> bool:
 
 
 def _stay(old: list[str], new: list[str]) -> bool:
-    moved = any(text in new and new.index(text) != at for at, text in enumerate(old))
-    return not moved and len(new) >= len(old)
+    """Whether no text has left one place and come to another. An ordering may repeat a text."""
+    changed = [(was, now) for was, now in zip_longest(old, new) if was != now]
+    is_moved = any(was == now for was, _ in changed for _, now in changed)
+    return not is_moved and len(new) >= len(old)
 
 
 def correct(state: Any, poll_id: str, question: dict[str, Any], opened: str) -> None:

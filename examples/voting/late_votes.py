@@ -15,6 +15,7 @@ import lessons
 import runs
 import scores
 from ballots import Choice
+from marking import get_rules
 from msgspec import Meta
 from questions import SOLVED
 from roll import Id, Seat, ShortId, Student, copy_students, get_roll
@@ -65,7 +66,9 @@ def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> No
         poll = {**question, "counts": {}, "voters": 0, "_of": {}, "named": named}
         if "commitment" in question or question.get("kind") in SOLVED:
             poll["_counts"] = {}
-        run["polls"][poll_id] = poll | {"status": "closed", "shown": False}
+        run["polls"][poll_id] = (
+            poll | get_rules(poll["kind"]) | {"status": "closed", "shown": False}
+        )
         apply_moderation(state, run["polls"][poll_id])
         if not is_prepared:
             state["_questions"][poll_id] = {

@@ -4,8 +4,9 @@
    their order. Each phone knows where its student is.
 2. A long lesson does not fit into one change. So a presenter's page sends ``fill_paced`` until the
    phones have all of it, and again when the lesson is edited.
-3. ``end_paced`` closes everything. Only then does that page reveal the keys, one by one, and show
-   the finale. Until the finale, any presenter's page can take over from there.
+3. ``collect_paced`` has the phones send what is filled in, and ``end_paced`` closes everything.
+   Only then does that page reveal the keys, one by one, and show the finale. Until the finale, any
+   presenter's page can take over from there.
 4. Putting anything on the screen interrupts it (``lessons.present``). Its polls keep ``_paced``,
    also in the archive, and starting again continues.
 5. A catch-up (``catch_up.py``) has its own steps. It cannot be led, and ending it archives it.
@@ -65,6 +66,15 @@ def fill_paced() -> Reply:
                 given.add(poll_id)
         paced["order"] = [one for one in steps if one in given]
         return {"left": len(steps) - len(paced["order"])}
+
+
+@server.on("collect_paced", presenter=True)
+def collect_paced(run: str | None = None) -> None:
+    """Tell the phones to send what is filled in, since the lesson is about to end."""
+    with server.change() as state:
+        runs.check_current(state, run)
+        if (paced := state["run"].get("paced")) is not None:
+            paced["collected"] = paced.get("collected", 0) + 1
 
 
 @server.on("end_paced", presenter=True)

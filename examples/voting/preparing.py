@@ -15,7 +15,7 @@ from serving import Reply, Tag, Title, open_poll, server
 
 from ftweb import Refusal
 
-type Place = Annotated[int, Meta(ge=0, lt=POLLS * lessons.ROUNDS + PAGES)]
+type Place = Annotated[int, Meta(ge=0, lt=2 * POLLS * lessons.ROUNDS + PAGES)]
 
 
 class Tagged(Draft):
@@ -147,10 +147,7 @@ def quick_poll(
     kind: Kind, question: str, options: list[str] | None = None, tag: Tag | None = None
 ) -> Reply:
     """Ask a question on the spur of the moment. It belongs to this run only."""
-    reply = _create(check(Draft(kind, question, options)), tag, is_asked=True)
-    with server.change() as state:
-        state["_questions"][reply["poll_id"]]["quick"] = True
-    return reply
+    return _create(check(Draft(kind, question, options)) | {"quick": True}, tag, is_asked=True)
 
 
 @server.on("move_poll", presenter=True)
@@ -226,10 +223,13 @@ def check_room_for_lesson(state: Any) -> None:
 
 
 def check_size(state: Any, lesson: Any) -> None:
-    """Refuse a lesson that has too many questions or pages."""
+    """Refuse a lesson that has too many questions, quick polls or pages."""
     if len(lesson["_order"]) > POLLS:
-        if len(lessons.numbers(state, lesson)) > POLLS:
+        is_quick = ["quick" in state["_questions"][one] for one in lessons.numbers(state, lesson)]
+        if is_quick.count(False) > POLLS:
             raise Refusal("too_many_polls", f"A lesson has up to {POLLS} questions.")
+        if is_quick.count(True) > POLLS:
+            raise Refusal("too_many_polls", f"A lesson has up to {POLLS} quick polls in one class.")
         if sum("page" in state["_questions"][one] for one in lesson["_order"]) > PAGES:
             raise Refusal("too_many_polls", f"A lesson has up to {PAGES} pages of slides.")
 

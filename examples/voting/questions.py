@@ -136,7 +136,7 @@ def check_options(kind: Kind, options: list[str]) -> list[str]:
             raise Refusal("bad_options", "A rating has no labels, one for each end, or all five.")
     elif len(texts) < 2:
         raise Refusal("bad_options", "Give at least two options.")
-    elif len(set(texts)) < len(texts):
+    elif len(set(texts)) < (2 if kind == "ordering" else len(texts)):
         raise Refusal("bad_options", "Two options are the same.")
     return texts
 

@@ -17,8 +17,8 @@ from typing import Any, Final
 
 import msgspec
 import rounds
-from ballots import spelling
 from cards import publish_names
+from marking import TOLERATED, compute_credit
 from questions import ARRANGED, SOLVED
 from roll import copy_students, get_roll, list_attendees
 
@@ -27,9 +27,7 @@ from ftweb import Refusal
 POINTS: Final = 1000
 """Points for a right answer. With a timer they fall to half as the time runs out."""
 LEADERS: Final = 5
-ROUNDING: Final = 1e-15
-"""In binary, 9.86 - 9.81 is not quite 0.05."""
-_RANGE: Final = r"-?\d+(\.\d+)?(e[-+]?\d+)?(±\d+(\.\d+)?(e[-+]?\d+)?)?"
+_RANGE: Final = rf"({TOLERATED})?-?\d+(\.\d+)?(e[-+]?\d+)?(±\d+(\.\d+)?(e[-+]?\d+)?)?"
 
 
 def right_options(poll: Any, key: str) -> list[str]:
@@ -57,28 +55,6 @@ def _listed(poll: Any, text: str) -> list[str]:
     return right
 
 
-def _is_near(given: float, accepted: str) -> bool:
-    value, tolerance, *_ = map(float, f"{accepted}±0".split("±"))
-    return abs(given - value) <= tolerance + ROUNDING * (abs(value) + tolerance)
-
-
-def credit(poll: Any, choice: Any) -> float:
-    """Return how right a choice is, from 0 to 1. Choosing every option earns no partial credit."""
-    right = poll["right"]
-    if poll["kind"] == "single":
-        return float(choice in right)
-    if poll["kind"] == "short":
-        return float(spelling(poll, choice) in (spelling(poll, one) for one in right))
-    if poll["kind"] == "number":
-        return float(any(_is_near(float(choice), one) for one in right))
-    if not poll.get("partial"):
-        return float(choice == right)
-    if poll["kind"] in ARRANGED:
-        return float(sum(one == right[at] for at, one in enumerate(choice)) / len(right))
-    hits, wrong = sum(one in right for one in choice), len(poll["options"]) - len(right)
-    return max(0.0, hits / (len(right) or 1) - (len(choice) - hits) / (wrong or 1))
-
-
 def points(marked: list[Any], devices: list[str]) -> int:
     """Return what a student scored in a question, with the last of these rounds that has an answer.
 
@@ -89,7 +65,8 @@ def points(marked: list[Any], devices: list[str]) -> int:
         if device is not None:
             left: float = poll.get("_left", {}).get(device, 1)
             weight: float = poll.get("weight", 1)
-            return round(POINTS * (1 + left) / 2 * credit(poll, poll["_of"][device]) * weight)
+            credit = compute_credit(poll, poll["_of"][device])
+            return round(POINTS * (1 + left) / 2 * credit * weight)
     return 0
 
 

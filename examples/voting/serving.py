@@ -13,6 +13,7 @@ import runs
 import upgrades
 from initial import server as server
 from lessons import lesson_of
+from marking import get_rules
 from msgspec import Meta
 from questions import SOLVED, WRITTEN
 
@@ -81,7 +82,7 @@ def ask(state: Any, poll_id: str, *, timed: bool = True) -> Reply:
         question = state["_questions"][poll_id].copy()
         # Fixed from here on: an anonymous poll never gets names afterwards.
         named = state["settings"]["names"] or "commitment" in question
-        box = {"counts": {}, "voters": 0, "_of": {}}
+        box = {"counts": {}, "voters": 0, "_of": {}, **get_rules(question["kind"])}
         if "commitment" in question or question["kind"] in SOLVED:
             box["_counts"] = {}
         state["polls"][poll_id] = {**question, **box, "named": named, "shown": False}

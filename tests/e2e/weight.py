@@ -17,12 +17,13 @@ STANDBY_LIMIT = 7_000_000
 AHEAD = (
     "/joined.js",
     "/ftweb/text.js",
+    "/ftweb/answers.js",
     "/name.css",
     "/quiz.css",
     "/kinds.css",
     "/handouts.css",
     "/words/quiz/en.js",
-    *(f"/lib/{name}.js" for name in ("name", "codes", "marks", "paced")),
+    *(f"/lib/{name}.js" for name in ("name", "codes", "marks", "paced", "unsent")),
     *(f"/lib/{name}.js" for name in ("later", "lists", "more", "quiz", "keys")),
     *(f"/lib/{name}.js" for name in ("kinds", "numbers", "handouts", "slide-page")),
 )

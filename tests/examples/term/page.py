@@ -38,9 +38,9 @@ class School(ExitStack):
         self.callback(self._node.kill)
         self._node.stdout.readline()
 
-    def restart(self):
-        """Only the saved state and the archive's files are left."""
-        state, now = self.room.state, self.do("clock")
+    def restart(self, state=None):
+        """Only the saved state, or the given one, and the archive's files are left."""
+        state, now = state or self.room.state, self.do("clock")
         self.files |= self.room.archived
         self.close()
         self._start(state, 6)

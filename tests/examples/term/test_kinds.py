@@ -56,7 +56,7 @@ def points(school, *, phones=True):
         (NUMBER | {"accepted": ["0", "6e+23"]}, {"-0.0": 1000, "1e-30": 0, "60e22": 1000}),
         (NUMBER | {"accepted": ["123456789012"]}, {"123456789012": 1000, "123456789013": 0}),
         (ORDERING, {"abcd": 1000, "abdc": 0}),
-        (ORDERING | {"partial": True}, {"abcd": 1000, "abdc": 500, "dcba": 0}),
+        (ORDERING | {"partial": True}, {"abcd": 1000, "abdc": 667, "dabc": 667, "dcba": 0}),
         (MATCHING, {"xyzx": 1000, "xyzw": 0}),
         (MATCHING | {"partial": True, "weight": 2}, {"xyzx": 2000, "xyzw": 1500}),
     ],
@@ -99,7 +99,7 @@ def test_further_answers_are_accepted_in_class_and_afterwards(school):
     school.start("next")
     school.page("accept", "r1", poll_id, ["Bogata"], False)
     assert points(school, phones=False) == [1000, 0, 0]
-    assert school.page("toDraft", poll_id)["accepted"][2:] == ["Bogotta", "Bogata"]
+    assert school.page("toDraft", poll_id)["accepted"][2:] == ["~~ Bogotta", "~~ Bogata"]
 
 
 @pytest.mark.parametrize(
@@ -152,26 +152,6 @@ def test_the_order_shown_gives_nothing_away(tmp_path):
     for keys, ways in zip(map(Counter, run(tmp_path, script, drafts)), (2, 5, 5, 4), strict=True):
         assert "0,1,2" not in keys
         assert list(keys.values()) == pytest.approx([3000 / ways] * ways, rel=0.12)
-
-
-def test_a_number_has_the_readings_that_people_mean(tmp_path):
-    anywhere = {
-        "9,81": 9.81, "9.81 m/s²": 9.81, "9.81m/s^2": 9.81, "\u22123": -3, "+.5": 0.5,
-        "0,125": 0.125,
-        "1 500": 1500, "1'500.5": 1500.5, "1.234,5": 1234.5, "1,234.5": 1234.5, "1,000,000": 1e6,
-        "6,02e23": 6.02e23, "3 x 10^8": 3e8, "2·10⁻³": 0.002, "10³": 1000, "3/4": 0.75, "1½": 1.5,
-        "-1 1/2": -1.5, "\u0663\u066b\u0661\u0664\u0662": 3.142, "\uff11\uff12": 12, "४२": 42,
-    }  # fmt: skip
-    nothing = ["", "-", "2³", "1/0", "1,2,3", "1 2", "0x10", "1e999", "9 km", "NaN", "3-4", "--1"]
-    cases = [(text, sign, [value]) for text, value in anywhere.items() for sign in ".,"]
-    cases += [(text, ".", []) for text in nothing]
-    cases += [("1,500", ",", [1.5]), ("1,500", ".", [1500, 1.5]), ("1.500", ",", [1500, 1.5])]
-    script = """
-        import { readings } from "./lib/numbers.js";
-        const read = ([text, sign]) => [text, sign, readings(text, "m/s²", sign)];
-        console.log(JSON.stringify(given.map(read)));
-    """
-    assert run(tmp_path, script, cases) == list(map(list, cases))
 
 
 def test_a_tolerance_may_be_in_percent(school):

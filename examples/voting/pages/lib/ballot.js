@@ -56,7 +56,7 @@ export function createBallot(poll, inputs, picture = image(poll)) {
     fields.disabled = poll.status !== "open";
     submit.hidden = fields.disabled || !inputs.send;
     inputs.update(poll, mine.sending ?? mine.recorded);
-    const text = t("yourVote", describe(poll, mine.recorded));
+    const text = t("yourVote", (inputs.describe ?? describe)(poll, mine.recorded));
     if (text !== drawn) recorded.replaceChildren(...(isWritten(poll) ? [text] : rich(text)));
     drawn = text;
     if (!poll.explanation || !explanation.firstChild) explanation.replaceChildren(...(poll.explanation ? rich(poll.explanation, true) : []));

@@ -3,7 +3,7 @@
 import { h, setAttribute, setText } from "/ftweb/kit.js";
 import { textField } from "./inputs.js";
 import { LISTS } from "./lists.js";
-import { credit } from "./marks.js";
+import { credit, listRightParts } from "./marks.js";
 import { numberProblem, readings, showNumber } from "./numbers.js";
 import { listOf } from "./polls.js";
 import { rich } from "./rich.js";
@@ -20,6 +20,8 @@ const AS_TYPED = {
   autocorrect: "off",
   spellcheck: "false",
 };
+/** An option that has no match yet, as in ballots.py. */
+const UNMATCHED = "-";
 /** What a drop-down list cannot show. */
 const UNWIELDY = /[$*`\n]|.{36}/;
 
@@ -56,6 +58,7 @@ function number({ mine, unit = "" }, cast) {
     elements: [h("div", { class: "with-unit", dir: "ltr" }, field, ...rich(unit)), problem],
     draft,
     isRight,
+    describe: (_, choice) => listOf(choice).map(showNumber).join(),
     send() {
       setText(problem, numberProblem(readings(field.value, unit), t));
       if (!problem.textContent) void cast(draft());
@@ -65,22 +68,22 @@ function number({ mine, unit = "" }, cast) {
 }
 
 /** @param {Iterable<Element>} items @param {Poll} poll */
-function markEach(items, { mine, right }) {
+function markEach(items, poll) {
+  const parts = poll.mine && poll.right && listRightParts(poll, listOf(poll.mine));
   [...items].forEach((item, at) => {
-    setAttribute(item, "data-marked", mine && right && (mine[at] === right[at] ? "✓" : "✗"));
+    setAttribute(item, "data-marked", parts && (parts.includes(at) ? "✓" : "✗"));
   });
 }
 
 /** @type {MakeInputs} */
 function matching({ options, targets = [], mine }, cast) {
   const listed = targets.some((text) => UNWIELDY.test(text));
-  const pairs = options.map((text, at) => {
+  const pairs = options.map((text) => {
     const select = h("select", { class: "field", required: true, "data-testid": "match" });
     select.append(new Option("…", ""));
     targets.forEach((target, id) => {
       select.append(new Option(listed ? `${id + 1}. ${target}` : target, String(id)));
     });
-    select.value = mine?.[at] ?? "";
     const name = h("span", { dir: "auto" }, ...rich(text));
     return { select, element: h("label", { class: "pair" }, name, select) };
   });
@@ -88,13 +91,18 @@ function matching({ options, targets = [], mine }, cast) {
   const legend = h("ol", { class: "legend", hidden: !listed });
   if (listed) legend.append(...targets.map((text) => h("li", {}, ...rich(text))));
   const draft = () => pairs.map(({ select }) => select.value);
+  /** @param {Choice | undefined} choice */
+  const showChoice = (choice) =>
+    pairs.forEach(({ select }, at) => (select.value = choice?.[at]?.replace(UNMATCHED, "") ?? ""));
+  showChoice(mine);
   return {
     elements: [legend, ...elements],
     draft,
     send: () => void cast(draft()),
+    sendPart: () => void cast(draft().map((id) => id || UNMATCHED)),
     update(poll, choice) {
       // What is marked is what was sent.
-      if (poll.right) pairs.forEach(({ select }, at) => (select.value = choice?.[at] ?? ""));
+      if (poll.right) showChoice(choice);
       markEach(elements, poll);
     },
   };
@@ -106,6 +114,7 @@ function ordering(asked, cast) {
   const [list] = /** @type {[Element]} */ (ranking.elements);
   return {
     ...ranking,
+    isRight,
     update(poll, choice) {
       ranking.update({ ...poll, shown: false }, choice);
       markEach(list.children, poll);

@@ -1,8 +1,9 @@
-// The rules that mark a ballot, and that say which rounds count. scores.py and rounds.py have the
-// same.
+// The rules that mark a ballot, and that say which rounds count. marking.py, scores.py and rounds.py
+// have the same.
 
+import { foldAnswer } from "/ftweb/answers.js";
 import { isNear, showRange } from "./numbers.js";
-import { describe, fold, same } from "./polls.js";
+import { describe, fold } from "./polls.js";
 
 /** A ballot has an item for each option, and each is right or wrong. @param {{kind: Kind}} poll */
 export const isArranged = ({ kind }) => kind === "matching" || kind === "ordering";
@@ -10,15 +11,88 @@ export const isArranged = ({ kind }) => kind === "matching" || kind === "orderin
 /** Its key lists what may be typed. @param {{kind: Kind}} poll */
 export const isTyped = ({ kind }) => kind === "short" || kind === "number";
 
-/** @param {Poll} poll @param {string} text */
-const spelling = (poll, text) => (poll.strict ? text.replace(/[‘’]/g, "'") : fold(text, poll));
+/** The rules for polls that are asked today, and the kinds that have them, as in marking.py. */
+export const RULES = { version: 2, kinds: ["short", "ordering"] };
 
-/** The key in words. @param {Poll} poll */
+/** The prefix of a key's entry that counts, but that students are not shown. */
+export const TOLERATED = "~~ ";
+
+/** Returns a key's entry without that prefix. @param {string} entry */
+export const readEntry = (entry) =>
+  entry.startsWith(TOLERATED) ? entry.slice(TOLERATED.length) : entry;
+
+/** Returns the teacher's own answers. A key without any shows its first. @param {string[]} right */
+export function listOwnAnswers(right) {
+  const own = right.filter((one) => !one.startsWith(TOLERATED));
+  return own.length > 0 ? own : right.slice(0, 1).map(readEntry);
+}
+
+/** The key in words, as students see it. @param {Poll} poll */
 export function rightAnswer(poll) {
   const { kind, right = [], unit = "" } = poll;
-  if (kind === "number")
-    return `\u2066${`${right.map(showRange).join(" / ")} ${unit}`.trim()}\u2069`;
-  return kind === "short" ? right.join(" / ") : describe(poll, right);
+  const own = listOwnAnswers(right);
+  if (kind === "number") return `\u2066${`${own.map(showRange).join(" / ")} ${unit}`.trim()}\u2069`;
+  return kind === "short" ? own.join(" / ") : describe(poll, right);
+}
+
+/** Returns what counts of a short answer, by its poll's rules. @param {Poll} poll @param {string} text */
+function spelling(poll, text) {
+  if (poll.rules) return foldAnswer(text, { strict: !!poll.strict });
+  return poll.strict ? text.replace(/[‘’]/g, "'") : fold(text, poll);
+}
+
+/** @param {Poll} poll @param {string} answer @param {string} accepted */
+function isAccepted(poll, answer, accepted) {
+  if (poll.kind === "number") return isNear(Number(answer), accepted);
+  if (poll.kind !== "short") return answer === accepted;
+  return spelling(poll, answer) === spelling(poll, accepted);
+}
+
+/**
+ * Returns the places in `given` of a longest common subsequence.
+ * @param {unknown[]} given @param {unknown[]} right
+ */
+function findItemsInOrder(given, right) {
+  /** For each beginning of `right`, the best places so far. @type {number[][]} */
+  let best = [];
+  given.forEach((item, place) => {
+    const before = best;
+    best = [];
+    right.forEach((other, at) => {
+      const [above = [], left = []] = [before[at + 1], best[at]];
+      const longer = left.length > above.length ? left : above;
+      best[at + 1] = item === other ? [...(before[at] ?? []), place] : longer;
+    });
+  });
+  return best[right.length] ?? [];
+}
+
+/**
+ * Returns the places of a ballot's right parts: its right pairs, or the items of an ordering that
+ * need not move. Equal items are interchangeable.
+ *
+ * @param {Poll} poll
+ * @param {string[]} choice
+ */
+export function listRightParts({ kind, options, right = [], rules }, choice) {
+  const [given = [], wanted = []] = [choice, right].map((ids) =>
+    kind === "ordering" ? ids.map((id) => options[Number(id)]) : ids,
+  );
+  if (kind === "ordering" && rules) return findItemsInOrder(given, wanted);
+  return given.flatMap((one, at) => (one === wanted[at] ? at : []));
+}
+
+/** @param {Poll} poll @param {string[]} choice */
+function computeShare(poll, choice) {
+  const { kind, right = [], options, rules } = poll;
+  if (isArranged(poll)) {
+    // One item of an ordering is in order whatever the student does.
+    const free = kind === "ordering" && rules ? 1 : 0;
+    return Math.max(0, listRightParts(poll, choice).length - free) / (choice.length - free);
+  }
+  const hits = choice.filter((one) => right.includes(one)).length;
+  const wrong = options.length - right.length;
+  return Math.max(0, hits / (right.length || 1) - (choice.length - hits) / (wrong || 1));
 }
 
 /**
@@ -28,17 +102,10 @@ export function rightAnswer(poll) {
  * @param {Choice} choice
  */
 export function credit(poll, choice) {
-  const { kind, right = [], partial, options } = poll;
-  if (typeof choice === "string") {
-    if (kind === "number") return Number(right.some((one) => isNear(Number(choice), one)));
-    if (kind !== "short") return Number(right.includes(choice));
-    return Number(right.some((one) => spelling(poll, one) === spelling(poll, choice)));
-  }
-  if (!partial) return Number(same(choice, right));
-  if (isArranged(poll)) return right.filter((one, at) => one === choice[at]).length / choice.length;
-  const hits = choice.filter((one) => right.includes(one)).length;
-  const wrong = options.length - right.length;
-  return Math.max(0, hits / (right.length || 1) - (choice.length - hits) / (wrong || 1));
+  if (typeof choice === "string")
+    return Number(!!poll.right?.some((one) => isAccepted(poll, choice, readEntry(one))));
+  const share = computeShare(poll, choice);
+  return poll.partial ? share : Number(share === 1);
 }
 
 /** Returns a device's ballot, also one from a catch-up. @param {Poll} poll @param {string} device */

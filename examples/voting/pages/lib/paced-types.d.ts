@@ -2,6 +2,8 @@
 interface Paced {
   /** The polls. One that has just been deleted may still be listed. */
   order: string[];
+  /** How often the phones were told to send what is filled in. */
+  collected?: number;
   /** All is closed, and the keys are on their way. */
   ended?: true;
 }

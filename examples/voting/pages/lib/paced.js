@@ -3,8 +3,9 @@
 
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { credit } from "./marks.js";
-import { listOf, same } from "./polls.js";
+import { same } from "./polls.js";
 import { rich } from "./rich.js";
+import { isGiven } from "./unsent.js";
 import { t } from "./words.js";
 
 /** The step after the last. No poll has this id. */
@@ -15,9 +16,6 @@ export const STORED = "voting-step";
 
 /** @param {Step} step */
 const wantsAnswer = ({ poll }) => poll.kind !== "slide" && poll.kind !== "questions";
-
-/** @param {Choice | undefined} choice */
-const isGiven = (choice) => listOf(choice).some(Boolean);
 
 /** @param {Step} step */
 const isLeft = (step) =>
@@ -68,8 +66,9 @@ export class Pace {
   #visit = "";
   /** @type {Map<string, ShownBallot>} */
   #ballots = new Map();
-  /** Those that were changed since they were last sent. @type {WeakSet<ShownBallot>} */
-  #unsent = new WeakSet();
+  #unsent;
+  /** How often the teacher has asked for all that is filled in. */
+  #collected = 0;
   /** @type {ShownBallot | undefined} */
   #shown;
   /** @type {unknown} */
@@ -85,15 +84,10 @@ export class Pace {
   #list = h("ol");
   #overview = h("section", { class: "overview" }, this.#title, this.#hint, this.#list);
 
-  /** @param {() => void} render */
-  constructor(render) {
+  /** @param {() => void} render @param {import("./unsent.js").UnsentBallots} unsent */
+  constructor(render, unsent) {
     this.#render = render;
-    const place = byId("place");
-    place.addEventListener(
-      "input",
-      () => this.#shown?.inputs.draft && this.#unsent.add(this.#shown),
-    );
-    place.addEventListener("submit", () => this.#noteSent());
+    this.#unsent = unsent;
     document.addEventListener("visibilitychange", () => document.hidden && this.#send());
   }
 
@@ -110,6 +104,10 @@ export class Pace {
       this.#id = visit ? resume(steps, visit) : OVERVIEW;
     }
     this.#visit = visit;
+    const collected = run.paced?.collected ?? 0;
+    // Sending draws the page again, which must not happen in the middle of this drawing.
+    if (collected > this.#collected) setTimeout(() => this.#handIn());
+    this.#collected = collected;
     // A question that was deleted gives way to the one that has its place now.
     const ids = [...steps.map(({ id }) => id), OVERVIEW];
     if (!ids.includes(this.#id)) this.#id = ids[this.#at] ?? OVERVIEW;
@@ -193,18 +191,16 @@ export class Pace {
     return isGiven(shown?.mine.recorded ?? poll.mine) ? "answered" : "noAnswer";
   }
 
-  #noteSent() {
-    const shown = this.#shown;
-    if (shown && same(shown.mine.sending, shown.inputs.draft?.())) this.#unsent.delete(shown);
+  #send() {
+    if (this.#visit && this.#shown) this.#unsent.send(this.#shown);
   }
 
-  /** Sends what was filled in. An answer that is not complete stays in its ballot. */
-  #send() {
-    const shown = this.#shown;
-    if (!this.#visit || !shown || !this.#unsent.has(shown)) return;
-    if (isGiven(shown.inputs.draft?.()) && shown.ballot.element.checkValidity())
-      shown.inputs.send?.();
-    this.#noteSent();
+  /** Hands in every step's ballot, since the lesson is about to end. */
+  #handIn() {
+    for (const { id, poll } of this.#visit ? this.#steps.filter(wantsAnswer) : []) {
+      const ballot = this.#ballots.get(id);
+      if (ballot) this.#unsent.handIn(ballot, poll);
+    }
   }
 
   /** @param {number} at */

@@ -57,7 +57,7 @@ export const share = (poll, row) => row.votes / poll.voters / (poll.kind === "ra
 export function describe(poll, choice) {
   const options = isWritten(poll) ? [] : rows(poll);
   return listOf(choice).map((id, index) => {
-    if (poll.targets) return `${poll.options[index]} = ${poll.targets[Number(id)]}`;
+    if (poll.targets) return `${poll.options[index]} = ${poll.targets[Number(id)] ?? id}`;
     const row = options.find((row) => row.id === id);
     return row?.label ? `${row.mark} · ${row.label}` : (row?.mark ?? id);
   }).join(", ");

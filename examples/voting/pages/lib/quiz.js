@@ -8,17 +8,20 @@ import { createName } from "./name.js";
 import { Pace, verdictOf } from "./paced.js";
 import { same } from "./polls.js";
 import { rich } from "./rich.js";
+import { UnsentBallots } from "./unsent.js";
 import { t } from "./words.js";
 
 /** @param {VotingConnection} connection @param {() => void} render @returns {Promise<PhoneHooks>} */
 export async function addQuiz(connection, render) {
   // Better unstyled than missing.
   await Promise.all(["/name.css", "/quiz.css"].map((path) => loadStyles(path).catch(() => {})));
-  const [verdict, pace] = [createVerdict(), new Pace(render)];
+  const unsent = new UnsentBallots(connection);
+  const [verdict, pace] = [createVerdict(), new Pace(render, unsent)];
   byId("quiz").append(verdict.element, verdict.note, createName(connection), createFinalScore(connection));
   return {
     step: (state) => pace.step(state),
     draw(state, current, shown, aside) {
+      unsent.watch(shown, aside ? undefined : state.polls[current ?? ""]);
       verdict.draw(state, current);
       pace.draw(state, shown, aside);
     },

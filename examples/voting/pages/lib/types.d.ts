@@ -57,6 +57,8 @@ interface Poll extends Question {
   keeps_commas?: boolean;
   /** When the timer runs out, in seconds on the server's clock. */
   ends?: number;
+  /** The rules by which it is marked (marking.py). */
+  rules?: number;
   /** What its key says (scores.py). */
   right?: string[];
   explanation?: string;
@@ -167,7 +169,10 @@ interface Inputs {
   draft?: (() => Choice) | undefined;
   /** Called by the Send button. Kinds that are sent with one tap have none. */
   send?: (() => void) | undefined;
+  /** Sends an answer that is not complete, when the time ends. */
+  sendPart?: () => void;
   isRight?: (poll: Poll) => boolean;
+  describe?: (poll: Poll, choice: Choice | undefined) => string;
   update(poll: Poll, choice: Choice | undefined): void;
 }
 

@@ -97,7 +97,8 @@ export function findNearLimits(state: VotingState, lessonId: string, bytes: Size
     id && state.polls[id]?.status === "open" ? id : [],
   );
   const { _order = [], _handouts = [] } = state.lessons[lessonId] ?? {};
-  const slides = _order.filter((id) => state._questions[id]?.page).length;
+  const prepared = _order.filter((id) => !state._questions[id]?.quick);
+  const slides = prepared.filter((id) => state._questions[id]?.page).length;
   return [
     makeUsage("storage", bytes.storage),
     makeUsage("runs", bytes.runs),
@@ -105,7 +106,7 @@ export function findNearLimits(state: VotingState, lessonId: string, bytes: Size
     makeUsage("names", countNames(state)),
     makeUsage("lessons", countKeys(state.lessons)),
     makeUsage("files", countFiles(state.lessons)),
-    makeUsage("questions", _order.length - slides, lessonId),
+    makeUsage("questions", prepared.length - slides, lessonId),
     makeUsage("slides", slides, lessonId),
     makeUsage("handouts", _handouts.length, lessonId),
     ...open.map((id) => makeUsage("answers", state.polls[id]?._bytes, id)),

@@ -4,7 +4,7 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { canShuffle, hasParts, KINDS, QUESTION_LIMITS } from "../model/fields";
+import { canShuffle, hasParts, KINDS, needsOrder, QUESTION_LIMITS } from "../model/fields";
 import { changeFields, fields, locked, openedDraft, takePicture } from "./editor";
 import { TextField } from "./text-field";
 
@@ -162,19 +162,27 @@ export function MoreSettings(): VNode {
               onText={(text) => changeFields({ explanation: text })}
             />
           </label>
-          {canShuffle(kind) && (
-            <label>
-              <input
-                type="checkbox"
-                data-testid="new-shuffled"
-                checked={shuffled}
-                onChange={() => changeFields({ shuffled: !shuffled })}
-              />
-              {t("editShuffled")}
-            </label>
-          )}
+          {canShuffle(kind) && <ShuffleField />}
         </div>
       )}
     </details>
+  );
+}
+
+function ShuffleField(): VNode {
+  const { options, shuffled = false } = fields.value;
+  const isFixed = needsOrder(options);
+  return (
+    <label>
+      <input
+        type="checkbox"
+        data-testid="new-shuffled"
+        checked={shuffled && !isFixed}
+        disabled={isFixed}
+        onChange={() => changeFields({ shuffled: !shuffled })}
+      />
+      {t("editShuffled")}
+      {isFixed && <span class="soft">{t("editUnshuffled")}</span>}
+    </label>
   );
 }

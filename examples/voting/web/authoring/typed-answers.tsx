@@ -4,6 +4,7 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { QUESTION_LIMITS } from "../model/fields";
 import { readRange } from "../model/ranges";
+import { ToleratedHint } from "../results/accept-answer";
 import { changeFields, fields } from "./editor";
 import { TextField } from "./text-field";
 
@@ -50,7 +51,7 @@ function TextList({ member }: { member: keyof typeof LISTS }): VNode {
 export const DistractorFields = (): VNode => <TextList member="distractors" />;
 
 export function SpellingFields(): VNode {
-  const { strict = false } = fields.value;
+  const { strict = false, accepted = [] } = fields.value;
   return (
     <>
       <TextList member="accepted" />
@@ -65,6 +66,7 @@ export function SpellingFields(): VNode {
           {t("strictHint")}
         </label>
         <p class="soft">{t("shortHint")}</p>
+        <ToleratedHint entries={accepted} />
       </div>
     </>
   );
@@ -114,6 +116,7 @@ export function NumberFields(): VNode {
         </div>
       ))}
       <p class="soft small">{t("numberHint")}</p>
+      <ToleratedHint entries={ranges.flat()} />
     </>
   );
 }

@@ -17,6 +17,7 @@ export interface LateRequest {
 const WRITTEN_CHARS = 200;
 /** How many texts a ballot may list, and how long each may be, as in ballots.py. */
 const LISTS = { cloud: [3, 30], questions: [10, WRITTEN_CHARS] } as const;
+const UNMATCHED = "-";
 const NUMBER = /^(?!-?[1-9]\d{0,2},\d{3}$)-?\d{1,30}([.,]\d{1,30})?(e[-+]?\d{1,3})?$/;
 const UNWANTED = /[\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069]/gu;
 
@@ -57,7 +58,7 @@ function checkTexts(kind: keyof typeof LISTS, texts: string[]): Choice | undefin
 
 function checkList({ kind, options, targets }: Question, chosen: string[]): Choice | undefined {
   if (kind === "cloud" || kind === "questions") return checkTexts(kind, chosen);
-  const ids = listIds(kind === "matching" ? targets : options);
+  const ids = kind === "matching" ? [...listIds(targets), UNMATCHED] : listIds(options);
   if (!chosen.length || !chosen.every((id) => ids.includes(id))) return undefined;
   const isWhole = chosen.length === options.length;
   if (kind === "matching") return isWhole ? chosen : undefined;

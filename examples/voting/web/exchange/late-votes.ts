@@ -5,6 +5,7 @@
 // 3. A student who has answered on another phone keeps that answer.
 // 4. No amendment is touched, so the teacher's marks and her choice of owners hold.
 
+import { RULES } from "/lib/marks.js";
 import { isWritten, same } from "/lib/polls.js";
 import { copyJson } from "../model/copy";
 import { attendees, compareNames } from "../model/names";
@@ -138,7 +139,13 @@ function insertPoll(run: ArchivedRun, id: string, question: AskedQuestion, now: 
   const named = now.settings.names || !!question.commitment;
   const moderated = now.settings.moderated && question.kind !== "number";
   const box = { status: "closed", shown: false, counts: {}, voters: 0, _of: {}, named } as const;
-  run.polls[id] = { ...question, ...box, ...(moderated && isWritten(question) && { moderated }) };
+  const rules = RULES.kinds.includes(question.kind) && { rules: RULES.version };
+  run.polls[id] = {
+    ...question,
+    ...box,
+    ...rules,
+    ...(moderated && isWritten(question) && { moderated }),
+  };
   const prepared = now.lessons[run.lesson_id]?._order ?? [];
   const getPlace = (one: string): number => prepared.indexOf(run.polls[one]?.first ?? one);
   const next = getPlace(id) < 0 ? -1 : run.order.findIndex((one) => getPlace(one) > getPlace(id));

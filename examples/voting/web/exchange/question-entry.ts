@@ -1,7 +1,9 @@
 // A question as a lesson file has it: with its right answers as the texts that students see.
 
 import * as v from "valibot";
+import { readEntry } from "/lib/marks.js";
 import { parseRightAnswers } from "../model/corrections";
+import { findPlaces } from "../model/draft-key";
 import { KINDS } from "../model/fields";
 import { addSalt, formatKey } from "../model/key-text";
 import { describePlace, FileReference, hashText } from "./container";
@@ -77,20 +79,23 @@ export async function readQuestion(
   };
 }
 
-/** Whether there are two texts or more, no two of which the server would store alike. */
-function isChoice(texts: string[] = []): boolean {
+/** Whether there are two texts or more, and the server would store `least` different ones. */
+function isChoice(texts: string[] = [], least = texts.length): boolean {
   const stored = texts.map((text) =>
     (/[\n`]/.test(text) ? text : text.replace(/\s+/g, " ").trim()).normalize(),
   );
-  return texts.length >= 2 && new Set(stored).size === texts.length;
+  return texts.length >= 2 && new Set(stored).size >= least;
 }
 
 /** Returns the name of a member that does not suit the question's kind. */
 function findMisfit(entry: QuestionEntry): string | undefined {
   const { kind, options = [] } = entry;
   const counts = kind === "rating" ? [0, 2, 5] : [0];
+  const different = kind === "ordering" ? 2 : options.length;
   const misfits = {
-    options: WITH_OPTIONS.has(kind) ? !isChoice(options) : !counts.includes(options.length),
+    options: WITH_OPTIONS.has(kind)
+      ? !isChoice(options, different)
+      : !counts.includes(options.length),
     targets: kind === "matching" ? !isChoice(entry.targets) : entry.targets,
     partial: entry.partial && !["multiple", "matching", "ordering"].includes(kind),
     shuffled: entry.shuffled && !["single", "multiple", "ranking"].includes(kind),
@@ -113,12 +118,15 @@ function formatKeyOf({
   if (right.length === 0) return NEEDING_KEYS.has(kind) ? undefined : "";
   if (kind === "short") return formatKey(right);
   if (kind === "number")
-    return right.every((one) => RANGE.test(one)) ? formatKey(right) : undefined;
-  const places = right.map((text) => (targets ?? options).indexOf(text));
+    return right.every((one) => RANGE.test(readEntry(one))) ? formatKey(right) : undefined;
+  const places =
+    kind === "ordering"
+      ? findPlaces(right, options)
+      : right.map((text) => (targets ?? options).indexOf(text));
   if (places.includes(-1)) return undefined;
   if (kind === "single" || kind === "multiple")
     return formatKey(options.map((_, at) => places.includes(at)));
-  const isWhole = kind === "matching" || (kind === "ordering" && isChoice(right));
+  const isWhole = kind === "matching" || kind === "ordering";
   return isWhole && right.length === options.length ? formatKey(places.map(String)) : undefined;
 }
 

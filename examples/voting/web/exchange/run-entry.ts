@@ -100,6 +100,7 @@ const PollEntry = describeObject(
     unit: text,
     first: text,
     round: number,
+    rules: number,
     seconds: number,
     named: flag,
     shown: flag,

@@ -37,7 +37,8 @@ export interface ImportOutcome {
 export const describeNote = ({ code, values }: Note): string => t(`read_${code}`, ...values);
 
 export const countFreePlaces = (lesson: string): number =>
-  LESSON_QUESTIONS - listQuestions(state.value, lesson).filter(([, { page }]) => !page).length;
+  LESSON_QUESTIONS -
+  listQuestions(state.value, lesson).filter(([, { page, quick }]) => !page && !quick).length;
 
 /**
  * Waits until the state passes a test, since it lags behind replies. It gives up in the end, since

@@ -12,13 +12,37 @@ export const listTargets = ({ options, distractors = [] }: Answers): string[] =>
   ...new Set([...options.map(({ match = "" }) => match), ...distractors]),
 ];
 
+/** Returns the place of each text among `all`, or -1. Equal texts get one place each. */
+export function findPlaces(texts: string[], all: string[]): number[] {
+  const free: (string | undefined)[] = [...all];
+  return texts.map((text) => {
+    const place = free.indexOf(text);
+    if (place >= 0) free[place] = undefined;
+    return place;
+  });
+}
+
+/** Whether a text has left one place and come to another, as in corrections.py. */
+export const isAnyMoved = (old: string[], now: string[]): boolean =>
+  old.some(
+    (text, at) => now[at] !== text && now.some((one, to) => one === text && old[to] !== text),
+  );
+
+/** Returns the texts that `others` lacks, or has less often. */
+function subtractTexts(texts: string[], others: string[]): string[] {
+  const places = findPlaces(texts, others);
+  return texts.filter((_, at) => places[at] === -1);
+}
+
 /**
  * Shuffles texts so that doing nothing does not solve the task. Two texts may stay in order, since
  * the wrong order would tell the right one.
  */
 function shuffleOutOfOrder(texts: string[]): string[] {
   const order = mixed(texts);
-  return new Set(texts).size > 2 && same(order, texts) ? shuffleOutOfOrder(texts) : order;
+  return texts.length > 2 && new Set(texts).size > 1 && same(order, texts)
+    ? shuffleOutOfOrder(texts)
+    : order;
 }
 
 /**
@@ -26,11 +50,11 @@ function shuffleOutOfOrder(texts: string[]): string[] {
  * ballots still fit.
  */
 function arrangeAsShown(texts: string[], earlier: string[] = [], shown: string[] = []): string[] {
-  const gone = earlier.filter((text) => !texts.includes(text));
-  const fresh = texts.filter((text) => !earlier.includes(text));
+  const [gone, fresh] = [subtractTexts(earlier, texts), subtractTexts(texts, earlier)];
   if (texts.length !== shown.length || gone.length !== fresh.length)
     return shuffleOutOfOrder(texts);
-  return shown.map((text) => fresh[gone.indexOf(text)] ?? text);
+  const places = findPlaces(gone, shown);
+  return shown.map((text, at) => fresh[places.indexOf(at)] ?? text);
 }
 
 /** Normalises a written answer as the server does. */
@@ -54,7 +78,7 @@ export function splitOffKey(
     // A corrected key may be the very order that is shown.
     const options =
       !voted && texts.length > 2 && same(kept, texts) ? shuffleOutOfOrder(texts) : kept;
-    return { options, right: texts.map((text) => String(options.indexOf(text))) };
+    return { options, right: findPlaces(texts, options).map(String) };
   }
   if (draft.kind === "matching") {
     const targets = arrangeAsShown(

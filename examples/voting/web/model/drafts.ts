@@ -3,6 +3,7 @@
 import { t } from "/lib/words.js";
 import { parseRightAnswers } from "./corrections";
 import { splitOffKey, mergeKey } from "./draft-key";
+import { needsOrder } from "./fields";
 import type { EditedDraft } from "./fields";
 import { formatKey } from "./key-text";
 import { makeKey, openSolution } from "./keys";
@@ -21,7 +22,8 @@ export interface SealedDraft {
  * Turns a draft into the members of a message, with its key and explanation sealed. A key,
  * explanation or picture that is still that of `stored` is used again.
  */
-export async function sealDraft(draft: EditedDraft, stored?: Question): Promise<SealedDraft> {
+export async function sealDraft(given: EditedDraft, stored?: Question): Promise<SealedDraft> {
+  const draft = needsOrder(given.options) ? { ...given, shuffled: undefined } : given;
   const before = stored && { stored, ...(await openSolution(stored)) };
   const { right, ...shown } = splitOffKey(
     draft,

@@ -1,9 +1,9 @@
 // Converts between a draft and the fields of the form. They hold more than a draft does: empty
 // options, and what was typed for another kind of question.
 
+import { refersToOptions } from "/ftweb/answers.js";
 import { isArranged } from "/lib/marks.js";
-import { showNumber } from "/lib/numbers.js";
-import { readRange } from "./ranges";
+import { formatRange, readRange } from "./ranges";
 
 /** The kinds of question, in the order in which the form offers them. */
 export const KINDS: Kind[] = [
@@ -55,6 +55,9 @@ export interface Fields extends Omit<EditedDraft, "seconds" | "weight"> {
 
 export const canBeQuiz = (kind: Kind): boolean => kind === "single" || kind === "multiple";
 export const canShuffle = (kind: Kind): boolean => canBeQuiz(kind) || kind === "ranking";
+/** Whether an option such as "All of the above" needs the others to stay in their order. */
+export const needsOrder = (options: Option[]): boolean =>
+  options.some(({ text }) => refersToOptions(text));
 export const hasChoices = (kind: Kind): boolean => canShuffle(kind) || isArranged({ kind });
 export const hasParts = (kind: Kind): boolean => kind === "multiple" || isArranged({ kind });
 export const isQuiz = (draft: Draft): boolean =>
@@ -74,7 +77,7 @@ export function draftToFields(draft: EditedDraft): Fields {
   return {
     ...draft,
     accepted: draft.kind === "short" ? draft.accepted : [],
-    ranges: numbers.map((range) => range.split("±").map(showNumber)),
+    ranges: numbers.map(formatRange),
     options: addSpareOption(draft.kind === "rating" ? [] : draft.options),
     low: steps[0]?.text ?? "",
     middle: steps.slice(1, -1),

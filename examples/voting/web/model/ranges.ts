@@ -1,6 +1,7 @@
 // Reads a right number and its tolerance, as the teacher types them.
 
-import { numberProblem, readings } from "/lib/numbers.js";
+import { readEntry, TOLERATED } from "/lib/marks.js";
+import { numberProblem, readings, showNumber } from "/lib/numbers.js";
 import { t } from "/lib/words.js";
 
 /**
@@ -8,9 +9,10 @@ import { t } from "/lib/words.js";
  * that is the unit.
  */
 export function readRange(
-  [value = "", ...rest]: string[],
+  [entry = "", ...rest]: string[],
   unit = "",
 ): { range: string; problem: string } {
+  const value = readEntry(entry);
   const tolerance = rest.join("±").trim();
   if (!value.trim() && !tolerance) return { range: "", problem: "" };
   const relative = tolerance.endsWith("%") && unit.trim() !== "%";
@@ -22,5 +24,12 @@ export function readRange(
   if (problem) return { range: "", problem };
   const [[middle = 0], [width = 0]] = [values, widths];
   const absolute = Number(Math.abs(relative ? (middle * width) / 100 : width).toPrecision(15));
-  return { range: absolute ? `${middle}±${absolute}` : String(middle), problem };
+  const range = absolute ? `${middle}±${absolute}` : String(middle);
+  return { range: value === entry ? range : TOLERATED + range, problem };
+}
+
+/** Returns the value and the tolerance of a key's entry, as `readRange` takes them. */
+export function formatRange(entry: string): string[] {
+  const [value = "", ...rest] = readEntry(entry).split("±").map(showNumber);
+  return [entry.startsWith(TOLERATED) ? TOLERATED + value : value, ...rest];
 }

@@ -12,6 +12,9 @@ import { showDialog } from "../ui/dialog";
 import { showNotice } from "../ui/notice";
 import { isCatchUp, paced, progress } from "./state";
 
+/** The news has to reach thirty phones, and their answers have to come back. */
+const COLLECTING_MS = 2000;
+
 /**
  * Asks, and then interrupts a self-paced lesson. Call it before putting anything on the screen.
  * Resolves to false if the students are to go on. A catch-up can only be ended, and then leaves no
@@ -36,16 +39,25 @@ const EndFields = (): VNode => (
   </>
 );
 
+/** Closes all questions, once the phones have had time to send what is filled in. */
+async function collectAndEnd(run: string): Promise<void> {
+  await send("collect_paced", { run });
+  await new Promise((resolve) => setTimeout(resolve, COLLECTING_MS));
+  await send("end_paced", { run });
+}
+
 async function endCatchUp(): Promise<void> {
   const run = state.value.run.id;
-  if (await showDialog(<EndFields />, t("catchUpEnd"), () => send("end_paced", { run })))
+  if (await showDialog(<EndFields />, t("catchUpEnd"), () => collectAndEnd(run)))
     showResults("lesson");
 }
 
 async function endPaced(): Promise<void> {
   const run = state.value.run.id;
-  if (!paced.value?.ended && !(await showDialog(<EndFields />, t("pacedEnd")))) return;
-  await send("end_paced", { run });
+  if (!paced.value?.ended) {
+    if (!(await showDialog(<EndFields />, t("pacedEnd")))) return;
+    await collectAndEnd(run);
+  }
   for (const id of paced.value?.order ?? []) {
     // oxlint-disable-next-line no-await-in-loop -- each may fill a state change
     if (isEnding(run)) await revealPoll(id);

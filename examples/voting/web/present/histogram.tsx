@@ -2,7 +2,7 @@
 // column.
 
 import type { VNode } from "preact";
-import { credit } from "/lib/marks.js";
+import { credit, listOwnAnswers } from "/lib/marks.js";
 import { rangeOf, showNumber } from "/lib/numbers.js";
 import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
@@ -31,7 +31,9 @@ export function Histogram({ poll, rounds }: { poll: Poll; rounds: Poll[] }): VNo
     rounds.flatMap(listNumbers),
     listNumbers(poll).sort((a, b) => a - b),
   ];
-  const key = (rounds.at(-1)?.right ?? []).slice(0, 1).map((one) => rangeOf(one)[0]);
+  const key = listOwnAnswers(rounds.at(-1)?.right ?? [])
+    .slice(0, 1)
+    .map((one) => rangeOf(one)[0]);
   const columns = chooseBins(all, key)
     .filter((bin) => Number.isFinite(bin.to - bin.from) || filterByBin(all, bin).length > 0)
     .map((bin) => ({ bin, values: filterByBin(own, bin) }));

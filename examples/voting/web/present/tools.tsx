@@ -2,13 +2,15 @@
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
+import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { confirmClass } from "../handover/handover";
 import { stageOnly } from "../model/place";
-import { keptOpenId } from "../model/scene";
+import { covered, keptOpenId, shownId, shownPoll } from "../model/scene";
 import { lesson, createTag, send, state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
+import { NearMissList } from "../results/near-miss-list";
 import { Button, Switch } from "../ui/controls";
 import { CoverButton, StepButton } from "./controls";
 import { setPresenting } from "./full-screen";
@@ -63,8 +65,17 @@ export function Tools(): VNode {
       {/* The key folds it when the stage goes on the projector. */}
       <NotAnswered key={only} />
       {!only && <Moderation />}
+      {!only && <NearMisses />}
     </div>
   );
+}
+
+/** Offers the near misses among the answers on the screen, once the right one is revealed. */
+function NearMisses(): VNode | null {
+  const [id, poll] = [shownId.value, shownPoll.value];
+  return id && poll && !covered.value ? (
+    <NearMissList id={id} poll={poll} answers={rows(poll)} />
+  ) : null;
 }
 
 async function takeQuestions(on: boolean): Promise<void> {

@@ -1,9 +1,9 @@
 // The button that adds what a student typed to the key, or takes it out again. Everybody is marked
-// anew.
+// anew, but no class is shown that spelling.
 
 import { signal } from "@preact/signals";
 import type { VNode } from "preact";
-import { credit, isTyped } from "/lib/marks.js";
+import { credit, isTyped, TOLERATED } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { Button } from "../ui/controls";
 import { sendCorrection } from "./apply-correction";
@@ -54,7 +54,10 @@ async function updateKey(
     lastSent = { target, commitments: new Set([poll.commitment]), right: poll.right ?? [] };
     unshared.value = null;
   }
-  const right = [...removeAnswer(poll, lastSent.right, answer), ...(accept ? [answer] : [])];
+  const right = [
+    ...removeAnswer(poll, lastSent.right, answer),
+    ...(accept ? [TOLERATED + answer] : []),
+  ];
   const { question, options, weight = 1 } = poll;
   lastSent.commitments.add(
     await sendCorrection({ run, id, poll }, { question, options, weight }, right),
@@ -114,3 +117,9 @@ export function AcceptButton({ answer, handle, ...target }: Props): VNode | null
     </>
   );
 }
+
+/** Explains the prefix of accepted answers, if one of a key's `entries` has it. */
+export const ToleratedHint = ({ entries }: { entries: string[] }): VNode | null =>
+  entries.some((one) => one.startsWith(TOLERATED)) ? (
+    <p class="soft small">{t("toleratedHint", TOLERATED.trim())}</p>
+  ) : null;

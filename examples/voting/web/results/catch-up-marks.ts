@@ -8,6 +8,7 @@
 import { listMarkedRounds } from "/lib/marks.js";
 import { copyJson } from "../model/copy";
 import { readAmendments } from "../model/amendments";
+import { isAnyMoved } from "../model/draft-key";
 import { attendees, createIdFinder, resolveMergedId } from "../model/names";
 import type { Attendee, StudentList } from "../model/names";
 
@@ -38,7 +39,7 @@ const hasAnswered = ({ polls }: Run, { devices }: Attendee): boolean =>
   );
 
 const haveSamePlaces = (old: string[] = [], now: string[] = []): boolean =>
-  old.length === now.length && old.every((text, at) => now[at] === text || !now.includes(text));
+  old.length === now.length && !isAnyMoved(old, now);
 
 /** Whether a ballot means the same in two polls. Either may have been edited since it was asked. */
 export const canShareBallots = (one: Poll, other: Poll): boolean =>
@@ -127,11 +128,11 @@ function addAnswers({ names, polls }: Run, catchUp: Run, { id, name, devices }: 
 /** Returns a catch-up whose questions are marked as the original's are today. */
 export function copyMarking(catchUp: ArchivedRun, original: ArchivedRun): ArchivedRun {
   const polls = Object.entries(catchUp.polls).map(([id, asked]): [string, Poll] => {
-    const { right: _, unrevealed: __, ...unmarked } = asked;
+    const { right: _, unrevealed: __, rules: ___, ...unmarked } = asked;
     const poll = original.polls[id];
     if (!poll?.right || !canShareBallots(asked, poll)) return [id, unmarked];
-    const { right, weight = 1, partial = false, strict = false } = poll;
-    return [id, Object.assign(unmarked, { right, weight, partial, strict })];
+    const { right, weight = 1, partial = false, strict = false, rules } = poll;
+    return [id, Object.assign(unmarked, { right, weight, partial, strict }, rules && { rules })];
   });
   return { ...catchUp, polls: Object.fromEntries(polls) };
 }

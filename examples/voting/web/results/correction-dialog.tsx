@@ -2,18 +2,18 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { isArranged, isTyped } from "/lib/marks.js";
-import { showRange } from "/lib/numbers.js";
+import { isArranged, isTyped, readEntry } from "/lib/marks.js";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
-import { toOneLine } from "../model/draft-key";
+import { isAnyMoved, toOneLine } from "../model/draft-key";
 import { canBeQuiz, hasParts, QUESTION_LIMITS } from "../model/fields";
 import { formatKey } from "../model/key-text";
-import { readRange } from "../model/ranges";
+import { formatRange, readRange } from "../model/ranges";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";
+import { ToleratedHint } from "./accept-answer";
 import { sendCorrection } from "./apply-correction";
 import { OtherClassFields } from "./offer-correction";
 import { correctOtherClasses, listOtherClasses } from "./other-classes";
@@ -69,11 +69,12 @@ function PartnerSelect({
 }
 
 function AcceptedAnswers({ poll: { kind, right = [] } }: { poll: Poll }): VNode {
-  const lines = kind === "number" ? right.map(showRange) : right;
+  const lines = kind === "number" ? right.map((one) => formatRange(one).join(" ± ")) : right;
   return (
     <label>
       {t("correctAccepted")}
       <TextArea name="accepted" label={t("correctAccepted")} text={`${lines.join("\n")}\n`} />
+      <ToleratedHint entries={right} />
     </label>
   );
 }
@@ -146,13 +147,9 @@ function readCorrection(form: FormData, poll: Poll): Correction {
     ...options.map((text) => describeExcessLength(text, 300)),
   ].find(Boolean);
   if (long) throw new Error(long);
-  const isMoved = poll.options.some((text, at) =>
-    options.some((other, to) => other === text && to !== at),
-  );
-  if (
-    [question, ...options].includes("") ||
-    (poll.kind !== "rating" && (isMoved || new Set(options).size < options.length))
-  ) {
+  const isMoved = isAnyMoved(poll.options, options);
+  const isRepeated = new Set(options).size < (poll.kind === "ordering" ? 2 : options.length);
+  if ([question, ...options].includes("") || (poll.kind !== "rating" && (isMoved || isRepeated))) {
     throw new Error(t("correctInPlace"));
   }
   if (!canBeMarked(poll)) return { question, options };
@@ -177,7 +174,7 @@ function readKey(form: FormData, poll: Poll): boolean[] | string[] {
     const { range, problem } =
       poll.kind === "number"
         ? readRange(line.split(/±|\+\/?-/), poll.unit)
-        : { range: line, problem: describeExcessLength(line, QUESTION_LIMITS.answer) };
+        : { range: line, problem: describeExcessLength(readEntry(line), QUESTION_LIMITS.answer) };
     if (problem) throw new Error(problem);
     return range;
   });

@@ -6,6 +6,7 @@ import {
   isArranged,
   isTyped,
   listMarkedRounds,
+  listOwnAnswers,
   mark,
 } from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
@@ -80,17 +81,20 @@ export function tallyResults(poll: Poll): ResultRow[] {
   if (!isTyped(poll) || !poll.right) return all;
   for (const row of all) row.right = creditOf(poll, row.id) === 1;
   if (all.some((row) => row.right)) return all;
-  return [...poll.right.map((id) => ({ id, mark: "", label: id, votes: 0, right: true })), ...all];
+  const own = listOwnAnswers(poll.right);
+  return [...own.map((id) => ({ id, mark: "", label: id, votes: 0, right: true })), ...all];
 }
 
 /** Returns each right pair or place, with the number of students who have it. */
 export function tallyParts({ options, targets, right = [], _of = {} }: Poll): ResultRow[] {
   const ballots = Object.values(_of);
+  // An ordering may have equal items.
+  const getText = (id = ""): string | undefined => (targets ?? options)[Number(id)];
   return right.map((id, at) => ({
     id: String(at),
     mark: targets ? letter(at) : String(at + 1),
     label: targets ? `${options[at]} = ${targets[Number(id)]}` : (options[Number(id)] ?? ""),
-    votes: ballots.filter((ballot) => ballot[at] === id).length,
+    votes: ballots.filter((ballot) => getText(ballot[at]) === getText(id)).length,
     right: true,
   }));
 }

@@ -3,6 +3,7 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { isTyped, listRounds, rightAnswer } from "/lib/marks.js";
+import { showRange } from "/lib/numbers.js";
 import { byVotes, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { describeRun } from "../classes/runs";
@@ -17,6 +18,7 @@ import { translateHeadings } from "./export";
 import { Loader, loadMarkedRun } from "./loading";
 import { listAskedQuestions, tallyResults } from "./marks";
 import type { AskedQuestion, MarkedRun } from "./marks";
+import { NearMissList } from "./near-miss-list";
 import { RoundChoice } from "./round-choice";
 import { formatNumber, TableHead } from "./table-parts";
 
@@ -135,6 +137,11 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
           {t("votesAfterReveal")}
         </p>
       )}
+      {rounds
+        .filter(({ counts }) => counts)
+        .map((one) => (
+          <NearMissList run={run} id={one.id} poll={one.poll} answers={tallyResults(one.poll)} />
+        ))}
       <div class="side-by-side">
         {rounds.map((one) => (
           <AnswerTable key={one.id} run={run} question={one} />
@@ -183,7 +190,7 @@ function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestio
               {row.mark ? (
                 <RichText text={[row.mark, row.label].filter(Boolean).join(" · ")} />
               ) : (
-                <bdi>{row.label}</bdi>
+                <bdi>{poll.kind === "number" ? showRange(row.label) : row.label}</bdi>
               )}
               {row.right && <b> ✓ {w.cellRight}</b>}
               {row.hidden && <span class="soft"> ({w.colHidden})</span>}

@@ -900,4 +900,7 @@ export default {
   nearRuns: "Die Antworten dieser Klasse belegen {} % ihres Platzes. Ist er voll, lässt sich keine Frage mehr anlegen oder stellen. Diese Klasse beenden, um ihre Ergebnisse zu archivieren.",
   nearSlides: "Diese Lektion hat {} von höchstens {} Folien. Für weitere eine neue Lektion anlegen.",
   nearHandouts: "Diese Lektion hat {} von höchstens {} Materialien. Für weitere mehrere in einer Datei zusammenfassen.",
+  nearMisses: "Fast richtig",
+  toleratedHint: "Eine Antwort nach „{} “ gilt, wird der Klasse aber nicht gezeigt.",
+  editUnshuffled: "(hier nicht, da sich eine Antwort auf die anderen bezieht)",
 };

@@ -843,4 +843,7 @@ export default {
   nearRuns: "This class’s answers fill {}% of their room. When it is full, no question can be added or asked. End this class to archive its results.",
   nearSlides: "This lesson has {} of at most {} slides. For more, make a new lesson.",
   nearHandouts: "This lesson has {} of at most {} handouts. For more, put several into one file.",
+  nearMisses: "Nearly right",
+  toleratedHint: "An answer after “{} ” counts, but students are not shown it.",
+  editUnshuffled: "(not here, since an option refers to the others)",
 };

@@ -900,4 +900,7 @@ export default {
   nearRuns: "Las respuestas de esta clase ocupan el {} % de su espacio. Cuando se llene, no se podrán añadir ni hacer preguntas. Termina esta clase para archivar sus resultados.",
   nearSlides: "Esta lección tiene {} diapositivas de un máximo de {}. Para más, crea otra lección.",
   nearHandouts: "Esta lección tiene {} materiales de un máximo de {}. Para más, junta varios en un solo archivo.",
+  nearMisses: "Casi correctas",
+  toleratedHint: "Una respuesta tras «{} » cuenta, pero no se muestra a la clase.",
+  editUnshuffled: "(aquí no, porque una opción se refiere a las demás)",
 };

@@ -899,4 +899,7 @@ export default {
   nearRuns: "Les réponses de cette séance occupent {} % de leur place. Une fois celle-ci pleine, aucune question ne pourra être ajoutée ni posée. Terminez cette séance pour archiver ses résultats.",
   nearSlides: "Cette leçon compte {} diapositives sur {} au plus. Pour en ajouter, créez une autre leçon.",
   nearHandouts: "Cette leçon compte {} documents sur {} au plus. Pour en ajouter, regroupez-en plusieurs dans un fichier.",
+  nearMisses: "Presque juste",
+  toleratedHint: "Une réponse précédée de « {} » compte, mais n’est pas montrée aux élèves.",
+  editUnshuffled: "(pas ici, car une option renvoie aux autres)",
 };

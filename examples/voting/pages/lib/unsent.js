@@ -1,0 +1,78 @@
+// Knows which ballots a student has filled in but not sent, and sends them before it is too late.
+
+import { byId } from "/ftweb/kit.js";
+import { listOf, same } from "./polls.js";
+
+/** @param {Choice | undefined} choice */
+export const isGiven = (choice) => listOf(choice).some(Boolean);
+
+export class UnsentBallots {
+  /** Those that were changed since they were last sent. @type {WeakSet<ShownBallot>} */
+  #changed = new WeakSet();
+  /** @type {ShownBallot | undefined} */
+  #shown;
+  /** The poll on the screen, while its timer runs. @type {Poll | undefined} */
+  #timed;
+  #timeout = 0;
+  #connection;
+
+  /** @param {VotingConnection} connection */
+  constructor(connection) {
+    this.#connection = connection;
+    const place = byId("place");
+    place.addEventListener(
+      "input",
+      () => this.#shown?.inputs.draft && this.#changed.add(this.#shown),
+    );
+    place.addEventListener("submit", () => this.#shown && this.#noteSent(this.#shown));
+    // A phone that goes to sleep runs no timer.
+    document.addEventListener("visibilitychange", () => document.hidden && this.#handInTimed());
+  }
+
+  /**
+   * Follows the ballot on the screen, and hands it in when its poll's time ends.
+   * @param {ShownBallot | undefined} shown @param {Poll | undefined} poll
+   */
+  watch(shown, poll) {
+    clearTimeout(this.#timeout);
+    this.#shown = shown;
+    this.#timed =
+      poll?.status === "open" && poll.kind !== "questions" && poll.ends ? poll : undefined;
+    if (!this.#timed?.ends) return;
+    const seconds = this.#timed.ends - this.#connection.time();
+    this.#timeout = setTimeout(() => this.#handInTimed(), 1000 * seconds);
+  }
+
+  /** @param {ShownBallot} ballot */
+  has(ballot) {
+    return this.#changed.has(ballot);
+  }
+
+  /** Sends what was filled in. An answer that is not complete stays. @param {ShownBallot} shown */
+  send(shown) {
+    if (!this.has(shown)) return;
+    if (isGiven(shown.inputs.draft?.()) && shown.ballot.element.checkValidity())
+      shown.inputs.send?.();
+    this.#noteSent(shown);
+  }
+
+  /** Sends what was filled in, even a part. @param {ShownBallot} shown @param {Poll} poll */
+  handIn(shown, poll) {
+    const { inputs, mine } = shown;
+    const draft = inputs.draft?.();
+    // Sending the same answer again would cost the points for speed.
+    const isNew = isGiven(draft) && !same(draft, mine.sending ?? mine.recorded ?? poll.mine);
+    if (!this.has(shown) || poll.status !== "open" || !isNew) return;
+    this.send(shown);
+    if (this.#changed.delete(shown)) inputs.sendPart?.();
+  }
+
+  #handInTimed() {
+    if (this.#shown && this.#timed) this.handIn(this.#shown, this.#timed);
+  }
+
+  /** @param {ShownBallot} shown */
+  #noteSent(shown) {
+    if (same(shown.mine.sending, shown.inputs.draft?.())) this.#changed.delete(shown);
+  }
+}
