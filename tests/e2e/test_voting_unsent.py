@@ -19,14 +19,13 @@ async def seal(stage, key):
 async def test_an_answer_is_sent_when_the_time_ends_and_near_misses_are_offered(hall):
     stage, phone = await hall.open(presenter=True), await hall.open()
     key = await seal(stage, '["São Paulo"]:salt')
-    asked = await hall.ask("short", "Brazil's largest city?", key=key)
+    # Loading the phone's page must not use up the time.
+    await hall.ask("number", "Ready?")
+    await write(phone, "text-answer", "1")
+    await expect(phone.get_by_test_id("my-vote")).to_be_visible()
+    asked = await hall.ask("short", "Brazil's largest city?", key=key, seconds=10)
+    await phone.locator('[data-kind="short"]').get_by_test_id("text-answer").fill("sao paulo")
     await hall.crowd([[vote(asked, one)] for one in ("Sao Paolo", "Sao Paolo", "Paulo", "Rio")])
-    await phone.get_by_test_id("text-answer").fill("sao paulo")
-    # The time limit comes last, so that a slow machine cannot use it up before the typing.
-    await hall.do("close_poll", poll_id=asked)
-    edit = {"kind": "short", "question": "Brazil's largest city?", "key": key, "seconds": 5}
-    await hall.do("edit_poll", poll_id=asked, **edit)
-    await hall.do("reopen_poll", poll_id=asked)
     await expect(phone.get_by_test_id("my-vote")).to_contain_text("sao paulo", timeout=30_000)
 
     await expect(stage.get_by_test_id("next")).to_have_text("Reveal")
