@@ -6,8 +6,11 @@
  * doubts are flagged.
  */
 
+import { foldAnswer } from "../../answers/fold";
 import { createNote, type FoundQuestion, LIMITS, type Note, toLetter } from "../model";
+import { compareEmphasis, type MarkUse, takeEmphasis } from "./emphasis";
 import { ANSWER, FALSE, OPTION, RIGHT, TRUE, WRONG } from "./keywords";
+import { removeBold } from "./plain-key";
 
 /** An option as it stands in the file, before its marks are removed. */
 export interface RawOption {
@@ -73,32 +76,23 @@ const STARTS_RIGHT = new RegExp(
   "iu",
 );
 
-/** Ways to set an option off. The first group is the option's own text. */
-const EMPHASES = [
-  /^\*{2,3}([^*](?:(?!\*\*).)*?)\*{2,3}\.?$/s,
-  /^__(?![a-z]+__$)([^_].*)__$/s,
-  /^<(?:b|strong|u|mark|ins|span[^>]*|font[^>]*)>(.+)<\/\w+>$/is,
-  /^==(.+)==$/s,
-  /^[*_]([^*_]+)[*_]$/,
-  /^\\?\*\s*([^*]+)$/,
-  /^([^*]*[^*\s\\])\s*(?:(?:\\?\*){1,3}|\(\\?\*\))$/,
-  /^(?:\(x\)|->|=>|→|👉)\s+(.+)$/isu,
-  /^(.*\S\S)\s+\(x\)$/is,
-  // These words also have other meanings: "hand (right)", "brine (solution)".
-  new RegExp(
-    `^(.*\\S)\\s+(?:[([{](?:right|true|${ANSWER})[)\\]}]|(?:<[-=]+|[-–—←])\\s*(?:${ANSWER})|\\{x\\}|[⭐★👍])$`,
-    "isu",
-  ),
-  // A mark with its reason behind it.
-  /^([^`]*?\S)\s+(?:\[x\]|[✓✔✅]|\(correct\))[^\w\s]*\s.+$/isu,
-  /^\*\*([^*]+)\*\*\s+[-–—(].+$/s,
-];
+/** Whether an option says that it is wrong: "Cat (incorrect)". An empty box says nothing. */
+const isMarkedWrong = (option: RawOption | undefined): boolean =>
+  /[^\s[\]]/.test(ENDS_WRONG.exec(option?.text.slice(1).slice(-200) ?? "")?.[0] ?? "");
 
-/** Returns the options without their marks, and says which are right. Notes go to `question`. */
+/** Whether an answer is meant to name an option, and is no explanation: "E", "B) Wolf". */
+export const isNameOfOption = (value: string): boolean =>
+  value.length < 3 || /^\(?[a-h](?:\)|[.:] )/i.test(value);
+
+/**
+ * Returns the options without their marks, and says which are right. Notes go to `question`, and
+ * marks that are not certain to `uses`.
+ */
 export function markCorrectOptions(
   question: FoundQuestion,
   typed: RawOption[],
   answer?: StatedAnswer,
+  uses: MarkUse[] = [],
 ): FoundQuestion["options"] {
   const { line, notes } = question;
   const options = readVerdicts(typed) ?? typed.map(readExplicitMark);
@@ -116,19 +110,26 @@ export function markCorrectOptions(
     // Beside ticks, "The correct answer is …" is mostly an explanation.
     if (!named && ticked)
       notes.push(
-        createNote(answer.value.length < 3 ? "badKey" : "feedback", answer.line, answer.value),
+        createNote(isNameOfOption(answer.value) ? "badKey" : "feedback", answer.line, answer.value),
       );
     else if (!named || (ticked && options.some(({ right }, at) => right !== named.includes(at))))
       unclear = true;
+    else if (named.some((at) => isMarkedWrong(typed[at]))) unclear = true;
     else options.forEach((option, at) => (option.right = named.includes(at)));
   }
-  const sure = options.some(({ right }) => right);
-  const guesses = takeEmphasis(typed, options, sure);
-  if (!sure && guesses.length > 0 && !unclear) {
-    unclear = new Set(guesses.map(String)).size > 1;
-    for (const at of guesses[0] ?? []) Object.assign(options[at] ?? {}, { right: true });
-    if (!unclear) notes.push(createNote("guessedMark", line));
-  } else if (guesses.length > 0 && !unclear) notes.push(createNote("unmarked", line));
+  const styles = typed.map((one) => one.styles ?? []);
+  if (options.some(({ right }) => right) && !unclear)
+    uses.push(...compareEmphasis(question, options, styles));
+  else {
+    const guesses = takeEmphasis(question, options, styles);
+    const [guess] = guesses;
+    unclear ||= new Set(guesses.map(({ places }) => String(places))).size > 1;
+    if (guess && !unclear) {
+      options.forEach((option, at) => (option.right = guess.places.includes(at)));
+      notes.push(createNote("guessedMark", line, guess.mark));
+      uses.push(guess);
+    }
+  }
   if (unclear) notes.push(createNote("unclearMark", answer?.line ?? line));
   return options.map(({ text, right }) => ({ text, right: right && !unclear }));
 }
@@ -166,40 +167,6 @@ function readExplicitMark({ text, box }: RawOption): FoundQuestion["options"][nu
   };
 }
 
-/**
- * Removes emphasis that some options have and others lack, and returns their places for each kind of
- * it. If the right options are known, only emphasis on exactly those is a mark.
- */
-function takeEmphasis(
-  typed: RawOption[],
-  options: FoundQuestion["options"],
-  sure: boolean,
-): number[][] {
-  const places = (test: (at: number) => boolean) => options.map((_, at) => at).filter(test);
-  const rights = String(places((at) => options[at]?.right === true));
-  const marks = (some: number[]) =>
-    some.length > 0 && some.length < options.length && (!sure || String(some) === rights);
-  const guesses: number[][] = [];
-  // Beside a key, "Malcolm X" and "C+" are no marks.
-  for (const pattern of sure
-    ? EMPHASES
-    : [...EMPHASES, /^(.*\S)\s+[X+√]$/s, /^[+^=] ?(\p{L}.*)$/su]) {
-    const some = places((at) => pattern.test(options[at]?.text ?? ""));
-    if (!marks(some)) continue;
-    const bare = options.map(({ text }) => text.replace(pattern, "$1"));
-    // "int*" beside "int" is no mark.
-    if (new Set(bare).size < new Set(options.map(({ text }) => text)).size) continue;
-    options.forEach((option, at) => (option.text = bare[at] ?? ""));
-    guesses.push(some);
-  }
-  if (sure) return guesses;
-  for (const style of new Set(typed.flatMap(({ styles }) => styles ?? []))) {
-    const some = places((at) => typed[at]?.styles?.includes(style) === true);
-    if (marks(some)) guesses.push(some);
-  }
-  return guesses;
-}
-
 const normalizeText = (text: string): string =>
   text
     .normalize("NFKC")
@@ -220,6 +187,20 @@ const NAMED = new RegExp(
   "iu",
 );
 
+/**
+ * Finds the one option for which a student could have typed an answer: "Sao Paulo". Numbers are left
+ * out, since "2, 3" names two options and not "2.3".
+ */
+function findByTyping(answer: string, options: RawOption[]): number | undefined {
+  if (answer.length < 3 || answer.length > LIMITS.optionChars || /^[\d\s.,]+$/.test(answer))
+    return undefined;
+  const folded = foldAnswer(answer);
+  const same = options.flatMap(({ text }, at) =>
+    text.length < answer.length * 2 && foldAnswer(text) === folded ? [at] : [],
+  );
+  return same.length === 1 ? same[0] : undefined;
+}
+
 /** Returns the indexes of the options whose text an answer repeats. */
 export function matchByText(value: string, options: RawOption[]): number[] | undefined {
   const place = (wanted: string): number => {
@@ -234,7 +215,7 @@ export function matchByText(value: string, options: RawOption[]): number[] | und
     return (
       same((text) => text.trim())[0] ??
       same(normalizeText)[0] ??
-      (loose.length === 1 ? loose[0] : undefined) ??
+      (loose.length === 1 ? loose[0] : findByTyping(wanted, options)) ??
       agreeing
     );
   };
@@ -361,7 +342,9 @@ function matchByStart(value: string, options: RawOption[]): number[] | undefined
     /^\(?(\p{L}|\d\d?)(?:[.):,]\s|\)|\s[-–—(])\s*(.+?)\)?$/su.exec(
       normalizeText(value).replace(NAMED, ""),
     ) ?? [];
-  const [first, second] = [matchByLabel(label, options), matchByText(rest, options)];
+  const [head = ""] = rest.split(/\s(?:[-–—(]|because |since |weil |parce |porque )|\. /);
+  const first = matchByLabel(label, options);
+  const second = matchByText(rest, options) ?? matchByText(head, options);
   if (first) return second && String(second) !== String(first) ? undefined : first;
   return matchByText(value.split(/\s[-–—(]|[.,] /)[0] ?? "", options);
 }
@@ -376,8 +359,8 @@ const ANSWER_LINE = new RegExp(
  * is empty if the answer is on the next line.
  */
 export function parseAnswerLine(line: string): string | undefined {
-  const text = line
-    .replace(/<\/?(?:b|strong|p|summary|details|em|i)>|\*\*|[\uFDD0\uFDD1]|\uFE0F/g, "")
+  const text = removeBold(line)
+    .replace(/(`[^`]+`)|<\/?(?:b|strong|p|summary|details|em|i)>|[\uFDD0\uFDD1]|\uFE0F/g, "$1")
     .replace(/^[\s>]*([*_])(\p{L}[^*_:]*:(?![*_]).*)\1\.?$/u, "$2")
     .replace(/^[\s#>*_([【✓✔✅👉➡→]+/u, "");
   const value = ANSWER_LINE.exec(text.replace(/^([\p{L} ]+)(:?)[*_]+/u, "$1$2").trim())?.[1];

@@ -63,6 +63,18 @@ export function createTrueFalseOptions(answer: string): FoundQuestion["options"]
   }));
 }
 
+const NUMBER_WORDS = [
+  "zero one two three four five six seven eight nine ten eleven twelve",
+  "null eins zwei drei vier fünf sechs sieben acht neun zehn elf zwölf",
+  "zéro un deux trois quatre cinq six sept huit neuf dix onze douze",
+  "cero uno dos tres cuatro cinco seis siete ocho nueve diez once doce",
+  "零 一 二 三 四 五 六 七 八 九 十 十一 十二",
+].map((words) => words.split(" "));
+
+/** Returns the number up to twelve that a word names: 7 for "seven". */
+export const readNumberWord = (word: string): number | undefined =>
+  NUMBER_WORDS.map((words) => words.indexOf(word.toLowerCase())).find((at) => at >= 0);
+
 /** Whether a text reads like a question, and not like a title. */
 export function looksLikeQuestion(text: string): boolean {
   return (

@@ -7,6 +7,26 @@ import { readNumber } from "../../answers/numbers";
 import { createNote, type FoundQuestion, LIMITS } from "../model";
 
 const UNIT = /^(?:(?:[\p{L}\p{Sc}%‰°℃℉]|1\/\p{L})[^±]*)?$/u;
+/** What follows the first number of a term, a time or a list: "2x", "3 x 4", "10h30", "5 or six". */
+const REST_OF_TERM =
+  /^[xyzi](?!\p{L})|^xy|π|[+=<>√]|\s[-−–]\s|[\s,;:–]\p{Nd}|\p{L}\p{Nd}{2}|\p{Nd}\p{L}|(?:^|\s)(?:or|and|to|oder|und|bis|ou|et)\s/u;
+
+const SYMBOLS =
+  "[kMGcdmµμn]?(?:m|g|s|[lL]|N|J|W|V|A|Pa|Hz|eV|Wh|mol|cal|bar|B|Ω)|[hKCFTt]|min|sec|hrs?|ha|hPa|atm|dB|rad|rpm|mph|ft|in|yd|mi|lbs?|oz|ppm|[%‰℃℉\\p{Sc}]|° ?[CF]?|[км]?[мглс]|см|ч";
+const UNIT_NAMES =
+  "(?:square |cubic )?(?:kilo|[cz]enti|milli)?(?:met(?:er|re|ro)|mètre|gram(?:me?|o)?|lit(?:er|re|ro))|second|minute|hour|day|week|month|year|degree|percent|mile|inch|inche|feet|foot|pound|ton(?:ne)?|volt|watt|joule|newton|ohm|dollar|euro|cent|byte|bit|degrees celsius|sekunden|minuten|stunden|tage|jahre|grad|prozent|seconde|heure|jour|an|degré|segundo|minuto|hora|día|año|grado";
+const KNOWN_UNIT = new RegExp(
+  `^(?:(?:${SYMBOLS})(?:\\^?-?[1-4]|[⁻¹²³]+)?(?:[/·⋅* ](?!$)|$))+$`,
+  "u",
+);
+const KNOWN_NAME = new RegExp(`^(?:${UNIT_NAMES})s?$|^\\p{sc=Han}{1,3}$`, "iu");
+
+/** Whether a text is a usual unit, and so a sign that it follows a quantity: "km/h", "metres". */
+export const isKnownUnit = (unit: string): boolean =>
+  KNOWN_UNIT.test(unit) || KNOWN_NAME.test(unit);
+
+const canBeUnit = (text: string): boolean => UNIT.test(text) && !REST_OF_TERM.test(text);
+
 const RANGE =
   /^(?:\[ ?(.+?)(?:, |; ?)(.+?) ?\]|(.*\d) ?\.\. ?([-−]?[\d.,]*\d(?:e[-+]?\d+)?))(.*)$/i;
 
@@ -21,10 +41,11 @@ interface Quantity {
 function readQuantity(text: string): Quantity | undefined {
   for (let end = text.length; end > 0; end--) {
     const [digits, unit] = [text.slice(0, end).trim(), text.slice(end).trim()];
-    if (!UNIT.test(unit)) continue;
+    if (unit.length > LIMITS.unitChars) break;
+    if (!canBeUnit(unit)) continue;
     const [byPoint, byComma] = [readNumber(digits), readNumber(digits, { sign: "," })];
     // Nobody writes one as "1.000".
-    const [value] = /\.000$/.test(digits) ? byComma : byPoint;
+    const [value] = digits.endsWith(".000") ? byComma : byPoint;
     if (value !== undefined) return { value, unit, doubtful: byPoint.length + byComma.length > 2 };
   }
   return undefined;
@@ -57,7 +78,7 @@ export interface NumberAnswer {
 function readRange(text: string): NumberAnswer | undefined {
   const [, a, b, c, d, rest = ""] = RANGE.exec(text) ?? [];
   const [low, high, unit] = [readQuantity(a ?? c ?? ""), readQuantity(b ?? d ?? ""), rest.trim()];
-  if (!low || !high || low.unit || high.unit || !UNIT.test(unit)) return undefined;
+  if (!low || !high || low.unit || high.unit || !canBeUnit(unit)) return undefined;
   const key = formatNumberKey((low.value + high.value) / 2, (high.value - low.value) / 2);
   return { key, unit, doubtful: low.doubtful || high.doubtful };
 }

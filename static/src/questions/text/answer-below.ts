@@ -68,3 +68,19 @@ export function addAnswerBelow(tokens: Token[], at: number, current: Block): num
   current.settings.push({ ...next, type: "answer", text, end: next.end ?? tokens[end]?.line });
   return end;
 }
+
+/**
+ * Adds to an answer line that begins a list, "Answer: 1. Petal", the items below it. Returns the
+ * index of the last token that it used.
+ */
+export function extendNumberedAnswer(tokens: Token[], at: number): number {
+  const answer = tokens[at];
+  if (answer?.type !== "answer" || !/^1[.)] /.test(answer.text)) return at;
+  let end = at;
+  for (let next = tokens[at + 1]; next?.type === "number"; next = tokens[++end + 1]) {
+    if (!isItemAt(next, end - at + 2) || /^(letter|answer)$/.test(tokens[end + 2]?.type ?? ""))
+      break;
+    Object.assign(answer, { text: `${answer.text}\n${next.raw}`, end: next.line });
+  }
+  return end;
+}

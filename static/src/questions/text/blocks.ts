@@ -40,6 +40,10 @@ export const isOption = (token: Token | undefined): boolean =>
 
 export const isContent = ({ type }: Token): boolean => /^(text|code|picture|quote)$/.test(type);
 
+/** Whether a block of code is empty, and so only room for the answer. */
+export const isAnswerBox = ({ type, text }: Token): boolean =>
+  type === "code" && /^`+\w*\s*`+$/.test(text);
+
 /** Whether further lines can still join a block's stem. */
 export const isStemOpen = (one: Block): boolean =>
   !one.closed && one.options.length === 0 && one.stem.length > 0;

@@ -35,7 +35,7 @@ export const EXPLAINS = new RegExp(
   "iu",
 );
 const KEY = new RegExp(
-  `^[^\\p{L}\\p{N}]*(?:(?:quiz |the )?(?:${RIGHT} )?(?:${ANSWER})(?: ?keys?| sheet| (?:${RIGHT})| and explanations)?|key|corrigé|lösungsschlüssel)[^\\p{L}\\p{N}]*$`,
+  `^[^\\p{L}\\p{N}]*(?:(?:quiz |the )?(?:(?:${RIGHT}|model|sample|expected|suggested|possible) |muster)?(?:${ANSWER})(?: ?keys?| sheet| (?:${RIGHT})| and explanations)?|key|corrigé|lösungsschlüssel)[^\\p{L}\\p{N}]*$`,
   "iu",
 );
 const OPTIONS = new RegExp(`^[#*_\\s]*(?:${OPTION}|answer (?:${OPTION}))[*_:\\s]*$`, "iu");
@@ -145,9 +145,9 @@ const isRule = (raw: string): boolean => /^([-*=–—])(\s*\1){2,}$/.test(raw);
 /** Whether a line only announces the options: "Options:". */
 const isOptionsLabel = (raw: string): boolean => OPTIONS.test(raw) && /[:#*]/.test(raw);
 
-/** Whether a line only announces an answer or an answer key: "## Answers". */
+/** Whether a line only announces an answer or an answer key: "## Answers". A sign may be the answer. */
 const isKeyLabel = (raw: string): boolean =>
-  KEY.test(raw.replace(/<\/?\w+>/g, "")) && !/^[-+•]|^\* /.test(raw);
+  KEY.test(raw.replace(/<\/?\w+>/g, "")) && !/^[-+•]|^\* |:\** (?:`[^`]|[=+%#@$&^÷×])/.test(raw);
 
 /**
  * Returns the text behind a letter, if it may be no option: "e) Answer: B". Word gives the line

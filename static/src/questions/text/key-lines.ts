@@ -1,5 +1,6 @@
 /** Parses the lines of an answer key, and tells its entries from its titles and from questions. */
 
+import { removeBold } from "../answers/plain-key";
 import { hasFirstLetter, isOption } from "./blocks";
 import type { Token } from "./tokens";
 
@@ -8,7 +9,8 @@ export interface KeyEntry {
   value: string;
 }
 
-export const stripEmphasis = (text: string): string => text.replace(/\*\*|[\uFDD0\uFDD1]/g, "");
+export const stripEmphasis = (text: string): string =>
+  removeBold(text).replace(/[\uFDD0\uFDD1]/g, "");
 const ENTRY =
   /^(?:\p{L}{1,9}\.? ?)?\(?(\d{1,5})(?:\s*[|.):：=–—→、．-]+|\s|$|(?=[A-H]+\b))\s*(.*)$/su;
 const LETTER = /^\(?(?:[A-H]{1,5}|[a-hа-еА-Еأبجد])(?:[.)]?(?:$|\n)|\)|[.:,] |\s[-–—(])/u;

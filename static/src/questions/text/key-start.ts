@@ -4,7 +4,7 @@
  */
 
 import { parseAnswerLine } from "../answers/correct-options";
-import { isKeyTitle, looksLikeQuestion } from "../answers/keywords";
+import { isKeyTitle, looksLikeQuestion, readNumberWord } from "../answers/keywords";
 import { isTrueOrFalse } from "../answers/without-options";
 import { last } from "../model";
 import { type Block, hasOptions, isAnswered, isStemOpen } from "./blocks";
@@ -55,6 +55,63 @@ function isAnswerToOneQuestion(
   return question === current
     ? counted || (isStemOpen(current) && (!headed || tokens[at + 1]?.label === "2"))
     : !opening.raw.startsWith("#") && isAnswered(before) && isAnswered(question);
+}
+
+/** Counts the numbered lines that go 1, 2, 3 from here, and ask nothing. */
+function countItems(tokens: Token[], from: number): number {
+  let count = 0;
+  for (const { type, label, text, indent } of tokens.slice(from, from + 200)) {
+    if (type === "heading") break;
+    if (type !== "number" || indent > (tokens[from]?.indent ?? 0)) continue;
+    if (indent < (tokens[from]?.indent ?? 0) || Number(label) !== count + 1) break;
+    if (/[?؟？]\W*$/.test(text)) break;
+    count++;
+  }
+  return count;
+}
+
+/** Whether a question asks for so many things: "Name three parts of a flower." */
+const asksForCount = ({ stem }: Block, count: number): boolean =>
+  count > 1 &&
+  stem.some(({ text }) =>
+    text.split(/[\s*]+/).some((word) => (readNumberWord(word) ?? Number(word)) === count),
+  );
+
+/** Whether a question asks for a list: "Name the parts of a flower." */
+const asksForList = ({ stem }: Block): boolean =>
+  stem.some(({ text }) =>
+    /\b(?:list|enumerate|steps|stages|(?:name|what are) the \w+s|zähle|schritte|énumére[zr]?|étapes|enumera|pasos)\b|列[举出]|[两三四五六][个种点]|哪些/i.test(
+      text,
+    ),
+  );
+
+/** Whether a title names one answer: "Correct answer:". */
+const isSingular = ({ raw }: Token): boolean =>
+  /(?:answer|ans|solution|antwort|lösung|réponse|respuesta|solución|resposta|risposta|ответ|إجابة|جواب|答案?)(?!\p{L})/iu.test(
+    raw.slice(0, 40),
+  );
+
+/**
+ * Counts the signs that a numbered list answers only the question above it, although others have its
+ * numbers: "1. Petal" below "3. Name three parts of a flower." and "Correct answer:".
+ */
+function countSignsOfOwnAnswer(candidate: KeyCandidate, tokens: Token[]): number {
+  const { opening, at, entry, question, current } = candidate;
+  const [head] = current.stem;
+  if (!head || !/^(key|answer)$/.test(opening.type) || entry.number !== 1) return 0;
+  if (/key|sheet|schlüssel|corrigé/i.test(opening.raw.slice(0, 30))) return 0;
+  if (hasOptions(question) ? hasOptionLetter(entry.value) : isTrueOrFalse(entry.value)) return 0;
+  const count = Math.max(parseEntriesAt(tokens, at).length, countItems(tokens, at));
+  if (opening.type === "answer" && parseEntriesAt(tokens, at).length < 2) return 0;
+  const depth = /^#*/.exec(opening.raw)?.[0].length ?? 0;
+  return [
+    isSingular(opening),
+    // The title is closer to the question than the questions are to each other.
+    (head.apart && !opening.apart) || opening.indent > head.indent || depth > (head.level ?? 9),
+    (tokens[at]?.indent ?? 0) > opening.indent,
+    asksForCount(current, count) || asksForList(current),
+    count > 0 && count !== Number(head.label ?? count),
+  ].filter(Boolean).length;
 }
 
 /** Whether the lines begin with a title that names a key: "Answer key". */
@@ -136,6 +193,9 @@ export function findFirstEntry(
   if (!entry || !question) return undefined;
   const candidate = { opening, headed: at > from, at, entry, question, current };
   if (isAnswerToOneQuestion(candidate, tokens, before)) return undefined;
+  const signs = countSignsOfOwnAnswer(candidate, tokens);
+  if (signs === 2) current.unsureKey = true;
+  if (signs >= 2) return undefined;
   if (hasKeyTitle(candidate)) return isEntryBelowTitle(candidate, tokens) ? at : undefined;
   // A whole key may stand in one answer line: "Answers: 1. B, 2. A".
   if (opening.type === "answer")

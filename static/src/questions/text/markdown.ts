@@ -8,6 +8,7 @@
  */
 
 import { markCorrectOptions, parseAnswerLine, takeBox } from "../answers/correct-options";
+import { type MarkUse, weighMarks } from "../answers/emphasis";
 import { isKeyTitle, setTime } from "../answers/keywords";
 import { isNumberKey, trySetNumbers } from "../answers/numbers";
 import { MARKING_LINE } from "../answers/scoring";
@@ -167,6 +168,7 @@ export function readOwnFormat(lines: Line[]): Omit<ReaderResult, "source"> | und
     else if (!current || !tryAddSetting(current.question, { text, number })) return undefined;
     last(questions)?.question.used.push(number);
   }
+  const uses: MarkUse[] = [];
   for (const { question, options } of questions) {
     if (needsLenientReader(question, options)) return undefined;
     // Beside a tick, all else is text. Only emphasis on just the right answers would give them away.
@@ -183,12 +185,16 @@ export function readOwnFormat(lines: Line[]): Omit<ReaderResult, "source"> | und
         : markCorrectOptions(
             question,
             typed.map(({ box, text }) => ({ text, box: box || undefined })),
+            undefined,
+            uses,
           );
   }
+  const found = questions.map(({ question }) => question);
+  weighMarks(found, uses);
   return {
     format: "Markdown",
     title: title.text.slice(2).trim(),
-    found: questions.map(({ question }) => question),
+    found,
     notes: [],
     frame: [title.number],
   };

@@ -85,7 +85,14 @@ export function trySetOrder(question: FoundQuestion, typed: RawOption[], answer:
     .replace(/^\d+[.)] /gm, "")
     .replace(/\b(\w)[-–](?=\w\b)/g, "$1; ")
     .replace(/\s*(?:-?>|[→<\n]|\s[-–]\s)\s*/g, "; ");
-  const order = matchByText(list, typed) ?? matchByLabel(list, typed) ?? [];
+  const taken = new Set<number>();
+  // Of equal items, as in "the; cat; saw; the; dog", each mention takes the next.
+  const named = matchByText(list, typed)?.map((place) => {
+    const free = typed.findIndex(({ text }, at) => text === typed[place]?.text && !taken.has(at));
+    taken.add(free);
+    return free < 0 ? place : free;
+  });
+  const order = named ?? matchByLabel(list, typed) ?? [];
   if (order.length < 2 || order.length !== typed.length || new Set(order).size < order.length)
     return false;
   const said = question.kind === "ordering" || ORDER.test(question.question);

@@ -7,7 +7,7 @@
 
 import { looksLikeQuestion } from "../answers/keywords";
 import { last } from "../model";
-import { addAnswerBelow } from "./answer-below";
+import { addAnswerBelow, extendNumberedAnswer } from "./answer-below";
 import { AnswerKeyReader } from "./answer-key";
 import {
   type Block,
@@ -70,8 +70,10 @@ export function buildOutline(given: Token[]): Outline {
     else if (token.type === "number" && token.box === undefined)
       at = addNumberedLine(tokens, at, blocks);
     else if (token.type === "key") at = addAnswerBelow(tokens, at, current);
-    else if (/^(answer|time|kind|marking|title)$/.test(token.type)) addSetting(token, blocks);
-    else if (text2qti && hasText2qtiBullet(current, token))
+    else if (/^(answer|time|kind|marking|title)$/.test(token.type)) {
+      at = extendNumberedAnswer(tokens, at);
+      addSetting(token, blocks);
+    } else if (text2qti && hasText2qtiBullet(current, token))
       addText2qtiLine(token, tokens[at + 1], current, blocks);
     else if (isOption(token)) addOption(token, tokens[at + 1], blocks);
     else addToStemOrRest(token, current);

@@ -10,13 +10,18 @@ import {
   type StatedAnswer,
   takeBox,
 } from "../answers/correct-options";
+import type { MarkUse } from "../answers/emphasis";
 import { looksLikeQuestion, ORDER, parseKind, setTime } from "../answers/keywords";
+import { trySetListedItems } from "../answers/listed-items";
+import { removeMarksAndLabel } from "../answers/plain-key";
 import { addExplanation, isTrueOrFalse, parsePair, setAnswer } from "../answers/without-options";
 import { createNote, createQuestion, type FoundQuestion, last, toLetter } from "../model";
-import { type Block, isPlaceholder } from "./blocks";
+import { type Block, isAnswerBox, isPlaceholder } from "./blocks";
 import { takeLetter } from "./classify-line";
+import { takeMoodleGap } from "./gaps";
 import { trySetLinkedLists, trySetOrder, trySetPairs } from "./matching-and-ordering";
 import { continuesOption } from "./option-lines";
+import { noteDisagreements } from "./second-answers";
 import { listLineNumbers, type Token } from "./tokens";
 
 /** What holds for all questions of a file. */
@@ -25,6 +30,8 @@ export interface TextStyle {
   convert: (text: string) => string;
   /** Some options have empty boxes, so a list without any is something else. */
   boxes: boolean;
+  /** Collects the marks that are not certain, which are weighed when all questions are read. */
+  uses: MarkUse[];
 }
 
 /** Reads a block as a question, and adds the tokens that it uses to `taken`. */
@@ -37,26 +44,42 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
   const keyed = readKeyEntry(block, question);
   const inline = given.map(({ text, line: at }) => ({ value: text, line: at }));
   const answers = [...inline, ...keyed.answers];
-  if (answers.length === 0) answers.push(...takeFilledInAnswer(block, question));
+  const guess = given.some(({ label }) => label === "guess") ? "…: B" : undefined;
+  const filled = takeFilledInAnswer(block, answers);
   finishLastOption(block);
   takeOptionsFromStem(block, answers[0]);
   const stem = removeHints(block.stem, question);
-  question.question = convertText(joinLines(stem).replace(/^\*\*([^*]+)\*\*$/, "$1"), style);
-  question.pictures = stem.flatMap(({ pictures }) => pictures);
   const options = block.options.flat();
+  const asked = joinLines(stem.filter((one) => !isAnswerBox(one))).replace(
+    /^\*\*([^*]+)\*\*$/,
+    "$1",
+  );
+  question.question = convertText(
+    options.length > 0 ? asked : takeMoodleGap(question, asked),
+    style,
+  );
+  question.pictures = stem.flatMap(({ pictures }) => pictures);
   if (options.some(({ pictures }) => pictures.length > 0))
     question.notes.push(createNote("pictureOptions", line));
   // Several lines may each name one of the right answers.
   if (options.length > 0 && inline.length > 1 && inline.every(({ value }) => value.length < 3))
     answers.splice(0, inline.length, { value: inline.map(({ value }) => value).join(","), line });
-  readAnswers(block, question, answers, style);
+  const reasons = collectExplanation(block);
+  const explanation = convertText(
+    [...reasons.values(), ...keyed.reasons].filter(Boolean).join("\n"),
+    style,
+  );
+  if (!trySetItemsInLines(block, question, answers, explanation, style)) {
+    // Without options, each answer line is one more spelling, and the key only repeats them.
+    const own = options.length === 0 && inline.length > 0 ? inline : answers;
+    readAnswers(block, question, own, style);
+    addExplanation(question, explanation);
+    const seconds = answers.slice(options.length > 0 ? 1 : own.length).concat(filled.other ?? []);
+    noteDisagreements(question, listRawOptions(block), seconds, explanation);
+  }
+  noteGuessedMark(question, guess ?? filled.mark, style);
   if ([...stem, ...options].some(({ guessed }) => guessed))
     question.notes.push(createNote("guessedKind", line));
-  const reasons = collectExplanation(block);
-  addExplanation(
-    question,
-    convertText([...reasons.values(), ...keyed.reasons].filter(Boolean).join("\n"), style),
-  );
   const stray = block.rest.find(({ label, box }) => label === "option" && box !== undefined);
   if (stray) question.notes.push(createNote("unclearMark", stray.line));
   if (stray) for (const option of question.options) option.right = false;
@@ -71,6 +94,36 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
     );
   for (const token of used) taken.add(token);
   return question;
+}
+
+/** Flags an answer that only its place has shown to be one, such as a letter below the options. */
+function noteGuessedMark(
+  question: FoundQuestion,
+  mark: string | undefined,
+  style: TextStyle,
+): void {
+  if (!mark) return;
+  question.notes.unshift(createNote("guessedMark", question.line, mark));
+  const places = question.options.flatMap(({ right }, at) => (right ? [at] : []));
+  style.uses.push({ question, mark, places });
+}
+
+/**
+ * Reads pairs or an order that go on in the lines below the answer: "Oak = acorn", "Pine = cone".
+ * Returns whether it did.
+ */
+function trySetItemsInLines(
+  { options }: Block,
+  question: FoundQuestion,
+  [answer]: StatedAnswer[],
+  below: string,
+  style: TextStyle,
+): boolean {
+  if (options.length > 0 || !answer || !below || /[,;，；\n]/.test(answer.value)) return false;
+  return (
+    !/[.!。]$/m.test(below) &&
+    trySetListedItems(question, `${convertText(answer.value, style)}\n${below}`)
+  );
 }
 
 function readSettings({ settings }: Block, question: FoundQuestion): Token[] {
@@ -102,8 +155,6 @@ function takeAnswerLines({ stem, options, settings }: Block, question: FoundQues
     const text = joinLines(lines).replace(arrow, "");
     if (lines[0]) given.push({ ...lines[0], text, end: last(lines.flatMap(listLineNumbers)) });
   }
-  if (given.some(({ label }) => label === "guess"))
-    question.notes.push(createNote("guessedMark", question.line));
   return given;
 }
 
@@ -147,9 +198,14 @@ function readAnswers(
   answers: StatedAnswer[],
   style: TextStyle,
 ): void {
-  const [answer] = answers;
   const typed = listRawOptions(block);
-  const values = answers.map(({ value }) => convertText(value, style));
+  const stated = answers.map(({ value, line }) => ({
+    // "B [1 mark]" names an option, unless an option reads just so.
+    value: typed.length === 0 || matchByText(value, typed) ? value : removeMarksAndLabel(value),
+    line,
+  }));
+  const [answer] = stated;
+  const values = stated.map(({ value }) => convertText(value, style));
   const [value = ""] = values;
   const shown =
     value.length < 3
@@ -157,19 +213,18 @@ function readAnswers(
       : typed.map(({ label, text }) => ({ label, text: convertText(text, style) }));
   if (trySetLinkedLists(question, shown, value) || trySetOrder(question, shown, value)) return;
   if (typed.length === 0) {
-    if (answer) setAnswer(question, values, answer.line);
-    else if (isTrueOrFalseQuestion(question.question))
-      question.options = ["True", "False"].map((text) => ({ text, right: false }));
+    setAnswersWithoutOptions(question, values, answer?.line);
     return;
   }
   const options =
     !answer && hasSpareMatch(typed)
       ? typed.map(({ text }) => ({ text, right: false }))
-      : markCorrectOptions(question, typed, answer);
+      : markCorrectOptions(question, typed, answer, style.uses);
   question.options = options.map(({ text, right }) => ({ text: convertText(text, style), right }));
   noteLetterGap(question, typed);
-  const further = [...answers.slice(1), ...findAnswerInNextLine(block, answer)];
-  noteConflictingAnswers(question, typed, further);
+  for (const next of findAnswerInNextLine(block, answer))
+    if (resolveAnswer(next, typed)?.some((at) => !question.options[at]?.right))
+      question.notes.push(createNote("twoReadings", next.line, next.value));
   const rights = question.options.filter(({ right }) => right);
   for (const text of values) {
     const reason = findReason(text, rights);
@@ -180,6 +235,15 @@ function readAnswers(
     question.kind = "ordering";
     question.notes.push(createNote("guessedKind", question.line));
   }
+}
+
+/** Gives a question its answers. A further one of several lines works out the first: "Solution:". */
+function setAnswersWithoutOptions(question: FoundQuestion, values: string[], line?: number): void {
+  const spellings = values.filter((text, at) => at === 0 || !text.includes("\n"));
+  if (values.length > 0) setAnswer(question, spellings, line);
+  else if (!question.kind && isTrueOrFalseQuestion(question.question))
+    question.options = ["True", "False"].map((text) => ({ text, right: false }));
+  for (const text of values.slice(1)) if (text.includes("\n")) addExplanation(question, text);
 }
 
 /** Whether a question names its own two options: "True or false: ice floats." */
@@ -218,19 +282,6 @@ function findAnswerInNextLine(
   return below
     .slice(0, 1)
     .map(({ raw, line }) => ({ value: raw.replace(/^(?:[-*•&]|\p{Ll}{1,3}) /u, ""), line }));
-}
-
-/**
- * Notes each further answer that names an option which is not right: "Answer: C" after "Answer: B".
- */
-function noteConflictingAnswers(
-  question: FoundQuestion,
-  typed: RawOption[],
-  further: StatedAnswer[],
-): void {
-  for (const answer of further)
-    if (resolveAnswer(answer, typed)?.some((at) => !question.options[at]?.right))
-      question.notes.push(createNote("twoReadings", answer.line, answer.value));
 }
 
 /**
@@ -298,7 +349,9 @@ function joinLines(tokens: Token[]): string {
       .map(({ indent }) => indent),
     99,
   );
-  const base = lines[0]?.type === "number" ? least : Math.min(least, lines[0]?.indent ?? 0);
+  const base = /^(number|bullet|letter)$/.test(lines[0]?.type ?? "")
+    ? least
+    : Math.min(least, lines[0]?.indent ?? 0);
   // Code without a fence keeps its indentation.
   return lines
     .map(
@@ -330,22 +383,29 @@ const FILLED_WORD = [
 ];
 
 /**
- * Takes out an answer that stands in the question, as on a marked test paper: "Which barks? ( B )",
- * "Ice floats. (True)".
+ * Moves an answer that stands in the question to `answers`, as on a marked test paper: "Which barks?
+ * ( B )", "Ice floats. (True)". Returns its `mark` if that is a guess. If `answers` has a different
+ * one, the text stays, and is returned as `other`.
  */
-function takeFilledInAnswer({ stem, options }: Block, question: FoundQuestion): StatedAnswer[] {
+function takeFilledInAnswer(
+  { stem, options }: Block,
+  answers: StatedAnswer[],
+): { mark?: string; other?: StatedAnswer } {
   const token = last(stem);
-  if (!token || !options.every(([one]) => one.type === "letter" && one.box === undefined))
-    return [];
+  if (!token || !options.every(([one]) => one.type === "letter")) return {};
   const patterns = options.length > 0 ? FILLED_LETTER : FILLED_WORD;
   const filled = patterns.map((one) => one.exec(token.text)).find(Boolean);
   const [, before = "", value = ""] = filled ?? [];
-  if (!filled || (options.length === 0 && !isTrueOrFalse(value))) return [];
+  if (!filled || (options.length === 0 && !isTrueOrFalse(value))) return {};
+  const answer = { value, line: token.line };
+  const ticked = options.flatMap(([{ box, label }]) => (box ? [label] : [])).join("");
+  const known = stripToLetters(answers[0]?.value ?? ticked);
+  if (known && known !== value.toLowerCase()) return { other: answer };
   const after = token.text.slice(filled.index + filled[0].length);
   token.text = token.text.slice(0, filled.index) + before + (after && `( )${after}`);
-  if (options.length > 0 || !/[.!。]\**$/.test(token.text))
-    question.notes.push(createNote("guessedMark", token.line));
-  return [{ value, line: token.line }];
+  if (known) return {};
+  answers.push(answer);
+  return options.length > 0 || !/[.!。]\**$/.test(token.text) ? { mark: "… (B)" } : {};
 }
 
 /**

@@ -8,10 +8,12 @@
  * 4. question.ts turns each block into a question.
  */
 
+import { weighMarks } from "../answers/emphasis";
 import { looksLikeQuestion } from "../answers/keywords";
 import { convertMarkdown, convertPlainText, convertStylesToMarkup } from "../markup/convert";
 import { createNote, last, type ReaderResult, type SourceLine } from "../model";
 import type { Block } from "./blocks";
+import { convertStarredBlanks, takeMarkedGaps } from "./gaps";
 import { buildOutline } from "./outline";
 import { readBlock, type TextStyle } from "./question";
 import { reclassifyTokens } from "./reclassify";
@@ -38,12 +40,13 @@ export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
       text.slice(0, 500),
     ),
   );
-  const all = tokenize(lines, markdown);
+  const all = tokenize(convertStarredBlanks(lines), markdown);
   const tokens = reclassifyTokens(all.filter(({ type }) => type !== "markup"));
   const { blocks, frame } = buildOutline(tokens);
   const style: TextStyle = {
     convert: markdown ? (text) => convertMarkdown(text).text : convertPlainText,
     boxes: tokens.some(({ box }) => box === ""),
+    uses: [],
   };
   const levels = new Set(
     blocks.filter(({ options }) => options.length > 0).map(({ stem }) => stem[0]?.level),
@@ -59,6 +62,8 @@ export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
   });
   const taken = new Set<Token>();
   const found = asked.map((block) => readBlock(block, style, taken));
+  weighMarks(found, style.uses);
+  takeMarkedGaps(found, tokens);
   // What is understood of these is not their words.
   const understood = all.filter(
     (one) =>

@@ -1,7 +1,7 @@
 /** Corrects the type that tokenize.ts has given a line, where only its neighbours tell. */
 
 import { looksLikeQuestion } from "../answers/keywords";
-import { hasFirstLetter, isOption } from "./blocks";
+import { hasFirstLetter, isAnswerBox, isOption } from "./blocks";
 import type { Token } from "./tokens";
 import {
   markPlainLinesAsOptions,
@@ -114,24 +114,52 @@ const isAtEndOfPart = (first: Token, below: Token | undefined): boolean =>
   !below ||
   (first.type === "text" ? below.type === "heading" : /^(heading|rule|text)$/.test(below.type));
 
+/** Whether a line belongs to the item above it: room for its answer, "Answer: …", a deeper line. */
+const isBelowItem = (token: Token, item: Token): boolean =>
+  token.indent > item.indent + 1 ||
+  /^(code|picture|quote|answer|key|feedback|other)$/.test(token.type);
+
+/**
+ * Collects the lines like the one at `from`, and returns them with the index after them. Items may
+ * have other lines between them, and only then also below the last.
+ */
+function collectList(tokens: Token[], from: number, first: Token): [Token[], number] {
+  const list: Token[] = [];
+  let [end, at] = [from, from];
+  for (let token = tokens[at]; token; token = tokens[++at]) {
+    if (token.type === first.type && token.indent === first.indent) {
+      list.push(token);
+      end = at + 1;
+    } else if (!isOption(first) || !isBelowItem(token, first)) break;
+  }
+  return [list, end - from > list.length ? at : end];
+}
+
+/** Whether each item of a list has room below it to write in: "______", or an empty block of code. */
+const hasRoomForAnswers = (lines: Token[], items: Token[]): boolean =>
+  items.length > 1 &&
+  isOption(items[0]) &&
+  lines.filter((one) => isAnswerBox(one) || /^_{3,}$/.test(one.raw)).length >= items.length;
+
 /**
  * Marks lines that all ask something, below one that does not, as questions instead of its options.
  */
 function markListedQuestions(tokens: Token[]): void {
-  for (let from = 0, end = 1; from < tokens.length; from = end++) {
+  for (let from = 0, end = 0; from < tokens.length; from = end) {
     const [above, first] = [tokens[from - 1], tokens[from]];
     if (!first) break;
-    while (tokens[end]?.type === first.type && tokens[end]?.indent === first.indent) end++;
-    if (first.type !== "bullet" && first.type !== "text") continue;
+    const [list, after] = collectList(tokens, from, first);
+    end = after;
+    const roomy = hasRoomForAnswers(tokens.slice(from, end), list);
+    if (first.type !== "bullet" && first.type !== "text" && !roomy) continue;
     if (!isBelowTitle(above) || !isAtEndOfPart(first, tokens[end])) continue;
-    const list = tokens.slice(from, end);
     if (first.type === "text" && !above && !endsWithQuestionMark(first)) list.shift();
     if (list.some(({ box }) => box !== undefined)) continue;
     const asking = list.filter(endsWithQuestionMark).length;
     const sure =
       first.type === "text"
         ? asking === list.length && (asking > 1 || !above)
-        : asking * 2 > list.length;
+        : roomy || asking * 2 > list.length;
     const likely =
       asking > 2 && list.filter(({ text }) => looksLikeQuestion(text)).length > list.length * 0.6;
     if (sure || likely)

@@ -29,7 +29,13 @@ export function tokenize(lines: Line[], markdown: boolean): Token[] {
       pictures: given = [],
     } = lines[at] ?? { number: 0, text: "" };
     const before = last(tokens);
-    const base = { line, indent: measureIndent(whole), apart, pictures: given, styles };
+    const base: Omit<Token, "type" | "text" | "raw"> = {
+      line,
+      indent: measureIndent(whole),
+      apart,
+      pictures: given,
+      styles,
+    };
     endFoldIfOutdented(fold, whole);
     if (markdown && MARKUP.test(whole.slice(0, LINE_CHARS).trim())) {
       tokens.push({ ...base, type: "markup", text: "", raw: whole });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { parseNumberAnswer } from "../../../src/questions/answers/numbers";
+import { readMarkdown } from "../../../src/questions/text/markdown";
 import { readSummaries } from "../summaries";
 
 const expect = (text: string, ...questions: string[]): void =>
@@ -12,8 +13,8 @@ const expect = (text: string, ...questions: string[]): void =>
 test("the answer decides the kind of a question without options", () => {
   const answers = {
     "**Paris**.": "short: What? | =Paris",
-    "colour / color": "short: What? | =colour | =color",
-    "Paris (since 987)": "short: What? | =Paris | (Paris (since 987))",
+    "colour / color": "short: What? | =colour | =color | =~~ colour / color",
+    "Paris (since 987)": "short: What? | =Paris | =~~ Paris (since 987) | (Paris (since 987))",
     "007": "short: What? | =007",
     "1/2": "short: What? | =1/2",
     B: "short: What? | =B !noOptions",
@@ -81,6 +82,11 @@ test("ordering", () => {
   for (const answer of ["C, A, B", "c → a → b", "CAB", "3-1-2", "Seed, Bud, Fruit"])
     expect(`1. Sort:\na) Bud\nb) Fruit\nc) Seed\nAnswer: ${answer}`, ordered);
   expect("# Trees\n\n## Sort:\nkind: ordering\n- Seed\n- Bud\n- Fruit", ordered);
+  const [words] = readMarkdown(
+    "1. Sort:\na) the\nb) dog\nc) the\nd) cat\ne) saw\nAnswer: the, cat, saw, the, dog",
+  ).found;
+  assert.equal(words?.kind, "ordering");
+  assert.equal(words.options.map(({ text }) => text).join(" "), "the cat saw the dog");
   expect("### Sort:\n\n1. Seed\n2. Bud\n3. Fruit", `${ordered} !guessedKind`);
 });
 
@@ -130,7 +136,7 @@ test("a key that fits two sections, or contradicts an answer line, is flagged", 
   assert.match(readSummaries(`${QUIZ}${QUIZ}Answers\n1. B\n2. A`).join(), /(!unsureKey.*){4}/);
   assert.match(
     readSummaries(`${QUIZ}Answer: B\n\n## Answers\n1. B\n2. A`)[1] ?? "",
-    /!twoReadings/,
+    /!signsDisagree/,
   );
 });
 

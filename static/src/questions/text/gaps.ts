@@ -1,0 +1,171 @@
+/** Reads sentences whose answer stands in the place of their blank: "Bees carry [pollen]." */
+
+import { foldAnswer } from "../../answers/fold";
+import { removeMarksAndLabel } from "../answers/plain-key";
+import { setAnswer } from "../answers/without-options";
+import { GAPS, readCloze } from "../banks/cloze";
+import { createNote, type FoundQuestion } from "../model";
+import type { Line, Token } from "./tokens";
+
+const BLANK = "___";
+
+/** Blanks out code and formulas, whose brackets and stars are their own. The length stays. */
+const maskCode = (text: string): string =>
+  text.replace(/```[^]*?```|`[^`\n]+`|\$[^$\n]+\$/g, (code) => "`".repeat(code.length));
+
+const isNumbered = ({ text }: Line): boolean => /^\d+[.)] /.test(text);
+
+/** Writes "[*]" as a blank if it stands within numbered sentences, where it cannot be a tick. */
+export function convertStarredBlanks(lines: Line[]): Line[] {
+  const within = lines.filter((one) => isNumbered(one) && /\p{L} \[\*\] \p{L}/u.test(one.text));
+  if (within.length < 2) return lines;
+  return lines.map((one) =>
+    isNumbered(one) ? { ...one, text: one.text.replaceAll("[*]", BLANK) } : one,
+  );
+}
+
+/** Writes GIFT's gap "{=water =H2O}" as that of a cloze question. */
+const convertGiftGaps = (text: string): string =>
+  text.replace(
+    /\{ ?([=~][^{}]+)\}/g,
+    (_, inside: string) =>
+      `{1:${inside.includes("~") ? "MC" : "SA"}:${inside.trim().replace(/ +=/g, "~=").replace(/ +~/g, "~")}}`,
+  );
+
+/**
+ * Gives a question the answers in a gap of Moodle's, "{1:SHORTANSWER:=water}". Returns its text with
+ * a blank instead.
+ */
+export function takeMoodleGap(question: FoundQuestion, text: string): string {
+  if (convertGiftGaps(maskCode(text)).search(GAPS) < 0) return text;
+  const cloze = convertGiftGaps(text);
+  readCloze(question, cloze);
+  return cloze.replace(GAPS, BLANK);
+}
+
+/** A way to set the answer off in a sentence. */
+interface GapStyle {
+  mark: string;
+  /** Its first group is the answer. */
+  pattern: RegExp;
+  /** Whether a file may use it for nothing else, or also for stress, or for any remark. */
+  use: "gap" | "stress" | "remark";
+}
+
+const GAP_STYLES: GapStyle[] = [
+  { mark: "[[…]]", pattern: /\[\[([^[\]\n]+)\]\]/g, use: "gap" },
+  { mark: "{{…}}", pattern: /\{\{(?:c\d+::)?([^{}\n]+)\}\}/g, use: "gap" },
+  { mark: "[…]", pattern: /[[【]([^[\]【】\n]+)[\]】]/g, use: "gap" },
+  { mark: "{…}", pattern: /\{([^{}\n]+)\}/g, use: "gap" },
+  { mark: "_…_", pattern: /_{1,9}([^_\s](?:[^_\n]{0,60}[^_\s])?)_{1,9}/g, use: "stress" },
+  { mark: "**…**", pattern: /\*\*([^*\n]+)\*\*/g, use: "stress" },
+  { mark: "*…*", pattern: /\\?\*([^*\\\n]+)\\?\*/g, use: "stress" },
+  { mark: "(…)", pattern: /[(（]([^()（）\n]+)[)）]/g, use: "remark" },
+];
+
+const INSTRUCTION =
+  /fill (?:in|the)|blanks|\bgap.?fill|cloze|missing words?|complete the (?:sentence|text|following)|lücke|ergänze|à trous|compl[ée]te[zr]|completa|rellena|пропуск|填空|أكمل|املأ/i;
+
+/** Whether a line says that gaps follow: "Fill in the blanks." */
+const isInstruction = ({ raw }: Token): boolean => raw.length < 120 && INSTRUCTION.test(raw);
+
+/** Whether a text is one short sentence, as one with a gap is. */
+const isOneSentence = (text: string): boolean =>
+  text.length < 200 && !/\n|[.!] \p{Lu}|:\/\//u.test(text) && /[.。]$/.test(text);
+
+/** Whether a text sets a task, and so is no sentence with a gap: "Explain [briefly] why …". */
+const isTask = (text: string): boolean =>
+  /[?؟？]|_{3,}(?![\p{L}\p{N}_])(?:\s|\p{P}|$)/u.test(
+    text.replace(/_+[^_\s][^_\n]{0,60}[^_\s]_+/g, ""),
+  ) ||
+  /(?:^\W*|[.,:] )(?:say|explain|describe|discuss|define|compare|name|list|write|give|state|translate|calculate|solve|find|draw|show|prove|evaluate|simplify|erkläre|beschreibe|nenne|berechne|übersetze|expliquez?|décri(?:s|vez)|calcul(?:ez?|a)|tradu(?:is|isez|ce)|explica) /i.test(
+    text,
+  );
+
+/** Whether bracketed words are about the question: "[2 marks]", "[Figure 1]", "[blank]", "[0, 1]". */
+const isAside = (inside: string): boolean =>
+  inside.length > 60 ||
+  !/[\p{L}\p{N}]/u.test(inside) ||
+  /^[-\d\s.]+[,;] [-\d\s.,;]+$|^(?:sic|blank ?\d*|gap ?\d*|answer|name|\p{sc=Latin}|\w+[-+]|(?:fig(?:ure|\.)?|table|image|picture|page|p\.|see|hint|abb\.)(?: .*)?)$/iu.test(
+    inside,
+  ) ||
+  removeMarksAndLabel(`x(${inside})`) === "x";
+
+/** Finds the gaps of one style that stand within a sentence, and not behind it or in a name. */
+function findGaps(text: string, { pattern }: GapStyle): RegExpExecArray[] {
+  const masked = maskCode(text);
+  return [...masked.matchAll(pattern)].filter(({ 0: whole, 1: inside = "", index }) => {
+    const [before, after] = [masked.slice(0, index), masked.slice(index + whole.length)];
+    const isAttached = /[\w\])\\]$/.test(before.slice(-1)) || /^[\w[(]/.test(after);
+    const isOutside =
+      (/[.!。:]\s*$|^$/.test(before.slice(-3)) && !/^\s*[\p{Ll}\p{Lo}]/u.test(after)) ||
+      (/^\d\d?$/.test(inside) && after === "");
+    return !isAttached && !isOutside && !isAside(inside);
+  });
+}
+
+/** Replaces gaps with blanks, and returns their answers. */
+function blankGaps(question: FoundQuestion, gaps: RegExpExecArray[]): string[] {
+  const text = question.question;
+  question.question = gaps.reduceRight(
+    (rest, { 0: whole, index }) => rest.slice(0, index) + BLANK + rest.slice(index + whole.length),
+    text,
+  );
+  return gaps.map(({ 0: whole, 1: inside = "", index }) => {
+    const from = index + whole.lastIndexOf(inside);
+    return text.slice(from, from + inside.length).replace(/ ?\| ?/g, " | ");
+  });
+}
+
+/** Blanks a gap that repeats the question's answer line: "Bees carry [pollen]." */
+function blankAnsweredGap(question: FoundQuestion): void {
+  const accepted = new Set(question.accepted?.map((one) => foldAnswer(one)));
+  const gaps = GAP_STYLES.filter(({ use }) => use === "gap")
+    .flatMap((style) => findGaps(question.question, style))
+    .filter(([, inside = ""]) => accepted.has(foldAnswer(inside)));
+  if (gaps.length === 0) return;
+  blankGaps(question, gaps.slice(0, 1));
+  // With its blank, the sentence cannot be a statement that is true or false.
+  question.notes = question.notes.filter(({ code }) => code !== "guessedKind");
+}
+
+/**
+ * Turns the sentences that show their answer into questions with a blank.
+ *
+ * Brackets need a second sign, or are flagged: a second sentence with them, or an instruction such as
+ * "Fill in the blanks". Stress counts only if most sentences have it, and is flagged without the
+ * instruction. Round brackets need both signs, and are always flagged.
+ */
+export function takeMarkedGaps(found: FoundQuestion[], tokens: Token[]): void {
+  const sentences = found.filter(
+    ({ question, options }) => options.length === 0 && question.length < 2_000 && !isTask(question),
+  );
+  for (const one of sentences) if (one.accepted) blankAnsweredGap(one);
+  const keyless = sentences.filter(
+    ({ kind = "short", accepted, keyLines = [] }) =>
+      /^(short|number)$/.test(kind) && !accepted && keyLines.length === 0,
+  );
+  const isInstructed = keyless.length > 0 && tokens.some(isInstruction);
+  let open = keyless;
+  for (const style of GAP_STYLES) {
+    const gapped = open.filter(
+      ({ question }) =>
+        (style.use === "gap" || isOneSentence(question)) && findGaps(question, style).length > 0,
+    );
+    const isHabit =
+      gapped.length > 1 && (style.use === "gap" || gapped.length * 2 > keyless.length);
+    const signs = Number(isInstructed) + Number(isHabit);
+    if (!{ gap: true, stress: isHabit, remark: signs > 1 }[style.use]) continue;
+    const isSure = { gap: signs > 0, stress: signs > 1, remark: false }[style.use];
+    for (const question of gapped) {
+      const answer = blankGaps(question, findGaps(question.question, style)).join("; ");
+      setAnswer(question, [answer]);
+      if (!isSure) question.notes.push(createNote("guessedMark", question.line, style.mark));
+      // "[is / are]" may be a choice, of which one is wrong.
+      else if (answer.includes(" / "))
+        question.notes.push(createNote("twoReadings", question.line, answer));
+    }
+    const taken = new Set(gapped);
+    open = open.filter((one) => !taken.has(one));
+  }
+}
