@@ -5,6 +5,7 @@ export type {
   Accounted,
   Checked,
   Columns,
+  Fact,
   Note,
   Picked,
   Report,

@@ -6,6 +6,6 @@
 import type { Draft, Format, InputFile, Picked } from "./model";
 
 export type Job =
-  | { files: InputFile[]; picked: Picked[] }
+  | { files: InputFile[]; picked: Picked[]; revision: number }
   | { table: InputFile }
   | { format: Format; title: string; drafts: Draft[] };

@@ -29,6 +29,9 @@ export interface Option {
   match?: string | undefined;
 }
 
+/** Begins an accepted answer that counts, but that students are not shown. */
+export const TOLERATED = "~~ ";
+
 /** The fields that only some questions have. An ordering's options are in the right order. */
 export interface Extras {
   /** The right spellings of a short answer, or the right numbers, as `-3`, `6e23` or `9.81±0.05`. */
@@ -105,7 +108,24 @@ export const FLAGS = [
   "guessedKind",
   "wildcard",
   "signsDisagree",
+  "missingList",
+  "missingFigure",
+  "markupShown",
 ] as const;
+/** What a flag may say about the whole file. The page asks about each once. */
+export type Fact =
+  | "marks"
+  | "noKey"
+  | "samePlace"
+  | "layout"
+  | "written"
+  | "answerColumn"
+  | "fromZero"
+  | "fromOne"
+  | "quotes"
+  | "numbers"
+  | "times"
+  | "kinds";
 /** What else was changed, guessed or left out. */
 export const REMARKS = [
   "ignored",
@@ -158,6 +178,8 @@ export interface Note {
   file?: string;
   /** How many lines were skipped with its question. */
   lines?: number;
+  /** It is a flag that other questions of the file have for the same reason. */
+  fact?: Fact;
 }
 
 /** Creates a note. Texts among its values are shortened to one line. */

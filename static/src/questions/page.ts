@@ -74,8 +74,16 @@ const createRefusal = (file: string, why: Note): Report => ({
 
 const isWithinSizeLimit = ({ size }: File) => size <= LIMITS.fileMegabytes * MEGABYTE;
 
-/** Reads question files, and the pictures that came with them. `picked` says what the columns of tables hold. */
-export async function readQuestions(given: File[], picked: Picked[] = []): Promise<Report[]> {
+/**
+ * Reads question files, and the pictures that came with them. `picked` says what the columns of
+ * tables hold. `revision` says which reports the caller understands: 2 is that of model.ts, and 1
+ * that of ftweb 1.2 (first-revision.ts).
+ */
+export async function readQuestions(
+  given: File[],
+  picked: Picked[] = [],
+  { revision = 1 }: { revision?: 1 | 2 } = {},
+): Promise<Report[]> {
   const large = given
     .filter((file) => !isWithinSizeLimit(file))
     .map(({ name }) =>
@@ -95,7 +103,7 @@ export async function readQuestions(given: File[], picked: Picked[] = []): Promi
       bytes: new Uint8Array(await file.arrayBuffer()),
     })),
   );
-  const reports = await runInWorker<Report[]>({ files, picked });
+  const reports = await runInWorker<Report[]>({ files, picked, revision });
   return [
     ...large,
     ...(reports ?? [createRefusal(first, createNote("tooSlow", 0, LIMITS.readSeconds))]),

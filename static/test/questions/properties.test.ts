@@ -104,6 +104,7 @@ function lessonOf(seed: number): { title: string; drafts: Draft[] } {
           ? 2 + random(random(9) ? 3 : 19)
           : 0;
     const texts = distinct(count);
+    if (kind === "ordering" && count > 2 && seed % 2) texts[count - 1] = texts[0] ?? "";
     const matches = distinct(kind === "matching" ? Math.min(20, count + random(3)) : 0);
     return {
       kind,

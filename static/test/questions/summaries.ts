@@ -32,3 +32,12 @@ export const listFlags = ({ notes }: Checked): string[] =>
 /** Reads a file, and returns each question's summary, with "!code" for each of its flags. */
 export const readSummaries = (content: Content): string[] =>
   read(content).questions.map((one) => [summarizeDraft(one.draft), ...listFlags(one)].join(" !"));
+
+/** Reads a file, and returns each question's flags. One that states a fact about the file is "#fact". */
+export const readDoubts = (content: Content): string[] =>
+  read(content).questions.map(({ notes }) =>
+    notes
+      .filter(({ code }) => FLAGS.some((one) => one === code))
+      .map(({ code, fact }) => (fact ? `#${fact}` : code))
+      .join(" "),
+  );

@@ -3,7 +3,8 @@
  * all have answers with weights, so their readers share this.
  */
 
-import { formatNumberKey } from "../answers/numbers";
+import { readNumber } from "../../answers/numbers";
+import { formatNumberKey, parseNumberAnswer } from "../answers/numbers";
 import type { RichText } from "../markup/convert";
 import { createNote, type FoundQuestion, last } from "../model";
 
@@ -87,17 +88,13 @@ export function setWildcardSpellings(
   setSpellings(question, spellings, strict);
 }
 
-const NUMBER = /^[-+]?(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?$/i;
-
 /**
  * Parses a number that a program wrote, so a point is a decimal one. Returns NaN for "1,000", which
  * is ambiguous.
  */
-function parseNumber(given: string): number {
-  const text = given.trim().replace("−", "-");
-  return NUMBER.test(text) && !/^-?[1-9]\d{0,2},\d{3}$/.test(text)
-    ? Number(text.replace(",", "."))
-    : NaN;
+export function parseNumber(text: string): number {
+  const [value = NaN, other] = readNumber(text);
+  return other === undefined ? value : NaN;
 }
 
 const formatFiniteKey = (value: number, tolerance: number): string | undefined =>
@@ -109,6 +106,9 @@ export function parseToleranceKey(value: string, tolerance = ""): string | undef
     parseNumber(value),
     parseNumber(tolerance.replace("%", "").trim() || "0"),
   ];
+  // A fraction has no decimals to round.
+  if (margin === 0 && value.includes("/") && !Number.isNaN(middle))
+    return parseNumberAnswer(value)?.key;
   return formatFiniteKey(middle, tolerance.includes("%") ? (middle * margin) / 100 : margin);
 }
 

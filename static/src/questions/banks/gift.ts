@@ -4,6 +4,7 @@
  * code.
  */
 
+import { parseAnswerLine } from "../answers/correct-options";
 import { createTrueFalseOptions } from "../answers/keywords";
 import { getText, parseTree } from "../files/xml";
 import { convertHtml, convertMarkdown, convertPlainText, type RichText } from "../markup/convert";
@@ -42,6 +43,32 @@ const revealEscapes = (text: string): string =>
 
 const ANSWERS = /\{\s*(?:(?:[=~#]|>\s*\d|\d*:[A-Z_]+:)[^{}]*|(?:T|F|TRUE|FALSE)\s*(?:#[^{}]*)?)\}/i;
 
+const OPTION_LINES = /^[ \t]*(?:\*?[a-d][.)]|[-*] \[.\]|#+) /gim;
+const NUMBERED = /^[ \t]*(?:#+ |\**(?:Q|Question )?\d+[.):]\** )/im;
+
+/** Whether a paragraph without braces has lettered options or an answer line, as "Answer: B". */
+const hasTypedQuestion = (text: string): boolean =>
+  text
+    .split(/\n[ \t]*\n|\n(?=\d+[.)] )/)
+    .filter((one) => !/[{}]/.test(one))
+    .some(
+      (one) =>
+        (one.match(OPTION_LINES)?.length ?? 0) > 1 ||
+        one
+          .split("\n")
+          .some((line) => line.length < 200 && line.includes(":") && parseAnswerLine(line)),
+    );
+
+/**
+ * Removes the gaps that the reader of typed quizzes understands too: `{1:SA:=oak}` from numbered
+ * questions, and also `{=oak}` if another question is typed.
+ */
+function removeGapsOfTypedQuiz(text: string): string {
+  if (!text.includes("{") || /^::.*::/m.test(text)) return text;
+  if (hasTypedQuestion(text)) return text.replace(GAPS, "").replace(/\{ ?[=~][^{}\n]+\}/g, "");
+  return NUMBERED.test(text) ? text.replace(GAPS, "") : text;
+}
+
 /**
  * Whether a text is GIFT. Braces also occur in code and formulas, so GIFT must be more common than
  * lists of options.
@@ -49,13 +76,13 @@ const ANSWERS = /\{\s*(?:(?:[=~#]|>\s*\d|\d*:[A-Z_]+:)[^{}]*|(?:T|F|TRUE|FALSE)\
 export function isGift(text: string): boolean {
   if (/^\/\/ ftweb:|^\$CATEGORY:/m.test(text)) return true;
   const outside = hideEscapes(text).replace(/^```[^]*?^```|`[^`\n]*`/gm, "");
-  const questions = outside.split(
+  const questions = removeGapsOfTypedQuiz(outside).split(
     new RegExp(
       `${ANSWERS.source}|^::.*::|^\\[(?:html|markdown|moodle|plain)\\]|[?.] ?\\{\\s*\\}$|\\{\\s*\\n\\s*[=~]`,
       "im",
     ),
   );
-  const options = questions.join("\n").match(/^[ \t]*(?:\*?[a-d][.)]|[-*] \[.\]|#+) /gim) ?? [];
+  const options = questions.join("\n").match(OPTION_LINES) ?? [];
   return questions.length - 1 > options.length / 2;
 }
 

@@ -3,10 +3,12 @@
 import { allowShuffling } from "../answers/shuffling";
 import { findAll, findChild, findChildren, getText, parseTree, type Tag } from "../files/xml";
 import { convertHtml, convertPlainText, type RichText } from "../markup/convert";
+import { isWrappedInHtml } from "../markup/leftovers";
 import { createNote, createQuestion, type FoundQuestion } from "../model";
 import {
   BLANK,
   type Pair,
+  parseNumber,
   parseRangeKey,
   parseToleranceKey,
   pickBestAnswers,
@@ -40,7 +42,10 @@ function readMaterial(tag: Tag | undefined, without = /^response_label$/): RichT
         pictures: [{ alt: one.attributes["label"] ?? "", source: one.attributes["uri"] ?? "" }],
       };
     if (findChildren(one).length > 0) return convertHtml(one);
-    const html = /html/i.test(one.attributes["texttype"] ?? "") || one.name === "mat_formattedtext";
+    const { texttype } = one.attributes;
+    const html =
+      one.name === "mat_formattedtext" ||
+      (texttype ? /html/i.test(texttype) : isWrappedInHtml(getText(one)));
     return html
       ? convertHtml(parseTree(getText(one), "html"))
       : { text: convertPlainText(getText(one).trim()), pictures: [] };
@@ -114,6 +119,7 @@ export function readQti1Item(item: Tag, line: number): FoundQuestion {
   else if (response.name !== "response_lid") readTypedAnswers(question, response, rules, type);
   else if (gapped) readGap(question, response, rules, type);
   else readChoices(question, response, rules);
+  for (const option of question.options) option.text = translateCode(option.text, type);
   const feedback = findAll(item, "itemfeedback");
   const onRight = new Set([
     ...rules.flatMap((one) => one.feedback),
@@ -128,6 +134,20 @@ export function readQti1Item(item: Tag, line: number): FoundQuestion {
     texts(() => true),
   );
   return question;
+}
+
+/**
+ * Returns the word for an option that Blackboard writes as a code. `yes_no.true` is the first of its
+ * two words, and `yes_no.false` the second. A true-or-false question has just `true` and `false`.
+ */
+function translateCode(text: string, type: string): string {
+  const code = /^true.?false|^either/i.test(type)
+    ? text.replace(/^(?=true$|false$)/, "true_false.")
+    : text;
+  const [, pair = "", side] =
+    /^(yes_no|true_false|right_wrong|agree_disagree)\.(true|false)$/i.exec(code) ?? [];
+  const word = pair.split("_")[Number(side?.toLowerCase() === "false")];
+  return word ? word.charAt(0).toUpperCase() + word.slice(1).toLowerCase() : text;
 }
 
 function readChoices(question: FoundQuestion, response: Tag, rules: ScoringRule[]): void {
@@ -211,8 +231,9 @@ function readNumberKeys({ tests }: ScoringRule): (string | undefined)[] {
     tests.filter(({ name }) => name.startsWith(start)).map(getValue);
   const [lows, highs] = [values("vargt"), values("varlt")];
   if (lows.length !== highs.length) return [undefined];
+  const [least, most] = [parseNumber(lows[0] ?? ""), parseNumber(highs[0] ?? "")];
   const outside = values("varequal").filter(
-    (one) => !(Number(one) >= Number(lows[0]) && Number(one) <= Number(highs[0])),
+    (one) => !(parseNumber(one) >= least && parseNumber(one) <= most),
   );
   return [
     ...lows.map((low, at) => parseRangeKey(low, highs[at] ?? "")),

@@ -2,7 +2,7 @@
 
 import { writeMarking } from "../answers/scoring";
 import { type Draft, inferKind } from "../model";
-import { findDoubt, findSamePlaceAnswers } from "../report/flags";
+import { findSamePlaceAnswers, listDoubts } from "../report/flags";
 import { AS_TYPED, readOwnFormat } from "../text/markdown";
 
 const formatField = (name: string, text: string | undefined): string[] =>
@@ -48,7 +48,7 @@ export function writeMarkdown(title: string, drafts: Draft[]): string {
       others.length === 0 &&
       read.notes.length === 0 &&
       serializeTexts(read) === serializeTexts(draft) &&
-      !findDoubt(draft);
+      listDoubts(draft).length === 0;
     return `${same ? usual : formatQuestion(draft, number, true).join("\n")}\n`;
   });
   return [

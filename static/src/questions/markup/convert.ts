@@ -146,6 +146,12 @@ function convertLeaf(tag: Tag): string | undefined {
 
 /** Converts the content of an HTML element. */
 export function convertHtml(tag: Tag): RichText {
+  const { text, pictures } = extractStyledText(tag);
+  return { text: convertPlainText(text), pictures };
+}
+
+/** Returns the content of an HTML element as plain text, in which noncharacters enclose the styles. */
+export function extractStyledText(tag: Tag): RichText {
   const pictures: Picture[] = [];
   let item = 0;
   const inner = (parent: Tag, within: string): string =>
@@ -181,7 +187,7 @@ export function convertHtml(tag: Tag): RichText {
     /(\uFDD2[^\uFDD2]*\uFDD2)|[ \n\uFDD4]+/g,
     (gap, code?: string) => code ?? (/[\n\uFDD4]/.test(gap) ? "\n" : " "),
   );
-  return { text: convertPlainText(text.replaceAll("\u00A0", " ").trim()), pictures };
+  return { text: text.replaceAll("\u00A0", " ").trim(), pictures };
 }
 
 const getCodeText = (tag: Tag | string): string =>

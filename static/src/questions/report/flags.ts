@@ -1,19 +1,26 @@
 /**
  * Flags the questions that look misread, or that give their answer away. It looks only at the
- * imported questions and uses no keywords, so it works for every format and language.
+ * imported questions, so it works for every format. The tests in this file use no keywords, so they
+ * also work for every language.
  */
 
+import { maskCode } from "../markup/leftovers";
 import {
   type Checked,
   type Code,
   createNote,
   type Draft,
+  type Fact,
   type FoundQuestion,
   last,
   type Note,
   type SourceLine,
   toLetter,
+  TOLERATED,
 } from "../model";
+import { asFact, markFileFacts } from "./file-facts";
+import { findMissingPart } from "./missing-parts";
+import { findShownAnswer, findShownMarkup } from "./shown-parts";
 
 /** A validated question, together with what its reader found. */
 export type ImportedQuestion = Checked & { given: FoundQuestion };
@@ -34,6 +41,11 @@ function addFlag(
   if (!notes.some((one) => one.code === code)) notes.push(createNote(code, line, ...values));
 }
 
+/** Adds a flag that states a fact about the file, unless the question has it for its own reason. */
+function addFact({ notes, line }: ImportedQuestion, code: Code, fact: Fact): void {
+  if (!notes.some((one) => one.code === code)) notes.push(asFact(createNote(code, line), fact));
+}
+
 function countOccurrences<T>(items: T[]): Map<T, number> {
   const counts = new Map<T, number>();
   for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1);
@@ -50,12 +62,12 @@ export function flagQuestions(
   unused: SourceLine[],
 ): Note[] {
   const foreign = results.filter(({ given }) => !given.exact);
-  for (const result of results) {
-    const { given, draft } = result;
-    const doubt = (given.exact ? !given.handwritten : given.kind === "text")
-      ? undefined
-      : findDoubt(draft);
-    if (doubt) addFlag(result, ...doubt);
+  for (const result of results.filter((one) => !isExported(one))) {
+    const { given, draft, notes } = result;
+    // A picture that was not found has its flag, and may hold what the question refers to.
+    const lacksPicture = notes.some(({ code }) => code === "missingPicture");
+    for (const [code, text] of listDoubts(draft, !given.exact && given.kind === "text"))
+      if (!lacksPicture || !code.startsWith("missing")) addFlag(result, code, text);
   }
   flagRepeatedRemarks(foreign);
   flagGaps(results, found);
@@ -73,16 +85,25 @@ export function flagQuestions(
   flagStatements(foreign, quiz);
   flagMisreadLists(foreign);
   const same = findSamePlaceAnswers(results.filter(({ given }) => !given.shuffle));
-  for (const one of same) if (!isExported(one)) addFlag(one, "samePlace");
+  for (const one of same) if (!isExported(one)) addFact(one, "samePlace", "samePlace");
+  markFileFacts(results);
   // A lesson that was exported can be taught again at once.
   return same.some(isExported) ? [createNote("ownSamePlace", 0)] : [];
 }
 
 /**
- * Finds a reason to flag a question without looking at any other. Returns the code and the text at
- * fault.
+ * Lists the reasons to flag a question without looking at any other, each with the text at fault. In
+ * an essay, which the file has declared as such, what follows the question is no answer.
  */
-export function findDoubt(draft: Draft): [Code, string] | undefined {
+export function listDoubts(draft: Draft, isEssay = false): [Code, string][] {
+  const markup = findShownMarkup(draft);
+  const telling =
+    (isEssay || markup ? undefined : findTellingLook(draft)) ?? findShownAnswer(draft);
+  return [telling, findMissingPart(draft), markup].filter((one) => one !== undefined);
+}
+
+/** Finds a part of a question whose look or place gives the answer away. */
+function findTellingLook(draft: Draft): [Code, string] | undefined {
   if (isChoice(draft) && draft.options.every(({ right }) => right)) return ["allRight", ""];
   const telling = findGiveaway(draft);
   if (telling) return ["telling", telling];
@@ -91,7 +112,6 @@ export function findDoubt(draft: Draft): [Code, string] | undefined {
 }
 
 const normalizeText = (text: string): string => text.toLowerCase().replace(/[*\s]+|[.。]$/g, "");
-const maskCode = (text: string): string => text.replace(/(`+)[^]*?\1|\$[^$\n]+\$/g, "`");
 
 /** In brackets, behind the question mark, behind a colon or an arrow, or written into a blank. */
 const ASIDE =
@@ -120,7 +140,7 @@ function findGiveaway(draft: Draft): string | undefined {
   });
   // A question that names several options compares them.
   if (named.length === 1 && (named[0]?.right || !hasRight(draft))) return named[0]?.aside;
-  return accepted.map(among).find(Boolean);
+  return accepted.map((key) => among(key.replace(TOLERATED, ""))).find(Boolean);
 }
 
 const REMARK = /\S\s*([([（【][^()[\]（【]+[)\]）】]|\s[-–—] [^-–—]+)$/;
@@ -165,24 +185,28 @@ function flagRepeatedRemarks(results: ImportedQuestion[]): void {
   const counts = countOccurrences(
     [...new Set(remarks)].map((text) => REMARK.exec(text ?? "")?.[1]),
   );
+  const keyed = results.filter(({ draft }) => hasRight(draft)).length;
   results.forEach((result, at) => {
-    const text = remarks[at];
-    if (text && (counts.get(ends[at]) ?? 0) > 1) addFlag(result, "oddOption", text);
+    // In a long quiz with a key, a few right options share "(Mac)" by chance.
+    const [text, chance] = [remarks[at], hasRight(result.draft) ? Math.max(1, keyed / 10) : 1];
+    if (text && (counts.get(ends[at]) ?? 0) > chance) addFlag(result, "oddOption", text);
   });
 }
 
 /**
  * Flags gaps in the questions' numbers. A section may count from 1 again, and in Markdown every
- * number may be 1.
+ * number may be 1. Two choices with one number, as in 7, 7, 9, leave no gap.
  */
 function flagGaps(results: ImportedQuestion[], found: FoundQuestion[]): void {
   const resultOf = new Map(results.map((one) => [one.given, one]));
-  let before = 0;
+  let [before, repeats] = [0, 0];
   for (const given of found) {
     const [{ number }, result] = [given, resultOf.get(given)];
     if (number === undefined) continue;
-    if (result && number > 1 && number !== before + 1) addFlag(result, "gap", number, before + 1);
-    before = number;
+    const isRepeat = number === before && given.options.length > 0;
+    const follows = number > before && number <= before + 1 + repeats;
+    if (result && number > 1 && !isRepeat && !follows) addFlag(result, "gap", number, before + 1);
+    [before, repeats] = [number, isRepeat && number > 1 ? repeats + 1 : 0];
   }
 }
 
@@ -209,11 +233,11 @@ function flagStatements(results: ImportedQuestion[], quiz: boolean): void {
       maskCode(draft.question),
     )?.[1];
     if (behind) addFlag(result, "telling", behind);
-    const doubtful =
-      lines > 2 ||
-      repeated.has(given.number) ||
-      (statements.has(result) && (quiz || scrap || lines > 1));
-    if (doubtful && !notes.some(({ code }) => code === "telling")) addFlag(result, "noOptions");
+    if (notes.some(({ code }) => code === "telling" || code === "missingList")) continue;
+    const isStatement = statements.has(result);
+    if (lines > 2 || repeated.has(given.number) || (isStatement && (scrap || lines > 1)))
+      addFlag(result, "noOptions");
+    else if (isStatement && quiz) addFact(result, "noOptions", "written");
   }
 }
 
@@ -226,9 +250,11 @@ const UNREAD_OPTIONS = /(?:^|[\s"'(])a[.):] [^]*?[\s"'(]b[.):] |["'\]],$|[:=] ?\
 function flagMisreadLists(results: ImportedQuestion[]): void {
   results.forEach((result, at) => {
     const { draft, given } = result;
-    if (given.kind === "text" || given.kind === "slide") return;
-    if (draft.options.length === 0 && UNREAD_OPTIONS.test(maskCode(draft.question)))
+    if (given.kind === "text") return;
+    if (draft.options.length === 0 && UNREAD_OPTIONS.test(maskCode(draft.question))) {
+      result.notes = result.notes.filter(({ fact }) => fact !== "written");
       addFlag(result, "noOptions");
+    }
     if (!isChoice(draft)) return;
     const questions =
       !hasRight(draft) && draft.options.every(({ text }) => /^\d+[.)] |[?؟？]$/.test(text));
@@ -276,7 +302,9 @@ function flagMissingKeys(results: ImportedQuestion[], quiz: boolean, leftOver: b
     !survey &&
     open.some(({ draft }) => draft.options.some(({ text }) => /\s\(\p{L}{3,}\)$/u.test(text)));
   if (quiz || leftOver || remarked || !(survey || poll))
-    for (const one of open) addFlag(one, quiz ? "noAnswer" : "noKey");
+    for (const one of open)
+      if (quiz) addFlag(one, "noAnswer");
+      else addFact(one, "noKey", "noKey");
 }
 
 /**

@@ -20,6 +20,7 @@ import {
   SKIPS,
   toLetter,
 } from "../model";
+import { reorderOptions } from "./reorder";
 
 const isSkipReason = ({ code }: Note): boolean => (SKIPS as readonly string[]).includes(code);
 const countCharacters = (text: string): number =>
@@ -72,10 +73,8 @@ export function validateQuestion(given: FoundQuestion, findPicture: FindPicture)
     if (!canMatchOrOrder(draft))
       return createNote("badPairs", line, LIMITS.options, LIMITS.optionChars);
   } else if (draft.kind !== "rating") mergeRepeatedOptions(draft, notes, line);
-  if (given.shuffle && KINDS_BY_SWITCH.shuffled.includes(draft.kind)) {
-    draft.options = shuffleOptions(draft);
-    notes.push(createNote("shuffled", line));
-  }
+  if (given.shuffle && KINDS_BY_SWITCH.shuffled.includes(draft.kind))
+    reorderOptions(draft, notes, line);
   if (["single", "multiple", "ranking"].includes(draft.kind) && draft.options.length < 2)
     return createNote("fewOptions", line);
   if (moveLongOptions(draft)) notes.push(createNote("lettered", line));
@@ -156,12 +155,15 @@ function addDistractors({ options, distractors = [] }: FoundQuestion, draft: Dra
   if (spare.length > 0) draft.distractors = spare;
 }
 
-/** Whether the options can be matched or put in order. Merging or lettering them would spoil the key. */
-function canMatchOrOrder({ options, distractors = [] }: Draft): boolean {
+/**
+ * Whether the options can be matched or put in order. Merging or lettering them would spoil the key.
+ * An ordering may have equal items.
+ */
+function canMatchOrOrder({ kind, options, distractors = [] }: Draft): boolean {
   const texts = new Set(options.map(({ text }) => text));
   const matches = new Set([...options.map(({ text, match }) => match ?? text), ...distractors]);
   return (
-    texts.size >= Math.max(2, options.length) &&
+    texts.size >= Math.max(2, kind === "ordering" ? 0 : options.length) &&
     matches.size >= 2 &&
     matches.size <= LIMITS.options &&
     [...texts, ...matches].every(
@@ -211,21 +213,6 @@ function mergeRepeatedOptions(draft: Draft, notes: Note[], line: number): void {
   }
   if (seen.size < draft.options.length) notes.push(createNote("sameOptions", line));
   draft.options = [...seen.values()];
-}
-
-/** Shuffles the options, in the same way at each import. A ranking never keeps its given order. */
-function shuffleOptions({ kind, question, options }: Draft): Option[] {
-  const hash = ({ text }: Option) =>
-    Array.from(text + question).reduce(
-      (sum, one) => Math.imul(sum ^ (sum >>> 15) ^ one.charCodeAt(0), 16_777_619),
-      1,
-    );
-  const mixed = options
-    .map((option) => ({ option, key: hash(option) }))
-    .sort((a, b) => a.key - b.key)
-    .map(({ option }) => option);
-  const same = kind === "ranking" && mixed.every((one, at) => one === options[at]);
-  return same ? [...mixed.slice(1), ...mixed.slice(0, 1)] : mixed;
 }
 
 /**

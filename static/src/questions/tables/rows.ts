@@ -15,7 +15,9 @@ import { allowShuffling } from "../answers/shuffling";
 import { addExplanation, parsePair, setAnswer } from "../answers/without-options";
 import { convertMarkdown, convertPlainText } from "../markup/convert";
 import { createNote, createQuestion, type FoundQuestion, KINDS, toLetter } from "../model";
+import { asFact } from "../report/file-facts";
 import { normalizeHeader, type Role, type Row } from "./columns";
+import { countFromOne, type Counting, detectCounting, listPlaces } from "./counting";
 
 /** What is known about a table's columns, and about how it writes its answers. */
 export interface TableLayout {
@@ -28,8 +30,7 @@ export interface TableLayout {
   /** The table is ftweb's own export. */
   exact: boolean;
   prefer?: StatedAnswer["prefer"];
-  /** Its answers count the options from 0. */
-  fromZero?: boolean;
+  counting?: Counting;
   /** The header leaves open whether the right answer is one of the options, or one more. */
   guessed?: boolean;
 }
@@ -151,19 +152,36 @@ const isAmongNumericOptions = (value: string, options: RawOption[]): boolean =>
   /^\d+$/.test(value) && options.every(({ text }) => /^$|^\W?\d/.test(text));
 
 /** What the cells of the answers' column may be. "number" is a place among numeric options. */
-type AnswerSign = "place" | "number" | "text" | "both" | "zero" | "other";
+type AnswerSign = "place" | "number" | "text" | "both" | "other";
+
+interface RowKey {
+  value: string;
+  options: RawOption[];
+}
+
+/** Returns the options that a key names by their places, however the table counts them. */
+const matchByPlace = (
+  { value, options }: RowKey,
+  { counting }: TableLayout,
+): number[] | undefined => matchByLabel(counting?.fromZero ? countFromOne(value) : value, options);
 
 /** Returns how a row names its right option: "B" by its place, "Oak" by its text. */
-function listAnswerSigns(row: Row, layout: TableLayout): AnswerSign[] {
-  const { value, typed } = splitRow(row, layout);
-  const options = typed.slice(0, 50);
-  if (value === "" || !options.some(({ text }) => text)) return [];
-  const [place, text] = [matchByLabel(value, options), matchByText(value, options)];
-  if (text) return [place ? "both" : "text"];
-  const byPlace = isAmongNumericOptions(value, options) ? "number" : "place";
-  if (place) return [byPlace];
-  if (value === "0") return [byPlace, "zero"];
-  return [/^\(?\p{L}([.):]| -|$)/u.test(value) ? "both" : "other"];
+function findAnswerSign(key: RowKey, layout: TableLayout): AnswerSign {
+  const { value, options } = key;
+  const [place, text] = [matchByPlace(key, layout), matchByText(value, options)];
+  if (text) return place ? "both" : "text";
+  if (place) return isAmongNumericOptions(value, options) ? "number" : "place";
+  return /^\(?\p{L}([.):]| -|$)/u.test(value) ? "both" : "other";
+}
+
+function detectRowCounting(keys: RowKey[], { header, columns }: TableLayout): Counting {
+  const names = (role: Role) => (columns[role] ?? []).map((at) => header[at] ?? "");
+  const numbered = keys.flatMap(({ value, options }) => {
+    const places = listPlaces(value);
+    if (places.length === 0 || matchByText(value, options)) return [];
+    return [{ places, options: options.map(({ text }) => text !== "").lastIndexOf(true) + 1 }];
+  });
+  return detectCounting(names("option"), names("right")[0] ?? "", numbered);
 }
 
 /**
@@ -171,12 +189,19 @@ function listAnswerSigns(row: Row, layout: TableLayout): AnswerSign[] {
  * start at 0. The result goes into `layout`.
  */
 export function detectAnswerStyle(rows: Row[], layout: TableLayout, told: boolean): void {
-  const seen = new Set(rows.flatMap((row) => listAnswerSigns(row, layout)));
+  const keys = rows
+    .map((row) => splitRow(row, layout))
+    .map(({ value, typed }) => ({ value, options: typed.slice(0, 50) }))
+    .filter(({ value, options }) => value !== "" && options.some(({ text }) => text));
+  if (layout.format === "table") layout.counting = detectRowCounting(keys, layout);
+  const seen = new Set(keys.map((key) => findAnswerSign(key, layout)));
   const places = seen.has("place") || (seen.has("number") && !seen.has("other"));
   if (layout.format !== "table" || (places && !seen.has("text"))) layout.prefer = "place";
   else if (seen.has("text") && !places) layout.prefer = "text";
   if (layout.format !== "table") return;
-  layout.fromZero = seen.has("zero") && layout.prefer === "place";
+  // Numbers that name no places, such as the results of sums, count nothing.
+  const isCounted = places || (seen.has("both") && !seen.has("text") && !seen.has("other"));
+  if (!isCounted || !keys.some(({ value }) => listPlaces(value).length > 0)) delete layout.counting;
   const { right = [], option = [], wrong = [] } = layout.columns;
   const among = seen.has("place") || seen.has("text") || seen.has("both");
   layout.guessed = !told && !among && Number(right[0]) < Number(option[0]);
@@ -275,7 +300,7 @@ function readAnswers(
   row: Row,
   layout: TableLayout,
   typed: RawOption[],
-  given: string,
+  value: string,
 ): void {
   const { line, notes, kind } = question;
   const filled = (role: Role) => getCells(row, layout, role).filter(Boolean);
@@ -285,8 +310,6 @@ function readAnswers(
     getCells(row, layout, "match"),
   ];
   const listed = texts.length > 0;
-  const value =
-    layout.fromZero && listed ? given.replace(/\d+/g, (at) => String(Number(at) + 1)) : given;
   const isTyped = kind === "short" || kind === "number";
   const written = isTyped && !isChoiceInBlank(texts, value, layout);
   if (kind === "matching" || matches.some(Boolean)) {
@@ -294,7 +317,7 @@ function readAnswers(
     // Then the pairs may stand as they are shown, and not as they belong.
     if (listed && value) notes.push(createNote("twoReadings", line, value));
   } else if (kind === "ordering" || kind === "ranking")
-    readOrder(question, listed ? typed : splitList(value), listed ? value : "");
+    readOrder(question, listed ? typed : splitList(value), listed ? value : "", layout);
   else if (filled("wrong").length > 0 && !written) {
     const wrong = filled("wrong").flatMap((cell) =>
       layout.columns.wrong?.length === 1 && /^\[["']|[\n|;]/.test(cell)
@@ -308,15 +331,31 @@ function readAnswers(
     question.shuffle = true;
   } else if (listed && !written) readChoice(question, typed, value || rights.join(";"), layout);
   else {
-    const answers = listed && matchByLabel(value, typed) ? texts : [...rights, ...texts];
+    const answers =
+      listed && matchByPlace({ value, options: typed }, layout) ? texts : [...rights, ...texts];
     readWrittenAnswers(question, answers, filled("tolerance")[0]);
     if (answers.length === 0 && !kind && layout.columns.option)
       notes.push(createNote("noOptions", line));
     return;
   }
   if (isTyped) question.kind = undefined;
-  if (layout.guessed && value) notes.push(createNote("twoReadings", line, given));
+  noteGuessedLayout(question, { value, options: typed }, layout);
   if (mayHaveUnreadAnswer(question, row, layout)) notes.push(createNote("noAnswer", line));
+}
+
+/** Flags a key whose reading depends on a guess about the whole table. */
+function noteGuessedLayout({ line, notes }: FoundQuestion, key: RowKey, layout: TableLayout): void {
+  const { doubt, fromZero } = layout.counting ?? {};
+  const places = listPlaces(key.value);
+  if (layout.guessed && key.value)
+    notes.push(asFact(createNote("twoReadings", line, key.value), "answerColumn"));
+  else if (doubt && places.length > 0 && matchByPlace(key, layout)) {
+    const name = (first: number) =>
+      places.map((at) => key.options[at - first]?.text || "–").join(", ");
+    const values =
+      doubt === "twoReadings" ? [key.value] : fromZero ? [name(0), name(1)] : [name(1), name(0)];
+    notes.push(asFact(createNote(doubt, line, ...values), fromZero ? "fromZero" : "fromOne"));
+  }
 }
 
 /**
@@ -345,9 +384,13 @@ function readChoice(
   question: FoundQuestion,
   typed: RawOption[],
   value: string,
-  { prefer }: TableLayout,
+  layout: TableLayout,
 ): void {
-  const [place, text] = [matchByLabel(value, typed), matchByText(value, typed)];
+  const { prefer, counting } = layout;
+  const [place, text] = [
+    matchByPlace({ value, options: typed }, layout),
+    matchByText(value, typed),
+  ];
   const places = prefer === "place" || !text ? place : undefined;
   const doubtful =
     place &&
@@ -358,7 +401,8 @@ function readChoice(
   const filled = typed
     .map((one, at) => Object.assign(one, { label: text && !places ? undefined : toLetter(at) }))
     .filter((one) => one.text);
-  const named = doubtful ? "" : (places?.map(toLetter).join(",") ?? value);
+  const isBeyond = counting?.fromZero && !place && !text && listPlaces(value).length > 0;
+  const named = doubtful || isBeyond ? "" : (places?.map(toLetter).join(",") ?? value);
   const answer: StatedAnswer = {
     value: named,
     line: question.line,
@@ -367,12 +411,31 @@ function readChoice(
   question.options = markCorrectOptions(question, filled, value ? answer : undefined);
 }
 
+/** Gives an item that a key names again, as "the" in "the; cat; saw; the; dog", its next place. */
+function spreadOverEqualItems(
+  places: number[] | undefined,
+  items: RawOption[],
+): number[] | undefined {
+  const taken = new Set<number>();
+  return places?.map((place) => {
+    const free = items.findIndex(({ text }, at) => text === items[place]?.text && !taken.has(at));
+    taken.add(free);
+    return free < 0 ? place : free;
+  });
+}
+
 /** Reads an ordering or a ranking. Without an answer, the options stand in the right order. */
-function readOrder(question: FoundQuestion, typed: RawOption[], value: string): void {
+function readOrder(
+  question: FoundQuestion,
+  typed: RawOption[],
+  value: string,
+  layout: TableLayout,
+): void {
   const items = typed.filter(({ text }) => text);
   const list = value.replace(/ ?(?:-?>|→|<) ?| - /g, ";");
   const places = value
-    ? (matchByText(list, typed) ?? matchByLabel(list.replaceAll("-", ";"), typed))
+    ? (spreadOverEqualItems(matchByText(list, typed), typed) ??
+      matchByPlace({ value: list.replaceAll("-", ";"), options: typed }, layout))
     : undefined;
   const named = [...new Set(places)].flatMap((at) => (typed[at]?.text ? typed[at] : []));
   const whole = named.length === items.length;

@@ -26,6 +26,7 @@ import {
   suggestColumns,
   toSelectableRole,
 } from "./columns";
+import { convertHtmlCells } from "./html-cells";
 import { detectAnswerStyle, getCells, readRow, type TableLayout } from "./rows";
 
 export type { Row };
@@ -170,7 +171,8 @@ function readSection(
   const layout = detectLayout(head, rows, picked);
   const line = head?.line ?? 0;
   reading.frame.push(line);
-  const body = rows.filter((row) => {
+  const converted = layout.exact ? rows : rows.map((row) => convertHtmlCells(row, layout.roles));
+  const body = converted.filter((row) => {
     const has = (role: Role) => getCells(row, layout, role).some(Boolean);
     // Templates prepare their empty rows, Quizizz explains its columns, and chats add a fence.
     const idle =
@@ -195,7 +197,7 @@ function readSection(
       );
   });
   if (!layout.exact) detectAnswerStyle(whole, layout, picked !== undefined);
-  if (layout.fromZero) reading.notes.push(createNote("fromZero", line));
+  if (layout.counting?.fromZero) reading.notes.push(createNote("fromZero", line));
   reading.title ||= (body[0] && getCells(body[0], layout, "lesson")[0]) ?? "";
   for (const row of body) reading.found.push(readRow(row, layout));
   return layout;

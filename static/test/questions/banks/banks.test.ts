@@ -9,6 +9,7 @@ import { exportNotes } from "../../../src/questions/export/moodle-warnings";
 import { WRITERS } from "../../../src/questions/export/writers";
 import type { Draft } from "../../../src/questions/model";
 import { assertFirstQuestion } from "../assertions";
+import { readDoubts, readSummaries } from "../summaries";
 import { brief, codes, read, zip } from "../support";
 
 const PAIRS = { options: "Dog > barks | Cat > purrs", distractors: ["sings"], partial: true };
@@ -44,6 +45,31 @@ test("GIFT: pairs, orders and marks", () => {
   assertFirstQuestion("Which? {\n~Cat =Dog\n~Hen\n}", { options: "Cat | +Dog | Hen" });
   const { source } = read("// Pets\n::a::\nWhich? {\n~Cat\n=Dog\n}\n\nOpen {~a\n=b");
   assert.deepEqual(source.map(({ fate }) => fate[0]).join(""), "fqqqqqss");
+});
+
+test("gaps do not make a typed quiz GIFT", () => {
+  const choices = ["A) Pine\nB) Oak\nAnswer: B", "a) Pine\n*b) Oak", "- [ ] Pine\n- [x] Oak"];
+  for (const choice of choices)
+    for (const gap of ["{1:SHORTANSWER:=water}", "{:SA:=water}", "{=water}"])
+      for (const between of ["\n", "\n\n"]) {
+        const gaps = [2, 3, 4].map((number) => `${number}. Roots take up ${gap}.`);
+        assert.deepEqual(
+          readSummaries([`1. Which has acorns?\n${choice}`, ...gaps].join(between)),
+          [
+            "Which has acorns? | Pine | +Oak",
+            ...gaps.map(() => "short: Roots take up ___. | =water"),
+          ],
+        );
+      }
+  assert.deepEqual(readSummaries("1. Roots take up {1:SA:=water}.\n2. Why are leaves green?"), [
+    "short: Roots take up ___. | =water",
+    "Why are leaves green?",
+  ]);
+  assert.equal(read("1. Which? {~Pine =Oak}\n\n2. Ferns bloom. {F}").format, "GIFT");
+  assert.deepEqual(
+    readDoubts("::a:: Which? {~Pine =Oak}\n\n::b:: Or? {T}\n\nAnd?\na) Pine\nb) Oak"),
+    ["", "", "noOptions"],
+  );
 });
 
 const text = (name: string, inside: string, more = "") =>
@@ -166,6 +192,50 @@ test("QTI 1.2: each kind", () => {
     ),
     { kind: "ordering", options: "Egg | Hen" },
   );
+});
+
+const blackboard = (type: string, labels: string[]) =>
+  `<questestinterop><item><bbmd_questiontype>${type}</bbmd_questiontype><presentation>${material("Do ferns bloom?")}${lid("", labels)}</presentation><respcondition>${equal(labels[1] ?? "")}<setvar>SCORE.max</setvar></respcondition></item></questestinterop>`;
+
+test("Blackboard's codes become words", () => {
+  for (const [code, options] of Object.entries({
+    yes_no: "Yes | +No",
+    true_false: "True | +False",
+    right_wrong: "Right | +Wrong",
+    agree_disagree: "Agree | +Disagree",
+  }))
+    assertFirstQuestion(blackboard("Either/Or", [`${code}.true`, `${code}.false`]), { options });
+  assertFirstQuestion(blackboard("True/False", ["true", "false"]), { options: "True | +False" });
+  assertFirstQuestion(blackboard("Multiple Choice", ["true", "false"]), {
+    options: "true | +false",
+  });
+});
+
+test("QTI's text is HTML if it looks so, and does not say otherwise", () => {
+  const item = canvas("essay", "", "", "&lt;p>Why?&lt;/p>");
+  assertFirstQuestion(item, { question: "Why?" });
+  assertFirstQuestion(
+    item.replace("<mattext>", '<mattext texttype="text/plain">'),
+    {},
+    "markupShown",
+  );
+});
+
+test("a bank's numbers are read as a phone reads them", () => {
+  for (const [written, key] of Object.entries({
+    "6.02×10²³": "6.02e23",
+    "1 000 000": "1000000",
+    "−0,5": "-0.5",
+    "1.250": "1.25",
+    "٣٫٥": "3.5",
+    "3/4": "0.75",
+  })) {
+    assertFirstQuestion(`How many? {#${written}}`, { accepted: [key] });
+    assertFirstQuestion(moodle("numerical", answer(written)), { accepted: [key] });
+    assertFirstQuestion(canvas("numerical", "<response_str/>", equal(written)), {
+      accepted: [key],
+    });
+  }
 });
 
 const qti = (type: string, values: string[], body: string, more = "") =>

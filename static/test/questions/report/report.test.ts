@@ -74,6 +74,7 @@ const quiz = (numbers: number[], mark: string): string =>
 
 test("what is wrong with a whole quiz flags its questions", () => {
   expect(quiz([1, 2, 4, 1], "*"), "", "", "gap", "");
+  expect(quiz([1, 2, 2, 4], "*"), "", "", "", "");
   expect("1. Which?\na) x\n*c) y\nd) z", "letterGap");
   expect(quiz([1, 2], ""), "noKey", "noKey");
   expect(quiz([1, 2, 3, 4, 5], "*"), ...Array.from({ length: 5 }, () => "samePlace"));

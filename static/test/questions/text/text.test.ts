@@ -347,7 +347,7 @@ test("the loose syntax and the exports of ftweb 1.0 are read as they were", () =
   expect(
     exported,
     ["Part one", "2. Is _a_ <b>b</b> {=c}? | [x] d | +A. e* | B. f", "Answer: yes? | [1] | [x] 2"],
-    [],
+    ["markupShown"],
   );
 });
 

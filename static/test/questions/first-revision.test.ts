@@ -1,0 +1,59 @@
+/** The voting app of 1.2 gets reports that it can show and store. */
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { strFromU8, unzipSync } from "fflate";
+
+import { toFirstRevision } from "../../src/questions/first-revision";
+import { createNote, FLAGS, REFUSALS, REMARKS, SKIPS } from "../../src/questions/model";
+import { listFlags } from "./summaries";
+import { brief, codes, read } from "./support";
+
+declare const FTWEB_ROOT: string;
+
+test("it has words for each note, and each flag stays one", () => {
+  const path = "examples/voting/pages/words/presenter/en.js";
+  const release = readFileSync(join(FTWEB_ROOT, "tests", "versions", "1.2-final", "release.zip"));
+  const words = strFromU8(
+    unzipSync(release, { filter: ({ name }) => name === path })[path] ?? new Uint8Array(),
+  );
+  for (const code of [...FLAGS, ...REMARKS, ...SKIPS, ...REFUSALS]) {
+    const report = read("1. Which?\na) Ivy\n*b) Oak");
+    report.questions[0]?.notes.push(createNote(code, 1));
+    const older = toFirstRevision(report);
+    for (const one of codes(older)) assert.ok(words.includes(` read_${one}:`), code);
+    assert.equal(
+      older.questions.flatMap(listFlags).length,
+      report.questions.flatMap(listFlags).length,
+      code,
+    );
+  }
+});
+
+test("a fact about the file is a flag of each question", () => {
+  const { questions } = toFirstRevision(
+    read("1. Which?\na) Ivy\nb) Oak *\n\n2. And?\na) Elm *\nb) Fern"),
+  );
+  assert.deepEqual(
+    questions.map(({ notes }) => notes),
+    [[createNote("guessedMark", 1)], [createNote("guessedMark", 5)]],
+  );
+});
+
+test("an ordering with equal items is skipped, with its lines", () => {
+  const older = toFirstRevision(read("Sort. {>3\nthe\ncat\nthe\n}\n\nWhich? {~Ivy =Oak}"));
+  assert.deepEqual(brief(older), ["Which? | Ivy | +Oak"]);
+  assert.deepEqual(older.notes, [{ ...createNote("badPairs", 1, 20, 300), lines: 5 }]);
+  assert.equal(older.source.map(({ fate }) => fate[0]).join(""), "sssssq");
+});
+
+test("an answer that is not shown to students still counts", () => {
+  const report = read(
+    "# Trees\n\n## Which?\n<!-- as typed -->\nkind: short\nanswer: Oak\nanswer: ~~ Oke",
+  );
+  assert.deepEqual(report.questions[0]?.draft.accepted, ["Oak", "~~ Oke"]);
+  assert.deepEqual(toFirstRevision(report).questions[0]?.draft.accepted, ["Oak", "Oke"]);
+});
