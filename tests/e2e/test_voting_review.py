@@ -48,6 +48,42 @@ async def test_an_import_is_reviewed_and_replaced(hall):
     await replaced(hall, page)
 
 
+def write_sums():
+    """Return a file that becomes two lessons, with ten starred questions across them."""
+    texts = ["What is our star?\nAnswer: Sun / Sol", "What is in the picture?\na) 1 *\nb) 0"]
+    texts += [f"Why is {one} nice?" for one in range(41)]
+    texts += [f"What is {one} + 1?\na) {one + 1} *\nb) 0" for one in range(9)]
+    return "".join(f"{number}. {text}\n\n" for number, text in enumerate(texts, 1))
+
+
+async def test_a_fact_about_the_file_is_asked_once(hall):
+    page = await hall.open(presenter=True)
+    get = page.get_by_test_id
+    await choose(page, "sums.txt", write_sums())
+    await expect(get("doubts")).to_contain_text("About the whole file (2) · Please check (1)")
+    await expect(get("block")).to_contain_text(["has no picture", "“Sun / Sol” was split"])
+    await expect(get("flag").filter(visible=True)).to_have_count(1)
+    await check_page(page, "file-questions", LAPTOP)
+    await press(get("file-question").first, "open-file-question")
+    await expect(get("block")).to_have_count(10)
+    await press(get("file-question").last, "shuffle-drawn")
+    await expect(get("file-question")).to_contain_text(["a star"])
+    await expect(get("file-question")).to_have_count(1)
+
+    lesson = await get("lessons").input_value()
+    await page.reload()
+    await get("lessons").select_option(lesson)
+    await press(page, "review-flags")
+    await expect(get("doubts")).to_have_text("About the whole file (1) · Please check (1)")
+    before = (await page.evaluate(STATE))["_questions"].values()
+    assert [one["shuffled"] for one in before if "_flag" in one] == [True] * 10
+    await expect(get("confirm-file")).to_have_text("Yes, for all 10 questions")
+    await press(page, "confirm-file")
+    await expect(get("doubts")).to_have_text("Please check (1)")
+    after = (await page.evaluate(STATE))["_questions"].values()
+    assert [one["question"] for one in after if "_flag" in one] == ["What is in the picture?"]
+
+
 async def mended(page):
     get = page.get_by_test_id
     await choose(page, "pets.md", PETS)

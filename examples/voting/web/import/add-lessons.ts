@@ -4,12 +4,13 @@
 
 import { signal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
-import type { Note, Report } from "/ftweb/questions.js";
+import type { Note, Picked, Report } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
 import { sealDraft } from "../model/drafts";
 import { QUESTION_LIMITS } from "../model/fields";
 import { sealFlag } from "../model/flags";
 import { listQuestions } from "../model/lessons";
+import { loadReader } from "../model/question-reader";
 import { createTag, send, state } from "../model/server";
 import { waitForTurn, sendThrottled } from "../model/throttle";
 import { groupIntoBlocks } from "./blocks";
@@ -33,6 +34,10 @@ export interface ImportOutcome {
   /** Its lessons are older ones, which the file has corrected. */
   replaced?: true;
 }
+
+/** Reads question files. The revision tells ftweb which flags and keys this page understands. */
+export const readReports = async (files: File[], picked: Picked[] = []): Promise<Report[]> =>
+  (await loadReader()).readQuestions(files, picked, { revision: 2 });
 
 export const describeNote = ({ code, values }: Note): string => t(`read_${code}`, ...values);
 
@@ -74,6 +79,9 @@ interface SealedBlock {
   members: { tag: string; flag: string | null };
 }
 
+export const sealBlockFlag = ({ why, facts = [] }: Block): Promise<string | null> =>
+  sealFlag({ own: why, facts });
+
 /** Seals a block's question. A picture that cannot be used does not cost its question. */
 export async function sealBlock(block: Block): Promise<SealedBlock> {
   const draft = block.draft as Draft;
@@ -81,7 +89,7 @@ export async function sealBlock(block: Block): Promise<SealedBlock> {
     block.why = `${block.why} ${explain(error)}`.trim();
     return sealDraft({ ...draft, picture: undefined });
   });
-  return { block, members: { ...members, tag: createTag(), flag: await sealFlag(block.why) } };
+  return { block, members: { ...members, tag: createTag(), flag: await sealBlockFlag(block) } };
 }
 
 /**

@@ -8,17 +8,19 @@ import { explain, t } from "/lib/words.js";
 import { openedDraft, openQuestion, switchToLesson } from "../authoring/editor";
 import { updateQuestion, correctedIds } from "../authoring/saving";
 import { findUnsavedDraft } from "../authoring/unsaved-drafts";
-import { sealDraft, toDraft } from "../model/drafts";
-import { canBeQuiz, isQuiz, QUESTION_LIMITS } from "../model/fields";
+import { sealDraft, toDraft, toMessageMembers } from "../model/drafts";
+import { canBeQuiz, isQuiz, needsOrder, QUESTION_LIMITS } from "../model/fields";
 import type { EditedDraft } from "../model/fields";
-import { clearFlags, sealFlag } from "../model/flags";
+import { clearFlags, getFlagParts, sealFlag } from "../model/flags";
 import { loadReader } from "../model/question-reader";
 import { state } from "../model/server";
-import { sendThrottled } from "../model/throttle";
+import { sendThrottled, waitForTurn } from "../model/throttle";
 import { describeExcessLength } from "../ui/text";
 import {
   addParts,
+  readReports,
   sealBlock,
+  sealBlockFlag,
   describeNote,
   countFreePlaces,
   waitForState,
@@ -89,12 +91,48 @@ export function changeBlock(
   return (changing = changing.then(work, work));
 }
 
+/** Shuffles the options of each block's question, unless one of them refers to the others. */
+export async function shuffleBlocks(blocks: Block[]): Promise<void> {
+  for (const block of blocks) {
+    await waitForTurn();
+    await changeBlock(block, (draft) =>
+      needsOrder(draft.options) ? draft : { ...draft, shuffled: true },
+    );
+  }
+}
+
+/** What the teacher confirms: a question's own doubt, facts about its file, or both. */
+export interface Confirmation {
+  own?: boolean;
+  facts: string[];
+}
+
 /**
- * Clears flags once the changes are done, since a tick that is still on its way would bring the
- * flag back.
+ * Takes what the teacher has confirmed out of the questions' flags, and leaves the rest. It waits for
+ * the changes, since a tick that is still on its way would bring the flag back.
  */
-export const confirmFlags = (ids: string[]): Promise<void> =>
-  Promise.allSettled([changing]).then(() => clearFlags(ids));
+export function confirmFlags(ids: string[], confirmed: Confirmation): Promise<void> {
+  async function work(): Promise<void> {
+    const left = new Map<string, string | null>();
+    for (const id of ids) {
+      const { own, facts } = getFlagParts(id);
+      const flag = await sealFlag({
+        own: confirmed.own ? "" : own,
+        facts: facts.filter((fact) => !confirmed.facts.includes(fact)),
+      });
+      const stored = getStoredQuestion({ id });
+      left.set(id, flag);
+      if (flag && stored)
+        await sendThrottled("edit_poll", { ...toMessageMembers(stored), flag, poll_id: id });
+    }
+    await clearFlags(ids.filter((id) => !left.get(id)));
+    // The next confirmation builds on this one.
+    await waitForState(({ _questions }) =>
+      ids.every((id) => [undefined, left.get(id)].includes(_questions[id]?._flag)),
+    );
+  }
+  return (changing = changing.then(work, work));
+}
 
 export function setOptionRight(draft: EditedDraft, text: string, right: boolean): EditedDraft {
   const options = draft.options.map((one) => ({
@@ -139,7 +177,7 @@ async function replaceBlock(outcome: ImportOutcome, block: Block, made: Block[])
   const [first, ...further] = made.filter(({ draft }) => draft);
   if (!first?.draft) return;
   if (!block.id || !getStoredQuestion(block)) await insertQuestion(outcome, first, earlier);
-  else first.id = await rewriteQuestion(block.id, first.draft, await sealFlag(first.why));
+  else first.id = await rewriteQuestion(block.id, first.draft, await sealBlockFlag(first));
   if (!first.id) return;
   await waitForState(() => getStoredQuestion(first));
   for (const one of further) {
@@ -173,7 +211,7 @@ export async function rereadBlock(
   text: string,
 ): Promise<void> {
   const reader = await loadReader();
-  const [report] = await reader.readQuestions([new File([text], outcome.report.file)]);
+  const [report] = await readReports([new File([text], outcome.report.file)]);
   const [first, stored] = [report?.questions[0], getStoredQuestion(block)];
   if (!report || !first) {
     const notes = report?.notes.filter(({ code }) => code !== "ignored") ?? [];

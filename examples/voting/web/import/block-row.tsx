@@ -1,14 +1,16 @@
 // Shows a block of a file's lines beside the question that it became.
 
 import { useComputed, useSignal } from "@preact/signals";
+import type { Signal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { readEntry } from "/lib/marks.js";
 import { explain, t } from "/lib/words.js";
 import { deleteQuestion } from "../authoring/deleting";
 import { openQuestion } from "../authoring/editor";
 import { toDraft } from "../model/drafts";
 import { canBeQuiz } from "../model/fields";
-import { getFlag } from "../model/flags";
+import { getFlagParts } from "../model/flags";
 import { getLessonTitle } from "../model/lessons";
 import { state } from "../model/server";
 import { Button, Problems, Switch } from "../ui/controls";
@@ -39,11 +41,17 @@ export interface ReviewRow {
   outcome?: ImportOutcome;
 }
 
-export function BlockRow({ block, outcome, named }: ReviewRow & { named: boolean }): VNode {
+interface BlockRowProps extends ReviewRow {
+  named: boolean;
+  /** The facts about the file that the teacher is checking question by question. */
+  facts: string[];
+}
+
+export function BlockRow({ block, outcome, named, facts }: BlockRowProps): VNode {
   const [element, editing] = [useRef<HTMLLIElement>(null), useSignal(block.typed !== undefined)];
   const id = useSignal(block.id ?? "");
   const stored = useComputed(() => getStoredQuestion({ id: id.value })).value;
-  const flag = useComputed(() => getFlag(id.value)).value;
+  const flag = useShownFlag(id, facts);
   const lesson = useComputed(() => getLessonTitle(state.value.lessons[findLessonId(id.value)]));
   const { format = "", file, table } = outcome?.report ?? {};
   const standing = stored ? t(`${stored.kind}Kind`) : t("reviewDeleted");
@@ -81,6 +89,7 @@ export function BlockRow({ block, outcome, named }: ReviewRow & { named: boolean
             </>
           )}
         </p>
+        <KeyRemark block={block} />
         <div class="block-sides">
           {editing.value ? (
             <SourceEditor block={block} />
@@ -104,7 +113,10 @@ export function BlockRow({ block, outcome, named }: ReviewRow & { named: boolean
         ) : (
           <div class="row" key="looking">
             {flag && (
-              <Button data-testid="confirm-flag" onPress={leaving(() => confirmFlags([id.value]))}>
+              <Button
+                data-testid="confirm-flag"
+                onPress={leaving(() => confirmFlags([id.value], { own: true, facts }))}
+              >
                 {t("reviewConfirm")}
               </Button>
             )}
@@ -152,6 +164,20 @@ export function BlockRow({ block, outcome, named }: ReviewRow & { named: boolean
     </li>
   );
 }
+
+/** Returns a question's own doubt, and those of the `facts` that it still waits for. */
+function useShownFlag(id: Signal<string>, facts: string[]): string {
+  const parts = useComputed(() => getFlagParts(id.value)).value;
+  const waits = parts.facts.some((fact) => facts.includes(fact));
+  return parts.own || (waits ? t("flagUnknown") : "");
+}
+
+const KeyRemark = ({ block: { remark } }: { block: Block }): VNode | null =>
+  remark ? (
+    <p class="small" data-testid="key-remark">
+      {remark}
+    </p>
+  ) : null;
 
 /** Says where a block stands and what became of it. `standing` describes its question. */
 function BlockReason(props: { block: Block; format: string; standing: string }): VNode {
@@ -224,7 +250,7 @@ function StoredQuestion({ stored, save }: ResultProps): VNode {
   } = opened;
   const facts = [
     [t("picture"), picture?.alt],
-    [t("role_right"), accepted.length > 0 && `${accepted.join(" | ")} ${unit}`],
+    [t("role_right"), accepted.length > 0 && `${accepted.map(readEntry).join(" | ")} ${unit}`],
     [t("role_wrong"), distractors.join(" | ")],
     [t("role_explanation"), explanation],
   ];

@@ -9,8 +9,12 @@ export interface Block {
   line: number;
   lines: Accounted[];
   fate: Accounted["fate"];
-  /** Why its question was flagged or skipped. */
+  /** Its question's own doubt, or why it was skipped. */
   why: string;
+  /** The facts about the whole file that its question waits for. */
+  facts?: string[];
+  /** What was made of its key, which the teacher should see but need not confirm. */
+  remark?: string;
   /** The line that this is about. */
   doubted?: number | undefined;
   /** The question as it was read, and its id once the server has it. */
@@ -21,6 +25,9 @@ export interface Block {
   /** What the teacher has made of its lines, until they are read again. */
   typed?: string | undefined;
 }
+
+/** The remarks that stand beside their question. */
+export const isKeyRemark = ({ code }: Note): boolean => code === "keySplit" || code === "keyCut";
 
 export interface NoteCodes {
   FLAGS: readonly string[];
@@ -36,12 +43,14 @@ export function groupIntoBlocks(
   say: (note: Note) => string,
 ): Block[] {
   const blocks = report.questions.map(({ line, draft, notes }): Block => {
-    const doubts = notes.filter(({ code }) => codes.FLAGS.includes(code));
+    const doubts = notes.filter(({ code, fact }) => codes.FLAGS.includes(code) && !fact);
     return {
       line,
       lines: [],
       fate: "question",
       why: doubts.map(say).join(" "),
+      facts: [...new Set(notes.flatMap(({ fact }) => fact ?? []))],
+      remark: notes.filter(isKeyRemark).map(say).join(" "),
       doubted: doubts[0]?.line || line,
       draft,
     };
@@ -93,10 +102,11 @@ export function getBlockText(block: Block): string {
 }
 
 /**
- * Returns 0 for a flagged block, 1 if skipped, 2 if unused, else -1. Editing a block does not move
- * it in a list.
+ * Returns 0 for a block with a doubt of its own, 1 if skipped, 2 if unused, 3 with a remark on its
+ * key, else -1. Editing a block does not move it in a list.
  */
 export function rankDoubt(block: Block): number {
-  const { fate, why } = block.original && rankDoubt(block.original) >= 0 ? block.original : block;
-  return [why && "question", "skipped", "unused"].indexOf(fate);
+  const { fate, why, remark } =
+    block.original && rankDoubt(block.original) >= 0 ? block.original : block;
+  return [why && "question", "skipped", "unused", remark && "question"].indexOf(fate);
 }

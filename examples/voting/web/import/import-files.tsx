@@ -17,7 +17,7 @@ import { sendThrottled } from "../model/throttle";
 import { Button, Problems } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { notice, showNotice } from "../ui/notice";
-import { addLessons, waitForState } from "./add-lessons";
+import { addLessons, readReports, waitForState } from "./add-lessons";
 import type { ImportOutcome } from "./add-lessons";
 import type { ReviewRow } from "./block-row";
 import { ColumnPicker } from "./column-picker";
@@ -79,19 +79,17 @@ async function runImport(given: File[]): Promise<boolean> {
   }
   const { lessons, lesson } = state.value;
   const before = { lessons: Object.keys(lessons), lesson, viewed: viewedLessonId.value };
-  const outcomes = await readAndAddLessons((reader) => reader.readQuestions(files));
+  const outcomes = await readAndAddLessons(() => readReports(files));
   await showImport({ files, reader: await loadReader(), outcomes, complaints, before }, outcomes);
   return outcomes.some((one) => one.lessons.length > 0);
 }
 
-async function readAndAddLessons(
-  read: (reader: Reader) => Promise<Report[]>,
-): Promise<ImportOutcome[]> {
+async function readAndAddLessons(read: () => Promise<Report[]>): Promise<ImportOutcome[]> {
   progress.value = { done: 0, total: 0 };
   stopped = false;
   showNotice(<Progress />);
   const reader = await loadReader();
-  const reports = await read(reader);
+  const reports = await read();
   const total = reports.reduce((sum, { questions }) => sum + questions.length, 0);
   let [done, drawn] = [0, 0];
   function advance(): boolean {
@@ -170,7 +168,7 @@ async function importWithColumns(
   columns: Columns,
 ): Promise<void> {
   const [{ file }, sheet] = [old.report, old.report.table?.sheet ?? ""];
-  const reports = await made.reader.readQuestions(made.files, [{ ...columns, file, sheet }]);
+  const reports = await readReports(made.files, [{ ...columns, file, sheet }]);
   const report = reports.find((one) => one.file === file && one.table?.sheet === sheet);
   if (!report?.questions.length) throw new Error(t("columnsNone"));
   if (!(await confirmRemoval([old]))) return;
@@ -210,7 +208,7 @@ const listReviewRows = ({ outcomes }: Import): ReviewRow[] =>
 
 export const isFromLatestImport = (id: string): boolean =>
   !!latestImport.value?.outcomes.some(({ blocks }) =>
-    blocks.value.some((one) => one.id === id && one.why),
+    blocks.value.some((one) => one.id === id && (one.why || one.facts?.length)),
   );
 
 function ImportReport({ made }: { made: Import }): VNode {

@@ -6,6 +6,7 @@ import { t } from "/lib/words.js";
 import { isQuiz } from "../model/fields";
 import { describeNote } from "./add-lessons";
 import type { ImportOutcome } from "./add-lessons";
+import { isKeyRemark } from "./blocks";
 import type { NoteCodes } from "./blocks";
 
 /** How many remarks are listed. A longer list would only slow the page down. */
@@ -63,7 +64,7 @@ export function FileReport({
     ...report.notes.filter(({ code }) => code !== "ignored" && !codes.SKIPS.includes(code)),
     ...report.questions
       .flatMap((one) => one.notes)
-      .filter(({ code }) => !codes.FLAGS.includes(code)),
+      .filter((note) => !codes.FLAGS.includes(note.code) && !isKeyRemark(note)),
   ];
   const remarks = isRead && report.format ? groupNotes(notes) : [];
   const left = blocks.value.filter(({ id, draft }) => draft && !id).length;
