@@ -41,7 +41,8 @@ const isShort = (text: string, words: number): boolean =>
  */
 function isNumber(text: string): boolean {
   const unit = parseNumberAnswer(text)?.unit;
-  if (unit === undefined || /^0\d|^\d+(\.\d+){3}|\d ?\/ ?\d|[¼-¾⅐-⅞]/.test(text)) return false;
+  if (unit === undefined || /^0\d|^\d+\. |^\d+(\.\d+){3}|\d ?\/ ?\d|[¼-¾⅐-⅞]/.test(text))
+    return false;
   const isAttached = /^[a-z\p{sc=Greek}]/iu.test(unit) && !text.includes(` ${unit}`);
   if (isAttached) return isKnownUnit(unit) && !/^[^gml]$/i.test(unit);
   return !unit.includes(" ") || isKnownUnit(unit);

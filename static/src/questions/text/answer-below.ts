@@ -19,16 +19,18 @@ const getItemType = ({ type, raw }: Token) =>
   type === "feedback" && /^([-*]|\w[.)]) /.test(raw) ? "item" : type;
 
 /** Whether a numbered line is the item at this place of a list, and no question: "2. Venus". */
-const isItemAt = (token: Token, place: number): boolean =>
-  Number(token.label) === place && !looksLikeQuestion(token.text) && !token.apart;
+const isItemAt = (token: Token, place: number, spaced = false): boolean =>
+  Number(token.label) === place && !looksLikeQuestion(token.text) && (spaced || !token.apart);
 
 /** Collects the list that begins with a line such as "- Dog". Any other line stands alone. */
-function collectItems(tokens: Token[], from: number, first: Token): Token[] {
+function collectItems(tokens: Token[], from: number, first: Token, { stem }: Block): Token[] {
   const [items, type] = [[first], getItemType(first)];
   if (!/^(letter|bullet|number|item)$/.test(type)) return items;
   for (let next = tokens[from + 1]; next; next = tokens[from + items.length]) {
     if (getItemType(next) !== type) break;
-    if (next.type === "number" && !isItemAt(next, items.length + 1)) break;
+    // Blank lines may part the items, but then the next question's number ends them.
+    const spaced = first.apart && Number(stem[0]?.label) !== items.length;
+    if (next.type === "number" && !isItemAt(next, items.length + 1, spaced)) break;
     items.push(next);
   }
   return items;
@@ -57,7 +59,7 @@ export function addAnswerBelow(tokens: Token[], at: number, current: Block): num
   if (!next || isNewPart(next)) return at;
   if (!hasOptions(current) && isFirstOfOptions(tokens, at, next)) return at;
   const from = tokens.indexOf(next, at);
-  const items = collectItems(tokens, from, next);
+  const items = collectItems(tokens, from, next, current);
   const end = from + items.length - 1;
   const bulleted = items.length > 1 && !hasOptions(current);
   if (bulleted && isListOfChoices(items, tokens[end + 1])) return at;

@@ -105,7 +105,8 @@ function countSignsOfOwnAnswer(candidate: KeyCandidate, tokens: Token[]): number
   if (opening.type === "answer" && parseEntriesAt(tokens, at).length < 2) return 0;
   const depth = /^#*/.exec(opening.raw)?.[0].length ?? 0;
   return [
-    isSingular(opening),
+    // Among questions that touch each other, a title that stands apart is one for all.
+    isSingular(opening) && (head.apart || !opening.apart),
     // The title is closer to the question than the questions are to each other.
     (head.apart && !opening.apart) || opening.indent > head.indent || depth > (head.level ?? 9),
     (tokens[at]?.indent ?? 0) > opening.indent,

@@ -138,6 +138,12 @@ test("a numbered answer belongs to its own question", () => {
         `${quiz}\n${label}\n${indent}1. Petal\n${indent}2. Sepal\n${indent}3. Stamen`,
         ...wanted,
       );
+  expect(`${quiz}\nAnswer:\n\n1. Petal\n\n2. Sepal\n\n3. Stamen`, ...wanted);
+  expect(
+    "1. Where?\n2. Which town has 2 rivers?\n\nLösung:\n1. Lima\n2. Lyon",
+    "short: Where? | =Lima",
+    "short: Which town has 2 rivers? | =Lyon",
+  );
   expect(`${quiz}\nAnswer: 1. Petal\n2. Sepal\n3. Stamen`, ...wanted);
   expect(
     `${quiz}\nAnswer: 1. Petal, 2. Sepal, 3. Stamen`,
