@@ -5,7 +5,7 @@
 
 import { foldAnswer } from "../../answers/fold";
 import { refersToOptions } from "../../answers/options";
-import { createNote, type FoundQuestion, LIMITS } from "../model";
+import { createNote, type FoundQuestion, LIMITS, TOLERATED } from "../model";
 import { createTrueFalseOptions, FALSE, looksLikeQuestion, TRUE } from "./keywords";
 import { needsItems, trySetListedItems } from "./listed-items";
 import { isKnownUnit, parseNumberAnswer, trySetNumbers } from "./numbers";
@@ -15,8 +15,6 @@ import { isWhole, parseTypedKey, type TypedKey } from "./typed-key";
 export { parsePair } from "./listed-items";
 
 const BLANK = /_{3,}/g;
-/** It begins an entry of `accepted` that counts, but is not shown to students. */
-const TOLERATED = "~~ ";
 
 export const isTrueOrFalse = (text: string): boolean => TRUE.test(text) || FALSE.test(text);
 

@@ -10,7 +10,7 @@ import {
 } from "../answers/correct-options";
 import { removeMarksAndLabel } from "../answers/plain-key";
 import { setAnswer } from "../answers/without-options";
-import { createNote, createQuestion, type FoundQuestion } from "../model";
+import { createNote, createQuestion, type FoundQuestion, TOLERATED } from "../model";
 
 /** Lists what is right in a question, as a teacher would name it. */
 const listRightAnswers = ({ options, accepted = [] }: FoundQuestion): string[] => [
@@ -34,7 +34,7 @@ function isOtherAnswer(question: FoundQuestion, { value }: StatedAnswer): boolea
   const probe = createQuestion(0, { question: question.question });
   setAnswer(probe, [value]);
   const [own, others] = [question, probe].map((one) =>
-    listRightAnswers(one).map((text) => foldAnswer(text.replace(/^~~ /, ""))),
+    listRightAnswers(one).map((text) => foldAnswer(text.replace(TOLERATED, ""))),
   );
   return others?.length !== 0 && !others?.some((text) => own?.includes(text));
 }
@@ -53,7 +53,7 @@ export function noteDisagreements(
   seconds: StatedAnswer[],
   explanation: string,
 ): void {
-  const rights = listRightAnswers(question).filter((text) => !text.startsWith("~~ "));
+  const rights = listRightAnswers(question).filter((text) => !text.startsWith(TOLERATED));
   if (rights.length === 0) return;
   const explained = rights.length === 1 ? findAnswerInExplanation(explanation, question.line) : [];
   const other =
