@@ -20,11 +20,16 @@ const WRAPPED = new RegExp(`^<(?:${BLOCKS})${ATTRIBUTES}>[^]*</(?:${BLOCKS})>$`,
 /** Whether a text is HTML from end to end: `<p>Which tree has acorns?</p>`. */
 export const isWrappedInHtml = (text: string): boolean => WRAPPED.test(text.trim());
 
+const SUBJECTS =
+  /\b(?:x?html\d?|xml|css|jsx|svg|dom|php|javascript|markup|markdown|tags?|entit(?:y|ies)|browsers?|web ?pages?|hyperlinks?|snippet|syntax|regex|regular expressions?|balises?|etiquetas?|moodle|cloze)\b|\b(?:which|this|following|the) code\b(?! of\b)|тег|标签|وسم/i;
+/** A heart has an output too, and a violin has strings. */
+const CODE_WORDS = /\b(?:code|código|output|print|strings?|attributes?|templates?)\b/i;
+
 /** Whether a text names markup or programming as its subject: "Which tag makes a list?" */
-export const isAboutCode = (text: string): boolean =>
-  /\b(?:x?html\d?|xml|css|jsx|svg|dom|php|javascript|markup|markdown|tags?|entit(?:y|ies)|attributes?|browsers?|web ?pages?|hyperlinks?|code|snippet|syntax|output|strings?|regex|regular expressions?|templates?|balises?|etiquetas?|código|moodle|cloze)\b|тег|标签|وسم/i.test(
-    text.replace(/<[^<>]*>/g, " "),
-  );
+export function isAboutCode(text: string): boolean {
+  const prose = text.replace(/<[^<>]*>|&#?\w+;/g, " ");
+  return SUBJECTS.test(prose) || (CODE_WORDS.test(prose) && /[;={}]|\w[([]|["'] /.test(prose));
+}
 
 /** Whether a question asks how a text is formatted, so that its options may show tags. */
 export const isAboutFormatting = (text: string): boolean =>

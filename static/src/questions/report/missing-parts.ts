@@ -54,9 +54,10 @@ const ENDS =
 const FIGURES = buildPattern(
   `(?:the|this) (?:\\p{L}+ )?(?:${FIGURE}) (?:below|above|shown)(?! (?:an?|the|it)\\b)`,
   `(?:the (?:following|attached|accompanying|given|above|below)|(?:in|on|at|from|does|is) this) (?:${FIGURE})${ENDS}`,
-  `(?:(?:shown|pictured|depicted|marked|labell?ed) (?:in|on)|look at|refer(?:ring)? to|according to|study) the (?:${FIGURE})${ENDS}`,
+  `(?:(?:shown|pictured|depicted|marked|labell?ed) (?:in|on)|look at|refer(?:ring)? to|according to|study|us(?:e|ing)|label|complete) the (?:${FIGURE})${ENDS}`,
   `in the (?:picture|photo(?:graph)?|diagram|figure|illustration)(?= ?[.,:?])`,
   `the (?:picture|photo(?:graph)?|diagram|figure|graph|chart) shows`,
+  "^(?:who|wh(?:at|ich)(?: \\p{L}+){0,2}) is this(?=\\?$)",
   "(?:in|see|from|to) (?:figure|fig\\.|table) \\d+|pictured (?:here|below|above)",
   "(?:folgenden?|obigen?|diese[mr]|nebenstehenden?) (?:abbildung|bild|grafik|diagramm|tabelle|karte)|(?:in der|zeigt die|siehe) abbildung|(?:auf dem|zeigt das) (?:bild|foto)",
   "(?:image|figure|schéma|graphique|tableau|carte|photo) (?:ci-(?:dessous|dessus|contre)|suivante?)|sur (?:cette |l['’])image|sur (?:cette|la) photo",
