@@ -21,7 +21,7 @@ export async function addQuiz(connection, render) {
   return {
     step: (state) => pace.step(state),
     draw(state, current, shown, aside) {
-      unsent.watch(shown, aside ? undefined : state.polls[current ?? ""]);
+      unsent.follow(shown, aside ? undefined : state.polls[current ?? ""]);
       verdict.draw(state, current);
       pace.draw(state, shown, aside);
     },

@@ -33,7 +33,7 @@ export class UnsentBallots {
    * Follows the ballot on the screen, and hands it in when its poll's time ends.
    * @param {ShownBallot | undefined} shown @param {Poll | undefined} poll
    */
-  watch(shown, poll) {
+  follow(shown, poll) {
     clearTimeout(this.#timeout);
     this.#shown = shown;
     this.#timed =
