@@ -72,12 +72,13 @@ function normalizeDecimal(text: string): string {
   return whole ? `${whole},${decimals}`.replace(/,?0*$/, "") : text;
 }
 
+const isSeparate = (before: string, word: string): boolean =>
+  (/[\p{L}\p{M}]$/u.test(before) && /^[-.]*[\p{L}\p{M}]/u.test(word)) ||
+  (/\d$/.test(before) && /^\d/.test(word));
+
 /** Removes spaces, except between words, between numbers, and before the `-l` of `ls -l`. */
 function removeSpaces(text: string): string {
   const words = text.split(" ");
-  const isSeparate = (before: string, word: string): boolean =>
-    (/[\p{L}\p{M}]$/u.test(before) && /^[-.]*[\p{L}\p{M}]/u.test(word)) ||
-    (/\d$/.test(before) && /^\d/.test(word));
   return words
     .map((word, at) => (isSeparate(words[at - 1] ?? "", word) ? " " : "") + word)
     .join("");

@@ -25,19 +25,26 @@ function readDigits(digits: string, sign: string): string[] {
 /** Removes a unit from the end of a text, however either is spaced. */
 function removeUnit(text: string, unit: string): string {
   let rest = text;
-  for (const character of Array.from(unit.replaceAll(" ", "")).reverse()) {
-    if (!rest.endsWith(character)) return text;
-    rest = rest.slice(0, -character.length).trimEnd();
+  for (let at = unit.length - 1; at >= 0; at--) {
+    if (!rest.endsWith(unit.charAt(at))) return text;
+    rest = rest.slice(0, -1).trimEnd();
   }
   return rest;
 }
+
+/** Returns a text as `normalizeTyping` does, without quotes around it or a full stop after it. */
+const unwrap = (text: string): string =>
+  normalizeTyping(text)
+    .replace(/\.$/, "")
+    .replace(/^"(.*)"$/, "$1")
+    .trim();
 
 /**
  * Returns what a text can mean: no number, one or two. `1,500` is one and a half where the comma is
  * the decimal sign. Elsewhere it may also be that, so nobody guesses.
  */
 export function readNumber(typed: string, { unit = "", sign = "." }: NumberContext = {}): number[] {
-  const text = removeUnit(normalizeTyping(typed.replace("٫", sign)), normalizeTyping(unit));
+  const text = removeUnit(unwrap(typed.replace("٫", sign)), unwrap(unit).replaceAll(" ", ""));
   const [, minus, rest = ""] = /^(?:(-)|\+)? *(.*)$/.exec(text) ?? [];
   const [, whole = "0", above, below] = FRACTION.exec(rest) ?? [];
   const [, digits = rest, power = "0"] = POWER.exec(rest.replace(/^10\^/, "1e")) ?? [];
