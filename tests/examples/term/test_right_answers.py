@@ -138,13 +138,23 @@ def test_a_year_that_is_one_off_is_no_near_miss(school, draft):
     assert school.page("listNearMisses", get_poll(school, poll_id)) == []
 
 
-@pytest.mark.parametrize("last", ["All of the above", "Both A and B", "Keine der genannten", "Elm"])
+@pytest.mark.parametrize(
+    "last",
+    [
+        "All of the above",
+        "Both A and B",
+        "Keine der genannten",
+        "Neither",
+        "Aucune de ces réponses",
+        "Below 0 °C",
+    ],
+)
 def test_options_that_refer_to_others_keep_their_places(school, last):
     texts = ["Oak", "Pine", "Birch", last]
     draft = {"kind": "single", "question": "?", "options": listed(*texts), "shuffled": True}
     made = [school.page("seal", draft)["members"] for _ in range(10)]
     is_fixed = all(one["options"] == texts and "shuffled" not in one for one in made)
-    assert is_fixed == (last != "Elm")
+    assert is_fixed == (last != "Below 0 °C")
 
 
 def test_a_full_lesson_has_room_for_quick_polls(voting):

@@ -3,12 +3,6 @@
 import { refersToOptions } from "../../answers/options";
 import { createNote, type Draft, type Note, type Option } from "../model";
 
-/** Whether a word that may refer to options has an object of its own: "Below 0 °C". */
-const hasOwnObject = (text: string): boolean =>
-  /\b(?:above|below|previous|preceding) (?!are\b|is\b|and\b|answer|option|choice|statement)\w/i.test(
-    text,
-  ) && !/^\W*(?:all|none|both|neither|either|any)\b/i.test(text);
-
 /** Whether an option that refers to others names some of them: "Both A and B", "The first two above". */
 const namesOptions = (text: string): boolean =>
   /(?:^|[\s(,&+和و])(?:[B-Fb-d1-5]|I{2,3})(?:$|[\s).,&+和])|\b(?:first|second|last|below|(?:option|answer|choice) a)\b/.test(
@@ -38,10 +32,7 @@ function mix(options: Option[], question: string): Option[] {
  */
 export function reorderOptions(draft: Draft, notes: Note[], line: number): void {
   const { kind, question, options } = draft;
-  const referring =
-    kind === "ranking"
-      ? []
-      : options.filter(({ text }) => refersToOptions(text) && !hasOwnObject(text));
+  const referring = kind === "ranking" ? [] : options.filter(({ text }) => refersToOptions(text));
   const naming = referring.find(({ text }) => namesOptions(text));
   if (naming) {
     // It cannot stand before those that it names, so the file does not have the order of the letters.
