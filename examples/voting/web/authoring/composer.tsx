@@ -7,7 +7,7 @@ import { isTyped } from "/lib/marks.js";
 import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { hasChoices, isQuiz, QUESTION_LIMITS } from "../model/fields";
-import { flags } from "../model/flags";
+import { getFlag } from "../model/flags";
 import { isLive, countVotes } from "../model/lessons";
 import { state } from "../model/server";
 import { useAttempt } from "../ui/controls";
@@ -44,7 +44,7 @@ const caution = computed(() => {
   // Anonymous votes are never marked.
   const marked = isQuiz(draft.value) && state.value.polls[id]?.named;
   const kept = votes > 0 && t(marked ? "keepsAndMarks" : "keepsVotes", votes);
-  return [flags.value[id], isLive(state.value, id) && t("isLive"), kept].filter(Boolean).join(" ");
+  return [getFlag(id), isLive(state.value, id) && t("isLive"), kept].filter(Boolean).join(" ");
 });
 
 const formProblem = computed(() => {
