@@ -287,7 +287,10 @@ export function resolveAnswer(
 
 /** Returns the indexes of the options that an answer lists, if it says nothing else. */
 export function matchByList(value: string, options: RawOption[]): number[] | undefined {
-  const short = removeOptionTexts(value, options).replace(AROUND, "");
+  const short = removeOptionTexts(value, options)
+    .replace(AROUND, "")
+    // Between capitals, "e" is the "and" of Portuguese and Italian, and no option's letter.
+    .replace(/\b([A-H]\)?) e (?=\(?[A-H]\b)/g, "$1, ");
   return matchByLabel(short, options) ?? matchByText(short, options);
 }
 

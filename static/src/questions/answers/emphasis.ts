@@ -153,7 +153,7 @@ export function compareEmphasis(
 /** Whether a mark is on one option, or on several where the question says "Select all …". */
 const fitsQuestion = ({ question, places }: MarkUse): boolean =>
   places.length === 1 ||
-  /\b(?:(?:select|choose|check|tick|mark) (?:all|two|three)|all that apply|mehrere|plusieurs|todas las)\b|多选/i.test(
+  /\b(?:(?:select|choose|check|tick|mark) (?:all|two|three)|all that apply|mehrere|plusieurs|todas las)\b|[多复複][选選]/i.test(
     question.question,
   );
 

@@ -9,25 +9,25 @@ export const RIGHT =
   "correct[aeos]{0,2}|right|richtige?|korrekte?|bonnes?|juste|corret[at]{1,2}[ao]?|goed|benar|poprawna|верно|правильный|(?:ال)?صحيحة?";
 export const WRONG = "incorrect[aeos]{0,2}|wrong|falsche?|mauvaises?|distract[eo]r|(?:ال)?خاطئة?";
 export const ANSWER =
-  "answers?|ans|antwort(?:en)?|l[öo]sung(?:en)?|r[ée]ponses?|respuestas?|soluci[óo]n(?:es)?|solutions?|respostas?|risposta|antwoord|odpowied[źz]|cevap|jawaban|đáp án|ответы?|(?:正确|参考|标准)?答案|答|gabarito|відповідь|正解|정답|(?:ال)?[إا]جاب(?:ة|ات)|(?:ال)?جواب";
+  "answers?|ans|antwort(?:en)?|l(?:ö|oe?)sung(?:en)?|r[ée]ponses?|respuestas?|soluci[óo]n(?:es)?|solutions?|respostas?|risposta|antwoord|odpowied[źz]|cevap|jawaban|đáp án|ответы?|(?:正[确確]|[参參]考|标准|標準)?答案|解答|答|gabarito|відповідь|正解|정답|(?:ال)?[إا]جاب(?:ة|ات)|(?:ال)?جواب";
 export const QUESTION =
-  "questions?|frage|aufgabe|pregunta|pergunta|quest[ãa]o|domanda|vraag|pytanie|soru|soal|câu|вопрос|问题|問題|(?:ال)?سؤال";
+  "questions?|frage|aufgabe|pregunta|pergunta|quest[ãa]o|domanda|vraag|pytanie|soru|soal|câu|вопрос|问题|問題|[题題]目|(?:ال)?سؤال";
 export const OPTION =
-  "options?|choices?|alternatives?|optionen|auswahl|choix|propositions?|opci[óo]n(?:es)?|op[çc][ãa]o|alternativa|opzione|вариант|选项|(?:ال)?خيار(?:ات)?";
+  "options?|choices?|alternatives?|optionen|auswahl|choix|propositions?|opci[óo]n(?:es)?|op[çc][ãa]o|alternativa|opzione|вариант|选项|選項|(?:ال)?خيار(?:ات)?";
 export const FEEDBACK =
-  "(?:general |answer )?(?:feedback|explanations?)|why(?=\\**:)|comentário|rationale|reason(?:ing)?|justification|hints?|references?|erkl[äa]rung|begr[üu]ndung|r[üu]ckmeldung|explication|explicaci[óo]n|retroalimentaci[óo]n|(?:答案)?解析|解説|해설|explica[çc][ãa]o|spiegazione|пояснение|объяснение|giải thích|pembahasan|(?:ال)?شرح|(?:ال)?تفسير";
+  "(?:general |answer )?(?:feedback|explanations?)|why(?=\\**:)|comentário|rationale|reason(?:ing)?|justification|hints?|references?|erkl(?:ä|ae?)rung|erl(?:ä|ae?)uterung|begr(?:ü|ue?)ndung|r(?:ü|ue?)ckmeldung|explication|explicaci[óo]n|retroalimentaci[óo]n|(?:答案)?解析|解[説說]|[详詳]解|해설|explica[çc][ãa]o|spiegazione|пояснение|объяснение|giải thích|pembahasan|(?:ال)?شرح|(?:ال)?تفسير";
 export const TIME =
   "time ?limit|timer?|duration|zeit(?:limit)?|dauer|temps|dur[ée]e|tiempo|tempo|(?:ال)?وقت";
 
 export const MATCH =
-  /\bmatch\b|\bpair\b|zuordn|ordne.* zu\b|verbinde|associe|relie[zr]?\b|relacion[ae]\b|empareja|соответстви|匹配|连线|طابق/i;
+  /\bmatch\b|\bpair\b|zuordn|ordne.* zu\b|verbinde|associe|relie[zr]?\b|relacion[ae]\b|empareja|соответстви|匹配|连线|連線|配[对對]|طابق/i;
 export const ORDER =
-  /\b(order|sequence|sort|arrange|reihenfolge|ordre|ordonne|orden)|порядк|排序|顺序|رتب/i;
+  /\b(order|sequence|sort|arrange|reihenfolge|ordre|ordonne|orden)|порядк|排序|[顺順]序|رتب/i;
 export const SECTION =
   /^[#*\s\uFDD0]*(?:(?:part|section|chapter|round|teil|abschnitt|partie|parte|secci[óo]n|часть|раздел|phần|bagian|الجزء|القسم) (?:\d+|[a-h]|[ivx]+)(?=[*\uFDD0]*$|\s*[-–—:.()])|[一二三四五六七八九十]+、|第.{1,3}[章部])[^?？؟]*$/iu;
 
 const KEY_TITLE = new RegExp(
-  `answer (?:key|sheet|guide)|(?:teacher|instructor)\\S* key|mark(?:ing)? scheme|musterlösung|lösungs(?:schlüssel|blatt)|solucionario|gabarito|kunci|答案|^\\P{L}*(?:(?:quiz|model|sample|suggested|clave de|hoja de|${RIGHT}) )?(?:${ANSWER}|key|corrigé|correction)(?:\\P{L}*$|\\s*[-–—(&]| (?:for|to|and|with|für|zu[mr]?|und|mit|du|des|aux|et|y|del?|${RIGHT})\\b)|[-–—:] (?:answers|solutions)\\W*$`,
+  `answer (?:key|sheet|guide)|(?:teacher|instructor)\\S* key|mark(?:ing)? scheme|musterl(?:ö|oe)sung|l(?:ö|oe)sungs(?:schl(?:ü|ue)ssel|blatt)|solucionario|gabarito|kunci|答案|^\\P{L}*(?:(?:quiz|model|sample|suggested|clave de|hoja de|${RIGHT}) )?(?:${ANSWER}|key|corrigé|correction)(?:\\P{L}*$|\\s*[-–—(&]| (?:for|to|and|with|für|zu[mr]?|und|mit|du|des|aux|et|y|del?|${RIGHT})\\b)|[-–—:] (?:answers|solutions)\\W*$`,
   "iu",
 );
 export const isKeyTitle = (text: string): boolean =>
@@ -44,7 +44,9 @@ const TRUTHS = [
   ["Верно", "Неверно"],
   ["Đúng", "Sai"],
   ["正确", "错误"],
+  ["正確", "錯誤"],
   ["对", "错"],
+  ["對", "錯"],
   ["√", "×"],
   ["صح", "خطأ"],
   ["صحيح", "خطأ"],
@@ -84,6 +86,17 @@ export function looksLikeQuestion(text: string): boolean {
     )
   );
 }
+
+const COMMANDS = [
+  "say|explain|describe|discuss|define|compare|name|list|write|give|state|translate|calculate|solve|find|draw|show|prove|evaluate|simplify|classify|identify|convert|determine|compute|express|estimate|justify|rewrite|spell|conjugate|factori[sz]e",
+  "(?:erkläre|beschreibe|nenne|berechne|übersetze|bestimme|begründe|vereinfache)(?:n sie)?|gib",
+  "(?:explique|calcule|nomme|identifie|simplifie|détermine|justifie)z?|décri(?:s|vez)|tradu(?:is|isez)",
+  "calcula|traduce|explica|nombra|escribe|class?ifica|identifica|simplifica|convierte",
+];
+const COMMAND = new RegExp(`(?:^\\W*|[.,:] )(?:${COMMANDS.join("|")}) `, "i");
+
+/** Whether a text tells students to do something: "Classify this triangle." */
+export const hasCommand = (text: string): boolean => COMMAND.test(text);
 
 /** The names that files give to kinds of question. With "usual", the options decide the kind. */
 const KIND_NAMES: [RegExp, Kind | "usual"][] = [

@@ -3,7 +3,7 @@
 import { convertScript } from "../markup/convert";
 
 const POINTS =
-  "marks?|mks?|points?|pts?|punkte?|pkte?|be|p|puntos?|ptos?|pontos?|punt[io]|punt(?:en)?|puan|poin|điểm|балл(?:а|ов)?|分|点|점|درج(?:ة|ات)|علام(?:ة|ات)|نق(?:طة|اط)";
+  "marks?|mks?|points?|pts?|punkte?|pkte?|be|p|puntos?|ptos?|pontos?|punt[io]|punt(?:en)?|puan|poin|điểm|балл(?:а|ов)?|分|[点點]|점|درج(?:ة|ات)|علام(?:ة|ات)|نق(?:طة|اط)";
 const MARKS = `(?:(?:[\\p{Nd}½][\\p{Nd}.,/]{0,3}|one|two) ?(?:${POINTS})\\.?(?: each)?|(?:marks?|points?|punkte?|puntos?): ?\\d\\d?|درج(?:ة|تان))`;
 /** Without brackets, "2 p" and "3 points" may be part of the answer. */
 const MARKS_BEHIND = new RegExp(
@@ -12,7 +12,7 @@ const MARKS_BEHIND = new RegExp(
 );
 const MARKS_AHEAD = new RegExp(`^[([（【]${MARKS}[)\\]）】]`, "iu");
 const BLANK_NAME =
-  "(?:第 ?[\\d一二三四五六] ?个?空|填?空 ?\\d|(?:blank|gap|lücke|trou|blanc|espacio|hueco|lacuna|пропуск|(?:ال)?فراغ) ?#?\\p{Nd})";
+  "(?:第 ?[\\d一二三四五六] ?[个個]?空|填?空 ?\\d|(?:blank|gap|l(?:ü|ue)cke|trou|blanc|espacio|hueco|lacuna|пропуск|(?:ال)?فراغ) ?#?\\p{Nd})";
 const LABEL = new RegExp(
   `^(?:[([【]${BLANK_NAME}[)\\]】][:：]?|${BLANK_NAME} ?[-–:：=.)]|\\(1\\) (?!.*\\(2\\))|（1）(?!.*（2）)|①(?!.*②))`,
   "iu",

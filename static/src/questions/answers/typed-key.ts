@@ -93,6 +93,16 @@ const areSynonyms = (one: string, other: string): boolean =>
       isShortName(a, b),
   );
 
+/** Whether two texts are one value in two forms: "6/8" and "3/4", or "50%" and "0.5". */
+function areEqualValues(one: string, other: string): boolean {
+  const [a, b] = [one, other].map((text) => {
+    const { key, unit } = parseNumberAnswer(text) ?? {};
+    const value = Number(key) / (unit === "%" ? 100 : 1);
+    return Number.isNaN(value) ? undefined : value.toPrecision(12) + (unit === "%" ? "" : unit);
+  });
+  return a !== undefined && a === b;
+}
+
 /** Whether a question asks for any one of several answers: "Name one noble gas." */
 const asksForOne = (question: string): boolean =>
   /\b(?:(?:name|give|state|list|identify|suggest) (?:one|an?|any one)|an example|one of|nennen?(?: sie)? ein\w*|(?:cite|nomme|donne)z? une?|(?:nombra|menciona|cita) una?)\b/i.test(
@@ -124,6 +134,7 @@ function splitAlternatives(text: string, question: string, key: TypedKey): strin
   const [first = "", ...others] = parts;
   if (others.every((other) => areSynonyms(first, other))) return parts;
   if (worded.length > 1 && slashed.length === 1) {
+    if (others.every((other) => areEqualValues(first, other))) return parts;
     const sure = asksForOne(question) || /^either /i.test(text) || /\p{Ll}.* OR /u.test(text);
     key.doubtful ||= !sure;
     return !sure && isRhyme(parts) ? [text] : parts;
@@ -175,12 +186,16 @@ function listOptionalForms(text: string): string[] {
     : [];
 }
 
+/** Whether a key has a dash for each of several items: "oak - tree, rose - shrub". */
+const isListOfPairs = (text: string): boolean =>
+  text.replace(/\([^()]*\)/g, "").split(/ [-–—] |—/).length > 2;
+
 /** Removes the reason behind a dash: "Paris – it is the seat of the government". */
 function removeReason(text: string, key: TypedKey): string {
   const [, head = "", rest = ""] = /^(.*?\S)(?: [-–—] |—)(?![^()]*\))(\p{L}.*)$/u.exec(text) ?? [];
   if (!/\p{L}{3}/u.test(rest)) return text;
   // "Austria – Hungary" is one name, and "income – cost of sales" a difference.
-  if (!isRemark(rest) || head.includes("=")) {
+  if (!isRemark(rest) || isListOfPairs(text) || head.includes("=")) {
     key.doubtful ||= !head.includes("=");
     return text;
   }

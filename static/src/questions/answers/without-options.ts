@@ -6,7 +6,7 @@
 import { foldAnswer } from "../../answers/fold";
 import { refersToOptions } from "../../answers/options";
 import { createNote, type FoundQuestion, LIMITS, TOLERATED } from "../model";
-import { createTrueFalseOptions, FALSE, looksLikeQuestion, TRUE } from "./keywords";
+import { createTrueFalseOptions, FALSE, hasCommand, looksLikeQuestion, TRUE } from "./keywords";
 import { needsItems, trySetListedItems } from "./listed-items";
 import { isKnownUnit, parseNumberAnswer, trySetNumbers } from "./numbers";
 import { hasBlankLabel, removeMarksAndLabel } from "./plain-key";
@@ -110,7 +110,9 @@ function trySetTrueFalse(question: FoundQuestion, answer: string): boolean {
     word.length === 1 &&
     /\?\W*$|\w.*___/.test(question.question) &&
     !/true|T\/F/i.test(question.question);
-  if (!isTrueOrFalse(word) || letter || /^[ft]\(/.test(answer)) return false;
+  // "True, False, True" is the key to several statements.
+  const isList = isTrueOrFalse(reason.split(/[,;.，；]/, 1)[0]?.trim() ?? "");
+  if (!isTrueOrFalse(word) || letter || isList || /^[ft]\(/.test(answer)) return false;
   question.options = createTrueFalseOptions(word);
   addExplanation(question, reason);
   return true;
@@ -120,6 +122,10 @@ const listSpellings = (keys: TypedKey[]): string[] => keys.flatMap(({ spellings 
 
 /** Whether a key is a range that may as well be a list or an interval: "[1, 2]". */
 const mayBeList = ({ written }: TypedKey): boolean => /^\[-?\d+, ?-?\d+\]$/.test(written);
+
+/** Whether a text neither asks, nor sets a task, nor has a blank: "Ice floats." */
+const isStatement = (text: string): boolean =>
+  /[.。]$/.test(text) && !looksLikeQuestion(text) && !hasCommand(text) && !text.includes("…");
 
 /** Makes a question a number question or a short answer, if its keys are such. */
 function trySetTypedAnswer(
@@ -147,7 +153,7 @@ function trySetTypedAnswer(
   if (!spellings.every((one) => isShort(one, blanks > 0 ? 6 : 3) || isNumber(one))) return false;
   setSpellings(question, keys, texts, line);
   // The answer to a statement may be "true" in an unknown language.
-  if (/[.。]$/.test(text) && !looksLikeQuestion(text) && spellings.some((one) => !/\d/.test(one)))
+  if (isStatement(text) && spellings.some((one) => !/\d/.test(one)))
     notes.push(createNote("guessedKind", line));
   return true;
 }

@@ -18,6 +18,7 @@ import {
   toLetter,
   TOLERATED,
 } from "../model";
+import { hasCommand } from "../answers/keywords";
 import { asFact, markFileFacts } from "./file-facts";
 import { findMissingPart } from "./missing-parts";
 import { findShownAnswer, findShownMarkup } from "./shown-parts";
@@ -153,13 +154,18 @@ const ODDITIES = [
   /\*\*\S.*\*\*|^\*\*\p{Lu}|\p{L}\*\*$/u,
 ];
 
+/** Whether options may be those of a matching: "Oak → acorn". "Egg → larva → moth" is a chain. */
+function mayBePairs(texts: string[]): boolean {
+  const lengths = new Set(texts.map((text) => text.split(/ (?:[-=]>|[=→↔]) /).length));
+  return lengths.has(2) && !lengths.has(1);
+}
+
 /** Finds an option whose look sets it apart, as a mark that was not recognised would. */
 function findOddOption(draft: Draft): string | undefined {
   const { options } = draft;
   const keyed = hasRight(draft);
   const texts = options.map(({ text }) => maskCode(text));
-  // The pairs of a matching question.
-  if (!keyed && texts.every((text) => /\S (?:[-=]>|[=→↔]) \S/.test(text))) return options[0]?.text;
+  if (!keyed && mayBePairs(texts)) return options[0]?.text;
   for (const pattern of ODDITIES) {
     const odd = options.filter((_, at) => pattern.test(texts[at] ?? ""));
     const tells = keyed
@@ -210,6 +216,14 @@ function flagGaps(results: ImportedQuestion[], found: FoundQuestion[]): void {
   }
 }
 
+/** Finds the words behind the last question mark: "Which barks? The dog". */
+const findTextBehindQuestion = ({ draft }: ImportedQuestion): string | undefined =>
+  /[?؟？][*\s]*(?!\(\d[^()]*\)$)([([]?[\p{L}\p{N}][^?؟？]*)$/u.exec(maskCode(draft.question))?.[1];
+
+/** Whether a text is one sentence that sets a task: "Give an example." */
+const isFurtherTask = (text: string): boolean =>
+  /^[^.:\n]+\.$/.test(text) && hasCommand(text.replaceAll(",", ""));
+
 /**
  * Flags written questions that ask nothing. Each may be a title or an entry of an answer key, or
  * have lost its answer.
@@ -225,14 +239,16 @@ function flagStatements(results: ImportedQuestion[], quiz: boolean): void {
       .map(({ given }) => given.number)
       .filter((number) => number && numbers.get(number) !== 1),
   );
+  // In a file that has answers behind its questions, "List the files." may be one too.
+  const areTasks = written
+    .map(findTextBehindQuestion)
+    .every((text) => !text || isFurtherTask(text));
   for (const result of written) {
     const { draft, given, notes } = result;
     const lines = maskCode(draft.question).split("\n").length;
     const scrap = draft.question.length < (given.number ? 25 : 12);
-    const behind = /[?؟？][*\s]*(?!\(\d[^()]*\)$)([([]?[\p{L}\p{N}][^?؟？]*)$/u.exec(
-      maskCode(draft.question),
-    )?.[1];
-    if (behind) addFlag(result, "telling", behind);
+    const behind = findTextBehindQuestion(result);
+    if (behind && !areTasks) addFlag(result, "telling", behind);
     if (notes.some(({ code }) => code === "telling" || code === "missingList")) continue;
     const isStatement = statements.has(result);
     if (lines > 2 || repeated.has(given.number) || (isStatement && (scrap || lines > 1)))

@@ -62,7 +62,7 @@ const FIGURES = buildPattern(
   "(?:folgenden?|obigen?|diese[mr]|nebenstehenden?) (?:abbildung|bild|grafik|diagramm|tabelle|karte)|(?:in der|zeigt die|siehe) abbildung|(?:auf dem|zeigt das) (?:bild|foto)",
   "(?:image|figure|schéma|graphique|tableau|carte|photo) (?:ci-(?:dessous|dessus|contre)|suivante?)|sur (?:cette |l['’])image|sur (?:cette|la) photo",
   "siguiente (?:imagen|figura|gr[áa]fic[ao]|tabla|mapa|diagrama)|(?:imagen|figura|gr[áa]fic[ao]|tabla) (?:siguiente|de abajo|adjunt[ao])|(?:en|observ[ae]) (?:la|esta) (?:imagen|figura|foto)(?= ?[.,:?])",
-  "(?:imagem|figura|gráfico|tabela) (?:abaixo|acima|a seguir)|на (?:рисунке|картинке)|如图|下图|下表",
+  "(?:imagem|figura|gráfico|tabela) (?:abaixo|acima|a seguir)|на (?:рисунке|картинке)|[如下][图圖]|下表",
   "(?:الصورة|الشكل|الجدول|الرسم) (?:التالية?|أدناه|أعلاه|المقابل|المجاور)",
 );
 

@@ -35,7 +35,7 @@ export const EXPLAINS = new RegExp(
   "iu",
 );
 const KEY = new RegExp(
-  `^[^\\p{L}\\p{N}]*(?:(?:quiz |the )?(?:(?:${RIGHT}|model|sample|expected|suggested|possible) |muster)?(?:${ANSWER})(?: ?keys?| sheet| (?:${RIGHT})| and explanations)?|key|corrigé|lösungsschlüssel)[^\\p{L}\\p{N}]*$`,
+  `^[^\\p{L}\\p{N}]*(?:(?:quiz |the )?(?:(?:${RIGHT}|model|sample|expected|suggested|possible) |muster)?(?:${ANSWER})(?: ?keys?| sheet| (?:${RIGHT})| and explanations)?|key|corrigé|l(?:ö|oe)sungsschl(?:ü|ue)ssel)[^\\p{L}\\p{N}]*$`,
   "iu",
 );
 const OPTIONS = new RegExp(`^[#*_\\s]*(?:${OPTION}|answer (?:${OPTION}))[*_:\\s]*$`, "iu");

@@ -1,6 +1,7 @@
 /** Reads sentences whose answer stands in the place of their blank: "Bees carry [pollen]." */
 
 import { foldAnswer } from "../../answers/fold";
+import { hasCommand } from "../answers/keywords";
 import { removeMarksAndLabel } from "../answers/plain-key";
 import { setAnswer } from "../answers/without-options";
 import { GAPS, readCloze } from "../banks/cloze";
@@ -77,10 +78,7 @@ const isOneSentence = (text: string): boolean =>
 const isTask = (text: string): boolean =>
   /[?؟？]|_{3,}(?![\p{L}\p{N}_])(?:\s|\p{P}|$)/u.test(
     text.replace(/_+[^_\s][^_\n]{0,60}[^_\s]_+/g, ""),
-  ) ||
-  /(?:^\W*|[.,:] )(?:say|explain|describe|discuss|define|compare|name|list|write|give|state|translate|calculate|solve|find|draw|show|prove|evaluate|simplify|erkläre|beschreibe|nenne|berechne|übersetze|expliquez?|décri(?:s|vez)|calcul(?:ez?|a)|tradu(?:is|isez|ce)|explica) /i.test(
-    text,
-  );
+  ) || hasCommand(text);
 
 /** Whether bracketed words are about the question: "[2 marks]", "[Figure 1]", "[blank]", "[0, 1]". */
 const isAside = (inside: string): boolean =>

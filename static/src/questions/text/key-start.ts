@@ -80,14 +80,14 @@ const asksForCount = ({ stem }: Block, count: number): boolean =>
 /** Whether a question asks for a list: "Name the parts of a flower." */
 const asksForList = ({ stem }: Block): boolean =>
   stem.some(({ text }) =>
-    /\b(?:list|enumerate|steps|stages|(?:name|what are) the \w+s|zähle|schritte|énumére[zr]?|étapes|enumera|pasos)\b|列[举出]|[两三四五六][个种点]|哪些/i.test(
+    /\b(?:list|enumerate|steps|stages|(?:name|what are) the \w+s|zähle|schritte|énumére[zr]?|étapes|enumera|pasos)\b|列[举舉出]|[两兩三四五六][个個种種点點]|哪些/i.test(
       text,
     ),
   );
 
 /** Whether a title names one answer: "Correct answer:". */
 const isSingular = ({ raw }: Token): boolean =>
-  /(?:answer|ans|solution|antwort|lösung|réponse|respuesta|solución|resposta|risposta|ответ|إجابة|جواب|答案?)(?!\p{L})/iu.test(
+  /(?:answer|ans|solution|antwort|l(?:ö|oe)sung|réponse|respuesta|solución|resposta|risposta|ответ|إجابة|جواب|答案?)(?!\p{L})/iu.test(
     raw.slice(0, 40),
   );
 
@@ -99,7 +99,7 @@ function countSignsOfOwnAnswer(candidate: KeyCandidate, tokens: Token[]): number
   const { opening, at, entry, question, current } = candidate;
   const [head] = current.stem;
   if (!head || !/^(key|answer)$/.test(opening.type) || entry.number !== 1) return 0;
-  if (/key|sheet|schlüssel|corrigé/i.test(opening.raw.slice(0, 30))) return 0;
+  if (/key|sheet|schl(?:ü|ue)ssel|corrigé/i.test(opening.raw.slice(0, 30))) return 0;
   if (hasOptions(question) ? hasOptionLetter(entry.value) : isTrueOrFalse(entry.value)) return 0;
   const count = Math.max(parseEntriesAt(tokens, at).length, countItems(tokens, at));
   if (opening.type === "answer" && parseEntriesAt(tokens, at).length < 2) return 0;

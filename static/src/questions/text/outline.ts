@@ -5,7 +5,8 @@
  * before or between its options can reach students. What follows is an explanation, or left out.
  */
 
-import { looksLikeQuestion } from "../answers/keywords";
+import { hasCommand, looksLikeQuestion } from "../answers/keywords";
+import { isTrueOrFalse } from "../answers/without-options";
 import { last } from "../model";
 import { addAnswerBelow, extendNumberedAnswer } from "./answer-below";
 import { AnswerKeyReader } from "./answer-key";
@@ -188,20 +189,36 @@ function addToStemOrRest(token: Token, current: Block): void {
 }
 
 /**
+ * Whether a paragraph above an answer line is a question of its own: "Which purrs?" between
+ * "Answer: Dog" and "Answer: Cat". Below a number or a heading, it may also explain the first answer.
+ */
+function isFurtherQuestion({ stem, settings }: Block, paragraph: Token[], answer: Token): boolean {
+  const [head] = stem;
+  const before = last(settings.filter(({ type }) => type === "answer"));
+  if (!head || !before) return !head;
+  if (head.type === "text") return true;
+  if ((paragraph[0]?.line ?? 0) < before.line) return false;
+  const asks = paragraph.some(({ type, text }) => type === "text" && /[?؟？]\W*$|___/.test(text));
+  if (asks || (isTrueOrFalse(before.text) && isTrueOrFalse(answer.text))) return true;
+  const isBelowTitle = head.type === "heading" && !head.label && stem.length > 1;
+  const isLabelledAlike = answer.raw.slice(0, 2) === before.raw.slice(0, 2);
+  return (
+    isLabelledAlike &&
+    answer.text !== before.text &&
+    ((isBelowTitle && !looksLikeQuestion(head.text)) || hasCommand(paragraph[0]?.text ?? ""))
+  );
+}
+
+/**
  * Adds an answer, time, kind, marking or title to the current block. A second answer belongs to the
  * paragraph before it, which is a question without options.
  */
 function addSetting(token: Token, blocks: Block[]): void {
   const current = last(blocks);
-  if (
-    current &&
-    token.type === "answer" &&
-    !isStemOpen(current) &&
-    (current.stem[0]?.type ?? "text") === "text"
-  ) {
+  if (current && token.type === "answer" && !isStemOpen(current)) {
     const paragraph = findLastParagraph(current.rest);
-    const answered = current.stem.length === 0 || isAnswered(current);
-    if (answered && paragraph.length > 0) startBlockFromRest(blocks, paragraph);
+    if (paragraph.length > 0 && isFurtherQuestion(current, paragraph, token))
+      startBlockFromRest(blocks, paragraph);
   }
   last(blocks)?.settings.push(token);
 }

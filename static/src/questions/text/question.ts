@@ -21,7 +21,7 @@ import { takeLetter } from "./classify-line";
 import { takeMoodleGap } from "./gaps";
 import { trySetLinkedLists, trySetOrder, trySetPairs } from "./matching-and-ordering";
 import { continuesOption } from "./option-lines";
-import { noteDisagreements } from "./second-answers";
+import { countJoinedAnswers, noteDisagreements } from "./second-answers";
 import { listLineNumbers, type Token } from "./tokens";
 
 /** What holds for all questions of a file. */
@@ -43,7 +43,9 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
   const given = takeAnswerLines(block, question);
   const keyed = readKeyEntry(block, question);
   const inline = given.map(({ text, line: at }) => ({ value: text, line: at }));
+  const later = inline.splice(countJoinedAnswers(block, given, question));
   const answers = [...inline, ...keyed.answers];
+  takeVerdictWithReason(block, answers);
   const guess = given.some(({ label }) => label === "guess") ? "…: B" : undefined;
   const filled = takeFilledInAnswer(block, answers);
   finishLastOption(block);
@@ -74,7 +76,11 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
     const own = options.length === 0 && inline.length > 0 ? inline : answers;
     readAnswers(block, question, own, style);
     addExplanation(question, explanation);
-    const seconds = answers.slice(options.length > 0 ? 1 : own.length).concat(filled.other ?? []);
+    for (const { value } of options.length > 0 ? [] : later)
+      addExplanation(question, convertText(value, style));
+    const seconds = answers
+      .slice(options.length > 0 ? 1 : own.length)
+      .concat(later, filled.other ?? []);
     noteDisagreements(question, listRawOptions(block), seconds, explanation);
   }
   noteGuessedMark(question, guess ?? filled.mark, style);
@@ -406,6 +412,25 @@ function takeFilledInAnswer(
   if (known) return {};
   answers.push(answer);
   return options.length > 0 || !/[.!。]\**$/.test(token.text) ? { mark: "… (B)" } : {};
+}
+
+const VERDICT_AND_REASON =
+  /([.!。]\**)\s+(?:[-–—→⇒]|[-=]{1,2}>)\s*\**(\p{L}{2,})\**(\s?[(（].*|[.,:;] .+| [-–—] .+|\.?)$/u;
+
+/**
+ * Moves a verdict behind a statement to `answers`, with its reason: "Ice sinks. → False (it
+ * floats)". A reason in brackets may stand in the next line.
+ */
+function takeVerdictWithReason({ stem, options }: Block, answers: StatedAnswer[]): void {
+  if (options.length + answers.length > 0) return;
+  const below = /^[(（].*[)）]\.?$/.test(last(stem)?.text ?? "") ? last(stem) : undefined;
+  const token = stem[stem.length - (below ? 2 : 1)];
+  const found = VERDICT_AND_REASON.exec(token?.text ?? "");
+  const [, end = "", word = "", reason = ""] = found ?? [];
+  if (!token || !found || !isTrueOrFalse(word) || (!below && reason.length < 2)) return;
+  answers.push({ value: `${word}${reason}\n${below?.text ?? ""}`.trim(), line: token.line });
+  token.text = token.text.slice(0, found.index) + end;
+  if (below) below.text = "";
 }
 
 /**

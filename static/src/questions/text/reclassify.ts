@@ -1,6 +1,6 @@
 /** Corrects the type that tokenize.ts has given a line, where only its neighbours tell. */
 
-import { looksLikeQuestion } from "../answers/keywords";
+import { looksLikeQuestion, parseKind } from "../answers/keywords";
 import { hasFirstLetter, isAnswerBox, isOption } from "./blocks";
 import type { Token } from "./tokens";
 import {
@@ -14,6 +14,7 @@ const endsWithQuestionMark = (token: Token | undefined): boolean =>
 
 export function reclassifyTokens(given: Token[]): Token[] {
   markUnpunctuatedLetters(given);
+  markPrefixedQuestions(given);
   const tokens = splitInlineOptions(given);
   markUnpunctuatedNumbers(tokens);
   tokens.forEach((token, at) => {
@@ -27,6 +28,34 @@ export function reclassifyTokens(given: Token[]): Token[] {
   markPlainLinesAsOptions(tokens);
   markListedQuestions(tokens);
   return tokens;
+}
+
+/** A word or a tag, a number, and the question. */
+const PREFIXED = /^([^\s\d]{1,16}) ?(\d{1,4})[.)] +(\S.*)$/s;
+
+/** Whether a prefix is a tag, and no word of the question: "@sata", "[MC]". */
+const isTag = (prefix: string): boolean =>
+  /^@\p{L}+$/u.test(prefix) || (/^[[({]\w{2,}[\])}]$/.test(prefix) && !!parseKind(prefix));
+
+/**
+ * Marks lines such as "@mc 3) Which …" as numbered questions, and removes the prefix. One that is no
+ * tag, as in "Item 3. Which …", needs a neighbour in the count, and options or an answer below both.
+ */
+function markPrefixedQuestions(tokens: Token[]): void {
+  const found = tokens.flatMap((token, at) => {
+    const [, prefix, label, text] = (token.type === "text" && PREFIXED.exec(token.text)) || [];
+    const next = tokens[at + 1];
+    if (!prefix || token.section || /[*_`\uFDD0-\uFDEF]/.test(prefix)) return [];
+    const tagged = isTag(prefix);
+    const isAsked = next?.type === "answer" || (next?.type === "letter" && hasFirstLetter(next));
+    // Below "Question 3:", the line is that question's text.
+    const isOwned = /^(number|heading)$/.test(tokens[at - 1]?.type ?? "") && tokens[at - 1]?.label;
+    return tagged || (isAsked && !isOwned) ? [{ token, label, text, tagged }] : [];
+  });
+  found.forEach(({ token, label, text, tagged }, at) => {
+    if (tagged || [-1, 1].some((step) => Number(found[at + step]?.label) === Number(label) + step))
+      Object.assign(token, { type: "number", named: true, label, text });
+  });
 }
 
 /** Marks lines such as "5 Which …" as numbered. Text from a PDF often has them. */

@@ -10,7 +10,29 @@ import {
 } from "../answers/correct-options";
 import { removeMarksAndLabel } from "../answers/plain-key";
 import { setAnswer } from "../answers/without-options";
-import { createNote, createQuestion, type FoundQuestion, TOLERATED } from "../model";
+import { createNote, createQuestion, type FoundQuestion, last, TOLERATED } from "../model";
+import type { Block } from "./blocks";
+import type { Token } from "./tokens";
+
+/**
+ * Counts the answer lines that stand together, and so make one key. One behind further text may be
+ * that of a question which was not recognised, and is flagged if that text asks something.
+ */
+export function countJoinedAnswers(
+  { rest }: Block,
+  given: Token[],
+  question: FoundQuestion,
+): number {
+  const [first, final] = [given[0], last(given)];
+  if (!first || !final) return 0;
+  const between = rest.filter(
+    ({ line, text, label }) => line > first.line && line < final.line && text && label !== "hint",
+  );
+  const end = between[0]?.line ?? Infinity;
+  if (between.some(({ type, text }) => type !== "feedback" && /[?؟？]\W*$|___/.test(text)))
+    question.notes.push(createNote("signsDisagree", final.line, first.text, final.text));
+  return given.filter(({ line }) => line < end).length;
+}
 
 /** Lists what is right in a question, as a teacher would name it. */
 const listRightAnswers = ({ options, accepted = [] }: FoundQuestion): string[] => [
@@ -60,6 +82,6 @@ export function noteDisagreements(
     typed.length > 0
       ? [...seconds, ...explained].find((one) => namesOtherOptions(question, typed, one))
       : seconds.find((one) => isOtherAnswer(question, one));
-  if (other)
+  if (other && !question.notes.some(({ code }) => code === "signsDisagree"))
     question.notes.push(createNote("signsDisagree", other.line, rights.join(", "), other.value));
 }

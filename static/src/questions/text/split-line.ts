@@ -12,7 +12,7 @@ const NAMED_BEHIND = new RegExp(
 
 /** "Which barks? (Answer: B)", or an answer behind the last option. */
 export const ANSWER_BEHIND =
-  /\s(?:[([]\s*)?(?:\*\*|\uFDD0)?(?:(?:correct|right) )?(?:answer|ans|antwort|lösung|réponse|respuesta)\s?:(?:\*\*|\uFDD0)?\s*[\p{L}\p{N}][^`?]*$/iu;
+  /\s(?:[([]\s*)?(?:\*\*|\uFDD0)?(?:(?:correct|right) )?(?:answer|ans|antwort|l(?:ö|oe)sung|réponse|respuesta)\s?:(?:\*\*|\uFDD0)?\s*[\p{L}\p{N}][^`?]*$/iu;
 
 /** Splits a line that also holds options, an answer, or the start of the next question. */
 export function splitLine(text: string, next: string): string[] {
