@@ -295,6 +295,14 @@ function readExportedAnswers(
   question.accepted = getCells(row, layout, "accepted").filter(Boolean);
 }
 
+/** Lists a row's accepted answers. A header may say that bars part them: "Accepted answers (|)". */
+function listAccepted(row: Row, layout: TableLayout): string[] {
+  const isBarred = layout.columns.accepted?.some((at) => layout.header[at]?.includes("|"));
+  return getCells(row, layout, "accepted")
+    .flatMap((cell) => (isBarred ? cell.split("|").map((one) => one.trim()) : cell))
+    .filter(Boolean);
+}
+
 function readAnswers(
   question: FoundQuestion,
   row: Row,
@@ -306,7 +314,7 @@ function readAnswers(
   const filled = (role: Role) => getCells(row, layout, role).filter(Boolean);
   const texts = typed.flatMap(({ text }) => text || []);
   const [rights, matches] = [
-    [...filled("right"), ...filled("accepted")],
+    [...filled("right"), ...listAccepted(row, layout)],
     getCells(row, layout, "match"),
   ];
   const listed = texts.length > 0;

@@ -60,7 +60,7 @@ test("headers are known in traditional Chinese, in the plural and without umlaut
     "Perguntas,Opção 1,Opção 2,Resposta,Explicação",
   ])
     expect(`${header}\nWhich barks?,Cat,Dog,B,Woof`, "Which barks? | Cat | +Dog | (Woof)");
-  expect("題目,正確答案,其他答案\n誰會叫？,狗,犬", "short: 誰會叫？ | =狗 | =犬");
+  expect("題目,正確答案,其他答案(|分隔)\n誰會叫？,狗,狗|犬", "short: 誰會叫？ | =狗 | =犬");
   expect("1. 冰會下沉。\n參考答案：錯誤", "冰會下沉。 | 正確 | +錯誤");
 });
 
