@@ -67,9 +67,23 @@ def test_a_number_has_the_readings_that_people_mean(tmp_path):
     assert run(tmp_path, script, cases) == list(map(list, cases))
 
 
+def test_a_unit_may_be_typed_as_a_phone_allows_but_is_never_another(tmp_path):
+    right = {"°C": ["37C", "37°", "37 ºC", "37 ° c"], "µm": ["37 um"], "mol/L": ["37 mol/l"]}
+    right |= {"°": ["37°", "37º"], "N·m": ["37 Nm", "37 N m"], "m²": ["37m2"]}
+    wrong = {"mW": ["37 MW", "37 W"], "m": ["37 km", "37 m2"], "°C": ["37 °F"], "": ["37°"]}
+    cases = [(text, unit, [37]) for unit, texts in right.items() for text in texts]
+    cases += [(text, unit, []) for unit, texts in wrong.items() for text in texts]
+    script = """
+        import { readNumber } from "/ftweb/answers.js";
+        const read = ([text, unit]) => [text, unit, readNumber(text, { unit })];
+        console.log(JSON.stringify(given.map(read)));
+    """
+    assert run(tmp_path, script, cases) == list(map(list, cases))
+
+
 def test_a_number_is_shown_briefly_and_reads_back_the_same(tmp_path):
-    shown = {"1/3": 1 / 3, "-22/7": -22 / 7, "5/12": 5 / 12, "0.75": 0.75, "6.02e23": 6.02e23}
-    shown |= {"3.14159265358979": 3.14159265358979}
+    shown = {"1/3": 1 / 3, "-22/7": -22 / 7, "5/12": 5 / 12, "0.75": 0.75, "6.02×10²³": 6.02e23}
+    shown |= {"1.6×10⁻¹⁹": 1.6e-19, "3.14159265358979": 3.14159265358979}
     script = """
         import { readings, showNumber } from "./lib/numbers.js";
         const show = (value) => [showNumber(value), readings(showNumber(value))[0]];

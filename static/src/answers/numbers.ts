@@ -22,19 +22,24 @@ function readDigits(digits: string, sign: string): string[] {
   return [`${whole.replace(/\D/g, "")}.${fraction}`, ...simple];
 }
 
-/** Removes a unit from the end of a text, however either is spaced. */
+/** Writes a unit as it is typed in a hurry: `m/s2`, `C` for `°C`, and `um`. */
+const simplifyUnit = (unit: string): string => unit.replace(/[ ^°*]/g, "").replaceAll("μ", "u");
+
+/** Removes a unit from the end of a text. Its capitals may be missing, but `MW` is not `mW`. */
 function removeUnit(text: string, unit: string): string {
-  let rest = text;
-  for (let at = unit.length - 1; at >= 0; at--) {
-    if (!rest.endsWith(unit.charAt(at))) return text;
-    rest = rest.slice(0, -1).trimEnd();
+  const simple = simplifyUnit(unit);
+  for (let at = 1; unit && at < text.length; at++) {
+    const ending = text.slice(at).trim();
+    const isDegree = ending === "°" && unit.startsWith("°");
+    if (isDegree || [simple, simple.toLowerCase()].includes(simplifyUnit(ending)))
+      return text.slice(0, at).trim();
   }
-  return rest;
+  return text;
 }
 
 /** Returns a text as `normalizeTyping` does, without quotes around it or a full stop after it. */
 const unwrap = (text: string): string =>
-  normalizeTyping(text)
+  normalizeTyping(text.replace("º", "°"))
     .replace(/\.$/, "")
     .replace(/^"(.*)"$/, "$1")
     .trim();
@@ -44,7 +49,7 @@ const unwrap = (text: string): string =>
  * the decimal sign. Elsewhere it may also be that, so nobody guesses.
  */
 export function readNumber(typed: string, { unit = "", sign = "." }: NumberContext = {}): number[] {
-  const text = removeUnit(unwrap(typed.replace("٫", sign)), unwrap(unit).replaceAll(" ", ""));
+  const text = removeUnit(unwrap(typed.replace("٫", sign)), unwrap(unit));
   const [, minus, rest = ""] = /^(?:(-)|\+)? *(.*)$/.exec(text) ?? [];
   const [, whole = "0", above, below] = FRACTION.exec(rest) ?? [];
   const [, digits = rest, power = "0"] = POWER.exec(rest.replace(/^10\^/, "1e")) ?? [];

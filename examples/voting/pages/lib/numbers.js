@@ -26,9 +26,16 @@ function findFraction(digits) {
   return undefined;
 }
 
+/** Returns `×10²³` for `23`. @param {string} _ @param {string} exponent */
+const showPower = (_, exponent) =>
+  `×10${exponent.replace("-", "⁻").replace(/\d/g, (digit) => "⁰¹²³⁴⁵⁶⁷⁸⁹".charAt(Number(digit)))}`;
+
 /** Without thousands separators, so that it reads back the same. @param {number | string} value */
 export const showNumber = (value) =>
-  findFraction(String(value)) ?? String(value).replace(".", ownSign()).replace("+", "");
+  findFraction(String(value)) ??
+  String(value)
+    .replace(".", ownSign())
+    .replace(/e\+?(-?\d+)$/, showPower);
 
 /** @param {string} accepted @returns {[value: number, tolerance: number]} */
 export function rangeOf(accepted) {
