@@ -147,7 +147,10 @@ def quick_poll(
     kind: Kind, question: str, options: list[str] | None = None, tag: Tag | None = None
 ) -> Reply:
     """Ask a question on the spur of the moment. It belongs to this run only."""
-    return _create(check(Draft(kind, question, options)) | {"quick": True}, tag, is_asked=True)
+    reply = _create(check(Draft(kind, question, options)) | {"quick": True}, tag, is_asked=True)
+    with server.change() as state:
+        del state["polls"][reply["poll_id"]]["quick"]  # only the question has this mark
+    return reply
 
 
 @server.on("move_poll", presenter=True)
