@@ -35,7 +35,7 @@ class MarkedPoll(TypedDict):
 
 def get_rules(kind: str) -> dict[str, int]:
     """Return the member for a new poll. Only the kinds whose rules have changed need it."""
-    return {"rules": RULES} if kind in ("short", "ordering") else {}
+    return {"rules": RULES} if kind in ("short", "number", "ordering") else {}
 
 
 def compute_credit(poll: MarkedPoll, choice: str | list[str]) -> float:

@@ -130,6 +130,20 @@ def test_an_accepted_near_miss_counts_but_is_shown_to_no_class(school, draft, an
     assert school.page("rightAnswer", school.phone("s0").state["polls"][poll_id]) == shown
 
 
+def test_another_form_of_a_fraction_is_a_near_miss(school):
+    answer(school, poll_id := ask(school, SHORT | {"accepted": ["¾"]}), "3/4", "0.75", "6/8", "4/5")
+    school.page("take", "next")
+    assert school.page("listNearMisses", get_poll(school, poll_id)) == ["0.75", "6/8"]
+
+
+@pytest.mark.parametrize("draft", [SHORT, NUMBER])
+def test_a_click_cannot_take_the_teachers_own_answer_out_of_the_key(school, draft):
+    answer(school, poll_id := ask(school, draft | {"accepted": ["2", "3"]}), "3")
+    school.page("take", "next")
+    school.page("accept", "r1", poll_id, ["3"], False)
+    assert points(school) == [1000]
+
+
 @pytest.mark.parametrize("draft", [SHORT, NUMBER])
 def test_a_year_that_is_one_off_is_no_near_miss(school, draft):
     answer(school, poll_id := ask(school, draft | {"accepted": ["1914"]}), "1915")

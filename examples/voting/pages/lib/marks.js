@@ -12,7 +12,7 @@ export const isArranged = ({ kind }) => kind === "matching" || kind === "orderin
 export const isTyped = ({ kind }) => kind === "short" || kind === "number";
 
 /** The rules for polls that are asked today, and the kinds that have them, as in marking.py. */
-export const RULES = { version: 2, kinds: ["short", "ordering"] };
+export const RULES = { version: 2, kinds: ["short", "number", "ordering"] };
 
 /** The prefix of a key's entry that counts, but that students are not shown. */
 export const TOLERATED = "~~ ";

@@ -33,13 +33,14 @@ export function forgetAccepted(): void {
 }
 
 /**
- * Returns the right answers without those that accept `answer`. The teacher's first answer stays,
- * and so does a range.
+ * Returns the right answers without those that accept `answer`. The teacher's own answers stay.
+ * ftweb 1.2 did not mark those that were accepted, so in its polls only the first and ranges do.
  */
 const removeAnswer = (poll: Poll, right: string[], answer: string): string[] =>
   right.filter(
     (one, at) =>
       at === 0 ||
+      (!!poll.rules && !one.startsWith(TOLERATED)) ||
       (poll.kind === "number" && one.includes("±")) ||
       !credit({ ...poll, right: [one] }, answer),
   );

@@ -3,7 +3,7 @@
 
 import { foldAnswer } from "/ftweb/answers.js";
 import { credit, isTyped, listOwnAnswers } from "/lib/marks.js";
-import { rangeOf } from "/lib/numbers.js";
+import { rangeOf, readings } from "/lib/numbers.js";
 import { byVotes } from "/lib/polls.js";
 
 /** One letter in this many may be wrong. */
@@ -38,6 +38,7 @@ const hasWordsOf = (words: string[], part: string[]): boolean =>
 
 function isNearText(answer: string, key: string): boolean {
   const [given, wanted] = [listWords(answer), listWords(key)];
+  if (readings(answer).some((value) => readings(key).includes(value))) return true;
   if (given.length === 0) return false;
   if (hasWordsOf(given, wanted) || hasWordsOf(wanted, given)) return true;
   const letters = Array.from(wanted.join(""));
