@@ -11,8 +11,8 @@ import {
   createNote,
   LIMITS,
   type Note,
+  readEntry,
   type Report,
-  TOLERATED,
 } from "./model";
 
 /** The nearest flag that 1.2 has words for. A remark without one is left out. */
@@ -26,11 +26,10 @@ const OLDER_CODES: Partial<Record<Code, Code | null>> = {
 };
 
 function convertQuestion({ line, draft, notes }: Checked): Checked {
-  const accepted = draft.accepted?.map((one) =>
-    one.startsWith(TOLERATED) ? one.slice(TOLERATED.length) : one,
-  );
+  const accepted = draft.accepted?.map(readEntry);
   const key = accepted?.[0] ?? draft.options.find(({ right }) => right)?.text ?? "?";
-  const older = notes.flatMap(({ code, line: at, values }): Note[] => {
+  const older = notes.flatMap(({ code, line: at, values: given }): Note[] => {
+    const values = given.map((one) => (typeof one === "string" ? readEntry(one) : one));
     const nearest = OLDER_CODES[code];
     if (nearest === undefined)
       return [{ code, line: at, values: code === "guessedMark" ? [] : values }];

@@ -32,6 +32,10 @@ export interface Option {
 /** Begins an accepted answer that counts, but that students are not shown. */
 export const TOLERATED = "~~ ";
 
+/** Returns the answer in an entry of `accepted`, whether or not students are shown it. */
+export const readEntry = (entry: string): string =>
+  entry.startsWith(TOLERATED) ? entry.slice(TOLERATED.length) : entry;
+
 /** The fields that only some questions have. An ordering's options are in the right order. */
 export interface Extras {
   /** The right spellings of a short answer, or the right numbers, as `-3`, `6e23` or `9.81±0.05`. */

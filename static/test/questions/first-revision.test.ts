@@ -7,6 +7,7 @@ import { test } from "node:test";
 
 import { strFromU8, unzipSync } from "fflate";
 
+import { WRITERS } from "../../src/questions/export/writers";
 import { toFirstRevision } from "../../src/questions/first-revision";
 import { createNote, FLAGS, REFUSALS, REMARKS, SKIPS } from "../../src/questions/model";
 import { listFlags } from "./summaries";
@@ -48,6 +49,15 @@ test("an ordering with equal items is skipped, with its lines", () => {
   assert.deepEqual(brief(older), ["Which? | Ivy | +Oak"]);
   assert.deepEqual(older.notes, [{ ...createNote("badPairs", 1, 20, 300), lines: 5 }]);
   assert.equal(older.source.map(({ fate }) => fate[0]).join(""), "sssssq");
+});
+
+test("no export gives it a number with a prefix", () => {
+  for (const write of Object.values(WRITERS)) {
+    const text = write("Far", [
+      { kind: "number", question: "How far?", options: [], accepted: ["5", "~~ 6"] },
+    ]);
+    assert.deepEqual(toFirstRevision(read(text)).questions[0]?.draft.accepted, ["5", "6"]);
+  }
 });
 
 test("an answer that is not shown to students still counts", () => {

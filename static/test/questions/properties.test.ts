@@ -9,7 +9,7 @@ import { unzipSync } from "fflate";
 import Papa from "papaparse";
 
 import { WRITERS } from "../../src/questions/export/writers";
-import { type Draft, KINDS, LIMITS } from "../../src/questions/model";
+import { type Draft, KINDS, LIMITS, TOLERATED } from "../../src/questions/model";
 import { readFiles } from "../../src/questions/read";
 import { bytesOf, codes, read, seeded, zip } from "./support";
 
@@ -84,12 +84,14 @@ function lessonOf(seed: number): { title: string; drafts: Draft[] } {
     while (texts.size < count) texts.add(text(lines));
     return [...texts];
   }
+  const hideSome = (answers: string[]): string[] =>
+    answers.map((one) => (random(3) === 0 ? TOLERATED + one : one));
   function drawTypedKey(kind: Draft["kind"]): Partial<Draft> {
     return {
-      ...(kind === "short" && { accepted: distinct(1 + random(3), false) }),
+      ...(kind === "short" && { accepted: hideSome(distinct(1 + random(3), false)) }),
       ...(kind === "short" && random(2) === 0 && { strict: true }),
       ...(kind === "number" &&
-        random(4) > 0 && { accepted: NUMBERS.slice(random(NUMBERS.length)) }),
+        random(4) > 0 && { accepted: hideSome(NUMBERS.slice(random(NUMBERS.length))) }),
       ...(kind === "number" &&
         random(2) === 0 && { unit: ["m/s²", "%", "° C", "€", "10³ t"][random(5)] }),
     };
@@ -148,6 +150,21 @@ for (const [format, write] of Object.entries(WRITERS)) {
     }
   });
 }
+
+test("in GIFT, an answer that students are not shown is fully right, and has no prefix", () => {
+  const text = WRITERS.gift("Keys", [
+    { kind: "short", question: "Which?", options: [], accepted: ["Oak", "~~ Oke"] },
+    { kind: "number", question: "How far?", options: [], accepted: ["5", "~~ 6±0.5"] },
+  ]);
+  assert.deepEqual(text.match(/\t.*/g), ["\t=Oak", "\t=%100%Oke", "\t=5", "\t=%100%6:0.5"]);
+  assert.deepEqual(
+    read(text.replace(/^\/\/.*/gm, "")).questions.map(({ draft }) => draft.accepted),
+    [
+      ["Oak", "Oke"],
+      ["5", "6±0.5"],
+    ],
+  );
+});
 
 test("no cell of our CSV is a formula, a date or too long for a spreadsheet", () => {
   for (let seed = 1; seed <= ROUNDS; seed++) {

@@ -4,7 +4,6 @@ import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { save } from "/ftweb/files.js";
-import { readEntry } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { takeExchangeFiles } from "../exchange/adding";
 import { toDraft } from "../model/drafts";
@@ -24,18 +23,11 @@ const EXPORTS = [
   { format: "csv", name: "CSV", handle: "export-questions-csv", type: "text/csv" },
 ] as const;
 
-/** Removes the prefix of accepted answers where it would be no number, or another program's key. */
-function toExportedDraft(draft: Draft, format: string): Draft {
-  const isPlain = draft.kind === "number" || format === "gift";
-  return isPlain && draft.accepted ? { ...draft, accepted: draft.accepted.map(readEntry) } : draft;
-}
-
 async function exportLesson({ format, type }: (typeof EXPORTS)[number]): Promise<void> {
   const title = getLessonTitle(state.value.lessons[viewedLessonId.value]);
   const all = listQuestions(state.value, viewedLessonId.value);
   const questions = all.filter(([, { page }]) => !page);
-  const stored = await Promise.all(questions.map(([, question]) => toDraft(question)));
-  const drafts = stored.map((draft) => toExportedDraft(draft, format));
+  const drafts = await Promise.all(questions.map(([, question]) => toDraft(question)));
   const { exportNotes, writeQuestions } = await loadReader();
   save(new Blob([await writeQuestions(format, title, drafts)], { type }), `${title}.${format}`);
   const [pages, flagged] = [

@@ -4,7 +4,7 @@
  */
 
 import { readNumber } from "../../answers/numbers";
-import { createNote, type FoundQuestion, LIMITS } from "../model";
+import { createNote, type FoundQuestion, LIMITS, readEntry, TOLERATED } from "../model";
 
 const UNIT = /^(?:(?:[\p{L}\p{Sc}%‰°℃℉]|1\/\p{L})[^±]*)?$/u;
 /** What follows the first number of a term, a time or a list: "2x", "3 x 4", "10h30", "5 or six". */
@@ -118,11 +118,13 @@ export function trySetNumbers(
   texts: string[],
   line = question.line,
 ): boolean {
-  const numbers = texts.flatMap((text) => parseNumberAnswer(text) ?? []);
+  const numbers = texts.flatMap((text) => parseNumberAnswer(readEntry(text)) ?? []);
   const [unit, other] = new Set(numbers.map((one) => one.unit).filter(Boolean));
   if (numbers.length === 0 || numbers.length < texts.length || other) return false;
   question.kind = "number";
-  question.accepted = numbers.map(({ key }) => key);
+  question.accepted = numbers.map(({ key }, at) =>
+    texts[at]?.startsWith(TOLERATED) ? TOLERATED + key : key,
+  );
   if (unit) question.unit = unit;
   const doubtful = texts.find((_, at) => numbers[at]?.doubtful);
   if (doubtful) question.notes.push(createNote("twoReadings", line, doubtful));

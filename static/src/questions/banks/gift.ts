@@ -17,6 +17,7 @@ import {
   KINDS,
   LIMITS,
   type ReaderResult,
+  TOLERATED,
 } from "../model";
 import {
   BLANK,
@@ -302,6 +303,8 @@ interface Answer {
   text: string;
   weight: number;
   feedback: string;
+  /** Whether the file spells the weight out. */
+  isWeighted: boolean;
 }
 
 /**
@@ -312,7 +315,8 @@ function parseAnswer(part: string, typed: boolean): Answer {
   const [, sign, percent, text = "", feedback = ""] =
     /^([=~]?)\s*(?:%(-?[\d.,]+)%)?([^#]*)#?(.*)/s.exec(part) ?? [];
   const right = sign === "=" || (typed && !sign);
-  return { text, feedback, weight: percent ? Number.parseFloat(percent) : Number(right) * 100 };
+  const weight = percent ? Number.parseFloat(percent) : Number(right) * 100;
+  return { text, feedback, weight, isWeighted: percent !== undefined };
 }
 
 function readTypedAnswers(question: FoundQuestion, answers: Answer[], numeric: boolean): void {
@@ -320,12 +324,18 @@ function readTypedAnswers(question: FoundQuestion, answers: Answer[], numeric: b
     one.text = revealEscapes(FORMAT.exec(one.text.trim())?.[2] ?? "");
     if (question.exact) one.text = one.text.replaceAll("-*>", "->");
   }
-  if (!numeric) setWildcardSpellings(question, answers);
+  // ftweb's export writes "=%100%" before an answer that students are not shown.
+  const entries = answers.map((one) =>
+    question.exact && one.isWeighted && one.weight === 100
+      ? { ...one, text: TOLERATED + one.text }
+      : one,
+  );
+  if (!numeric) setWildcardSpellings(question, entries);
   else if (
     question.exact &&
     answers.every(({ text, weight }) => weight === 100 && !text.includes(".."))
   )
-    question.accepted = answers.map(({ text }) => text.replace(":", "±"));
+    question.accepted = entries.map(({ text }) => text.replace(":", "±"));
   else setMoodleNumbers(question, answers);
 }
 

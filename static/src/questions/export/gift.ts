@@ -5,7 +5,7 @@
 
 import { writeMarking } from "../answers/scoring";
 import { escapeHtml, toHtml } from "../markup/round-trip-html";
-import type { Draft } from "../model";
+import { type Draft, readEntry, TOLERATED } from "../model";
 
 const escapeGift = (text: string): string =>
   text.replace(/[\\:#={}~]/g, "\\$&").replaceAll("\n", "\\n");
@@ -26,6 +26,13 @@ const formatHtmlAnswer = (text: string): string => escapeAnswer(toHtml(text), "h
 const formatSpelling = (text: string): string =>
   escapeAnswer(text.replaceAll("*", "\\*").replaceAll("->", "-*>"), "plain");
 
+/**
+ * Formats an accepted answer. One that students are not shown has its full weight spelled out, which
+ * changes nothing for other programs.
+ */
+const formatEntry = (entry: string, format: (answer: string) => string): string =>
+  `=${entry.startsWith(TOLERATED) ? "%100%" : ""}${format(readEntry(entry))}`;
+
 /** Formats an item of an ordering, in which Moodle undoes no escape but that of the backslash. */
 const formatOrderingItem = (text: string): string =>
   `<p>${toHtml(text)}</p>`
@@ -42,8 +49,9 @@ function formatAnswers({
   distractors = [],
   partial,
 }: Draft): string[] {
-  if (kind === "short") return ["", ...accepted.map((one) => `=${formatSpelling(one)}`)];
-  if (accepted.length > 0) return ["#", ...accepted.map((one) => `=${one.replace("±", ":")}`)];
+  if (kind === "short") return ["", ...accepted.map((one) => formatEntry(one, formatSpelling))];
+  if (accepted.length > 0)
+    return ["#", ...accepted.map((one) => formatEntry(one, (key) => key.replace("±", ":")))];
   if (kind === "ordering") {
     const grading = partial ? "ABSOLUTE_POSITION" : "ALL_OR_NOTHING";
     const items = options.map(({ text }) => formatOrderingItem(text));

@@ -17,6 +17,7 @@ import {
   type Note,
   type Option,
   type Picture,
+  readEntry,
   SKIPS,
   toLetter,
 } from "../model";
@@ -131,7 +132,8 @@ function addAccepted(given: FoundQuestion, draft: Draft, notes: Note[]): void {
   ].filter(hasVisibleText);
   const kept = all
     .filter(
-      (text) => countCharacters(text) <= LIMITS.acceptedChars && (!numeric || isNumberKey(text)),
+      (text) =>
+        countCharacters(text) <= LIMITS.acceptedChars && (!numeric || isNumberKey(readEntry(text))),
     )
     .slice(0, LIMITS.accepted);
   const unit = numeric ? collapseWhitespace(cleanText(given.unit ?? "")) : "";

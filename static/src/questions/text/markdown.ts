@@ -20,6 +20,7 @@ import {
   KINDS,
   last,
   LIMITS,
+  readEntry,
   type ReaderResult,
 } from "../model";
 import { takeLetter } from "./classify-line";
@@ -129,7 +130,8 @@ function takeVerbatimQuestions(lines: Line[]): FoundQuestion[] {
     if (lines[end]?.text.trim() && !lines[end]?.text.startsWith("#")) return;
     for (const field of fields) addField(question, ...field);
     const { kind, accepted = [] } = question;
-    if (kind === "number" && !accepted.every(isNumberKey)) trySetNumbers(question, accepted);
+    if (kind === "number" && !accepted.map(readEntry).every(isNumberKey))
+      trySetNumbers(question, accepted);
     if (accepted.length > 0 && kind !== "number" && kind !== "short") return;
     question.used = lines.slice(from, end).map(({ number }) => number);
     questions.push(question);
