@@ -1,6 +1,7 @@
 /** Reads a matching or an ordering whose items stand only in its key. */
 
 import { createNote, type FoundQuestion } from "../model";
+import { isFormula } from "./formulas";
 import { MATCH, ORDER } from "./keywords";
 
 /**
@@ -74,6 +75,8 @@ function trySetListedOrder(question: FoundQuestion, answer: string): boolean {
     (item) => item.replace(/^(?:and )?then |^and |=$/, "").trim(),
   );
   if (items.length < (said ? 2 : 3) || areLabels(items)) return false;
+  // "Rearrange for x" has a key such as "x = y - a - b".
+  if (!question.kind && answer.includes(" = ") && isFormula(answer)) return false;
   if (!said && !mayAskForOrder(question.question)) return false;
   // "Sort into groups" has a key such as "Metals: iron, tin; Gases: neon".
   if (

@@ -6,6 +6,8 @@
  * alternatives, or an answer with a remark. Where only one sign says so, the key is `doubtful`.
  */
 
+import { listEndingForms, mayHaveEnding } from "./endings";
+import { isFormula, listClosedForms } from "./formulas";
 import { readNumberWord } from "./keywords";
 import { parseNumberAnswer } from "./numbers";
 import { convertToPlainKey, removeMarksAndLabel } from "./plain-key";
@@ -125,10 +127,16 @@ const isQuotient = (parts: string[]): boolean =>
 const isRhyme = ([one = "", other = "", more]: string[]): boolean =>
   !more && /^\p{L}{8,14}$/u.test(one + other) && one.slice(-3) === other.slice(-3);
 
+/** Whether slashes without spaces join whole words: "colour/color", but not "Lehrer/in". */
+const isJoinedBySlashes = (text: string): boolean =>
+  /^[\p{L}\p{M}\d ]+(?:\/[\p{L}\p{M}\d ]+)+$/u.test(text) && listEndingForms(text).length === 0;
+
 /** Splits a key at its slashes or at "or". `key` is told of a doubt. */
 function splitAlternatives(text: string, question: string, key: TypedKey): string[] {
-  const [slashed, worded] = [text.split(SLASH), text.replace(/^either /i, "").split(OR_WORD)];
-  const joined = /^[\p{L}\p{M}\d ]+(?:\/[\p{L}\p{M}\d ]+)+$/u.test(text) ? text.split("/") : [];
+  const slashed = text.split(SLASH);
+  // The "O" of "C + O → CO" is no Spanish "or".
+  const worded = isFormula(text) ? [text] : text.replace(/^either /i, "").split(OR_WORD);
+  const joined = isJoinedBySlashes(text) ? text.split("/") : [];
   const parts = [slashed, worded, joined].find((some) => some.length > 1)?.map(removePunctuation);
   if (!parts) return [text];
   const [first = "", ...others] = parts;
@@ -161,12 +169,16 @@ const isRemark = (text: string): boolean =>
     text,
   );
 
+/** Whether the last bracket of a key holds an ending: "italien (ne)". */
+const endsWithEnding = (text: string): boolean =>
+  listEndingForms(text).some((form) => !form.includes("("));
+
 /** Returns the spellings in "Paris (since 987)" or "car (or automobile)". */
 function readBrackets(text: string, key: TypedKey): string[] {
   const [, head = "", round, wide] =
     /^(.*?\S)(?: [([]([^()[\]]+)[)\]]| ?（([^（）]+)）)[.。]?$/.exec(text) ?? [];
   const inside = (round ?? wide)?.trim();
-  if (!inside || isPartOfTerm(head, inside)) return [text];
+  if (!inside || isPartOfTerm(head, inside) || endsWithEnding(text)) return [text];
   const [, ...named] = ALSO.exec(inside) ?? [];
   const other = named.find(Boolean) ?? (areSynonyms(head, inside) ? inside : "");
   const others = other.split(OR_WORD).flatMap((one) => one.split(/, | \/ /));
@@ -216,6 +228,13 @@ function listBareForms(text: string, question: string): string[] {
     : [];
 }
 
+/** Lets both forms of "cansado/a" count. An unknown ending or a further slash is a doubt. */
+function addEndingForms(text: string, key: TypedKey): void {
+  const forms = listEndingForms(text);
+  key.variants.push(...forms);
+  if (forms[0]?.includes("/") || mayHaveEnding(forms[0] ?? text)) key.doubtful = true;
+}
+
 const restoreSpaces = (text: string): string => text.replaceAll("\u00A0", " ");
 
 /** Whether a key is one answer, with at most quotes or a full stop: "5 kg." */
@@ -245,7 +264,11 @@ export function parseTypedKey(given: string, question: string): TypedKey | undef
   // What fills a blank is no sentence, whatever follows it.
   if (question.includes("___") && !isVerbatim)
     key.spellings = key.spellings.map((one) => one.replace(/^([^.]+)\.$/, "$1"));
-  if (!isVerbatim) key.variants.push(...parts.flatMap(listOptionalForms));
+  if (!isVerbatim) {
+    key.variants.push(...parts.flatMap(listOptionalForms));
+    for (const one of key.spellings) addEndingForms(one, key);
+  }
+  key.variants.push(...key.spellings.flatMap(listClosedForms));
   key.variants.push(...key.spellings.flatMap((one) => listBareForms(one, question)));
   if (/^\$[^$]+\$$/.test(source)) key.variants.push(source.slice(1, -1), source);
   key.variants = key.variants.map(restoreSpaces);

@@ -6,6 +6,8 @@
 import { foldAnswer } from "../../answers/fold";
 import { refersToOptions } from "../../answers/options";
 import { createNote, type FoundQuestion, LIMITS, TOLERATED } from "../model";
+import { listEndingForms } from "./endings";
+import { isFormula } from "./formulas";
 import { createTrueFalseOptions, FALSE, hasCommand, looksLikeQuestion, TRUE } from "./keywords";
 import { needsItems, trySetListedItems } from "./listed-items";
 import { isKnownUnit, parseNumberAnswer, trySetNumbers } from "./numbers";
@@ -150,10 +152,12 @@ function trySetTypedAnswer(
     noteKeys(question, keys, texts, line);
     return true;
   }
-  if (!spellings.every((one) => isShort(one, blanks > 0 ? 6 : 3) || isNumber(one))) return false;
+  const canBeTyped = (one: string): boolean =>
+    isShort(listEndingForms(one)[0] ?? one, blanks > 0 ? 6 : 3) || isNumber(one) || isFormula(one);
+  if (!spellings.every(canBeTyped)) return false;
   setSpellings(question, keys, texts, line);
   // The answer to a statement may be "true" in an unknown language.
-  if (isStatement(text) && spellings.some((one) => !/\d/.test(one)))
+  if (isStatement(text) && spellings.some((one) => !/[\d=]/.test(one)))
     notes.push(createNote("guessedKind", line));
   return true;
 }

@@ -117,6 +117,87 @@ test("a part that may not be enough counts, and is flagged", () => {
   );
 });
 
+test("a formula is a short answer, however it is spaced", () => {
+  expect(
+    [
+      ["x² + 2x + 1", ["x^2+2x+1"], ["x^2"]],
+      ["x² - 2x - 1", ["x^2-2x-1"]],
+      ["V = I × R", ["V=I*R"]],
+      ["F = m a", ["F=ma", "F=m a"], ["F"]],
+      ["E = ½ m v²", ["E=1/2mv^2"]],
+      ["2H₂ + O₂ → 2H₂O", ["2H2+O2->2H2O"]],
+      ["C + O → CO", ["C+O->CO"], ["C +"]],
+      ["2 Na (s) + Cl₂ (g) → 2 NaCl (s)", ["2Na(s)+Cl2(g)->2NaCl(s)"]],
+      ["(x + 1)(x - 1)", ["(x+1)(x-1)"]],
+      ["a² + b² = c².", ["a^2+b^2=c^2"]],
+      ["y = 2 sin x + 1", ["y=2sinx+1"]],
+      ["-1 ≤ x ≤ 5", ["-1<=x<=5"]],
+      ["speed = distance / time", ["speed=distance/time"], ["time"]],
+      ["carbon dioxide + water → glucose + oxygen", ["carbon dioxide+water->glucose+oxygen"]],
+      ["x = y - a - b", ["x=y-a-b"], [], "Rearrange y = x + a + b for x."],
+    ],
+    [],
+  );
+});
+
+test("a worked solution or a sentence with signs stays written", () => {
+  for (const key of [
+    "2x = 10, so x = 5",
+    "2x = 10 → x = 5",
+    "v = s / t = 20 / 4 = 5 m/s",
+    "3 × 4 = 12 cm²",
+    "so x = 2 + y",
+    "Use F = m a to find it",
+    "It is a well-known fact",
+    "x = 2 and y = 3",
+  ])
+    for (const { draft } of readEverywhere(key))
+      assert.deepEqual([draft.kind, draft.explanation], ["text", key]);
+});
+
+test("a word with a second ending counts in both forms", () => {
+  expect(
+    [
+      ["cansado/a", ["cansado", "cansada"], ["a", "cansadoa"]],
+      ["amigos/as", ["amigos", "amigas"], ["as"]],
+      ["profesor(a)", ["profesor", "profesora"]],
+      ["cansado, -a", ["cansado", "cansada"]],
+      ["estoy cansado/a", ["estoy cansado", "estoy cansada"]],
+      ["étudiant(e)", ["étudiant", "étudiante"]],
+      ["ami(e)s", ["amis", "amies"]],
+      ["italien (ne)", ["italien", "italienne"]],
+      ["heureux/-se", ["heureux", "heureuse"]],
+      ["acteur/trice", ["acteur", "actrice"], ["trice"]],
+      ["Lehrer/in", ["Lehrer", "Lehrerin"], ["in"]],
+      ["Lehrer:innen", ["Lehrer", "Lehrerinnen"]],
+      ["Kollege/-in", ["Kollege", "Kollegin"]],
+      ["log(e)", [], ["log"]],
+      ["type(a)", [], ["type"]],
+      ["metres/s", [], ["metres"]],
+    ],
+    [],
+  );
+  expect(
+    [
+      ["dobry/a", []],
+      ["blanc(-he)", []],
+      ["el/la amigo/a", []],
+    ],
+    ["twoReadings"],
+  );
+});
+
+test("a list to put in order needs a key or its kind", () => {
+  const [command, list] = ["1. Put the words in order:", "- the\n- cat\n- saw\n- the\n- dog"];
+  assert.deepEqual(readSummaries(`${command}\n${list}`), [
+    "Put the words in order: | the | cat | saw | dog !sameOptions",
+  ]);
+  for (const line of ["kind: ordering", "Answer:"])
+    assert.deepEqual(readSummaries(`${command}\n${line}\n${list}`), [
+      "ordering: Put the words in order: | the | cat | saw | the | dog",
+    ]);
+});
+
 /** Returns what a key accepts, and each note as its code and values. */
 function describe(key: string): unknown[] {
   const [one] = readEverywhere(key);
