@@ -1,4 +1,4 @@
-"""The rules for typed answers, in Python and in JavaScript, with the cases of ``answers.json``."""
+"""The rules for typed answers, in Python and in JavaScript, with ``vectors/answers.json``."""
 
 import importlib.util
 import json
@@ -10,7 +10,7 @@ import pytest
 
 from tests.examples.test_voting_pages import PAGES, run
 
-CASES = json.loads(Path(__file__).with_name("answers.json").read_text("utf-8"))
+CASES = json.loads((Path(__file__).parents[1] / "vectors" / "answers.json").read_text("utf-8"))
 GROUPS = CASES["same"] + CASES["same_unless_strict"]
 TEXTS = [text for group in GROUPS for text in group] + CASES["different"]
 

@@ -1,6 +1,6 @@
 /**
  * Decides whether a typed answer is the right one. The voting app's spelling.py has the same rule,
- * and tests/examples/answers.json has the cases for both.
+ * and tests/vectors/answers.json has the cases for both.
  */
 
 import { normalizeTyping } from "./typing";
