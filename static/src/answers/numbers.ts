@@ -27,8 +27,9 @@ const simplifyUnit = (unit: string): string => unit.replace(/[ ^°*]/g, "").repl
 
 /** Removes a unit from the end of a text. Its capitals may be missing, but `MW` is not `mW`. */
 function removeUnit(text: string, unit: string): string {
+  if (!unit) return text;
   const simple = simplifyUnit(unit);
-  for (let at = 1; unit && at < text.length; at++) {
+  for (let at = 1; at < text.length; at++) {
     const ending = text.slice(at).trim();
     const isDegree = ending === "°" && unit.startsWith("°");
     if (isDegree || [simple, simple.toLowerCase()].includes(simplifyUnit(ending)))
