@@ -3,6 +3,7 @@
  * numbers are the signs. If they disagree, or only hint, the teacher is asked.
  */
 
+import { normalizeTyping } from "../../answers/typing";
 import { ANSWER, OPTION } from "../answers/keywords";
 import { normalizeHeader } from "./columns";
 
@@ -18,7 +19,7 @@ const PLACES = new RegExp(
 
 /** Returns the numbers of a key such as "2", "0, 2" or "Option 1". Any other key has none. */
 export function listPlaces(key: string): number[] {
-  const text = key.replace(/^(\d+)\.0+$/, "$1");
+  const text = normalizeTyping(key).replace(/^(\d+)(?:\.0+)?(?:e\+?0+)?$/i, "$1");
   return PLACES.test(text) ? (text.match(/\d+/g) ?? []).map(Number) : [];
 }
 

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { assertFirstQuestion } from "../assertions";
 import { readDoubts, readSummaries } from "../summaries";
-import { read, xlsx } from "../support";
+import { brief, read, xlsx } from "../support";
 
 const table = (header: string, ...keys: string[]): string =>
   [header, ...keys.map((key, at) => `Tree ${at}?,Birch,Oak,Pine,Elm,"${key}"`)].join("\n");
@@ -110,4 +110,11 @@ test("a question about HTML keeps its tags", () => {
     assert.deepEqual(readSummaries(`${HEADER}${row},B`), [
       row.replace(",", " | ").replace(",", " | +"),
     ]);
+});
+
+test("a key that counts from 0 may be written with any digits", () => {
+  for (const key of ["１", "١", "1.0", "1E+00"]) {
+    const report = read(`question,choice_0,choice_1,choice_2,correct\nWhich?,Elm,Oak,Fir,${key}`);
+    assert.deepEqual(brief(report), ["Which? | Elm | +Oak | Fir"], key);
+  }
 });
