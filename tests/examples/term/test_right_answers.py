@@ -6,6 +6,7 @@ import itertools
 import pytest
 
 from tests.examples.conftest import refused, teacher
+from tests.examples.term.laptops import Laptop
 from tests.examples.term.test_kinds import MATCHING, NUMBER, SHORT, answer, ask, listed, points
 from tests.examples.test_voting_spelling import CASES
 
@@ -82,6 +83,36 @@ def test_equal_items_of_an_ordering_are_interchangeable(school, partial):
     school.do("edit_poll", poll_id=poll_id, **made["members"], opened=made["opened"])
     assert school.page("toDraft", poll_id) == corrected
     assert points(school).count(1000) == 1
+
+
+def test_a_lesson_file_keeps_equal_items_and_hidden_answers(school, script):
+    drafts = [SENTENCE, SHORT | {"accepted": ["Lima", "~~ Lyma"]}]
+    drafts += [NUMBER | {"accepted": [str(1 / 3), "~~ 0.33"]}]
+    ids = [ask(school, draft) for draft in drafts]
+    school.do("rename_lesson", lesson_id="l0", title="Mixed")
+    with Laptop(script, key="other") as other:
+        assert other.page("addFile", school.page("saveLessonFile", "l0")) == []
+        *_, lesson = other.room.state["lessons"].values()
+        arrived = [other.page("toDraft", one) for one in lesson["_order"]]
+    assert arrived == [school.page("toDraft", one) for one in ids]
+
+
+def test_each_result_brings_its_rules_to_another_laptop(script):
+    with Laptop(script, key="home") as home, Laptop(script, key="other") as other:
+        poll_id = ask(home, SHORT | {"accepted": ["H₂O"]})
+        for group in ("old", "new"):
+            home.start(group, "l0")
+            home.do("open_poll", poll_id=poll_id)
+            if group == "old":
+                state = copy.deepcopy(home.room.state)
+                del state["polls"][poll_id]["rules"]  # as ftweb 1.2 made it
+                home.restart(state)
+            home.tap(group, "set_name", name="Ada")
+            home.tap(group, "vote", poll_id=poll_id, choice="H2O")
+        home.end()
+        other.add(home)
+        marks = [other.list_marks(group) for group in ("old", "new")]
+        assert marks == [{"Ada": [0]}, {"Ada": [1]}]
 
 
 def test_an_ordering_needs_two_different_items(voting):
