@@ -1,7 +1,8 @@
 """Decides which written answers are the same. ``pages/lib/polls.js`` has the same rules.
 
-A *fold* returns what the spellings of one answer share. Answers with the same fold are counted,
-hidden and marked together.
+A *fold* returns what the spellings of one answer share. Answers with the same fold are counted
+and hidden together. ``spelling.py`` decides which are right, except in polls that ftweb 1.2 or
+earlier has asked.
 """
 
 from __future__ import annotations
