@@ -569,6 +569,11 @@ def browse(timeout: float, as_json: bool) -> None:
     help="Only lessons in which the laptop goes and returns, among busy tabs and slow channels.",
 )
 @click.option(
+    "--whole-class",
+    is_flag=True,
+    help="Only lessons in which up to 30 slow phones vote just as the laptop is lost.",
+)
+@click.option(
     "--terms",
     is_flag=True,
     help="Each schedule is a school term, in which laptops stay away and return.",
@@ -594,6 +599,7 @@ def simulate(
     timed: bool,
     sql: bool,
     failover: bool,
+    whole_class: bool,
     terms: bool,
     replay: str | None,
     campus: tuple[int, int] | None,
@@ -620,6 +626,8 @@ def simulate(
     from ftweb.cli.simulate import simulate as run_simulation
     from ftweb.simulation.checks.authors_app import SQL_APP
 
+    if whole_class and any((app_dir, campus, sleeping, timed, sql, failover, terms)):
+        raise click.UsageError("--whole-class cannot be combined with another kind of run.")
     if sql and (app_dir or campus or timed or failover or terms):
         raise click.UsageError("Of the other kinds of run, --sql goes only with --sleeping.")
     app_dir = SQL_APP if sql else app_dir
@@ -646,6 +654,7 @@ def simulate(
             timed=timed,
             terms=terms,
             failover=failover,
+            whole_class=whole_class,
             as_json=as_json,
         )
     )

@@ -53,9 +53,17 @@ class SimulateOptions:
     timed: bool = False
     terms: bool = False
     failover: bool = False
+    whole_class: bool = False
 
     def plan_for(self, seed: int, app: App) -> Plan:
-        return plan_for(seed, app, sleeping=self.sleeping, timed=self.timed, failover=self.failover)
+        return plan_for(
+            seed,
+            app,
+            sleeping=self.sleeping,
+            timed=self.timed,
+            failover=self.failover,
+            whole_class=self.whole_class,
+        )
 
 
 def simulate(options: SimulateOptions) -> int:
@@ -140,6 +148,7 @@ def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Tot
             sleeping=options.sleeping,
             timed=options.timed,
             failover=options.failover,
+            whole_class=options.whole_class,
             on_result=advance,
         )
 
@@ -186,6 +195,7 @@ def _print_summary(
         app += " --sleeping" if options.sleeping else ""
         app += " --timed" if options.timed else ""
         app += " --failover" if options.failover else ""
+        app += " --whole-class" if options.whole_class else ""
         click.echo(
             f"Smallest schedule that shows it; as a file, for --replay:\n{shrink.to_json(smallest)}"
         )

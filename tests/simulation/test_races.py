@@ -23,8 +23,8 @@ from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.replica import retained_log
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
-from ftweb.simulation.actors.node import TURN
 from ftweb.simulation.actors.page import SimulatedPage
+from ftweb.simulation.world.processor import TURN
 from tests.simulation.planted.page_code import pages_keep_no_requests, rewrite
 from tests.simulation.stage import Stage
 

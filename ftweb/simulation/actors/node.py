@@ -20,6 +20,7 @@ from ftweb.raft import NodeId, Settings
 from ftweb.raft.types import Json
 from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from ftweb.replica.checker import Checker
+from ftweb.replica.driver import REQUESTS_PER_TURN
 from ftweb.replica.interface import Clock, Listener, NodeStatus, Wakeups
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved, Storage
@@ -29,15 +30,15 @@ from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Checks, Violation
 from ftweb.simulation.checks.workload import App
 from ftweb.simulation.world.network import Network
+from ftweb.simulation.world.processor import (
+    CONSENSUS,
+    ENTRY,
+    KILOBYTE,
+    REQUEST,
+    ROUNDING,
+    Processor,
+)
 from ftweb.simulation.world.world import Process, World
-
-TURN: float = 1.5
-"""Milliseconds from a frame's arrival to the turn that handles it, roughly as in Pyodide. Frames
-that arrive meanwhile share the turn."""
-
-
-ROUNDING: float = 1e-6
-"""Milliseconds added to a deadline, to absorb floating-point error."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -94,12 +95,14 @@ class CheckedMachine(Machine):
     def snapshot(self) -> str:
         text = super().snapshot()
         if self._node is not None:
+            self._node.processor.charge(KILOBYTE * len(text) / 1000)
             self._checks.digest(self._node, self, text)
         return text
 
     def restore(self, text: str) -> None:
         super().restore(text)
         if self._node is not None and self._node.started:
+            self._node.processor.charge(KILOBYTE * len(text) / 1000)
             self._checks.check_restore(self._node, self)
 
 
@@ -134,7 +137,8 @@ class _Replica(Replica):
 
 
 class SimulatedNode(Listener, Wakeups):
-    """One replica, running in ``process``. The keyword arguments are passed to the replica."""
+    """One replica, running in ``process``. Its work takes time if it is given a ``processor``.
+    The other keyword arguments are passed to the replica."""
 
     def __init__(
         self,
@@ -147,11 +151,13 @@ class SimulatedNode(Listener, Wakeups):
         listener: Listener,
         server: Server | None = None,
         checks: Server | None = None,
+        processor: Processor | None = None,
     ) -> None:
         self.id: str = node_id
         self._listener = listener
         self.started = False
         self.process = process
+        self.processor = processor or Processor(process)
         self._checks = setting.checks
         self._stopped = self._turn_planned = self._serve_planned = False
         self._alarm = math.inf
@@ -211,6 +217,7 @@ class SimulatedNode(Listener, Wakeups):
             self._listener.send(frame)
 
     def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
+        self.processor.charge(ENTRY)
         self.process.reach("applied")
         self._listener.on_applied(index, effects)
         self.process.reach("released")
@@ -227,6 +234,7 @@ class SimulatedNode(Listener, Wakeups):
 
     def handler_begins(self, forward: frames.Forward) -> None:
         self._listener.handler_begins(forward)
+        self.processor.charge(REQUEST)
 
     def handler_ended(self) -> None:
         self._listener.handler_ended()
@@ -237,12 +245,13 @@ class SimulatedNode(Listener, Wakeups):
         """Schedule a turn, unless one is pending."""
         if not self._turn_planned:
             self._turn_planned = True
-            self.process.world.after(TURN, self.process.do, self._turn)
+            self.processor.wake_task(self._turn)
 
     def _turn(self) -> None:
         self._turn_planned = False
         if self._stopped:
             return
+        self.processor.charge(CONSENSUS)
         try:
             self.replica.turn()
         finally:
@@ -254,27 +263,30 @@ class SimulatedNode(Listener, Wakeups):
         due = self.replica.next_deadline() + self.process.lag + ROUNDING
         if due < self._alarm:
             self._alarm = due
-            self.process.world.at(due, self.process.do, self._ring, due)
+            self.process.world.at(due, self.processor.add_callback, self._ring, due)
 
     def _ring(self, due: float) -> None:
         if due != self._alarm:
             return  # an earlier one was set since
         self._alarm = math.inf
-        if self.replica.next_deadline() <= self.process.monotonic():
-            if not self._turn_planned:
-                self._turn()
-        else:
+        if self.replica.next_deadline() > self.processor.monotonic():
             self._set_alarm()
+        elif self.processor.slowness:
+            self.need_turn()  # the driver's timer only wakes its task
+        elif not self._turn_planned:
+            self._turn()
 
     def need_serving(self) -> None:
         if not self._serve_planned:
             self._serve_planned = True
-            self.process.world.after(TURN, self.process.do, self._serve)
+            self.processor.wake_task(self._serve)
 
     def _serve(self) -> None:
         self._serve_planned = False
-        while not self._stopped and self._serve_one():
-            pass
+        for _ in range(REQUESTS_PER_TURN):
+            if self._stopped or not self._serve_one():
+                return
+        self.need_serving()
 
     def _serve_one(self) -> bool:
         call = self.replica.runner.serve_one()

@@ -63,6 +63,7 @@ class SimulatedPage:
         bridge: the one at which it is, or was last.
         connected: it believes that it is at a bridge.
         condition: its ``status().state``.
+        slowness: how many times as long as on a laptop its work takes; 0: no time.
     """
 
     def __init__(
@@ -77,6 +78,7 @@ class SimulatedPage:
         replica: bool,
         visible: bool = True,
         before: SimulatedPage | None = None,
+        slowness: float = 0.0,
     ) -> None:
         self.setting = setting
         self.bridge = self._home = bridge
@@ -92,10 +94,11 @@ class SimulatedPage:
         self.connected = False
         self.condition = "offline"
         self.tapped_at = 0.0
+        self.slowness = slowness
         self.process = Process(setting.world, f"page {number}", self.crash)
         self.requests = PageRequests(setting, self.client_id, device)
         self.worker: NodeWorker | None = None
-        self.net = NetWorker(self.process, self._effect)
+        self.net = NetWorker(self.process, self._effect, slowness)
         self.live = PageLive(self.net)
         self._lan = lan
         self._stored: dict[str, str] = dict(before._stored) if before else dict.fromkeys(STORED, "")

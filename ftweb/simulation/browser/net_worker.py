@@ -1,4 +1,8 @@
-"""A page's real runtime, in virtual time. Events go in one by one, and effects come out."""
+"""A page's real runtime, in virtual time. Events go in one by one, and effects come out.
+
+It has a thread of its own, which is charged for each event and each effect. An event's
+effects come out together, when its work is done.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +14,7 @@ import msgspec
 
 from ftweb.simulation.browser import engine
 from ftweb.simulation.checks.invariants import Violation
+from ftweb.simulation.world.processor import EVENT, FETCH, PACKET, PACKET_KILOBYTE, Processor
 from ftweb.simulation.world.world import Process
 
 _BETWEEN_EFFECTS: Final = "\x1e"
@@ -25,11 +30,23 @@ class Handle(Protocol):
     def close(self) -> None: ...
 
 
+def _price(kind: str, handle: str, text: str) -> float:
+    """Return what an event or an effect costs a laptop, in milliseconds."""
+    if kind in ("fetch", "dial"):
+        return FETCH
+    if kind in ("message", "send") and not handle.startswith(("spawn", "read")):
+        return PACKET + PACKET_KILOBYTE * len(text) / 1000
+    return EVENT
+
+
 class NetWorker:
     """``on_effect`` gets kind, id and text of each effect that is not for a handle or a timer."""
 
-    def __init__(self, process: Process, on_effect: Callable[[str, str, str], None]) -> None:
+    def __init__(
+        self, process: Process, on_effect: Callable[[str, str, str], None], slowness: float = 0.0
+    ) -> None:
         self.process = process
+        self.processor = Processor(process, slowness)
         self.handles: dict[str, Handle] = {}
         self._on_effect = on_effect
         self._step = engine.open_page(process.world.random.randrange(1, 2**31))
@@ -44,16 +61,25 @@ class NetWorker:
         self.event(kind, "", msgspec.json.encode(message).decode())
 
     def event(self, kind: str, handle: str, text: str = "") -> None:
-        self.process.do(self._run, kind, handle, text)
+        self.processor.deliver(self._run, kind, handle, text)
 
     def look(self, what: str) -> Any:
         """The page's ``state`` or ``status``. This changes nothing."""
         return msgspec.json.decode(self._step("look", what, "", 0, 0).split(_BETWEEN_FIELDS)[2])
 
     def _run(self, kind: str, handle: str, text: str) -> None:
+        processor = self.processor
+        done = self._step(kind, handle, text, processor.monotonic(), self.process.wall())
+        effects = done.split(_BETWEEN_EFFECTS) if done else []
+        if processor.slowness:
+            processor.charge(_price(kind, handle, text))
+            for effect in effects:
+                processor.charge(_price(*effect.split(_BETWEEN_FIELDS, 2)))
+        processor.post(self._carry_out, effects)
+
+    def _carry_out(self, new: list[str]) -> None:
         process, effects = self.process, self._effects
-        if done := self._step(kind, handle, text, process.monotonic(), process.wall()):
-            effects += done.split(_BETWEEN_EFFECTS)  # shared, since an effect may cause an event
+        effects += new  # shared, since an effect may cause an event
         while effects:
             kind, handle, text = effects.popleft().split(_BETWEEN_FIELDS, 2)
             if kind == "send":

@@ -66,9 +66,13 @@ class App(Protocol):
 
 
 class Workload(App):
-    """Votes and registers."""
+    """Votes and registers, beside so many ``kilobytes`` of state that never change."""
 
     name = "simulated"
+    _kilobytes = 0
+
+    def __init__(self, kilobytes: int = 0) -> None:
+        self._kilobytes = kilobytes
 
     def server(self) -> Server:
         server = init_server("simulated", state=self.initial_state())
@@ -102,7 +106,8 @@ class Workload(App):
         return server
 
     def initial_state(self) -> Any:
-        return {"votes": {}, "total": 0, "registers": {}}
+        past = {"past": ["x" * 1_000] * self._kilobytes} if self._kilobytes else {}
+        return {"votes": {}, "total": 0, "registers": {}, **past}
 
     def request(self, person: Person, draw: random.Random) -> Any:
         number = person.number

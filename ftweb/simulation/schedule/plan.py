@@ -153,6 +153,10 @@ class Plan:
         lesson: the sort of sleeping class, if it is one (:mod:`ftweb.simulation.schedule.sleep`).
         lock_after: milliseconds from a phone's last tap to its lock, in such a class.
         timed: the built-in app has jobs and presence (:mod:`ftweb.simulation.checks.timed`).
+        slowness: how many times as long as a laptop the slowest phone may need for its work
+            (:mod:`ftweb.simulation.world.processor`); 0: no work takes any time.
+        slow_share: the share of slow phones. The others are as quick as a laptop.
+        state_kilobytes: the size of the built-in app's first state.
     """
 
     seed: int
@@ -188,12 +192,23 @@ class Plan:
     lesson: str = ""
     lock_after: float = 0.0
     timed: bool = False
+    slowness: float = 0.0
+    slow_share: float = 1.0
+    state_kilobytes: int = 0
     faults: tuple[Fault, ...] = ()
 
     @property
     def apart(self) -> bool:
         """Whether partitions may continue in separate epochs, and merge later."""
         return self.bridges > 1 or self.channels
+
+    def draw_slowness(self, device: str, *, local: bool) -> float:
+        """Draw a device's slowness. A slow phone has at least half of the plan's."""
+        if local or self.slowness <= 1.0:
+            return min(1.0, self.slowness)
+        draw = random.Random(f"slowness {self.seed} {device}")
+        is_slow = draw.random() < self.slow_share
+        return max(1.0, self.slowness * draw.uniform(0.5, 1.0)) if is_slow else 1.0
 
 
 def draw_plan(seed: int) -> Plan:

@@ -185,6 +185,7 @@ class SimulatedRoom:
             replica=replica,
             visible=visible,
             before=before,
+            slowness=self.plan.draw_slowness(device, local=local),
         )
         self._pages.append(page)
         self._live.join(page)

@@ -60,7 +60,7 @@ def run(
         narrate: receives the lines of a transcript.
     """
     if app is None or type(app) is Workload:
-        app = Votes() if plan.apart else Workload()
+        app = (Votes if plan.apart else Workload)(plan.state_kilobytes)
         if plan.timed:
             app = Timed(leaps=any(fault.kind == "clock leap" for fault in plan.faults))
     room = SimulatedRoom(plan, app, narrate=narrate)

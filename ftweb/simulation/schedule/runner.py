@@ -28,6 +28,7 @@ from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_
 from ftweb.simulation.schedule.rough import draw_failover
 from ftweb.simulation.schedule.run import Result, run
 from ftweb.simulation.schedule.sleep import draw_sleep
+from ftweb.simulation.schedule.whole_class import draw_whole_class
 
 CHUNK: Final = 10
 """Schedules that a process is given at a time."""
@@ -151,7 +152,13 @@ def load_app(directory: Path | None) -> App:
 
 
 def plan_for(
-    seed: int, app: App, *, sleeping: bool = False, timed: bool = False, failover: bool = False
+    seed: int,
+    app: App,
+    *,
+    sleeping: bool = False,
+    timed: bool = False,
+    failover: bool = False,
+    whole_class: bool = False,
 ) -> Plan:
     """The plan of a seed.
 
@@ -161,6 +168,8 @@ def plan_for(
     built-in app has the same mix if it is ``timed``; otherwise two in ten are about ``failover``.
     """
     built_in = isinstance(app, Workload)
+    if built_in and whole_class:
+        return draw_whole_class(seed)
     if built_in and (failover or (seed % 5 == 3 and not (sleeping or timed))):
         return replace(with_rest(draw_failover(seed)), timed=timed)
     if built_in and not timed:
@@ -187,10 +196,18 @@ def run_seeds(
     sleeping: bool = False,
     timed: bool = False,
     failover: bool = False,
+    whole_class: bool = False,
 ) -> list[tuple[Result, float]]:
     """Run schedules in this process. Return each result with its CPU seconds."""
     app = load_app(app_dir)
-    draw = partial(plan_for, app=app, sleeping=sleeping, timed=timed, failover=failover)
+    draw = partial(
+        plan_for,
+        app=app,
+        sleeping=sleeping,
+        timed=timed,
+        failover=failover,
+        whole_class=whole_class,
+    )
     return run_each(lambda seed: run(draw(seed), app=app), seeds)
 
 
@@ -227,6 +244,7 @@ def run_many(
     sleeping: bool = False,
     timed: bool = False,
     failover: bool = False,
+    whole_class: bool = False,
     on_result: Callable[[Result], None] = lambda result: None,
 ) -> Totals:
     """Run many schedules.
@@ -238,10 +256,16 @@ def run_many(
         sleeping: every schedule is a sleeping class.
         timed: the built-in app has jobs and presence.
         failover: every schedule of the built-in app is about the page's failover.
+        whole_class: in every schedule of the built-in app, slow phones lose their laptop.
         on_result: called with each result, in no particular order.
     """
     run_chunk = partial(
-        run_seeds, app_dir=app_dir, sleeping=sleeping, timed=timed, failover=failover
+        run_seeds,
+        app_dir=app_dir,
+        sleeping=sleeping,
+        timed=timed,
+        failover=failover,
+        whole_class=whole_class,
     )
     return sum_up(run_chunk, seeds, jobs=jobs, on_result=on_result)
 

@@ -40,6 +40,8 @@ _SETTINGS: Final = (
     "deaf",
     "liar",
     "trusted",
+    "slowness",
+    "state_kilobytes",
 )
 
 

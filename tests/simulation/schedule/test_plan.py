@@ -19,6 +19,7 @@ from ftweb.simulation.schedule.plan import (
 )
 from ftweb.simulation.schedule.rough import draw_failover
 from ftweb.simulation.schedule.sleep import draw_sleep
+from ftweb.simulation.schedule.whole_class import draw_whole_class
 
 
 def test_a_seed_gives_one_plan() -> None:
@@ -29,7 +30,8 @@ def test_a_seed_gives_one_plan() -> None:
 def test_every_kind_of_fault_is_drawn_and_known() -> None:
     sleeping = {fault.kind for seed in range(100) for fault in draw_sleep(seed).faults}
     rough = {fault.kind for seed in range(100) for fault in draw_failover(seed).faults}
-    assert set(faults.KINDS) == {*KINDS, *AIMED, *APART, *sleeping, *rough}
+    whole = {fault.kind for seed in range(10) for fault in draw_whole_class(seed).faults}
+    assert set(faults.KINDS) == {*KINDS, *AIMED, *APART, *sleeping, *rough, *whole}
     drawn = Counter(fault.kind for seed in range(1_000) for fault in draw_plan(seed).faults)
     assert set(drawn) == {*KINDS, *AIMED}
     assert min(drawn[kind] for kind in KINDS) >= 40
