@@ -180,6 +180,10 @@ BOOT_SECONDS: Final = 30.0
 VOTERS: Final = 16
 """Voters that a configuration may name. Honest leaders aim at five."""
 
+NAMED_CHANNELS: Final = 128
+"""Clients that a member may name as the other ends of its data channels. It accepts fewer calls,
+and makes a handful."""
+
 TERM_LEAP: Final = 2**20
 """Terms that a node may have missed: an election a second for twelve days."""
 

@@ -60,7 +60,16 @@ import msgspec
 from ftweb.epochs import Fork as Fork
 from ftweb.epochs import Summary as Summary
 from ftweb.epochs import Work as Work
-from ftweb.limits import ANSWERS_KEPT, ID_CHARS, LIVE_TOPICS, SIGNAL_CHARS, STANDBYS, VOTERS
+from ftweb.limits import (
+    ANSWERS_KEPT,
+    CONNECTIONS,
+    ID_CHARS,
+    LIVE_TOPICS,
+    NAMED_CHANNELS,
+    SIGNAL_CHARS,
+    STANDBYS,
+    VOTERS,
+)
 from ftweb.protocol.stamps import Footprint as Footprint
 from ftweb.protocol.stamps import RowChange as RowChange
 from ftweb.protocol.stamps import Stamp, TokenNotes
@@ -346,6 +355,13 @@ class Helper(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """A presenter has let it in."""
 
 
+class Survivors(msgspec.Struct, frozen=True, kw_only=True):
+    """How many of a bridge's clients on other machines would go on without its laptop."""
+
+    count: Count
+    total: Count
+
+
 class Status(_Frame, frozen=True, tag="status"):
     epoch: Count
     term: Count
@@ -369,6 +385,8 @@ class Status(_Frame, frozen=True, tag="status"):
     """How many of them could do so now: their page is in view, or on a bridge's laptop."""
     covered: bool = False
     """The class would go on if this bridge's laptop were lost now."""
+    survivors: Survivors | None = None
+    """Set if only some of its pages would. It has no meaning without ``covered``."""
     storage_failed: bool = False
     """This bridge's replica has stopped, since it could not be saved."""
     overruled: list[Count] = []
@@ -452,6 +470,7 @@ class Leads(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 
 
 Reached = Annotated[list[Id], msgspec.Meta(max_length=VOTERS)]
+Channels = Annotated[list[Id], msgspec.Meta(max_length=NAMED_CHANNELS)]
 
 
 class NodeUp(_Frame, frozen=True, tag="node_up"):
@@ -465,6 +484,8 @@ class NodeUp(_Frame, frozen=True, tag="node_up"):
     """The epochs that it has left, oldest first."""
     reaches: Reached = []
     """The other members to which it has an open data channel."""
+    channels: Channels | None = None
+    """All clients to which it has one. Members tell a bridge so, except up to ftweb 1.2."""
 
 
 class NodeUpdate(_Frame, frozen=True, tag="node_update"):
@@ -474,6 +495,7 @@ class NodeUpdate(_Frame, frozen=True, tag="node_update"):
     leads: Leads | None = None
     left: FinalPositions = []
     reaches: Reached = []
+    channels: Channels | None = None
 
 
 class RequestId(msgspec.Struct, frozen=True, kw_only=True):
@@ -767,6 +789,8 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     urls: list[Url]
     """Origins at which pages reach it, best first."""
     clients: Count = 0
+    places: Count = CONNECTIONS
+    """How many clients it has room for."""
     devices: list[Annotated[str, msgspec.Meta(max_length=16)]] = []
     """Prefixes of its devices' ids, so that each device is counted once. At most 1,000."""
     presenters: Count = 0

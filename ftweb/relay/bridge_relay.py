@@ -47,6 +47,7 @@ from ftweb.relay.proof_filter import ProofFilter
 from ftweb.relay.relay import Relay
 from ftweb.relay.requests import HeldRequests
 from ftweb.relay.silence import CHECK_SECONDS
+from ftweb.relay.survivors import COUNT_SECONDS, SurvivorCount
 from ftweb.replica.checker import OBJECTION
 from ftweb.replica.replica import Replica
 
@@ -76,6 +77,10 @@ class BridgeRelay(Relay, LinkListener):
     ) -> None:
         self.owes_tokens: Callable[[], bool] = lambda: False
         """Whether the host has yet to hear of tokens from a history that this bridge gave up."""
+        self.is_nearby: Callable[[str], bool] = lambda bridge: True
+        """Whether the pages here can be expected to reach the bridge with this id."""
+        self._survivors = SurvivorCount(registry)
+        self._survivors_due = 0.0
         self._epoch_at_start = startup.before.epoch if startup.before else 0
         self._missed_nobody = False
         """As the last status has said."""
@@ -265,6 +270,31 @@ class BridgeRelay(Relay, LinkListener):
             self.life.review_soon()
         if self._directory.end_bans():
             self.announce(News.NODES)
+        if self._loop.time() >= self._survivors_due:
+            self._count_survivors()
+
+    def _count_survivors(self) -> None:
+        now, survivors = self._loop.time(), self._survivors
+        self._survivors_due = now + COUNT_SECONDS
+        before = survivors.reported
+        # A new count is sent at once, and a takeover needs the bandwidth.
+        if self.hosting.host is None or (fallback := self._find_fallback()) is None:
+            survivors.pause()
+        elif fallback.hosts:
+            survivors.count_by_channels(fallback.hosts, now)
+        else:
+            listed = {bridge.node_id for bridge in self._list_bridges()}
+            others = (one for one in self.links.routes.partners if one.node_id in listed)
+            survivors.count_by_bridges([one for one in others if self.is_nearby(one.bridge)], now)
+        if survivors.reported != before:
+            self.announce(News.STATUS)
+
+    def _find_fallback(self) -> cover.Fallback | None:
+        status, continues = self._replica.status, self.info.continues
+        return cover.find_fallback(status, self.reach, self._registry, continues=continues)
+
+    def _list_bridges(self) -> list[frames.BridgeAddress]:
+        return bridges(self.info, self._replica.node_id, self._registry, self.links.routes.partners)
 
     def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         if self.life.saves:
@@ -318,17 +348,13 @@ class BridgeRelay(Relay, LinkListener):
         self._replica.receive(self._directory.send(own, self.departures.list_needed(self.others())))
 
     def _describe_status(self) -> frames.Status:
-        status, info = self._replica.status, self.info
         self._missed_nobody = self._misses_nobody()
         return msgspec.structs.replace(
             super()._describe_status(),
-            bridges=bridges(
-                info, self._replica.node_id, self._registry, self.links.routes.partners
-            ),
-            covered=cover.survives_laptop(
-                status, self.reach, self._registry, continues=info.continues
-            ),
-            storage_failed=status.failed,
+            bridges=self._list_bridges(),
+            covered=self._find_fallback() is not None,
+            survivors=self._survivors.reported,
+            storage_failed=self._replica.status.failed,
             overruled=self.life.overruled,
             misses_nobody=self._missed_nobody,
         )
@@ -435,6 +461,7 @@ class BridgeRelay(Relay, LinkListener):
             nodes=self._directory.best(own, self._replica.status.members),
             urls=list(self.info.urls),
             clients=len(self._registry),
+            places=self._registry.places,
             presenters=self._registry.presenters,
             devices=devices[:LINK_DEVICES],
             history=self.life.summary(),

@@ -85,6 +85,8 @@ class LocalNode:
     """Its last position in each earlier epoch."""
     reaches: list[str] = field(default_factory=list)
     """The members to which it has a data channel."""
+    channels: list[str] | None = None
+    """All clients to which it has one, if it names them."""
     vouched_at: float = float("-inf")
     """When the host last said that all members rest (:mod:`ftweb.relay.host_watch`)."""
     leave_by: float | None = None

@@ -119,6 +119,7 @@ class Nodes:
             epoch=frame.epoch,
             leads=frame.leads,
             reaches=frame.reaches,
+            channels=frame.channels,
             left=frame.left,
         )
         taken = frame.node_id == self._replica.node_id
@@ -147,7 +148,7 @@ class Nodes:
         if node.leads != frame.leads or frame.left:
             self.news |= News.CLAIMS
         node.visible, node.leads, node.reaches = frame.visible, frame.leads, frame.reaches
-        node.epoch, node.left = frame.epoch, frame.left
+        node.epoch, node.left, node.channels = frame.epoch, frame.left, frame.channels
 
     def down(self, connection: RelayConnection, frame: frames.NodeDown) -> bool:
         """Handle a client's report that its node has ended, or an earlier node of its tab.

@@ -49,6 +49,7 @@ export const LIVE_OVERHEAD_BYTES = 32;
 export const LIVE_PER_SECOND = 60;
 export const LIVE_TOPICS = 16;
 export const LIVE_WINDOW_BYTES = 8192;
+export const NAMED_CHANNELS = 128;
 export const CHANNELS_WANTED = 5;
 export const CHANNEL_BACKLOG_BYTES = 16777216;
 export const FRAME_CHARS = 262144;

@@ -10,6 +10,7 @@ export function chooseFailoverHint(status: Status): string | undefined {
   const inTrouble = ["offline", "no-quorum", "no-bridge"].includes(status.state);
   if (inTrouble || status.error?.code === "storage_failed") return undefined;
   const needsTab = status.hosting && status.awakeStandbys === 0;
-  if (status.survivesLaptop) return needsTab ? "coverTab" : "laptopCovered";
-  return needsTab ? "coverBoth" : "coverLaptop";
+  if (!status.survivesLaptop) return needsTab ? "coverBoth" : "coverLaptop";
+  if (needsTab) return "coverTab";
+  return status.survivingPages ? "laptopPartly" : "laptopCovered";
 }

@@ -54,12 +54,12 @@ const PlaceLinks = (): VNode => (
 );
 
 function FailoverHint(): VNode {
-  const { state, survivesLaptop } = status.value;
+  const { state, survivesLaptop, survivingPages } = status.value;
   const key = chooseFailoverHint(status.value);
   return (
     <p class="soft" data-testid="hosting" data-state={state} title={t("coverHow")}>
       <span data-testid="laptop-cover" data-covered={String(survivesLaptop)}>
-        {key && t(key)}
+        {key && t(key, survivingPages?.count, survivingPages?.total)}
       </span>
     </p>
   );

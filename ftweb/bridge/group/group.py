@@ -113,6 +113,7 @@ class BridgeGroup:
         )
         self._same_subnet: set[str] = set()
         """Ids of the bridges that were heard over mDNS."""
+        relay.is_nearby = self._is_nearby
         self._nats: NatsLinks | None = None
         if config.nats:
             self._nats = NatsLinks(
@@ -172,9 +173,12 @@ class BridgeGroup:
             self._publisher.update(epoch=hosting.epoch, term=hosting.term, node=hosting.host)
         self._changed.set()
 
+    def _is_nearby(self, bridge: str) -> bool:
+        """With NATS, only the bridges of this subnet are; otherwise all."""
+        return self._nats is None or bridge in self._same_subnet
+
     def _nearby(self, states: Iterable[frames.LinkState]) -> list[frames.LinkState]:
-        """With NATS, only the bridges of this subnet; otherwise all."""
-        return [each for each in states if self._nats is None or each.bridge in self._same_subnet]
+        return [each for each in states if self._is_nearby(each.bridge)]
 
     def _note_subnet(self, heard: set[str]) -> None:
         """Count the bridges at these origins, heard over mDNS, as part of this subnet."""

@@ -23,7 +23,8 @@ NAMED: Final = 5
 
 NEVER_TRIED: Final = (
     "Not tried: more phones than these, a phone that is locked for long, what phones remember"
-    " next week, and a laptop that loses power or Wi-Fi without warning."
+    " next week, and a laptop that loses power or Wi-Fi without warning. With more than about"
+    " 90 phones, it takes a second laptop for all to go on without the first."
 )
 
 

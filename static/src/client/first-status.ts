@@ -16,6 +16,7 @@ export const FIRST_STATUS: FtwebStatus = {
   standbys: 0,
   awakeStandbys: 0,
   survivesLaptop: false,
+  survivingPages: null,
   bootMilliseconds: null,
   epoch: 0,
   term: 0,

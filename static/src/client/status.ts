@@ -126,10 +126,12 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
 
 /** Build the part of the status that is about all devices. */
 function describeCluster({ status, connected }: Facts) {
+  const survivesLaptop = connected && (status?.covered ?? false);
   return {
     standbys: status?.standbys ?? 0,
     awakeStandbys: status?.awake ?? 0,
-    survivesLaptop: connected && (status?.covered ?? false),
+    survivesLaptop,
+    survivingPages: (survivesLaptop && status?.survivors) || null,
     epoch: status?.epoch ?? 0,
     term: status?.term ?? 0,
     hostId: status?.host ?? null,

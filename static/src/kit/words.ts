@@ -15,7 +15,7 @@ export type OwnWords = Partial<
     | "cannotSaveAdvice"
     | "noQuorumAdvice"
     | "continueWithout"
-    | `laptop${"Covered" | "Needed"}`
+    | `laptop${"Covered" | "Partly" | "Needed"}`
     | `awake${"" | "Why" | "Refused"}`
     | `host${"None" | "Other" | "Alone" | "Safe"}`
     | `join${"How" | "Anywhere" | "Closed" | "Other" | "Picture" | "Android" | "Nobody"}`
@@ -100,6 +100,13 @@ export function hostInWords(status: FtwebStatus, own: OwnWords = {}): string {
 export function coverInWords(status: FtwebStatus, own: OwnWords = {}): string {
   // Without a bridge the laptop is lost already.
   if (!status.presenter || inTheDark(status) || status.state === "no-bridge") return "";
+  if (status.survivingPages) {
+    const { count, total } = status.survivingPages;
+    const words =
+      own.laptopPartly ??
+      "{} of {} pages would go on without the laptop. For all of them, add a second laptop with “ftweb bridge”";
+    return words.replace("{}", String(count)).replace("{}", String(total));
+  }
   if (status.survivesLaptop) return own.laptopCovered ?? "The class can go on without the laptop";
   return (
     own.laptopNeeded ??

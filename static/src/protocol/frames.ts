@@ -159,6 +159,7 @@ const Status = v.object({
   standbys: v.optional(count),
   awake: v.optional(count),
   covered: v.optional(v.boolean()),
+  survivors: v.optional(v.object({ count, total: count })),
   bridges: v.optional(v.array(BridgeAddress), []),
   provisional: v.optional(v.boolean(), false),
   helpers: v.optional(v.nullable(v.array(Helper)), null),
@@ -328,6 +329,7 @@ export type Sent =
       readonly leads?: Leads;
       readonly left?: readonly FinalPosition[];
       readonly reaches?: readonly string[];
+      readonly channels?: readonly string[];
     }
   | NodeDown
   | {

@@ -55,6 +55,8 @@ export interface FtwebStatus {
   readonly awakeStandbys: number;
   /** The class would go on if this bridge's laptop were lost now. */
   readonly survivesLaptop: boolean;
+  /** If only some of this bridge's pages would go on then, how many; else null. */
+  readonly survivingPages: { readonly count: number; readonly total: number } | null;
   readonly bootMilliseconds: number | null;
   readonly epoch: number;
   readonly term: number;

@@ -120,6 +120,8 @@ export class NodeSupervisor {
   private bypassed = false;
   /** The members to which this tab has a data channel. */
   private reaches: readonly string[] = [];
+  /** The clients to which it has one; undefined before the first. */
+  private channels: readonly string[] | undefined;
   /** The node is shutting down and has yet to hand in its requests. */
   private handingIn = false;
   /** `recalled` frames, buffered so that the whole series goes over one socket. */
@@ -250,6 +252,12 @@ export class NodeSupervisor {
   /** Set the members to which this tab has a data channel. */
   setReachable(nodes: readonly string[]): void {
     this.reaches = nodes;
+    this.announceIfChanged();
+  }
+
+  /** Set the clients to which this tab has a data channel. */
+  setChannels(clients: readonly string[]): void {
+    this.channels = clients;
     this.announceIfChanged();
   }
 
@@ -586,11 +594,13 @@ export class NodeSupervisor {
     "type" | "node_id" | "visible"
   > {
     const { role, epoch = 0, term = 0, history, left = [] } = this.status ?? {};
+    const { channels } = this;
     return {
       ...(epoch > 0 ? { epoch } : {}),
       ...(role === "leader" ? { leads: { epoch, term, ...(history ? { history } : {}) } } : {}),
       ...(left.length > 0 ? { left } : {}),
       ...(this.member && this.reaches.length > 0 ? { reaches: this.reaches } : {}),
+      ...(this.member && this.viaBridge && channels ? { channels } : {}),
     };
   }
 }

@@ -23,12 +23,21 @@ import {
 } from "../protocol/frames";
 import type { Readiness } from "../protocol/page-status";
 import type { FromRtc, HttpAccess, NetToNode } from "../protocol/workers";
-import { CHANNELS_WANTED, NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
+import {
+  CHANNELS_WANTED,
+  NAMED_CHANNELS,
+  NODE_BACKLOG_BYTES,
+  PEERS_AFTER_MS,
+  QUIET_MS,
+} from "../timing";
 import type { Browser, StandbyDependencies } from "./dependencies";
 import { Invitation } from "./invitation";
 import { KeptRequests } from "./kept-requests";
 import { NodeSupervisor, type NodeEvents, type NodeChange, type NodeWorker } from "./node";
 import { Rest } from "./rest";
+
+/** The channels that open within this time are reported together. */
+const NAME_CHANNELS_MS = 1_000;
 
 const BARRED = {
   code: "node_failed",
@@ -60,6 +69,7 @@ export class Standby {
   private readonly invitation: Invitation;
   private readonly live: LiveValues;
   private readonly silenceAlarm: Alarm;
+  private readonly channelsAlarm: Alarm;
   private bridgeSilent = false;
   /** When the present class began, according to bridges. */
   private began = 0;
@@ -128,6 +138,7 @@ export class Standby {
     this.failover = new Failover(deps, { node, peers, relayChannels, rest, browser, kept });
     this.invitation = new Invitation(clock, (frame) => socket.send(frame), deps.visible);
     this.silenceAlarm = new Alarm(clock, () => this.watchBridgeSilence());
+    this.channelsAlarm = new Alarm(clock, () => this.reportChannels());
     this.live = new LiveValues(clock, socket, (message) => deps.toPage(message));
     this.catchUp();
   }
@@ -355,6 +366,7 @@ export class Standby {
   private channelsChanged(): void {
     this.deps.status.update({ channels: this.peers.open.length });
     this.reportReachable();
+    this.channelsAlarm.within(NAME_CHANNELS_MS);
     this.relayChannels.dropClosedChannels();
     this.failover.review();
   }
@@ -366,6 +378,12 @@ export class Standby {
     this.supervisor.setReachable(
       successors.filter((node) => reached.has(node)).slice(0, CHANNELS_WANTED),
     );
+  }
+
+  /** Tell the bridge which pages this tab could serve (ftweb/relay/survivors.py). */
+  private reportChannels(): void {
+    const clients = this.peers.open.map(({ source }) => source.client_id);
+    this.supervisor.setChannels(clients.slice(0, NAMED_CHANNELS));
   }
 
   /** The successors that are tabs. Bridges have no data channels. */

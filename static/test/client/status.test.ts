@@ -102,6 +102,7 @@ test("joining a healthy group goes straight to connected", () => {
     standbys: 0,
     awakeStandbys: 0,
     survivesLaptop: false,
+    survivingPages: null,
     bootMilliseconds: null,
     epoch: 1,
     term: 3,

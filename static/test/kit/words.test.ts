@@ -75,6 +75,9 @@ test("a presenter is told whether the laptop is needed, and what helps", () => {
   assert.match(coverInWords(status("connected", { presenter })), /two phones.*ftweb bridge/);
   const covered = status("provisional", { presenter, survivesLaptop: true });
   assert.match(coverInWords(covered), /can go on without the laptop/);
+  const hall = { ...covered, survivingPages: { count: 96, total: 140 } };
+  assert.match(coverInWords(hall), /^96 of 140 pages would go on .* second laptop/);
+  assert.equal(coverInWords(hall, { laptopPartly: "{} von {}" }), "96 von 140");
   assert.equal(coverInWords(status("connected")), "");
   for (const state of ["offline", "no-quorum", "no-bridge"] as const) {
     assert.equal(coverInWords(status(state, { presenter })), "", state);

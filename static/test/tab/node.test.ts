@@ -637,6 +637,24 @@ test("a node reports the epochs it left, and its log position when it ends", () 
   ]);
 });
 
+test("a member names the clients that it reaches, but only to a bridge", () => {
+  const { sent, last, supervisor } = up();
+  supervisor.setChannels(["c2"]);
+  assert.equal(sent.length, 0, "it is no member yet");
+  const rest = { leaderId: "n2", successors: ["n1"], hosting: false, quorum: true, left: [] };
+  last().say({ kind: "status", role: "follower", epoch: 3, term: 4, ...rest });
+  supervisor.setChannels(["c2"]);
+  supervisor.setChannels([]);
+  supervisor.connect(WELCOME, "tab c2");
+  supervisor.setChannels(["c3"]);
+  const node = { node_id: "n1", visible: true, epoch: 3 };
+  assert.deepEqual(sent, [
+    { type: "node_update", ...node, channels: ["c2"] },
+    { type: "node_update", ...node, channels: [] },
+    { type: "node_up", ...node },
+  ]);
+});
+
 test("a leader reports its history", () => {
   const { sent, last } = up();
   const history = { epoch: 3, lineage: [] };

@@ -17,6 +17,7 @@ export default {
   state_too_large: "Kein Platz mehr. Beende diese Klasse oder lösche eine Stunde.",
   continueWithout: "Ohne sie weitermachen",
   laptopCovered: "Es ginge auch ohne den Laptop weiter",
+  laptopPartly: "Ohne den Laptop liefen {} von {} Seiten weiter. Für alle: ein zweiter Laptop mit „ftweb bridge“",
   joinHow: "Geh ins WLAN und scanne den QR-Code. Oder öffne diese Adresse und gib den Code ein:",
   joinAnywhere: "Scanne den QR-Code. Oder öffne diese Adresse und gib den Code ein:",
   joinClosed: "Gerade kann niemand beitreten.",

@@ -266,6 +266,7 @@ export default {
   place_present: "Present",
   place_results: "Results",
   laptopCovered: "The class can go on without the laptop",
+  laptopPartly: "{} of {} pages would go on without the laptop. For all, add a second laptop with “ftweb bridge”",
   coverLaptop: "The class needs the laptop",
   coverBoth: "The class needs the laptop and this tab",
   coverTab: "The class needs this tab",

@@ -17,6 +17,7 @@ export default {
   state_too_large: "No queda espacio. Termina esta clase o elimina una lección.",
   continueWithout: "Continuar sin ellos",
   laptopCovered: "La clase puede seguir sin el portátil",
+  laptopPartly: "Sin el portátil seguirían {} de {} páginas. Para todas, añade otro portátil con «ftweb bridge»",
   joinHow: "Conéctate al wifi y escanea el código QR. O abre esta dirección y escribe el código:",
   joinAnywhere: "Escanea el código QR. O abre esta dirección y escribe el código:",
   joinClosed: "Ahora no puede entrar nadie más.",

@@ -17,6 +17,7 @@ export default {
   state_too_large: "Il n’y a plus de place. Terminez cette classe ou supprimez une leçon.",
   continueWithout: "Continuer sans eux",
   laptopCovered: "La classe peut continuer sans l’ordinateur",
+  laptopPartly: "Pages qui continueraient sans l’ordinateur : {} sur {}. Lancez « ftweb bridge » sur un second",
   joinHow: "Connectez-vous au Wi-Fi et scannez le code QR. Ou ouvrez cette adresse et saisissez le code :",
   joinAnywhere: "Scannez le code QR. Ou ouvrez cette adresse et saisissez le code :",
   joinClosed: "Personne ne peut rejoindre le vote pour le moment.",
