@@ -155,7 +155,8 @@ class NodeWorker:
             self._net.event("message", self._handle, text)
 
     def _charge_message(self, text: str) -> None:
-        self.processor.charge(MESSAGE + KILOBYTE * len(text) / 1000)
+        """Charge for a text that has a message on each line."""
+        self.processor.charge(MESSAGE * (1 + text.count("\n")) + KILOBYTE * len(text) / 1000)
 
     def _flush(self) -> None:
         if self._unposted:

@@ -346,7 +346,8 @@ class SimulatedPage:
         self.show(True)
 
     def leave(self) -> None:
-        """Close the page on purpose. As in a browser, it has time only to say goodbye."""
+        """Close the page on purpose. As in a browser, it has time only to say goodbye. A slow
+        one has not even that."""
         self.net.post(kind="leave")
         self.crash()
 

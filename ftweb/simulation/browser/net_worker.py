@@ -31,12 +31,12 @@ class Handle(Protocol):
 
 
 def _price(kind: str, handle: str, text: str) -> float:
-    """Return what an event or an effect costs a laptop, in milliseconds."""
+    """Return what the network's part in an event or an effect costs a laptop, in milliseconds."""
     if kind in ("fetch", "dial"):
         return FETCH
     if kind in ("message", "send") and not handle.startswith(("spawn", "read")):
         return PACKET + PACKET_KILOBYTE * len(text) / 1000
-    return EVENT
+    return 0.0
 
 
 class NetWorker:
@@ -74,7 +74,7 @@ class NetWorker:
         if processor.slowness:
             processor.charge(_price(kind, handle, text))
             for effect in effects:
-                processor.charge(_price(*effect.split(_BETWEEN_FIELDS, 2)))
+                processor.charge(EVENT + _price(*effect.split(_BETWEEN_FIELDS, 2)))
         processor.post(self._carry_out, effects)
 
     def _carry_out(self, new: list[str]) -> None:

@@ -32,6 +32,9 @@ REUNITED: Final = 3_000.0
 TABS_REUNITED: Final = 10_000.0
 LOOK: Final = 50.0
 
+SLOWEST: Final = 6.0
+"""The greatest slowness of a phone. These schedules' limits of time are not meant for more."""
+
 ROUGH: Final = (
     "busy tabs",
     "slow dials",
@@ -127,11 +130,19 @@ def draw_rough(seed: int) -> Plan:
 
 
 def draw_failover(seed: int) -> Plan:
-    """One of the five kinds."""
+    """One of the five kinds. In a quarter of them work takes time."""
     if random.Random(f"finds {seed}").random() < 0.2:
-        return draw_finding(seed)
+        return _with_slow_phones(draw_finding(seed))
     kinds = (draw_one_loss, draw_alone, draw_return, draw_rough)
-    return random.Random(f"failover {seed}").choice(kinds)(seed)
+    return _with_slow_phones(random.Random(f"failover {seed}").choice(kinds)(seed))
+
+
+def _with_slow_phones(plan: Plan) -> Plan:
+    draw = random.Random(f"slow phones {plan.seed}")
+    if draw.random() >= 0.25:
+        return plan
+    slowness = round(draw.uniform(1.0, SLOWEST), 1)
+    return replace(plan, slowness=slowness, slow_share=draw.choice((0.5, 1.0)))
 
 
 # --- what happens -----------------------------------------------------------------------------

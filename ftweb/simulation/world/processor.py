@@ -5,7 +5,8 @@ It keeps the order of a browser's worker under :mod:`pyodide_app.scheduler`:
 1. *Tasks* run one after the other, as they have arrived. Each message is one.
 2. The event loop's *callbacks*, and its timers that are due, run in a task of their own, in rounds,
    for SLICE at most. The rest go behind all messages that have arrived by then.
-3. A message that finds the thread idle runs its callbacks at once.
+3. A message runs its callbacks at once, unless some are waiting already or it comes within QUEUED
+   of the last one. On a slow device no message comes that soon, so each is run alone.
 
 A task's code runs at the instant when it begins. What it is charged moves this thread's clock
 ahead, and the thread is busy until the world has caught up. A device of slowness 0 takes no time,
@@ -43,10 +44,10 @@ GUEST: Final = 3.0
 """A tab's relay admits a guest. Its frames are charged besides."""
 
 EVENT: Final = 0.05
-"""A net worker handles a timer, or exchanges a message with its page or its node."""
+"""The browser hands a worker a message. A net worker posts one, or sets a timer."""
 
 PACKET: Final = 0.4
-"""It sends or takes a message on a channel or a socket. The browser's own part is included."""
+"""A net worker sends or takes a message on a channel or a socket. The browser's own part is included."""
 
 PACKET_KILOBYTE: Final = 0.01
 """It does so with a thousand characters."""
@@ -55,7 +56,8 @@ FETCH: Final = 3.0
 """It begins an HTTP request, or dials a socket."""
 
 SLICE: Final = 5.0
-"""Milliseconds, as ``pyodide_app.scheduler.SLICE_SECONDS``."""
+QUEUED: Final = 0.3
+"""Milliseconds, as in :mod:`pyodide_app.scheduler`, which only Pyodide can import."""
 
 TURN: Final = 1.5
 """Where work takes no time: milliseconds from a frame's arrival to the turn that handles it,
@@ -85,6 +87,7 @@ class Processor:
         self._after_callback = after_callback
         self._free_at = -math.inf
         """When the work so far is done, by the process's clock."""
+        self._ran_at = -math.inf
         self._tasks: deque[Call] = deque()
         self._ready: deque[Call] = deque()
         self._posts: deque[tuple[float, Call]] = deque()
@@ -144,11 +147,10 @@ class Processor:
 
     def _add_message(self, call: Call) -> None:
         if self._is_busy:
-            self._tasks.append((self._run, (call,)))
+            self._tasks.append((self._take, (call,)))
             return
         self._is_busy = True
-        self._run(call)
-        self._run_slice()
+        self._take(call)
         self._wait()
 
     def _add_callback(self, call: Call) -> None:
@@ -156,6 +158,13 @@ class Processor:
         if not self._is_busy:
             self._is_busy = True
             self._wait()
+
+    def _take(self, call: Call) -> None:
+        self.charge(EVENT)
+        is_queued = self._is_awake or self.monotonic() - self._ran_at < QUEUED
+        self._run(call)
+        if not is_queued:
+            self._run_slice()
 
     def _run(self, call: Call) -> None:
         call[0](*call[1])
@@ -167,6 +176,7 @@ class Processor:
         while ready and self.monotonic() < end:
             for _ in range(len(ready)):
                 self._run(ready.popleft())
+        self._ran_at = self.monotonic()
 
     def _wait(self) -> None:
         """Go on when the next post is due, or the task is done."""

@@ -7,6 +7,12 @@ from ftweb.simulation.world.processor import Processor
 from ftweb.simulation.world.world import Process, World
 
 
+@pytest.fixture(autouse=True)
+def free_events(monkeypatch):
+    """Keep the sums round."""
+    monkeypatch.setattr(processor, "EVENT", 0.0)
+
+
 class Device:
     def __init__(self, slowness):
         self.world = World(0)
@@ -50,6 +56,15 @@ def test_an_idle_thread_runs_a_messages_callbacks_at_once_and_a_busy_one_takes_m
     device.send(0.5, "b", 1.0, "b's turn", 1.0)
     device.send(0.6, "c", 1.0)
     assert [name for name, _ in device.run()] == ["a", "a's turn", "b", "c", "b's turn"]
+
+
+def test_a_slow_thread_does_not_notice_that_messages_have_waited(monkeypatch):
+    monkeypatch.setattr(processor, "EVENT", processor.QUEUED / 2)
+    device = Device(10)
+    device.send(0.0, "a", 1.0)
+    device.send(0.5, "b", 1.0, "b's turn", 1.0)
+    device.send(0.6, "c", 1.0)
+    assert [name for name, _ in device.run()] == ["a", "b", "b's turn", "c"]
 
 
 def test_callbacks_let_messages_in_after_a_slice():
