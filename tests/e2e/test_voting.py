@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 from playwright.async_api import expect
 
-from tests.e2e.accessibility import check_page
+from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import VOTING, Classroom, Tab, until
 from tests.e2e.scenes import scene
 
@@ -264,6 +264,38 @@ async def test_the_presenter_sees_who_is_there_and_how_to_join(classroom: Classr
     await expect(presenter.get("status")).to_have_attribute("data-state", "connected")
     await expect(presenter.get("hosting")).to_have_text("The class can go on without the laptop")
     await expect(presenter.get("laptop-cover")).to_have_attribute("data-covered", "true")
+
+
+NO_CHANNELS = (
+    "delete globalThis.RTCPeerConnection",
+    # It finds no address of its own, so its calls fail, as across a firewall.
+    """globalThis.RTCPeerConnection = class extends RTCPeerConnection {
+        constructor() { super({ iceTransportPolicy: "relay" }); }
+    }""",
+)
+
+
+async def test_the_presenter_sees_how_many_pages_would_go_on(classroom: Classroom) -> None:
+    presenter = classroom.presenter
+    hint = presenter.get("laptop-cover")
+    browser = await classroom.phones[0].browser.new_context()
+    try:
+        for script in NO_CHANNELS:
+            page = await browser.new_page()
+            await page.add_init_script(script)
+            await page.goto(classroom.bridge.join_url)
+        await presenter.until("s.survivingPages?.count === 3 && s.survivingPages.total === 5", 60)
+        await expect(hint).to_contain_text("3 of 5 pages would go on without the laptop")
+        await expect(hint).to_contain_text("a second laptop")
+        await expect(hint).to_have_attribute("data-covered", "true")
+        size = presenter.page.viewport_size
+        await check_page(presenter.page, "some-pages-phone")
+        await check_page(presenter.page, "some-pages-projector", PROJECTOR)
+        await presenter.page.set_viewport_size(size or PROJECTOR)
+    finally:
+        await browser.close()
+    await presenter.until("s.survivesLaptop && !s.survivingPages")
+    await expect(hint).to_have_text("The class can go on without the laptop")
 
 
 async def test_a_volunteer_keeps_the_screen_on(classroom: Classroom) -> None:

@@ -55,11 +55,13 @@ const PlaceLinks = (): VNode => (
 
 function FailoverHint(): VNode {
   const { state, survivesLaptop, survivingPages } = status.value;
+  const { count = 0, total = 0 } = survivingPages ?? {};
   const key = chooseFailoverHint(status.value);
   return (
     <p class="soft" data-testid="hosting" data-state={state} title={t("coverHow")}>
       <span data-testid="laptop-cover" data-covered={String(survivesLaptop)}>
-        {key && t(key, survivingPages?.count, survivingPages?.total)}
+        {key && t(key, count, total)}
+        {key === "laptopPartly" && <span class="second-laptop"> {t("laptopSecond")}</span>}
       </span>
     </p>
   );
