@@ -38,6 +38,7 @@ async def write_quiz(presenter: Tab) -> None:
     await presenter.page.reload()
     await expect(drafts).to_have_count(len(QUESTIONS))
     await presenter.until("s.hosting", 60)
+    await expect(presenter.get("laptop-cover")).to_contain_text("the laptop")
     await drafts.first.get_by_role("button", name="Edit").click()
     await check_page(presenter.page, "quiz-writing")
     await presenter.page.get_by_role("button", name="Save question").click()

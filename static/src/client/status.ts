@@ -112,6 +112,7 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
     standby: facts.standby,
     bootMilliseconds: facts.bootMilliseconds ?? null,
     ...describeCluster(facts),
+    ...describeCover(facts),
     bridge: connected && !isTab(facts.via) ? (facts.via ?? null) : null,
     addresses: isTab(facts.via) ? [] : (status?.bridges[0]?.urls ?? []),
     bridges: bridgesOf(facts),
@@ -126,12 +127,9 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
 
 /** Build the part of the status that is about all devices. */
 function describeCluster({ status, connected }: Facts) {
-  const survivesLaptop = connected && (status?.covered ?? false);
   return {
     standbys: status?.standbys ?? 0,
     awakeStandbys: status?.awake ?? 0,
-    survivesLaptop,
-    survivingPages: (survivesLaptop && status?.survivors) || null,
     epoch: status?.epoch ?? 0,
     term: status?.term ?? 0,
     hostId: status?.host ?? null,
@@ -147,6 +145,13 @@ function describeCluster({ status, connected }: Facts) {
         trusted,
       })) ?? null,
   };
+}
+
+/** Build the part of the status that says what would go on without the laptop. */
+function describeCover(facts: Facts) {
+  const { status, connected } = facts;
+  const survivesLaptop = connected && status?.covered === true;
+  return { survivesLaptop, survivingPages: (survivesLaptop && status.survivors) || null };
 }
 
 /** A notice names a command to run, so a phone that relays must not be able to write one. */

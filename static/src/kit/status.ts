@@ -6,7 +6,7 @@ import type { FtwebStatus } from "../protocol/page-status";
 import { mayContinue, showLine, shownState } from "../client/status-line";
 import type { StayAwake } from "./awake";
 import { h, setAttribute, setChildren, setText } from "./dom";
-import { adviceInWords, coverInWords, hostInWords, stateInWords, type OwnWords } from "./words";
+import { adviceInWords, hostInWords, stateInWords, type OwnWords } from "./words";
 import { loadPart } from "./later";
 import type * as Awake from "../entry/awake";
 
@@ -44,9 +44,20 @@ function showHosting(element: Element, status: FtwebStatus, own: OwnWords): void
   const tab = element.children[0] ?? h("span");
   const laptop = element.children[1] ?? h("span", { "data-testid": "laptop-cover" });
   setText(tab, host);
-  setText(laptop, coverInWords(status, own));
+  void showCover(laptop, status, own);
   setAttribute(laptop, "data-covered", String(status.survivesLaptop));
   setChildren(element, [tab, laptop]);
+}
+
+let coverWords: Promise<typeof Awake> | undefined;
+
+/** Only presenters need these words, so they are not in a phone's first download. */
+async function showCover(place: Element, status: FtwebStatus, own: OwnWords): Promise<void> {
+  coverWords ??= loadPart<typeof Awake>("awake.js");
+  const loaded = await coverWords.catch(() => {
+    coverWords = undefined; // retry on the next status
+  });
+  if (loaded !== undefined) setText(place, loaded.coverInWords(status, own));
 }
 
 let offer: Promise<StayAwake> | undefined;
