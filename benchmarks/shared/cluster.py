@@ -26,6 +26,7 @@ from typing import Any
 from playwright.async_api import async_playwright
 
 from ftweb.raft.settings import Settings
+from shared.cpu import find_processes
 from shared.figures import Measurements
 from shared.results import finish, machine, say
 from tests.e2e.classroom import Classroom, Tab, until
@@ -179,7 +180,8 @@ class Cluster:
             None, with no signal sent, if the first victim has lost the lead in the meantime.
         """
         if not self._pids.keys() >= set(victims):
-            await self._find_processes(victims[0].device)
+            device = victims[0].device
+            self._pids |= await find_processes([tab for tab in self.tabs if tab.device is device])
         dead = [(await tab.status())["nodeId"] for tab in victims]
         async with self.chatting(sender):
             await self.expect(f"chat.evicted({json.dumps(dead)})")
@@ -199,16 +201,6 @@ class Cluster:
     def problems(self) -> list[str]:
         """Errors in pages. Killed ones count as crashed; any other crash fails its scene."""
         return [problem for problem in self.made.problems() if "the page crashed" not in problem]
-
-    async def _find_processes(self, device: Device) -> None:
-        """Chromium names a tab's process only in traces."""
-        tabs = {f"tab {n}": tab for n, tab in enumerate(self.tabs) if tab.device is device}
-        await device.browser.start_tracing(categories=["-*", "blink.user_timing"])
-        for name, tab in tabs.items():
-            await tab.evaluate("name => void performance.mark(name)", name)
-        for event in json.loads(await device.browser.stop_tracing())["traceEvents"]:
-            if event["name"] in tabs:
-                self._pids[tabs[event["name"]]] = event["pid"]
 
 
 @contextlib.asynccontextmanager

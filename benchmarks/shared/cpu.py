@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import time
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
+
+from tests.e2e.classroom import Tab
 
 
 class Cpu:
@@ -48,3 +52,13 @@ def seconds_of(pids: list[int]) -> dict[str, float]:
                 user, system = rest.split()[11:13]
                 found[name] = found.get(name, 0.0) + (int(user) + int(system)) / ticks
     return found
+
+
+async def find_processes(tabs: Sequence[Tab]) -> dict[Tab, int]:
+    """Return the process id of each of one browser's tabs. Chromium names it only in traces."""
+    browser, named = tabs[0].device.browser, {f"tab {n}": tab for n, tab in enumerate(tabs)}
+    await browser.start_tracing(categories=["-*", "blink.user_timing"])
+    for name, tab in named.items():
+        await tab.evaluate("name => void performance.mark(name)", name)
+    events = json.loads(await browser.stop_tracing())["traceEvents"]
+    return {named[event["name"]]: event["pid"] for event in events if event["name"] in named}
