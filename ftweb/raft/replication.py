@@ -293,10 +293,14 @@ class Replication:
         """The timeout that the slowest member of the fastest quorum needs."""
         state = self._state
         base = state.settings.election_timeout
-        needed = -quorum.majority_value(
-            0.0 if voter == state.node_id else -_timeout(self.peers[voter])
-            for voter in state.configuration.voters
+        voters = state.configuration.voters
+        # A voter that has gone with the last leader has no round trip, and would seem the fastest.
+        measured = sorted(
+            0.0 if voter == state.node_id else _timeout(self.peers[voter])
+            for voter in voters
+            if voter == state.node_id or self.peers[voter].rtt > 0
         )
+        needed = max(measured[: len(voters) // 2 + 1], default=0.0)
         return min(max(base, needed), 10 * base)
 
     def is_caught_up(self, node: NodeId) -> bool:

@@ -188,6 +188,19 @@ def test_the_election_timeout_fits_the_quorum_and_slow_peers_get_their_own(
     assert told[C].election_timeout == pytest.approx(4000.0, rel=0.01)
 
 
+def test_a_voter_that_has_never_answered_does_not_count_as_quick(
+    lead: Callable[..., Leader],
+) -> None:
+    leader = lead()
+    for _ in range(40):
+        leader.state.now += 150.0
+        leader.replication.heartbeat()
+        leader.flush()
+        leader.answer(C, 2, after=400.0)
+    leader.replication.heartbeat()
+    assert leader.state.election_timeout == pytest.approx(4000.0, rel=0.01)
+
+
 def test_one_slow_round_trip_does_not_stretch_the_election_timeout(
     lead: Callable[..., Leader],
 ) -> None:
