@@ -377,6 +377,10 @@ CHANGES_KEPT_BYTES: Final = 128 * 1024
 """State changes kept for lagging clients; a client further behind gets the whole state. A longer
 patch would be as large as most states, and slower for a phone to apply."""
 
+EARLIER_CHANGES: Final = 500
+"""State changes that a standby keeps for the guests that it would have as host. Its log holds as
+many anyway."""
+
 CLOSE_SECONDS: Final = 2.0
 """How long a closing socket may take to flush and answer before it is cut off."""
 
@@ -419,6 +423,11 @@ since the last."""
 
 RESYNC_SECONDS: Final = 1.0
 """Minimum interval between whole states sent at a client's request. Honest clients rarely ask."""
+
+GUEST_FRAMES_PER_SECOND: Final = 80
+"""State frames a second from a tab to all its guests together, and as many statuses. A message on a
+data channel costs a phone about a millisecond. Four guests get ``CHANGES_PER_SECOND`` each, and a
+class of thirty between two and three."""
 
 STATUS_PER_SECOND: Final = 4
 """Status frames a second that only update the head count. A new host is announced at once."""

@@ -12,6 +12,7 @@ In dependency order::
     door         shuts out the clients that the presenter has excluded
     notices      the interface for notices to presenters
     inflight     requests that a host is handling, and those that kill hosts
+    changes      keeps the recent changes, for clients that are behind
     stream       sends clients what the replica has applied
     identity     what a relay tells clients about itself and the host
     routes       the cheapest path to each bridge

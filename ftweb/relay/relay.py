@@ -19,6 +19,7 @@ This is what a bridge (:mod:`ftweb.relay.bridge_relay`) shares with a tab that s
 from __future__ import annotations
 
 import asyncio
+import math
 from abc import abstractmethod
 from collections.abc import Sequence
 from typing import Final
@@ -34,6 +35,7 @@ from ftweb.raft import NodeId
 from ftweb.rejoin import tab_epochs
 from ftweb.relay import redundancy as cover
 from ftweb.relay import signaling
+from ftweb.relay.changes import EarlierChanges
 from ftweb.relay.connection import REPLACED, Registry, RelayConnection
 from ftweb.relay.directory import NodeDirectory
 from ftweb.relay.door import DoorWatch
@@ -64,6 +66,8 @@ class Relay(Listener):
         links: to other bridges, if any.
         verifier: checks the proofs of the door's orders.
         provisional: mark every reply so, since only memory holds it.
+        frames_per_second: how many changes it may send to all clients together.
+        earlier: the changes that the replica has applied before this relay began.
     """
 
     def __init__(
@@ -76,6 +80,8 @@ class Relay(Listener):
         links: Links | None = None,
         verifier: ProofVerifier | None = None,
         provisional: bool = False,
+        frames_per_second: float = math.inf,
+        earlier: EarlierChanges | None = None,
     ) -> None:
         self.info = info
         self.board = Board()
@@ -83,7 +89,12 @@ class Relay(Listener):
         self._registry = registry
         self._loop = loop
         self._links = links
-        self._stream = Stream(registry=registry, loop=loop, provisional=provisional)
+        self._stream = Stream(
+            registry=registry,
+            loop=loop,
+            provisional=provisional,
+            frames_per_second=frames_per_second,
+        )
         self.reach = Reach(replica=replica, registry=registry, links=links)
         self._requests = Requests(stream=self._stream, replica=replica, reach=self.reach)
         self.inflight = self._requests.inflight
@@ -119,7 +130,7 @@ class Relay(Listener):
         self._provisional = False
         self._open_epochs: list[OpenEpoch] = []
         self.hosting = Hosting(epoch=0, term=0, host=None, quorum=False)
-        self._stream.on_restored(replica.epoch, replica.machine)
+        self._stream.on_restored(replica.epoch, replica.machine, earlier)
         self._directory_alarm.set(0.0)
 
     @property

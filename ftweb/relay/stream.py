@@ -5,15 +5,15 @@
 - Replies and messages are sent at once. The first change is too, and later ones are combined, at
   most CHANGES_PER_SECOND times a second. With many clients they come less often, so that all frames
   together stay below CHANGES_IN_ALL_PER_SECOND. A count that a hundred votes have raised is sent
-  once.
+  once. A tab sends fewer (GUEST_FRAMES_PER_SECOND).
 - A change is encoded once for all clients with the same state, which usually means the whole class:
   500 clients cost one encoding and 500 writes. Only presenters, and devices whose own part has
   changed, get frames of their own: no client is sent what is hidden from it
   (:mod:`ftweb.app.state.view`).
 - A device that has joined or left a group gets its whole view again.
-- A client that is too far behind, or has the state of another epoch, gets the whole state, which is
-  also encoded once. A client with unread frames gets no change until it has read them, and then a
-  single one for everything.
+- A client that is too far behind (:mod:`ftweb.relay.changes`), or has the state of another epoch,
+  gets the whole state, which is also encoded once. A client with unread frames gets no change until
+  it has read them, and then a single one for everything.
 - The last OUTBOX_REPLAY messages, and outcomes of what was answered provisionally, are kept. A
   client that returns names the entry of its last message, gets everything from there on, and
   ignores what it has seen. A new client gets no old messages. They are kept into an epoch that
@@ -36,7 +36,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections import OrderedDict, defaultdict, deque
+import math
+from collections import OrderedDict, deque
 from collections.abc import Iterable, Sequence
 from typing import Any, cast
 
@@ -44,8 +45,7 @@ import msgspec
 
 from ftweb.alarm import Alarm
 from ftweb.app import Changed, ChangedReply, Effect, Machine, Replied, Sent, SessionOpened
-from ftweb.app.machine.groups import Groups
-from ftweb.app.state import aliases, cut, view
+from ftweb.app.state import view
 from ftweb.limits import (
     CHANGES_IN_ALL_PER_SECOND,
     CHANGES_KEPT_BYTES,
@@ -55,7 +55,6 @@ from ftweb.limits import (
     HEAD_COUNTS_PER_SECOND,
     HIDDEN_SECONDS,
     HOSTLESS_SECONDS,
-    ID_CHARS,
     OUTBOX_BYTES,
     OUTBOX_REPLAY,
     RESYNC_SECONDS,
@@ -65,26 +64,9 @@ from ftweb.limits import (
 )
 from ftweb.protocol import codec, frames
 from ftweb.raft.types import Record
+from ftweb.relay.changes import ChangeLog, Changes, EarlierChanges
 from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.wire import Prepared
-
-
-class _Entry(Record, frozen=True):
-    """What an entry of the log did to the state."""
-
-    index: int
-    seen: bytes
-    """The public part: JSON operations, without the enclosing brackets."""
-    size: int
-    overwrites: tuple[str, ...] | None
-    """The paths in ``seen``, if it only replaces their values with numbers."""
-    patch: list[dict[str, Any]] | None = None
-    """The full patch, if any of it is hidden."""
-    owners: frozenset[str] = frozenset()
-    """Devices whose view of it differs from the public one."""
-    regrouped: tuple[str, ...] = ()
-    expanded: list[dict[str, Any]] | None = None
-    """The patch for presenters, if aliases make it another."""
 
 
 class _Message(Record, frozen=True):
@@ -98,92 +80,30 @@ class _Message(Record, frozen=True):
     """Clients that are new here get it too."""
 
 
-class _Changes:
-    """The changes after an index, shared by all clients at that index."""
-
-    def __init__(self, entries: list[_Entry]) -> None:
-        self._entries = entries
-        self._seen = _latest(entries)
-        self._hiding = [place for place, entry in enumerate(entries) if entry.patch is not None]
-        self._of: defaultdict[str, list[int]] = defaultdict(list)
-        for place in self._hiding:
-            for device_id in entries[place].owners:
-                self._of[device_id].append(place)
-        self.regrouped = {device_id for entry in entries for device_id in entry.regrouped}
-        self.seen = _patch(self._seen)
-        """The public patch."""
-        self.frames: dict[int, Prepared] = {}
-        """Frames with the public patch, by the index that a client holds."""
-
-    def own(self, device_id: str, groups: view.Names, *, presenter: bool) -> bytes | None:
-        """The patch for a presenter or a device; None if it is the public one.
-
-        After a question to a class of 500, every device has a private part. So only the entries
-        that differ are encoded again.
-        """
-        places = self._hiding if presenter else self._of.get(device_id)
-        if not places:
-            return None
-        seen = self._seen.copy()
-        for place in places:
-            entry = self._entries[place]
-            patch = entry.expanded if presenter and entry.expanded is not None else entry.patch
-            patch = patch or []
-            seen[place] = _encode(view.see_patch(patch, device_id, groups, presenter=presenter))
-        return _patch(seen)
-
-
-def _latest(entries: list[_Entry]) -> list[bytes]:
-    """The public part of each entry; empty if a later entry overwrites it."""
-    seen: list[bytes] = []
-    later: set[tuple[str, ...]] = set()
-    for entry in reversed(entries):
-        seen.append(b"" if entry.overwrites in later else entry.seen)
-        if entry.overwrites is None:
-            later.clear()  # before this entry the same paths may have meant other places
-        else:
-            later.add(entry.overwrites)
-    return seen[::-1]
-
-
-def _overwrites(operations: Sequence[dict[str, Any]]) -> tuple[str, ...] | None:
-    paths = []
-    for operation in operations:
-        if operation["op"] != "replace" or type(operation["value"]) not in (int, float):
-            return None
-        paths.append(operation["path"])
-    return tuple(paths)
-
-
-def _encode(operations: Sequence[dict[str, Any]]) -> bytes:
-    return msgspec.json.encode(operations)[1:-1]
-
-
-def _patch(encoded: Iterable[bytes]) -> bytes:
-    return b"[" + b",".join(filter(None, encoded)) + b"]"
-
-
 class Stream:
-    """Turns the replica's effects into frames for clients. With ``provisional`` every reply is
-    marked provisional."""
+    """Turns the replica's effects into frames for clients.
+
+    Args:
+        provisional: mark every reply so.
+        frames_per_second: a further limit on changes to all clients together, and on statuses.
+    """
 
     def __init__(
-        self, *, registry: Registry, loop: asyncio.AbstractEventLoop, provisional: bool = False
+        self,
+        *,
+        registry: Registry,
+        loop: asyncio.AbstractEventLoop,
+        provisional: bool = False,
+        frames_per_second: float = math.inf,
     ) -> None:
+        self._frames_per_second = frames_per_second
         self._provisional = provisional
         self._withheld = False
         self._registry = registry
         self._loop = loop
-        self._machine: Machine | None = None
-        self._groups = Groups()
-        self._aliases = aliases.Tracker()
+        self._machine = Machine()
+        self._changes = ChangeLog(self._machine)
         self._epoch = 0
-        self._head = 0
-        """Index of the last entry that changed the state; 0 while there is none."""
-        self._base = 0
-        """The oldest state from which the kept patches lead to the head."""
-        self._patches: deque[_Entry] = deque()
-        self._patch_bytes = 0
         self._state_frame: Prepared | None = None
         self._shown: view.Shown | None = None
         """The state in that frame; None if nothing in it is hidden from anybody."""
@@ -211,19 +131,17 @@ class Stream:
 
     # --- from the replica -------------------------------------------------------------------
 
-    def on_restored(self, epoch: int, machine: Machine) -> None:
-        """Start over with a replica whose state was replaced as a whole."""
-        forks = machine.lineage.forks[-1:]
-        continues = any(fork.epoch == self._epoch and fork.index >= self._head for fork in forks)
+    def on_restored(
+        self, epoch: int, machine: Machine, earlier: EarlierChanges | None = None
+    ) -> None:
+        """Start over with a replica's whole state, and the changes that led to it, if known."""
+        forks, head = machine.lineage.forks[-1:], self._changes.head
+        continues = any(fork.epoch == self._epoch and fork.index >= head for fork in forks)
         if epoch != self._epoch and not continues:
             self._messages.clear()
             self._message_bytes = 0
         self._epoch = epoch
-        self._machine, self._groups = machine, machine.agenda.groups
-        self._aliases = aliases.Tracker(machine.state)
-        self._head = self._base = machine.applied_index
-        self._patches.clear()
-        self._patch_bytes = 0
+        self._machine, self._changes = machine, ChangeLog(machine, earlier)
         self._state_frame = None
         if continues:
             self._flush()  # first, so that a client's hello names the epoch of its last message
@@ -232,14 +150,16 @@ class Stream:
 
     def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         """Send clients the effects of an applied entry."""
-        if self._head == 0:  # the first entry made the first state
-            self._head = self._base = index
+        if self._changes.head == 0:
+            self._changes.begin(index)
             self._state_frame = None
             self._want_flush()
         for effect in effects:
             match effect:
                 case Changed():
-                    self._on_state_changed(effect)
+                    self._held_bytes += self._changes.add(effect)
+                    self._state_frame = None
+                    self._want_flush()
                 case Sent():
                     self._on_message_sent(effect)
                 case Replied():
@@ -277,8 +197,7 @@ class Stream:
 
     @property
     def _is_provisional(self) -> bool:
-        machine = self._machine
-        return self._provisional or (machine is not None and machine.lineage.provisional)
+        return self._provisional or self._machine.lineage.provisional
 
     def session(self, client_id: str, session: int) -> None:
         """Tell a client its session."""
@@ -290,11 +209,12 @@ class Stream:
 
     def join(self, connection: RelayConnection, hello: frames.Hello) -> None:
         """Bring a client that has just joined up to date."""
-        if hello.epoch == self._epoch and self._base <= hello.state_index <= self._head:
+        index, presenter = hello.state_index, connection.presenter
+        if hello.epoch == self._epoch and self._changes.reach_back(index, presenter=presenter):
             connection.state_epoch = hello.epoch
-            connection.state_index = connection.seen_index = hello.state_index
+            connection.state_index = connection.seen_index = index
         self._catch_up(connection, {})
-        applied = self._machine.applied_index if self._machine is not None else 0
+        applied = self._machine.applied_index
         first_seen = self._first_seen.setdefault(connection.client_id, applied)
         self._first_seen.move_to_end(connection.client_id)
         if len(self._first_seen) > SESSIONS:
@@ -324,7 +244,7 @@ class Stream:
         if was_hidden and visible:
             self._activate(connection, {})
 
-    def _activate(self, connection: RelayConnection, news: dict[int, _Changes]) -> None:
+    def _activate(self, connection: RelayConnection, news: dict[int, Changes]) -> None:
         """Send a page what was held back, and hold nothing back for a while."""
         now = self._loop.time()
         if connection.active_until <= now and not self._catch_up(connection, news):
@@ -338,7 +258,7 @@ class Stream:
         None while it cannot be given the state, or while they may be about to be replayed."""
         self._catch_up(connection, {})
         machine, seen = self._machine, (connection.state_epoch, connection.seen_index)
-        if machine is None or asked.epoch != self._epoch or seen != (self._epoch, self._head):
+        if asked.epoch != self._epoch or seen != (self._epoch, self._changes.head):
             return None
         session = connection.client_id, asked.session
         serials = [
@@ -371,58 +291,10 @@ class Stream:
         connection.state_epoch = -1
         self._catch_up(connection, {})
 
-    def _on_state_changed(self, effect: Changed) -> None:
-        patch = effect.patch
-        removals = cut.expanded_bytes(patch)
-        # Too long to keep, or it may move what is hidden: everybody gets the whole state.
-        if removals > CHANGES_KEPT_BYTES or any(one["op"] == "move" for one in patch):
-            patch = [{"op": "replace", "path": "", "value": None}]
-        elif removals:
-            patch = cut.expand_cuts(patch)
-        encoded = _encode(patch)
-        expanded = self._expand_aliases(patch)
-        if not (view.may_hide(encoded) or effect.regrouped or expanded is not None):
-            entry = _Entry(
-                index=effect.index, seen=encoded, size=len(encoded), overwrites=_overwrites(patch)
-            )
-        else:
-            public, members = view.see_patch(patch), self._groups.members
-            size = len(encoded) + len(encoded if expanded is None else _encode(expanded))
-            entry = _Entry(
-                index=effect.index,
-                seen=_encode(public),
-                overwrites=_overwrites(public),
-                size=size + ID_CHARS * len(effect.regrouped),
-                expanded=expanded,
-                patch=patch,
-                owners=frozenset[str]().union(*(view.owners(one, members) for one in patch)),
-                regrouped=effect.regrouped,
-            )
-        self._patches.append(entry)
-        self._patch_bytes += entry.size
-        self._held_bytes += entry.size
-        # A patch that replaces everything is no smaller than the shared state frame.
-        whole = any(operation["path"] == "" for operation in patch)
-        while self._patches and (whole or self._patch_bytes > CHANGES_KEPT_BYTES):
-            oldest = self._patches.popleft()
-            self._patch_bytes -= oldest.size
-            self._base = oldest.index
-        self._head = effect.index
-        self._state_frame = None
-        self._want_flush()
-
-    def _expand_aliases(self, patch: list[dict[str, Any]]) -> list[dict[str, Any]] | None:
-        """Return the patch for presenters; None if it is the same, or they get the whole state."""
-        state = self._machine.state if self._machine is not None else None
-        if any(operation["path"] == "" for operation in patch):
-            self._aliases = aliases.Tracker(state)
-            return None
-        expanded = self._aliases.translate(patch, state)
-        return None if expanded == patch else expanded
-
     def _want_flush(self) -> None:
         if not self._flush_alarm.is_set:
-            pause = max(1 / CHANGES_PER_SECOND, len(self._registry) / CHANGES_IN_ALL_PER_SECOND)
+            in_all = min(CHANGES_IN_ALL_PER_SECOND, self._frames_per_second)
+            pause = max(1 / CHANGES_PER_SECOND, len(self._registry) / in_all)
             self._flush_alarm.set(self._flushed_at + pause - self._loop.time())
 
     def _flush(self, *, hidden_too: bool = False) -> None:
@@ -433,7 +305,7 @@ class Stream:
         if hidden_too:
             self._hidden_alarm.cancel()
             self._held_bytes = 0
-        news: dict[int, _Changes] = {}
+        news: dict[int, Changes] = {}
         behind = False
         for connection in self._registry:
             idle = connection.hidden and not hidden_too and connection.active_until <= now
@@ -444,49 +316,51 @@ class Stream:
         if behind:
             self._want_flush()
 
-    def _catch_up(self, connection: RelayConnection, news: dict[int, _Changes]) -> bool:
+    def _catch_up(self, connection: RelayConnection, news: dict[int, Changes]) -> bool:
         """Bring a client up to date; False if it has too much unread data."""
-        if self._head == 0 or self._machine is None:
+        base, head = self._changes.base, self._changes.head
+        if head == 0:
             return True
         seen = connection.seen_index if connection.state_epoch == self._epoch else -1
-        if seen == self._head or connection.wire.closing:
+        if seen == head or connection.wire.closing:
             return True
         if connection.wire.backlog > UNREAD_BYTES:
             return False
         frame: Prepared | None
-        if self._base <= seen < self._head and seen not in news:
-            news[seen] = _Changes([entry for entry in self._patches if entry.index > seen])
+        if base <= seen < head and seen not in news:
+            news[seen] = self._changes.list_after(seen)
         if seen in news and connection.device_id not in news[seen].regrouped:
             frame = self._change(connection, news[seen])
         elif self._withheld:
             return True
         else:
-            frame = self._whole_state(connection, self._machine)
+            frame = self._whole_state(connection)
         connection.state_epoch = self._epoch
-        connection.seen_index = self._head
+        connection.seen_index = head
         if frame is not None:
-            connection.state_index = self._head
+            connection.state_index = head
             connection.send_prepared(frame)
         return True
 
-    def _change(self, connection: RelayConnection, news: _Changes) -> Prepared | None:
+    def _change(self, connection: RelayConnection, news: Changes) -> Prepared | None:
         """What a client sees of the news; None if that is nothing."""
-        after = connection.state_index
-        groups = self._groups.of(connection.device_id)
+        after, head = connection.state_index, self._changes.head
+        groups = self._machine.agenda.groups.of(connection.device_id)
         own = news.own(connection.device_id, groups, presenter=connection.presenter)
         if own is None and after in news.frames:
             return news.frames[after]
         patch = news.seen if own is None else own
-        if patch == b"[]" and after >= self._base:
+        if patch == b"[]" and after >= self._changes.base:
             return None
         encoded = cast(Any, msgspec.Raw(patch))
-        change = frames.Change(epoch=self._epoch, after=after, index=self._head, patch=encoded)
+        change = frames.Change(epoch=self._epoch, after=after, index=head, patch=encoded)
         frame = Prepared(codec.encode(change))
         if own is None:
             news.frames[after] = frame
         return frame
 
-    def _whole_state(self, connection: RelayConnection, machine: Machine) -> Prepared:
+    def _whole_state(self, connection: RelayConnection) -> Prepared:
+        machine = self._machine
         if self._state_frame is None:
             text = self._encode_state(machine.state)
             self._shown = view.Shown(machine.state) if view.may_hide(text) else None
@@ -495,7 +369,7 @@ class Stream:
             self._state_frame = Prepared(text)
         if self._shown is None:
             return self._state_frame
-        groups = self._groups.of(connection.device_id)
+        groups = machine.agenda.groups.of(connection.device_id)
         if connection.presenter:
             seen = view.view(machine.state, connection.device_id, groups, presenter=True)
             return Prepared(self._encode_state(seen))
@@ -503,7 +377,7 @@ class Stream:
         return self._state_frame if own is None else Prepared(own)
 
     def _encode_state(self, value: Any) -> str:
-        return codec.encode(frames.State(epoch=self._epoch, index=self._head, value=value))
+        return codec.encode(frames.State(epoch=self._epoch, index=self._changes.head, value=value))
 
     # --- messages ---------------------------------------------------------------------------
 
@@ -516,7 +390,7 @@ class Stream:
         self._deliver(prepared, effect.to)
 
     def _deliver(self, prepared: Prepared, to: tuple[str, ...] | None) -> None:
-        news: dict[int, _Changes] = {}
+        news: dict[int, Changes] = {}
         for receiver in self._registry if to is None else self._receivers(to):
             if receiver.hidden:
                 self._activate(receiver, news)
@@ -573,7 +447,8 @@ class Stream:
         if status.host is None and told.host is not None:
             due = now + HOSTLESS_SECONDS
         else:
-            due = max(now, self._status_at + _pause(told, status))
+            pause = max(_pause(told, status), len(self._registry) / self._frames_per_second)
+            due = max(now, self._status_at + pause)
         self._status_alarm.set_by(due)
 
     def _send_status(self) -> None:

@@ -43,6 +43,7 @@ from ftweb.rejoin import tab_epochs
 from ftweb.rejoin.genesis import build_epoch
 from ftweb.rejoin.history import summary_of
 from ftweb.rejoin.tab_copy import write_copy
+from ftweb.relay.changes import EarlierChanges
 from ftweb.replica.driver import drive
 from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
@@ -97,6 +98,7 @@ class TabNode(Listener):
         self._trusted = server.hosting == "trusted"
         self._relay: TabRelay | None = None
         self._settling = Alarm(loop, self._end_settling)
+        self._earlier = EarlierChanges(0)
         storage = self._storage = TabStorage(tell)
         self._replica = make_replica(
             node_id=node_id, storage=storage, clock=clock, listener=self, server=server
@@ -150,8 +152,9 @@ class TabNode(Listener):
             await asyncio.wait(tasks)
 
     def receive(self, text: str) -> None:
-        """Handle a message from the net worker, given as JSON text."""
-        self.take(messages.decode(text))
+        """Handle a post from the net worker, which has a message as JSON on each line."""
+        for line in text.split("\n"):
+            self.take(messages.decode(line))
 
     def take(self, message: messages.Incoming) -> None:
         """Handle a message from the net worker."""
@@ -287,6 +290,7 @@ class TabNode(Listener):
                 senders=self._senders,
                 trusted=self._trusted,
                 continues=self._epochs is not None,
+                earlier=self._earlier,
             )
             self._settling.set(SETTLE_SECONDS)
         return self._relay
@@ -322,10 +326,12 @@ class TabNode(Listener):
     def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
         """Pass the effects to this tab's HTTP requests and to its guests."""
         self._submitter.on_applied(effects)
+        self._earlier.on_applied(effects)
         if self._relay is not None:
             self._relay.on_applied(index, effects)
 
     def on_restored(self) -> None:
+        self._earlier = EarlierChanges(self._replica.machine.applied_index)
         if self._relay is not None:
             self._relay.on_restored()
 

@@ -29,8 +29,10 @@ from ftweb.app import Effect
 from ftweb.app.host.provenance import ProofVerifier
 from ftweb.app.machine.door import REFUSALS
 from ftweb.errors import FrameError
+from ftweb.limits import GUEST_FRAMES_PER_SECOND
 from ftweb.protocol import codec, frames
 from ftweb.relay.bucket import FrameRate
+from ftweb.relay.changes import EarlierChanges
 from ftweb.relay.connection import CLOSE_CODES, LocalNode, Registry, RelayConnection
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.news import News
@@ -130,6 +132,7 @@ class TabRelay(Relay):
         senders: reads who has made a request.
         trusted: the presenter decides which devices may run a node.
         continues: the app goes on without a quorum.
+        earlier: the changes that guests may have missed.
     """
 
     def __init__(
@@ -143,6 +146,7 @@ class TabRelay(Relay):
         senders: ProofVerifier,
         trusted: bool = False,
         continues: bool = False,
+        earlier: EarlierChanges | None = None,
     ) -> None:
         self.outbox = outbox
         self._merged = directory
@@ -166,6 +170,8 @@ class TabRelay(Relay):
             registry=Registry(),
             loop=loop,
             provisional=continues,  # a bridge may have gone on without these replies
+            frames_per_second=GUEST_FRAMES_PER_SECOND,
+            earlier=earlier,
         )
         self._merge = TabMerge(replica, self._requests, senders, loop)
         self._own = LocalNode(node_id=replica.node_id, visible=True, since=0.0)

@@ -111,7 +111,7 @@ async def test_a_returning_client_gets_only_what_changed(hosted: tuple[Bridge, T
 async def test_a_client_with_an_unknown_version_gets_the_whole_state(
     hosted: tuple[Bridge, Tab], monkeypatch: pytest.MonkeyPatch, another: int, index: int
 ) -> None:
-    monkeypatch.setattr(module, "CHANGES_KEPT_BYTES", 0)  # nothing is kept for those behind
+    monkeypatch.setattr("ftweb.relay.changes.CHANGES_KEPT_BYTES", 0)  # none for those behind
     bridge, tab = hosted
     await (await bridge.join()).request({"add": 1})
     back = await bridge.join(epoch=tab.replica.epoch + another, state_index=index)

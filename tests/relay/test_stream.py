@@ -15,7 +15,8 @@ from hypothesis import strategies as st
 from ftweb.app import Changed, Machine
 from ftweb.app.state import patch, payload, view
 from ftweb.protocol import codec, frames
-from ftweb.relay import stream as module
+from ftweb.relay import changes as module
+from ftweb.relay.changes import EarlierChanges
 from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.stream import Stream
 from ftweb.relay.wire import Prepared
@@ -91,6 +92,7 @@ class Room:
         self.machine = Machine()
         self.machine.state, self.machine.applied_index = state, 1
         self.stream.on_restored(1, self.machine)
+        self.earlier = EarlierChanges(1)
         self.pages = [Page(device_id, presenter=presenter) for device_id, presenter in PEOPLE]
         for page in self.pages:
             self.join(page)
@@ -106,6 +108,17 @@ class Room:
         machine.state = patch.apply(machine.state, list(operations))
         changed = Changed(index=machine.applied_index, patch=list(operations))
         self.stream.on_applied(machine.applied_index, [changed])
+        self.earlier.on_applied([changed])
+
+    def take_over(self) -> None:
+        """Move all pages to a new stream, as when a standby begins to host."""
+        self.loop, self.registry = Loop(), Registry()
+        self.stream = Stream(
+            registry=self.registry, loop=cast(asyncio.AbstractEventLoop, self.loop)
+        )
+        self.stream.on_restored(1, self.machine, self.earlier)
+        for page in self.pages:
+            self.join(page)
 
     def flush(self) -> None:
         if self.loop.ring is not None:
@@ -119,7 +132,9 @@ class Room:
 
 
 STEPS = st.lists(
-    CHANGES | st.sampled_from(["flush", "slow", "join", "resync"]), min_size=1, max_size=12
+    CHANGES | st.sampled_from(["flush", "slow", "join", "resync", "takeover"]),
+    min_size=1,
+    max_size=12,
 )
 
 
@@ -138,6 +153,8 @@ def test_every_page_holds_what_it_may_see(kept: int, state: Any, steps: list[Any
                     page.backlog = 0 if page.backlog else 10**9
                 case "join":
                     room.join(page)
+                case "takeover":
+                    room.take_over()
                 case "resync":
                     room.loop.now += 10.0
                     room.stream.resync(page.connection)
@@ -191,6 +208,34 @@ def test_a_page_that_sees_nothing_of_a_change_is_sent_nothing(
     assert all(isinstance(codec.decode(one.text), frames.Change) for one in ben.written[1:])
     room.join(ben)
     room.check()
+
+
+def list_kinds(page: Page) -> list[type]:
+    return [type(codec.decode(one.text)) for one in page.written]
+
+
+def test_a_new_host_sends_guests_only_what_they_lack() -> None:
+    room = Room({"count": 0, "_of": {}})
+    ada, ben, *_, presenter = room.pages
+    room.change({"op": "add", "path": "/_of/ada", "value": "B"})
+    room.flush()
+    room.change({"op": "add", "path": "/_of/ben", "value": "C"})
+    room.machine.applied_index += 1  # an entry that changes nothing
+    for page in room.pages:
+        page.written.clear()
+    room.take_over()
+    room.check()
+    assert list(map(list_kinds, (ada, ben, presenter))) == [[], [frames.Change], [frames.State]]
+
+    room.take_over()
+    assert list_kinds(presenter) == [frames.State]  # now it lacks nothing
+
+
+def test_a_presenter_who_has_missed_a_takeovers_changes_sees_their_aliases() -> None:
+    room = Room({"poll": {"_ftweb_alias": ["counts", "_all"], "counts": 0, "_all": 0}})
+    room.change({"op": "replace", "path": "/poll/_all", "value": 1})
+    room.take_over()
+    assert [page.held["poll"]["counts"] for page in room.pages] == [0, 0, 0, 0, 1]
 
 
 def test_private_answers_from_a_whole_class_take_linear_work() -> None:

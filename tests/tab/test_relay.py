@@ -107,6 +107,25 @@ async def test_a_guest_joins_votes_and_sees_the_change(tmp_path: Path, server: S
         assert any('"change"' in post["text"] for post in both)
 
 
+async def test_a_guest_that_is_up_to_date_gets_no_state(tmp_path: Path, server: Server) -> None:
+    async with together(Bridge(tmp_path, state={"sum": 0}), server) as (node, posts):
+        first, again = Guest(node, posts, "first"), Guest(node, posts, "again")
+        first.open()
+        first.say(HELLO)
+        state = await first.wait(frames.State)
+        await first.wait(frames.Status, lambda status: status.host == TAB)
+        first.say(frames.OpenSession())
+        session = (await first.wait(frames.Session)).session
+        first.say(frames.Request(session=session, serial=1, acknowledged=0, payload={"add": 2}))
+        await first.wait(frames.Reply)
+        first.tell(kind="wire_closed", lost=False)  # the relay ends with its last guest
+        again.open()
+        again.say(frames.Hello(version=HELLO.version, epoch=state.epoch, state_index=state.index))
+        change = await again.wait(frames.Change)
+        assert change.patch == [{"op": "replace", "path": "/sum", "value": 2}]
+        assert not any(isinstance(frame, frames.State) for frame in again.frames)
+
+
 async def test_a_removed_guest_is_sent_away_and_gets_nothing(
     tmp_path: Path, server: Server
 ) -> None:
