@@ -75,6 +75,9 @@ export const PROOF_MS = 3_000;
 export const SEARCH_SHARE_MS = 40;
 export const SEARCH_MS = 10_000;
 
+/** Replaces SEARCH_SHARE_MS for pages that members would tell. Together they search four times a second. */
+export const BYSTANDER_SHARE_MS = 250;
+
 /** A page asks for one of four aliases for this long. The browser has forgotten it by its next turn. */
 export const ALIAS_MS = 20_000;
 
@@ -113,6 +116,9 @@ export const CRASHES_MS = 60_000;
 /** If more bytes than this wait in the socket, consensus frames are dropped: Raft repeats them. */
 export const NODE_BACKLOG_BYTES = 4 * 1024 * 1024;
 
+/** How many messages of guests a node takes at once. A slow phone needs a heartbeat's time for them. */
+export const GUEST_BATCH = 16;
+
 /** Data channels open this long after the first paint, since voting comes first. */
 export const PEERS_AFTER_MS = 1_500;
 
@@ -142,6 +148,9 @@ export const SETTLED_MS = 5_000;
  */
 export const CHANNELS_ACCEPTED = 96;
 
+/** How many members a page that is none wakes, or asks for the bridge. One may have gone. */
+export const TOLD_MEMBERS = 2;
+
 /** How many spare connections a tab keeps: to four other members, and to as many former ones. */
 export const SPARES_KEPT = 8;
 
@@ -151,7 +160,7 @@ export const SPARE_CANDIDATES = 8;
 /** How often a spare connection is tried. Chromium keeps trying for 15 s each time. */
 export const KNOCK_MS = 20_000;
 
-/** Replaces BEAT_MS on channels to other pages, of which a successor may have a hundred. */
+/** Replaces BEAT_MS between a host and its guests, of which it may have a hundred. */
 export const STANDBY_BEAT_MS = 1_000;
 
 /**

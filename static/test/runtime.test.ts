@@ -349,7 +349,8 @@ test("a node that rests is woken by a request that meets with silence", async (t
   runtime.handlePageMessage({ kind: "painted" });
   await until(() => kinds.includes("start"), "the worker");
   say({ kind: "up", nodeId: "n" });
-  say({ kind: "status", role: "follower", epoch: 1, term: 1, hosting: false, resting: true });
+  const follows = { role: "follower", epoch: 1, term: 1, hosting: false, quorum: true };
+  say({ kind: "status", ...follows, resting: true });
   peer.mute = true;
   const { pings } = peer;
   await until(() => peer.pings > pings, "a ping that gets no answer");

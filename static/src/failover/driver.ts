@@ -145,6 +145,7 @@ export class Failover {
       epoch: node.epoch,
       term: status.facts.node?.term ?? 0,
       quorum: node.hasQuorum,
+      member: node.member ? status.facts.nodeId : undefined,
       hasGuests: relayChannels.hasClients,
       severalBridges: bridges.severalBridges,
     };
@@ -154,6 +155,7 @@ export class Failover {
     const { mode } = this.machine;
     const { peers, node, kept } = this.parts;
     kept.setBridged(mode === "bridged");
+    if (mode === "bridged") this.finder.endSearch();
     peers.update({ connected: mode !== "searching", viaBridge: this.lastPaths.followsRelay });
     if (before !== "meeting") return;
     this.dialer.stop();
@@ -202,6 +204,9 @@ export class Failover {
         break;
       case "hand in":
         node.handInAndRestart();
+        break;
+      case "resign":
+        node.resign();
         break;
     }
   }

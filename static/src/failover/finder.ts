@@ -5,6 +5,9 @@
  * Until the proof has been checked, an address gets only a nonce and the start of a public key. The
  * voucher, the node's replica, the socket and the other pages all go to the origin that was signed.
  * Only the page's own origin needs no proof for a socket, since its scripts come from there.
+ *
+ * Members look at once, and tell the others. A *bystander*, which has channels but is no member,
+ * only helps, since its browser may resolve names that theirs do not. It waits for the election.
  */
 
 import * as v from "valibot";
@@ -22,7 +25,9 @@ import type { Browser, StandbyDependencies } from "../tab/dependencies";
 import type { NodeSupervisor } from "../tab/node";
 import {
   ALIAS_MS,
+  BYSTANDER_SHARE_MS,
   COPY_MS,
+  GROUP_WORKS_MS,
   KNOCKING_MS,
   PROOF_MS,
   SEARCH_MS,
@@ -53,7 +58,7 @@ const WRONG_BRIDGE = {
 
 export interface FinderParts {
   readonly browser: Pick<Browser, "fetch">;
-  readonly peers: Pick<Peers, "open" | "tellMembers">;
+  readonly peers: Pick<Peers, "open" | "tellMembers" | "isMember">;
   readonly node: Pick<NodeSupervisor, "copy">;
 }
 
@@ -95,20 +100,41 @@ export class Finder {
     this.told = new ToldAddresses();
   }
 
+  /** The bridge is heard again. */
+  endSearch(): void {
+    this.lostAt = undefined;
+  }
+
+  private get isBystander(): boolean {
+    const { peers } = this.parts;
+    return !peers.isMember && peers.open.length > 0;
+  }
+
+  /** Whether the members may be holding an election, which a class's requests would slow. */
+  private mustWait(now: number): boolean {
+    this.lostAt ??= now;
+    return this.isBystander && now - this.lostAt < GROUP_WORKS_MS;
+  }
+
   /** Ask where the bridge has been. */
   knock(): void {
+    if (!this.deps.status.facts.connected && this.mustWait(this.deps.clock.now())) return;
     this.askUnlessAsked([this.home.origin, this.last], TICK_MS);
   }
 
   /** Ask everywhere. Each name costs a multicast, so the pages of a large class ask less often. */
   search(): void {
-    const now = this.deps.clock.now();
-    this.lostAt ??= now;
+    const { clock } = this.deps;
+    const now = clock.now();
+    const lostAt = (this.lostAt ??= now);
     this.askUnlessAsked([...this.told.take(now), ...(this.typed ? [this.typed] : [])]);
     const { status, connected } = this.deps.status.facts;
-    const hasLeft = !connected && now - this.lostAt > KNOCKING_MS;
-    const share = hasLeft ? Infinity : SEARCH_SHARE_MS * (status?.participants ?? 0);
-    if (this.welcome === undefined || now - this.searchedAt < Math.min(share, SEARCH_MS)) return;
+    const hasLeft = !connected && now - lostAt > KNOCKING_MS;
+    const share = this.isBystander ? BYSTANDER_SHARE_MS : SEARCH_SHARE_MS;
+    const pause = Math.min(hasLeft ? Infinity : share * (status?.participants ?? 0), SEARCH_MS);
+    // All pages lose the bridge at the same moment, and must not stay in step.
+    if (this.mustWait(now)) this.searchedAt = now - clock.random() * pause;
+    if (this.welcome === undefined || this.mustWait(now) || now - this.searchedAt < pause) return;
     this.searchedAt = now;
     this.askUnlessAsked([this.last, ...this.names(now)]);
     this.parts.peers.tellMembers("f");

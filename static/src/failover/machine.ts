@@ -50,6 +50,8 @@ export interface View {
   readonly term: number;
   /** That node is a member, and hears a majority or its leader. */
   readonly quorum: boolean;
+  /** The node's id, if it takes itself for a member. */
+  readonly member: string | undefined;
   readonly hasGuests: boolean;
   readonly severalBridges: boolean;
 }
@@ -68,7 +70,9 @@ export type Action =
   /** Lead the node into the relay's epoch, where the bridge asks for what it alone has. */
   | "enter"
   /** Let the node hand that in, and begin as a new node. */
-  | "hand in";
+  | "hand in"
+  /** Keep the log, but as a new node. */
+  | "resign";
 
 /** What the machine remembers. */
 interface Memory {
@@ -177,6 +181,15 @@ const outranked: Reason = ({ epoch, status, host, via }) =>
   status?.quorum === true &&
   status.epoch !== epoch;
 
+/** A node that has missed its removal would campaign for ever, and begin an epoch at the next loss. */
+const removed: Reason = ({ member, quorum, epoch, status }) =>
+  member !== undefined &&
+  !quorum &&
+  status?.epoch === epoch &&
+  status.quorum &&
+  status.host !== null &&
+  !status.successors.includes(member);
+
 const SEARCH: Rule = { action: "search", reason: always, after: TICK_MS, every: TICK_MS };
 
 // prettier-ignore
@@ -188,7 +201,7 @@ const AT_BRIDGE: readonly Rule[] = [
 // prettier-ignore
 const RULES: Readonly<Record<Mode, readonly Rule[]>> = {
   searching: [
-    { action: "redial",                reason: newHost,        after: SOON_MS },
+    { action: "dial host",             reason: newHost,        after: SOON_MS },
     { action: "redial",                reason: anyHost,        after: TICK_MS,  every: TICK_MS },
     { action: "knock",                 reason: recentlyLost,   after: TICK_MS,  every: TICK_MS },
     SEARCH,
@@ -198,6 +211,7 @@ const RULES: Readonly<Record<Mode, readonly Rule[]>> = {
     { action: "send guests to bridge", reason: guestsCanMove,                   every: TICK_MS },
     { action: "enter",                 reason: laterEpoch,                      every: TICK_MS },
     { action: "hand in",               reason: earlierEpoch,                    every: TICK_MS },
+    { action: "resign",                reason: removed,        after: MEETING_MS },
   ],
   doubting: [...AT_BRIDGE, SEARCH],
   guest: [
@@ -300,7 +314,7 @@ export class FailoverMachine {
   private waitAgain(now: number): void {
     this.memory.relay = { ...this.memory.relay, since: now };
     for (const rule of this.reasons.keys())
-      if (rule.action === "hand in") this.reasons.delete(rule);
+      if (rule.action === "hand in" || rule.action === "resign") this.reasons.delete(rule);
   }
 
   private remember({ now, status, epoch, term, quorum, host }: View): void {

@@ -57,6 +57,8 @@ const Beat = v.object({
   /** (epoch, term) in which it hosts. */
   hosts: v.nullable(v.tuple([count, count])),
   branch: v.optional(Branch),
+  /** It is not on its bridge's machine. Pages of ftweb 1.2 do not say so. */
+  remote: v.optional(v.boolean()),
 });
 
 export type Beat = v.InferOutput<typeof Beat>;
@@ -68,6 +70,8 @@ export interface BeatPlan extends Omit<Beat, "n"> {
   readonly every: number;
   /** Nothing depends on the channel now. */
   readonly idle: boolean;
+  /** A bridge could pass on the signals for a new one. */
+  readonly replaceable: boolean;
 }
 
 export interface PeerEvents {
@@ -127,6 +131,11 @@ export class Peer {
     return this.claims.branch;
   }
 
+  /** Its tab may end together with the bridge. */
+  get mayBeOnLaptop(): boolean {
+    return this.claims.remote !== true;
+  }
+
   /** Bytes that have not been sent yet. */
   get backlog(): number {
     return this.pipe.backlog;
@@ -140,7 +149,7 @@ export class Peer {
   /** Send a beat if due. Returns milliseconds until the next call, or 0 if dead. */
   tick(plan: BeatPlan, late: boolean): number {
     const now = this.clock.now();
-    if (this.dormant) return plan.idle ? 0 : Infinity;
+    if (this.dormant) return plan.replaceable ? 0 : Infinity;
     if (!this.open) {
       if (this.pipe.ready && now - this.beatAt >= BEAT_MS) this.beat(plan);
       return OPENING_TICK_MS;
@@ -152,13 +161,13 @@ export class Peer {
     return Math.max(0, Math.min(due(), this.deadAt) - now);
   }
 
-  beat({ every, node, hosts, branch }: BeatPlan): void {
+  beat({ every, node, hosts, branch, remote }: BeatPlan): void {
     if (this.dormant) return;
     this.beatAt = this.clock.now();
     this.beats += 1;
     const silentSince = Math.max(this.heardAt, this.beatAt - every);
     this.deadAt = Math.min(this.deadAt, silentSince + BEATS_MISSED * every);
-    this.write("b", JSON.stringify({ n: this.beats, node, hosts, branch }));
+    this.write("b", JSON.stringify({ n: this.beats, node, hosts, branch, remote }));
   }
 
   send(letter: Letter, text: string): void {

@@ -3,7 +3,8 @@
  *
  * - Every tab wants a channel to each successor, since any of them may host next. Between two
  *   members, the lower node id calls. Calls are made one at a time, and only while a relay can pass
- *   signals on.
+ *   signals on. After a takeover, a page that still reaches two successors waits with its calls:
+ *   a class's worth of them would keep the new host from serving.
  * - A tab accepts at most CHANNELS_ACCEPTED, and no second one from the same client while the
  *   first is alive. If two calls cross, because one side did not know yet that both are members,
  *   both ends keep the channel with the lower name. Unneeded channels are closed once all wanted
@@ -13,12 +14,16 @@
  * - A consensus frame is accepted only if it comes from the node that it names as its sender, is
  *   for our own node, and belongs to our own epoch.
  * - A node is reported *lost* if its channel has died, or if it is still silent PROBE_MS after a
- *   probe. This is a hint, like a bridge's. The host is probed repeatedly for PROBE_HOST_MS, since
- *   a laptop's bridge and tab end together, but not in the same instant.
+ *   probe. This is a hint, like a bridge's. When the bridge is lost, members probe the tabs on its
+ *   laptop, and its host repeatedly for PROBE_HOST_MS: they end together, but not in the same
+ *   instant. A phone is not probed. It is more likely busy, and would lose its place in the
+ *   succession.
  * - Where the presenter decides who may host, an untrusted tab's claim to run a node is ignored. A
  *   node that is being removed counts while it is a member.
  * - Channels are idle while a bridge serves. A peer is asked only if there is a reason: it has left
- *   the successors, or it calls again. Members beat as soon as their bridge falls silent.
+ *   the successors, or it calls again. Members beat as soon as their bridge falls silent. Without
+ *   a bridge, so do a host and its guests. All other channels stay idle: a class's beats would
+ *   hold up the members' election.
  * - A channel between members has a spare, which replaces it without a relay (spares.ts).
  */
 
@@ -47,6 +52,7 @@ import {
   REDIAL_CAP_MS,
   SETTLED_MS,
   STANDBY_BEAT_MS,
+  TOLD_MEMBERS,
 } from "../timing";
 
 /** The state of our own tab. */
@@ -56,6 +62,8 @@ export interface OwnState {
   readonly epoch: number;
   readonly hosts: HostTerm;
   readonly branch?: Branch | undefined;
+  /** This tab is not on its bridge's machine. */
+  readonly remote: boolean;
   /** Tabs among the successors, in order. */
   readonly successors: readonly string[];
   /** Who may host, if the presenter decides that. */
@@ -144,12 +152,13 @@ export class Peers {
   private started = false;
   private readonly alarm: Alarm;
   private probeHostUntil = 0;
-  /** When the list of successors will have been unchanged for SETTLED_MS. */
+  /** When the list of successors will have settled. Without a bridge, pages differ in that. */
   private settledAt = 0;
   private own: OwnState = {
     nodeId: undefined,
     epoch: 0,
     hosts: null,
+    remote: false,
     successors: [],
     helpers: null,
     connected: false,
@@ -204,9 +213,11 @@ export class Peers {
     this.own = { ...before, ...changes };
     const { nodeId, hosts, viaBridge, bridgeSilent, successors } = this.own;
     const same = nodeId === before.nodeId && String(hosts) === String(before.hosts);
-    if (!same || viaBridge !== before.viaBridge) this.beatAll();
+    // An idle channel may have died unnoticed, and a bridge can replace it.
+    if (!same || (viaBridge && !before.viaBridge)) this.beatAll();
+    else if (before.viaBridge && !viaBridge) this.beatAll({ idleToo: false });
     if (successors.join() !== before.successors.join()) {
-      this.settledAt = this.clock.now() + SETTLED_MS;
+      this.settledAt = this.clock.now() + SETTLED_MS * (viaBridge ? 1 : 1 + this.clock.random());
     }
     for (const node of before.successors) {
       if (!successors.includes(node)) this.checkAlive(this.ofNode(node));
@@ -368,15 +379,20 @@ export class Peers {
     if (!connected) return;
     const links = [...this.links.values()];
     if (links.some(({ called, peer }) => called !== undefined && isOpening(peer))) return;
-    const member = nodeId !== undefined && successors.includes(nodeId);
+    const member = this.isMember;
     const wanted = successors.slice(0, CHANNELS_WANTED).filter((node) => node !== nodeId);
     const now = this.clock.now();
+    const reached = wanted.filter((node) => this.ofNode(node) !== undefined).length;
+    if (!member && !this.own.viaBridge && reached > 1 && now < this.settledAt) {
+      this.alarm.within(this.settledAt - now);
+      return;
+    }
     let complete = true;
     for (const node of wanted) {
       if (this.ofNode(node) !== undefined) continue;
       complete = false;
       // After a failure either side calls: the other one may not have noticed it.
-      if (member && nodeId > node && !this.redials.has(node)) continue;
+      if (member && (nodeId ?? "") > node && !this.redials.has(node)) continue;
       if (now < (this.redials.get(node)?.at ?? 0)) continue;
       const id = randomKey();
       this.addLink({ id, called: node, source: undefined, node, addresses: [] });
@@ -442,20 +458,32 @@ export class Peers {
 
   /** Tell the members not to rest, or ask them for the bridge. */
   tellMembers(letter: "w" | "f"): void {
-    for (const node of this.own.successors) this.ofNode(node)?.send(letter, "");
+    let members = this.own.successors.flatMap((node) => this.ofNode(node) ?? []);
+    if (!this.isMember && members.length > TOLD_MEMBERS) {
+      // They pass it on. The host may have gone with the bridge.
+      members = members.filter((peer) => !isHost(peer));
+      const first = Math.floor(this.clock.random() * members.length);
+      members = [...members.slice(first), ...members.slice(0, first)].slice(0, TOLD_MEMBERS);
+    }
+    for (const member of members) member.send(letter, "");
   }
 
-  /** Check now whether the peers are still there. */
+  /** Our node is among the successors. */
+  get isMember(): boolean {
+    return this.own.successors.includes(this.own.nodeId ?? "");
+  }
+
+  /** Check now whether tabs have gone with the bridge. Only members act on that. */
   probe(): void {
+    if (!this.isMember) return;
     this.probeHostUntil = this.clock.now() + PROBE_HOST_MS;
-    this.reportSilentPeers(new Set(), () => true);
+    this.reportSilentPeers(new Set(), (peer) => peer.mayBeOnLaptop);
   }
 
   /** Report each silent peer as lost, once. `reported` holds those already reported. */
   private reportSilentPeers(reported: Set<string>, matters: (peer: Peer) => boolean): void {
     const asked = this.clock.now();
     for (const peer of this.open) {
-      // All pages ask the same five members at this moment, who have an election to hold.
       if (matters(peer) && !peer.isBeingAsked) peer.beat(this.beatPlanFor(peer));
     }
     this.clock.after(PROBE_MS, () => {
@@ -470,7 +498,7 @@ export class Peers {
         if (isHost(peer)) this.events.channelsChanged();
       }
       if (now < this.probeHostUntil) {
-        this.reportSilentPeers(reported, isHost);
+        this.reportSilentPeers(reported, (peer) => isHost(peer) && matters(peer));
       }
     });
   }
@@ -496,16 +524,16 @@ export class Peers {
 
   /** Whether both ends of this channel are members. */
   private areMembers(peer: Peer): boolean {
-    const { nodeId, successors } = this.own;
-    return [nodeId, peer.node].every((node) => successors.includes(node ?? ""));
+    return this.isMember && this.own.successors.includes(peer.node ?? "");
   }
 
   private beatPlanFor(peer: Peer): BeatPlan {
-    const { nodeId, hosts, branch, viaBridge, bridgeSilent } = this.own;
+    const { nodeId, hosts, branch, remote, viaBridge, bridgeSilent } = this.own;
     const members = this.areMembers(peer);
-    const idle = viaBridge && !(members && bridgeSilent);
+    const replaceable = viaBridge && !(members && bridgeSilent);
+    const idle = replaceable || !(members || hosts !== null || isHost(peer));
     const every = idle ? IDLE_BEAT_MS : members ? BEAT_MS : STANDBY_BEAT_MS;
-    return { every, idle, node: nodeId ?? null, hosts, branch };
+    return { every, idle, replaceable, node: nodeId ?? null, hosts, branch, remote };
   }
 
   /** Send a beat; the channel closes soon unless the peer answers. */
@@ -514,8 +542,11 @@ export class Peers {
     this.tickSoon();
   }
 
-  private beatAll(): void {
-    for (const { peer } of this.links.values()) peer?.beat(this.beatPlanFor(peer));
+  private beatAll({ idleToo } = { idleToo: true }): void {
+    for (const { peer } of this.links.values()) {
+      const plan = peer && this.beatPlanFor(peer);
+      if (plan !== undefined && (idleToo || !plan.idle)) peer?.beat(plan);
+    }
   }
 
   /** Send due beats, close dead channels, make the next call and schedule the next tick. */
@@ -526,7 +557,10 @@ export class Peers {
       const plan = peer && this.beatPlanFor(peer);
       const next = (plan && peer.tick(plan, late)) ?? OPENING_TICK_MS;
       const failed = isOpening(peer) && now - link.since > CONNECT_MS;
-      if (next === 0 && peer !== undefined && plan?.idle === false) {
+      // Browsers send twenty packets a second to a silent address, and the laptop brings its bridge.
+      const isKept =
+        plan?.replaceable === false && (this.isMember || peer?.mayBeOnLaptop === false);
+      if (next === 0 && peer !== undefined && isKept) {
         peer.doze();
         this.reportDead(peer);
       } else if (next === 0 || failed) this.closeLink(link, true);

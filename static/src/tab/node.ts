@@ -48,6 +48,7 @@ import {
   REBOOT_CAP_MS,
 } from "../timing";
 import { FinalPositions } from "./final-positions";
+import { GuestQueue } from "./guest-queue";
 import { PING, LivenessCheck, Watchdog } from "./watchdog";
 
 /** The subset of Worker that is used here. */
@@ -142,6 +143,7 @@ export class NodeSupervisor {
   /** The last {@link NodeSupervisor.claim} sent to the bridge, as JSON. */
   private claimed = "";
   private copied: (text: string) => void = nothing;
+  private readonly guests = new GuestQueue((text) => this.worker?.postMessage(text));
   private readonly watchdog: Watchdog;
   private readonly liveness: LivenessCheck;
 
@@ -275,6 +277,7 @@ export class NodeSupervisor {
   private comeUpAgain(kind: "resigned" | "restart"): void {
     this.sendNodeDown("leaving");
     this.nodeId = this.status = this.position = undefined;
+    this.guests.clear();
     this.resigned = true;
     this.post({ kind, nodeId: randomKey() });
   }
@@ -299,6 +302,11 @@ export class NodeSupervisor {
   /** Pass a message to the node, if it is up. */
   postIfUp(message: NetToNode): void {
     if (this.nodeId !== undefined) this.post(message);
+  }
+
+  /** Pass on a message from a guest of this tab's relay, or about one, if the node is up. */
+  postFromGuest(message: NetToNode): void {
+    if (this.nodeId !== undefined) this.guests.add(message);
   }
 
   /** Get the node's whole replica (ftweb/rejoin/tab_copy.py), or an empty text. */
@@ -459,6 +467,7 @@ export class NodeSupervisor {
         break;
       case "pong":
         this.liveness.alive();
+        this.guests.postBatch();
         break;
       case "up":
         this.nodeId = message.nodeId;
@@ -569,6 +578,7 @@ export class NodeSupervisor {
     this.position = undefined;
     this.handingIn = this.resigned = false;
     this.recalled = [];
+    this.guests.clear();
     if (worker === undefined) return;
     worker.onmessage = worker.onerror = null;
     worker.terminate();

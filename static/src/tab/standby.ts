@@ -22,7 +22,7 @@ import {
   type Welcome,
 } from "../protocol/frames";
 import type { Readiness } from "../protocol/page-status";
-import type { FromRtc, HttpAccess, NetToNode } from "../protocol/workers";
+import type { FromRtc, HttpAccess } from "../protocol/workers";
 import {
   CHANNELS_WANTED,
   NAMED_CHANNELS,
@@ -128,9 +128,8 @@ export class Standby {
           ? this.failover.hear(peer, text)
           : this.relayChannels.receive(peer, letter, text),
     });
-    const toNode = (message: NetToNode): void => this.supervisor.postIfUp(message);
     this.relayChannels = new RelayChannels(this.peers, clock, {
-      toNode,
+      toNode: (message) => this.supervisor.postFromGuest(message),
       servesGuests: () => this.failover.paths.servesGuests,
       guestsChanged: () => this.failover.review(),
     });
@@ -200,6 +199,7 @@ export class Standby {
     this.followWelcome();
     this.live.connect(welcome.topics !== undefined);
     this.relayChannels.identity = welcome;
+    this.peers.update({ remote: !welcome.local });
     this.supervisor.connect(welcome, via);
     this.failover.review();
     this.supervisor.postIfUp({ kind: "linked", bridge });

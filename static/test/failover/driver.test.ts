@@ -61,7 +61,7 @@ class Page {
     const parts = {
       node,
       relayChannels,
-      peers: { update: nothing },
+      peers: { update: nothing, isMember: true },
       rest: { silentFor: 0 },
       browser: { fetch },
       kept: { setBridged: nothing },

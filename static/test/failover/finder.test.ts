@@ -10,7 +10,7 @@ import { originOf, ToldAddresses } from "../../src/failover/addresses";
 import { Finder } from "../../src/failover/finder";
 import type { Peer } from "../../src/peers/peer";
 import type { StandbyDependencies } from "../../src/tab/dependencies";
-import { ALIAS_MS, TICK_MS, TOLD_AT_ONCE } from "../../src/timing";
+import { ALIAS_MS, GROUP_WORKS_MS, TICK_MS, TOLD_AT_ONCE } from "../../src/timing";
 import { FakeBrowser } from "../support/browser";
 import { ManualClock } from "../support/clock";
 
@@ -35,7 +35,7 @@ class Page {
   } as unknown as Peer;
   readonly finder: Finder;
 
-  constructor(participants = 5) {
+  constructor(participants = 5, isMember = true) {
     const key = bytesToHex(ed25519.getPublicKey(SECRET));
     const welcome = {
       sealing_key: key,
@@ -53,7 +53,7 @@ class Page {
       deps as unknown as StandbyDependencies,
       {
         browser: this.browser,
-        peers: { open: [this.peer], tellMembers: () => undefined },
+        peers: { open: [this.peer], tellMembers: () => undefined, isMember },
         node: { copy: (done) => done("replica") },
       },
       (origin) => this.found.push(origin),
@@ -117,6 +117,22 @@ test("a typed address is tried again, and names less often in a large class", ()
   }
   const times = [REAL, NAME].map((one) => page.asked.filter((url) => url.startsWith(one)).length);
   assert.deepEqual([page.results, times], [["server_not_found"], [9, 2]]);
+});
+
+test("a page that members would tell waits for their election, and then searches rarely", () => {
+  const page = new Page(30, false);
+  const look = (milliseconds: number): number[] => {
+    for (let passed = 0; passed < milliseconds; passed += TICK_MS) {
+      page.finder.knock();
+      page.finder.search();
+      page.clock.pass(TICK_MS);
+    }
+    return [HOME, NAME].map((one) => page.asked.filter((url) => url.startsWith(one)).length);
+  };
+  assert.deepEqual(look(GROUP_WORKS_MS), [0, 0]);
+  assert.deepEqual(look(32 * TICK_MS), [32, 4]);
+  page.finder.endSearch();
+  assert.deepEqual(look(GROUP_WORKS_MS), [32, 4]);
 });
 
 test("an alias that may have led to a former address is not asked next", () => {

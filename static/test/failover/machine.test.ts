@@ -58,6 +58,7 @@ class Page {
     epoch: 5,
     term: 1,
     quorum: true,
+    member: undefined,
     hasGuests: false,
     severalBridges: false,
   };
@@ -154,7 +155,7 @@ test("a tab's claim to host takes a page only from a bridge that does not answer
 
 test("a page without a relay dials a new host at once, and keeps trying", () => {
   const page = new Page(BRIDGE, LOST, { host: host("a") });
-  assert.deepEqual(page.pass(1), ["redial"]);
+  assert.deepEqual(page.pass(1), ["dial host"]);
   assert.deepEqual(page.pass(2 * TICK_MS), [
     "redial",
     "knock",
@@ -309,4 +310,18 @@ test("a group that has elected a host while the bridge was silent stays together
   assert.equal(page.paths.followsRelay, false);
   page.see({ status: status(5, { term: 2 }) });
   assert.equal(page.mode, "bridged");
+});
+
+test("a node that has missed its removal resigns, but not one that only misses its leader", () => {
+  const serves = { quorum: true, host: "node-h" };
+  for (const [more, actions] of [
+    [{ ...serves, successors: ["node-h"] }, ["resign"]],
+    [{ ...serves, successors: ["node-h", "node-a"] }, []],
+    [{ ...serves, successors: ["node-h"], quorum: false }, []],
+  ] as const) {
+    const told = status(5, { ...more, successors: [...more.successors] });
+    const page = new Page({ ...BRIDGE, status: told, member: "node-a", quorum: false });
+    assert.deepEqual(page.pass(MEETING_MS - 1), []);
+    assert.deepEqual(page.pass(TICK_MS), actions);
+  }
 });

@@ -231,6 +231,7 @@ test("others open channels to every successor, and not to one another", () => {
   const room = new Room(names.map((name) => `node-${name}`));
   for (const name of names) room.add(name);
   const [x, y] = [room.add("x"), room.add("y")];
+  for (const tab of room.tabs) tab.update({ viaBridge: true });
   room.pass(5_000);
   assert.deepEqual([x.open, y.open], [names, names]);
 });
@@ -433,6 +434,17 @@ test("a probe quickly reports only the silent tabs", () => {
   assert.deepEqual(a.lost, ["node-c"]);
 });
 
+test("a probe does not take a busy phone for lost, even if it hosts", () => {
+  const { room, a, b, c } = members();
+  b.update({ remote: true, hosts: [1, 4] });
+  c.update({ remote: true });
+  room.pass(2 * BEAT_MS);
+  b.stalled = c.stalled = [];
+  a.peers.probe();
+  room.pass(2 * PROBE_MS);
+  assert.deepEqual(a.lost, []);
+});
+
 test("a host that ends a moment after its bridge is noticed as fast", () => {
   const { room, a, b, c } = members();
   b.update({ hosts: [1, 4] });
@@ -476,13 +488,39 @@ test("channels are silent while there is a bridge, and detect losses quickly wit
   assert.deepEqual(x.open, ["a", "b", "c"]);
 
   for (const tab of room.tabs) tab.update({ viaBridge: false, connected: false });
+  x.peers.probe();
+  room.pass(60_000);
+  assert.equal(x.messages, 0, "a page that is no member leaves them to their election");
+  a.update({ hosts: [1, 4] });
   room.pass(10);
   a.dead = true;
-  x.peers.probe();
-  room.pass(PROBE_MS);
-  assert.deepEqual(x.lost, ["node-a"]);
-  room.pass(BEATS_MISSED * STANDBY_BEAT_MS);
-  assert.deepEqual(x.open, ["b", "c"]);
+  room.pass(BEATS_MISSED * STANDBY_BEAT_MS + 200);
+  assert.deepEqual([x.lost, x.open], [["node-a"], ["b", "c"]]);
+});
+
+test("a page that is no member keeps a dead channel to a phone, but not one to the laptop", () => {
+  for (const remote of [true, false]) {
+    const room = new Room(["node-a"]);
+    const [a, x] = [room.add("a"), room.add("x")];
+    a.update({ hosts: [1, 4], remote });
+    room.pass(CONNECT_MS);
+    x.update({ connected: false });
+    a.dead = true;
+    room.pass(2 * BEATS_MISSED * STANDBY_BEAT_MS);
+    const kept = [...x.ends.values()].map(({ closed }) => !closed);
+    assert.deepEqual([x.open, kept], [[], [remote]]);
+  }
+});
+
+test("after a takeover, other pages wait before they call a new successor", () => {
+  const room = new Room(["node-a", "node-b"]);
+  const [, , , x] = [room.add("a"), room.add("b"), room.add("c"), room.add("x")];
+  room.pass(CONNECT_MS);
+  x.update({ successors: ["node-a", "node-b", "node-c"] });
+  room.pass(SETTLED_MS - 1);
+  assert.deepEqual(x.open, ["a", "b"]);
+  room.pass(SETTLED_MS + 500);
+  assert.deepEqual(x.open, ["a", "b", "c"]);
 });
 
 /** Members whose channels have been idle for a while. */
@@ -621,7 +659,7 @@ function dormant(): { room: Room; a: Tab; x: Tab; recover: () => void } {
   const room = new Room(["node-a"]);
   const [a, x] = [room.add("a"), room.add("x")];
   room.pass(2_000);
-  a.update({ connected: false, hosts: [1, 4] });
+  a.update({ connected: false, hosts: [1, 4], remote: true });
   x.update({ connected: false });
   room.pass(10);
   const waiting: (() => void)[] = (x.stalled = []);
@@ -811,7 +849,7 @@ test("spares to former members make room for new ones", () => {
   for (let number = 0; number < SPARES_KEPT + 3; number++) {
     room.successors.splice(1, 1, `node-m${number}`);
     const member = room.add(`m${number}`);
-    a.update({});
+    a.update({ successors: [...room.successors] });
     room.pass(2_000);
     assert.equal(member.spares, 1);
     member.peers.closeAll();
@@ -847,6 +885,18 @@ test("channels outlast the short list of a new epoch, and all stay while there i
     room.pass(1_000);
     assert.deepEqual(b.open, bridge ? ["a"] : ["a", "c"]);
   }
+});
+
+test("a page that is no member wakes two members, of which neither hosts", () => {
+  const names = ["a", "b", "c", "d", "e"];
+  const room = new Room(names.map((name) => `node-${name}`));
+  const [host, ...others] = names.map((name) => room.add(name));
+  const x = room.add("x");
+  host?.update({ hosts: [1, 4] });
+  room.pass(CONNECT_MS);
+  x.peers.tellMembers("w");
+  room.pass(10);
+  assert.deepEqual([host?.woken, others.map(({ woken }) => woken).sort()], [0, [0, 0, 1, 1]]);
 });
 
 test("a page can wake the members, and nobody else", () => {
