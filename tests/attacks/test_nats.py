@@ -167,7 +167,10 @@ async def test_a_server_that_reorders_and_drops_changes_nothing(
             await second.stop()
 
 
-async def test_a_recording_opens_no_stream(stranger: Stranger) -> None:
+async def test_a_recording_opens_no_stream(
+    stranger: Stranger, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("ftweb.bridge.nats.endpoint.RECENT_PACKETS", 0)  # as if played much later
     one, other, third = (Endpoint(parse(stranger.url), "x") for _ in range(3))
     accepted: list[IncomingStream] = []
 

@@ -1,7 +1,8 @@
 """One process on the NATS servers: it announces itself, and opens and accepts streams.
 
 - It is a client of every server at once, and sends each packet over all of them. So the loss of
-  one server delays nothing, and the servers need not form a cluster.
+  one server delays nothing, and the servers need not form a cluster. Further copies of a packet are
+  recognised by its nonce, and dropped without being decrypted.
 - Each packet is encrypted and authenticated with a key derived from the presenter token. Anything
   else is dropped here, and cannot end a link.
 - A recorded packet has no effect when it is replayed. An endpoint's id is random and never reused,
@@ -14,6 +15,7 @@ from __future__ import annotations
 import asyncio
 import itertools
 import secrets
+from collections import OrderedDict
 from collections.abc import Sequence
 from typing import Final, Literal, NamedTuple, Self
 
@@ -28,6 +30,9 @@ from ftweb.relay.bridge_relay import BridgeRelay
 BEACON_SECONDS: Final = 1.0
 
 EVERYBODY: Final = "all"
+
+RECENT_PACKETS: Final = 1_024
+"""How many nonces are remembered. A copy that comes later only costs its decryption."""
 
 type Service = Literal["link", "bundle"]
 
@@ -94,6 +99,8 @@ class Endpoint:
         self._streams: dict[tuple[str, int], NatsStream] = {}
         self._latest: dict[tuple[str, str], int] = {}
         """The last beacon and stream of each endpoint. Strangers cannot add to it."""
+        self._nonces: OrderedDict[bytes, None] = OrderedDict()
+        """Only of authentic packets, so that a forgery cannot keep the real one out."""
         self._tasks: list[asyncio.Task[None]] = []
         self._clients = [
             NatsClient(
@@ -137,12 +144,16 @@ class Endpoint:
 
     def on_message(self, message: bytes) -> None:
         """Handle a NATS message, which anyone may have sent."""
-        if len(message) > PACKET_BYTES:
+        nonce = message[: SecretBox.NONCE_SIZE]
+        if len(message) > PACKET_BYTES or nonce in self._nonces:
             return
         try:
             packet: Beacon | Segment = self._decoder.decode(self._box.decrypt(message))
         except (CryptoError, msgspec.DecodeError):
             return
+        self._nonces[nonce] = None
+        if len(self._nonces) > RECENT_PACKETS:
+            self._nonces.popitem(last=False)
         if packet.sender == self.id or packet.to not in (self.id, EVERYBODY):
             return
         if isinstance(packet, Beacon):
