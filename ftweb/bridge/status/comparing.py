@@ -53,6 +53,7 @@ class DescriptionClient:
         self._get_machine = get_machine
         self._folders: dict[str, Path] = {}
         self._unreadable: set[str] = set()
+        self._has_subjects = asyncio.Event()
         self._sent: dict[tuple[str, int, str], tuple[object, float]] = {}
         """By a receiver's id and start, and a subject: which revision was sent, and when."""
         self._needed_since: dict[str, float] = {}
@@ -68,6 +69,8 @@ class DescriptionClient:
         own = [relay.info.bridge] if rivals else []
         self._folders = folders
         relay.post_comparison(subjects=[*own, *folders])
+        if own or folders:
+            self._has_subjects.set()
         needed, now = [*own, *rivals, *folders], time.monotonic()
         describers = self._list_describers()
         # A notice that has appeared without words is not taken back when a describer comes.
@@ -90,6 +93,10 @@ class DescriptionClient:
     async def run(self) -> None:
         """Send each subject's state to the bridges that lack it, until cancelled."""
         while True:
+            if not self._relay.board.comparison.subjects:
+                self._sent.clear()
+                self._has_subjects.clear()
+                await self._has_subjects.wait()
             wanted = {
                 (bridge, start, subject): report
                 for (bridge, start), report in self._list_describers().items()

@@ -26,6 +26,7 @@ from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.bridge.member import Member
 from ftweb.bridge.status.comparing import DescriptionClient, DescriptionServer
 from ftweb.errors import StorageError
+from ftweb.limits import HEAD_COUNT_SECONDS, HEAD_COUNTS_PER_SECOND
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.set_aside import Conflict, OwnWork
 from ftweb.relay.notices import NOTICES
@@ -37,6 +38,11 @@ TIDY_SECONDS: Final = 60.0
 
 REPEAT_SECONDS: Final = 30.0
 """A notice is logged again no sooner than this, if its counts grow or a link comes and goes."""
+
+
+def choose_pause(audience: int) -> float:
+    """Return the seconds until the next look. Each counts the devices of all bridges."""
+    return max(LOOK_SECONDS, min(HEAD_COUNT_SECONDS, audience / HEAD_COUNTS_PER_SECOND))
 
 
 class Notices:
@@ -85,13 +91,13 @@ class Notices:
             others = sorted(relay.others(), key=lambda other: other.bridge)
             own = [*self._make_app_notices(others), *self._make_set_aside_notices()][:NOTICES]
             theirs = [notice for other in others for notice in other.notices]
-            shown = [*self._make_address_notices(), *self._make_conflict_notices(), *own, *theirs][
-                :NOTICES
-            ]
+            audience = relay.audience
+            urgent = [*self._make_address_notices(audience), *self._make_conflict_notices()]
+            shown = [*urgent, *own, *theirs][:NOTICES]
             relay.post(own=own, shown=shown)
             for text in self._terminal.select_new(shown, clock()):
                 _log.warning("%s", text)
-            await asyncio.sleep(LOOK_SECONDS)
+            await asyncio.sleep(choose_pause(audience))
 
     # --- notices ------------------------------------------------------------------------------
 
@@ -124,9 +130,9 @@ class Notices:
             if record.is_unread and not self._words.is_awaited(self._id(folder.name))
         ]
 
-    def _make_address_notices(self) -> list[frames.Notice]:
+    def _make_address_notices(self, audience: int) -> list[frames.Notice]:
         relay = self._relay
-        now = Audience(relay.info.urls[0], relay.audience, time.time())
+        now = Audience(relay.info.urls[0], audience, time.time())
         work = self._replica.machine.lineage.work
         has_ended = work.finished.count == work.last.count > 0  # the last work has archived it
         text = self._move.update(now, goodbyes=relay.goodbyes, has_ended=has_ended)

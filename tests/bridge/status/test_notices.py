@@ -10,8 +10,9 @@ import pytest
 from ftweb.bridge.base.config import load_bridge_id, load_identity
 from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.bridge.data.throwaway import make_throwaway
-from ftweb.bridge.status.notices import REPEAT_SECONDS, Terminal
+from ftweb.bridge.status.notices import LOOK_SECONDS, REPEAT_SECONDS, Terminal, choose_pause
 from ftweb.cli.commands import cli
+from ftweb.limits import HEAD_COUNT_SECONDS
 from ftweb.protocol import frames
 from tests.bridge.conftest import Bridge, eventually
 from tests.bridge.group.test_links import dial, refusal
@@ -154,3 +155,8 @@ def test_the_terminal_repeats_a_growing_count_rarely_and_the_same_never():
         for now, text in counts
     ]
     assert printed == [["1"], [], ["3"], []]
+
+
+def test_only_a_crowd_is_counted_less_often():
+    assert choose_pause(0) == choose_pause(500) == LOOK_SECONDS
+    assert LOOK_SECONDS < choose_pause(3_000) < choose_pause(10**6) == HEAD_COUNT_SECONDS
