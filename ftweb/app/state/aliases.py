@@ -115,6 +115,8 @@ def _list_ancestors(path: str) -> list[str]:
 
 def _find_replaced(patch: list[Operation], aliases: dict[str, Alias]) -> set[str]:
     """Return the paths at which a patch adds, replaces or removes a whole object with an alias."""
+    if not aliases:  # most apps have none, and every change comes here
+        return set()
     ancestors = {ancestor for path in aliases for ancestor in _list_ancestors(path)}
     return ancestors.intersection(str(operation["path"]) for operation in patch)
 
