@@ -3,7 +3,8 @@
 - A relay keeps up to CHANGES_KEPT_BYTES of them, encoded as clients see them.
 - A tab has no relay until its first guest comes. Until then it only keeps references to the changes
   (:class:`EarlierChanges`), and the relay encodes as many as its guests lack. Aliases would need
-  the state of that time, so a presenter who lacks one of those gets the whole state.
+  the state of that time, so a presenter who lacks a change from before the first one came gets the
+  whole state.
 """
 
 from __future__ import annotations
@@ -128,7 +129,7 @@ class ChangeLog:
 
     def __init__(self, machine: Machine, earlier: EarlierChanges | None = None) -> None:
         self._machine = machine
-        self._aliases = aliases.Tracker(machine.state)
+        self._aliases = aliases.Tracker(machine.state) if earlier is None else None
         self._entries: deque[_Entry] = deque()
         self._bytes = 0
         self._earlier = [] if earlier is None else list(earlier.changes)
@@ -140,11 +141,18 @@ class ChangeLog:
         self.head = self.base = self._presenters_base = index
         self._earlier = []
 
+    def expect_presenter(self) -> None:
+        """Follow the aliases from now on. Finding them takes a walk through the whole state."""
+        self._aliases = self._aliases or aliases.Tracker(self._machine.state)
+
     def add(self, change: Changed) -> int:
         """Add the change that the machine has just applied, and return its size in bytes."""
         patch = _simplify(change.patch)
-        if whole := _is_whole(patch):
-            self._aliases, expanded = aliases.Tracker(self._machine.state), patch
+        whole, expanded = _is_whole(patch), patch
+        if self._aliases is None:
+            self._presenters_base = change.index
+        elif whole:
+            self._aliases = aliases.Tracker(self._machine.state)
         else:
             expanded = self._aliases.translate(patch, self._machine.state)
         entry = self._make_entry(change, patch, None if expanded == patch else expanded)

@@ -210,6 +210,8 @@ class Stream:
     def join(self, connection: RelayConnection, hello: frames.Hello) -> None:
         """Bring a client that has just joined up to date."""
         index, presenter = hello.state_index, connection.presenter
+        if presenter:
+            self._changes.expect_presenter()
         if hello.epoch == self._epoch and self._changes.reach_back(index, presenter=presenter):
             connection.state_epoch = hello.epoch
             connection.state_index = connection.seen_index = index

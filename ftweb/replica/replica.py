@@ -273,6 +273,8 @@ class Replica:
                 self.node.tick(now)
             self.runner.tick(now)
             self._drain()
+            if self.runner.is_copying:
+                self.runner.review(self.node, self.machine, self.epoch)
             if self._propose_clock() | self._propose_bridges():
                 self._drain()
         except FtwebError as error:

@@ -1,7 +1,8 @@
 """Runs the app's handlers while a replica leads, and proposes their results.
 
-Hosting begins once the leader's whole log is applied. Requests run one at a time, and wait during
-a hand-over. With many bridges they run in rounds, so that they share their messages.
+Hosting begins once the leader's whole log is applied, and its state is copied. Requests run one at
+a time, and wait during a hand-over. With many bridges they run in rounds, so that they share their
+messages.
 
 Jobs and presence run between requests. A request waits for all that was due when its turn came, and
 for nothing later, so a job that schedules itself cannot keep it waiting.
@@ -22,6 +23,7 @@ from typing import Final
 from ftweb.app import Host, Machine, Server, commands
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.disk.head import DiskHead
+from ftweb.app.host.state_copy import StateCopy
 from ftweb.errors import NotLeaderError
 from ftweb.limits import CONNECTIONS, FEW_BRIDGES, ROUND_MS_PER_BRIDGE, RUNS_GIVEN_UP
 from ftweb.protocol import frames
@@ -85,6 +87,7 @@ class RequestRunner:
         self._listener = listener
         self._wakeups = wakeups
         self._term: _Term | None = None
+        self._copy: StateCopy | None = None
         self._requests: deque[frames.Forward | asyncio.Future[None]] = deque()
         self._round_at = -math.inf
         self._round_due = self._runs_due = math.inf
@@ -101,6 +104,11 @@ class RequestRunner:
     @property
     def hosting(self) -> bool:
         return self._term is not None
+
+    @property
+    def is_copying(self) -> bool:
+        """Whether hosting waits for further calls of :meth:`review`."""
+        return self._copy is not None
 
     @property
     def leads(self) -> bool:
@@ -174,6 +182,12 @@ class RequestRunner:
         if node.role is not Role.LEADER:
             self.stop()
         elif self._term is None and has_applied_own_term(node):
+            if self._copy is None or not self._copy.is_of(machine):
+                self._copy = StateCopy(machine)
+            if not self._copy.advance():
+                self._wakeups.need_turn()
+                return
+            copy, self._copy = self._copy, None
             host = Host(
                 self.server,
                 machine,
@@ -183,6 +197,7 @@ class RequestRunner:
                 on_end=self._listener.handler_ended,
                 on_wait=self._listener.handler_begins,
                 on_hashed=self.queue,
+                copy=copy,
             )
             self._term = _Term(host, node, epoch, since=self._clock.monotonic())
             self._wakeups.need_serving()
@@ -191,7 +206,7 @@ class RequestRunner:
         """Stop hosting, and drop the waiting requests."""
         if self.disk is not None:
             self.disk.close()
-        self._term, self.is_busy = None, False
+        self._term, self._copy, self.is_busy = None, None, False
         for waiting in self._requests:
             _wake_waiter(waiting)
         self._requests.clear()

@@ -237,6 +237,15 @@ def test_a_presenter_who_has_missed_a_takeovers_changes_sees_their_aliases() -> 
     room.take_over()
     assert [page.held["poll"]["counts"] for page in room.pages] == [0, 0, 0, 0, 1]
 
+    presenter = room.pages.pop()
+    room.take_over()
+    room.change({"op": "replace", "path": "/poll/_all", "value": 2})
+    room.join(presenter)
+    assert presenter.held["poll"]["counts"] == 2
+    room.change({"op": "replace", "path": "/poll/_all", "value": 3})
+    room.flush()
+    assert (presenter.held["poll"]["counts"], list_kinds(presenter)[-1]) == (3, frames.Change)
+
 
 def test_private_answers_from_a_whole_class_take_linear_work() -> None:
     """Each device has a private part, and all see the count."""

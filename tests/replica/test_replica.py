@@ -1,4 +1,4 @@
-"""What a replica reports on leaving an epoch. test_driver.py covers the rest."""
+"""How a replica leaves an epoch, and begins to host. test_driver.py covers the rest."""
 
 from __future__ import annotations
 
@@ -7,11 +7,14 @@ from collections.abc import Sequence
 
 import pytest
 
+import ftweb
 from ftweb.app import Effect
+from ftweb.app.host.state_copy import STEP_MEMBERS
 from ftweb.limits import LEFT_EPOCHS
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.raft.messages import AppendEntries
+from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import MemoryStorage, Saved
@@ -113,3 +116,40 @@ def test_a_restarted_replica_has_no_past_and_may_enter_an_older_epoch(replica: R
     replica.receive(codec.decode(codec.encode(codec.encode_message(heartbeat, epoch=3))))
     replica.turn()
     assert (replica.epoch, replica.status.failed, replica.retained.positions) == (3, False, [])
+
+
+async def test_a_new_host_copies_a_large_state_over_several_turns(paper: Paper) -> None:
+    def make_state():
+        return {"rows": [{"marks": [number]} for number in range(STEP_MEMBERS)]}
+
+    server = ftweb.init_server("test", state={})
+
+    @server.on_receive
+    def mark_all(message, source):
+        with server.change() as state:
+            for row in state["rows"][:: STEP_MEMBERS // 10]:
+                row["marks"].append("seen")
+
+    node_id = NodeId("n")
+    app = AppIdentity(guid="a" * 32, name="test", bundle="b" * 64, initial_state=make_state())
+    replica = Replica(
+        node_id=node_id, storage=MemoryStorage(), clock=CLOCK, listener=paper, server=server
+    )
+    replica.begin(build_epoch(None, app, epoch=1, node_id=node_id, at=0))
+    replica.turn()
+    assert (replica.status.leader_id, replica.status.hosting) == ("n", False)
+    source = frames.Source(client_id="c", device_id="d")
+    replica.receive(frames.Forward(epoch=1, term=replica.status.term, source=source))
+    for _ in range(10):
+        replica.turn()
+    assert replica.status.hosting
+    assert await replica.runner.serve_one()
+    replica.turn()
+    session = replica.machine.session_of("c").session
+    term = replica.status.term
+    replica.receive(frames.Forward(epoch=1, term=term, source=source, session=session, serial=1))
+    replica.turn()
+    assert await replica.runner.serve_one()
+    assert replica.machine.state == make_state(), "the handler has changed only the host's copy"
+    replica.turn()
+    assert replica.machine.state["rows"][0] == {"marks": [0, "seen"]}

@@ -2,6 +2,7 @@
 
 - ``host``: decides which of them the leader runs, and when
 - ``executor``: runs one handler or job
+- ``state_copy``: copies the state for a new host, a part at a time
 - ``calls``: calls an app's function, and turns its exceptions into errors
 - ``arrivals``: who has come and gone, until that is logged
 - ``postponed``: requests that wait for a password's hash

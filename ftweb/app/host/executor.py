@@ -21,6 +21,7 @@ from ftweb.app.disk.head import DiskHead
 from ftweb.app.host import results
 from ftweb.app.host.calls import FOR_PRESENTERS, CallError, call
 from ftweb.app.host.stamping import Stamper
+from ftweb.app.host.state_copy import StateCopy
 from ftweb.app.machine import archive, door, trust
 from ftweb.app.machine.machine import Machine
 from ftweb.app.state import patch, payload
@@ -54,6 +55,7 @@ class Executor:
         seconds: float,
         state_bytes: int | None,
         at: int,
+        copy: StateCopy | None = None,
     ) -> None:
         self.server = server
         self._machine = machine
@@ -62,7 +64,7 @@ class Executor:
         self._on_wait = on_wait
         self._seconds = seconds
         self._state_bytes = state_bytes
-        self.state: Json = payload.clone(machine.state)
+        self.state: Json = payload.clone(machine.state) if copy is None else copy.value
         self.bytes = payload.size(self.state)
         self.disk: DiskHead | None = None
         self.stamper = Stamper(machine, at)

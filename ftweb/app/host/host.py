@@ -42,6 +42,7 @@ from ftweb.app.host import results
 from ftweb.app.host.arrivals import Arrivals
 from ftweb.app.host.executor import Executor
 from ftweb.app.host.postponed import Postponed
+from ftweb.app.host.state_copy import StateCopy
 from ftweb.app.machine.agenda import Agenda
 from ftweb.app.machine.machine import Machine
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus
@@ -75,6 +76,7 @@ class Host:
         on_hashed: gets a request that has waited for a password's hash, to be run again.
         seconds: the timeout for asynchronous handlers. Only a watchdog can end synchronous ones.
         state_bytes: the largest state, in place of the app's limit; tests pass a small one.
+        copy: a whole copy of the machine's state, if one was made beforehand.
 
     Raises:
         AppLoadError: the state is of another version than the app.
@@ -93,6 +95,7 @@ class Host:
         on_hashed: Callable[[Forward], None] = lambda _: None,
         seconds: float = HANDLER_SECONDS,
         state_bytes: int | None = None,
+        copy: StateCopy | None = None,
     ) -> None:
         if machine.version != server.version:
             raise AppLoadError(
@@ -112,6 +115,7 @@ class Host:
             seconds=seconds,
             state_bytes=state_bytes,
             at=max(machine.clock, int(clock())),
+            copy=copy,
         )
         self._postponed = Postponed(self._executor, on_hashed)
         self._sessions = machine.sessions.copy()
