@@ -134,3 +134,11 @@ def test_a_campus_shows_a_planted_bug(monkeypatch: pytest.MonkeyPatch) -> None:
     done = simulate("--campus", "5", "20")
     assert done.exit_code == 1, done.output
     assert "commit needs a quorum" in done.stdout
+
+
+def test_a_whole_class_is_replayed_and_goes_with_no_other_kind() -> None:
+    report = json.loads(simulate("--whole-class", "--replay", "31", "--json").stdout)
+    assert report["violation"] is None
+    assert report["counts"]["laptop is unplugged"] == 1
+    assert any("has won, at slowness" in line for line in report["transcript"])
+    assert simulate("--whole-class", "--failover").exit_code == 2

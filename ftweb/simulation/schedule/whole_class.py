@@ -66,9 +66,12 @@ def draw_whole_class(seed: int) -> Plan:
 
 
 def tap_all(room: SimulatedRoom, fault: Fault) -> bool:
-    """Let every page send a request."""
+    """Let every page send a request. A refused one follows, so that the log's last entry is not
+    the state's last change."""
     for page in room.pages:
         room.ask(page)
+    last, refused = room.pages[-1], {"do": "vote", "id": "refused", "choice": "none"}
+    room.world.after(1_000.0, last.process.do, last.ask, refused)
     return True
 
 
