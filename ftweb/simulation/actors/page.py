@@ -184,7 +184,8 @@ class SimulatedPage:
                     self.bridge, self._goes_home = self._resolve(text) or self.bridge, False
                 world.say(f"{self.client_id} says {name}")
             case "sign":
-                net.proof = self._sign(name, *msgspec.json.decode(text))
+                session, serial, payload = msgspec.json.decode(text)
+                net.proofs[session, serial] = self._sign(name, session, serial, payload)
             case "gap":
                 net.post(kind="resync")
             case "dial" if (bridge := self._resolve(text)) is not None:

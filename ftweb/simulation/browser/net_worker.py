@@ -6,6 +6,7 @@ effects come out together, when its work is done.
 
 from __future__ import annotations
 
+import re
 from collections import deque
 from collections.abc import Callable
 from typing import Any, Final, Protocol
@@ -19,7 +20,7 @@ from ftweb.simulation.world.world import Process
 
 _BETWEEN_EFFECTS: Final = "\x1e"
 _BETWEEN_FIELDS: Final = "\x1f"
-_NO_PROOF_YET: Final = "<the proof>"
+_NO_PROOF_YET: Final = re.compile(r"<the proof of (\d+) (\d+)>")
 
 
 class Handle(Protocol):
@@ -52,8 +53,9 @@ class NetWorker:
         self._step = engine.open_page(process.world.random.randrange(1, 2**31))
         self._effects: deque[str] = deque()
         self._alarms = 0
-        self.proof = ""
-        """Of the last request. ``on_effect`` sets it when it is asked to ``sign``."""
+        self.proofs: dict[tuple[int, int], str] = {}
+        """By session and serial. ``on_effect`` adds one when it is asked to ``sign``. A host's own
+        requests may wait among its guests', and leave several at a time."""
 
     def post(self, **message: Any) -> None:
         """Post one of the page's messages (``PageToNet``)."""
@@ -84,7 +86,7 @@ class NetWorker:
             kind, handle, text = effects.popleft().split(_BETWEEN_FIELDS, 2)
             if kind == "send":
                 if (found := self.handles.get(handle)) is not None:
-                    found.send(text.replace(_NO_PROOF_YET, self.proof))
+                    found.send(_NO_PROOF_YET.sub(self._find_proof, text))
             elif kind == "alarm":
                 self._alarms += 1
                 process.world.at(float(text) + process.lag, self._ring, self._alarms)
@@ -94,6 +96,9 @@ class NetWorker:
                 raise Violation("no exception", f"{process.name}: {text}")
             else:
                 self._on_effect(kind, handle, text)
+
+    def _find_proof(self, gap: re.Match[str]) -> str:
+        return self.proofs[int(gap[1]), int(gap[2])]
 
     def close(self, handle: str) -> None:
         if (found := self.handles.pop(handle, None)) is not None:

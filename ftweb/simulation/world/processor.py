@@ -47,7 +47,7 @@ EVENT: Final = 0.05
 """The browser hands a worker a message. A net worker posts one, or sets a timer."""
 
 PACKET: Final = 0.4
-"""A net worker sends or takes a message on a channel or a socket. The browser's own part is included."""
+"""A net worker sends or takes a message on a channel or a socket, with the browser's part."""
 
 PACKET_KILOBYTE: Final = 0.01
 """It does so with a thousand characters."""

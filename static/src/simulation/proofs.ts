@@ -14,7 +14,7 @@ export class Prover implements Pick<RealProver, "hello" | "sign"> {
   sign(page: string, _guid: string, frame: Sent): Sent {
     if (frame.type !== "request") return frame;
     emit("sign", page, JSON.stringify([frame.session, frame.serial, frame.payload]));
-    return { ...frame, proof: "<the proof>" };
+    return { ...frame, proof: `<the proof of ${frame.session} ${frame.serial}>` };
   }
 }
 
