@@ -152,8 +152,11 @@ class _Takeover:
 
     def _accept_hand_over(self) -> bool:
         """Allow one more term if the winner has asked another node to take over."""
-        said = self._world.said
-        if not any('"kind":"timeout_now"' in text for text in said[self._terms_first_frame :]):
+        if self._winner is None:
+            return False
+        # An unplugged laptop holds a hand-over of its own.
+        said, marks = self._world.said, ('"kind":"timeout_now"', f'"sender":"{self._winner.id}"')
+        if not any(all(one in text for one in marks) for text in said[self._terms_first_frame :]):
             return False
         self._world.counts["winner hands over"] += 1
         self._term, self._winner, self._terms_first_frame = self._term + 1, None, len(said)

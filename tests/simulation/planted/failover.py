@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from ftweb.relay import reach
-from ftweb.simulation.schedule import rough
+from ftweb.simulation.schedule import rough, whole_class
 from ftweb.tab.storage import TabStorage
 from tests.simulation.planted.bugs import bug
 from tests.simulation.planted.page_code import rewrite
@@ -69,3 +69,14 @@ def another_epochs_state_is_shown_at_once(patch):
 @bug("host keeps its quorum", within=20, aim=host_is_late)
 def guests_leave_their_host_for_any_bridge(patch):
     rewrite(patch, '[atBridgeWithGroup, "meeting"],', "")
+
+
+def slow_class(plan):
+    """Many pages, and all of them slow."""
+    plan = whole_class.draw_whole_class(plan.seed + 1)
+    return replace(plan, tabs=24, slowness=whole_class.SLOWEST, slow_share=1.0, state_kilobytes=10)
+
+
+@bug("one election", within=5, aim=slow_class)
+def consensus_waits_behind_all_guests(patch):
+    rewrite(patch, "if (!this.unread) this.postBatch();", "this.post(this.waiting.pop());")
