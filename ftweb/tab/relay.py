@@ -10,7 +10,8 @@ channels.
 - A text for many clients is posted once, with a list of their channels.
 - No directory is sent in the first SETTLE_SECONDS: the others are still arriving, and nodes that
   are missing from a directory count as dead.
-- A client that leaves while its channel is open has gone to a bridge, so its node is not lost.
+- A client that says goodbye, or leaves while its channel is open, has gone to a bridge or to the
+  next host. So its node is not lost.
 - Frames are limited to the same rates as at a bridge (:mod:`ftweb.bridge.sockets.clients`). A
   channel cannot be read more slowly, so live values beyond theirs are dropped.
 """
@@ -259,7 +260,7 @@ class TabRelay(Relay):
         if connection is None:
             return
         node = connection.node
-        if not lost and not connection.leaving and node is not None:
+        if node is not None and (connection.leaving or not lost):
             self.on_node_moved(node.node_id)
         self.leave(connection)
 

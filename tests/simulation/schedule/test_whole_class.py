@@ -35,6 +35,7 @@ def test_one_loss_costs_one_election(seeds):
 def test_a_winner_may_hand_over():
     lines = []
     result = run_small_class(Fault(at=2_500.0, kind="hand-over"), narrate=lines.append)
+    assert result.violation is None
     assert result.counts["winner hands over"] >= 1
     assert sum("has won" in line for line in lines) >= 2
 
