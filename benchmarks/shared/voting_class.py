@@ -102,8 +102,12 @@ class VotingClass:
     async def restore(self) -> None:
         """Start the laptop if it is down, and wait until it hosts a class that is at rest."""
         made = self.made
-        await made.bridge.keep_running()
         if "laptop" not in made.tabs:
+            # One thing at a time, since a real laptop would not take the phones' processors.
+            await until(self._is_idle, PATIENCE, 0)
+            await made.bridge.start(PATIENCE)
+            await asyncio.gather(*(page.until("s.bridge", PATIENCE) for page in self.pages))
+            await until(self._is_idle, PATIENCE, 0)
             await made.open(made.laptop)
         await made.presenter.until("s.hosting && s.ready", PATIENCE)
         await made.presenter.evaluate(CONNECT)
