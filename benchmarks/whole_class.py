@@ -9,7 +9,8 @@ Until the last receipt it also measures the processor time of the new host's pag
 other page, and the bytes on their data channels. ``elections`` counts the terms and epochs that
 began, and ``channels_lost`` how often a page gave up a channel to another phone.
 
-All pages share this machine's cores, so the waits are those of very slow phones.
+All pages share this machine's cores, so the waits are those of very slow phones. A class's first
+loss takes longest, since browsers then optimise the host's Python on those same cores.
 
 Baseline: the same round with the laptop, just before each loss.
 """
@@ -104,14 +105,15 @@ def say_timeline(seen: list[Statuses], tapped_at: float) -> None:
 
 async def measure(pages: int, lessons: int, options: argparse.Namespace) -> dict[str, Any]:
     """Lose one class's laptop again and again. Return the figures by fault, and the problems."""
-    runs: dict[str, list[Run]] = {fault: [] for fault in options.faults}
+    faults = ["kill"] * options.kills + ["unplug"] * options.unplugs
+    runs: dict[str, list[Run]] = {fault: [] for fault in faults}
     problems: list[str] = []
     async with start_class(pages, lessons) as class_:
         await class_.restore()
         for _ in range(EARLIER_QUESTIONS):
             await class_.ask()
             await class_.tap()
-        for fault in options.faults * options.runs:
+        for fault in faults:
             run = await lose_laptop(class_, fault, timeline=options.timeline)
             say(f"{pages} pages, {lessons} lessons, {fault}: { {k: round(run[k]) for k in run} }")
             runs[fault].append(run)
@@ -132,11 +134,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    faults = ["kill", "unplug"]
     parser.add_argument("--pages", type=int, nargs="+", default=[8, 16, 30], help="5 or more")
     parser.add_argument("--lessons", type=int, nargs="+", default=[0, YEAR])
-    parser.add_argument("--faults", nargs="+", choices=faults, default=faults)
-    parser.add_argument("--runs", type=int, default=3, help="of each fault in each class")
+    parser.add_argument("--kills", type=int, default=3, help="in each class")
+    parser.add_argument("--unplugs", type=int, default=1, help="in each class")
     parser.add_argument("--timeline", action="store_true", help="print the pages' status changes")
     options = parser.parse_args()
     Device.reports_network = False

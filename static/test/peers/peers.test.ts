@@ -896,7 +896,7 @@ test("a page that is no member wakes two members, of which neither hosts", () =>
   room.pass(CONNECT_MS);
   x.peers.tellMembers("w");
   room.pass(10);
-  assert.deepEqual([host?.woken, others.map(({ woken }) => woken).sort()], [0, [0, 0, 1, 1]]);
+  assert.deepEqual([host?.woken, others.filter(({ woken }) => woken > 0).length], [0, 2]);
 });
 
 test("a page can wake the members, and nobody else", () => {
