@@ -274,7 +274,8 @@ def an_old_claim_to_a_node_comes_after_the_new_one(stage: Stage) -> None:
         stage.pause(50.0)
     cable.way.repair()
     stage.pause(100.0)
-    stage.until("the node is known", lambda: page.bridge.registry.with_node(page.node_id))
+    node_id = page.node_id  # one that stays unknown resigns, and is then known by another id
+    stage.until("the node is known", lambda: page.bridge.registry.with_node(node_id))
 
 
 def current_before_it_is_a_member(patch: Patch) -> None:

@@ -201,7 +201,7 @@ const AT_BRIDGE: readonly Rule[] = [
 // prettier-ignore
 const RULES: Readonly<Record<Mode, readonly Rule[]>> = {
   searching: [
-    { action: "dial host",             reason: newHost,        after: SOON_MS },
+    { action: "redial",                reason: newHost,        after: SOON_MS },
     { action: "redial",                reason: anyHost,        after: TICK_MS,  every: TICK_MS },
     { action: "knock",                 reason: recentlyLost,   after: TICK_MS,  every: TICK_MS },
     SEARCH,

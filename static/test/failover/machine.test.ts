@@ -155,7 +155,7 @@ test("a tab's claim to host takes a page only from a bridge that does not answer
 
 test("a page without a relay dials a new host at once, and keeps trying", () => {
   const page = new Page(BRIDGE, LOST, { host: host("a") });
-  assert.deepEqual(page.pass(1), ["dial host"]);
+  assert.deepEqual(page.pass(1), ["redial"]);
   assert.deepEqual(page.pass(2 * TICK_MS), [
     "redial",
     "knock",
