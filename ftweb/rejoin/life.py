@@ -515,6 +515,9 @@ class EpochLife:
         resigned = self._relay.departures.list_resignations(own.epoch)
         if not any(left.node in own.voters for left in resigned):
             return None
+        is_led = any(one.epoch == mine.epoch and one.quorum for one in others)
+        if is_led and isinstance(self.phase, Listening):
+            return None  # the tabs have gone on, and their leader is about to send its entries
         present = reach.list_answering_voters()
         if 2 * len(present) > len(own.voters):
             shrinks = len(own.voters) == 3 and reach.awake_devices() < 2

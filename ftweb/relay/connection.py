@@ -142,6 +142,8 @@ class RelayConnection:
     """Which state the client holds; epoch -1 for none."""
     came_from: tuple[int, int] = (0, 0)
     """The epoch and index that its hello has named."""
+    message_index: int = 0
+    """The ``message_index`` of its hello."""
     seen_index: int = 0
     """It has been sent all that it may see up to this index. At least ``state_index``."""
     hidden: bool = False

@@ -78,6 +78,12 @@ class _Message(Record, frozen=True):
     frame: Prepared
     anyway: bool
     """Clients that are new here get it too."""
+    earlier_epoch: int = 0
+    """Its entry is from this epoch, in which a tab may have sent it already."""
+
+    def was_seen(self, epoch: int, message_index: int) -> bool:
+        """Whether a client with this hello has had it in that earlier epoch."""
+        return 0 < self.earlier_epoch == epoch and self.index <= message_index + 1
 
 
 class Stream:
@@ -103,7 +109,7 @@ class Stream:
         self._loop = loop
         self._machine = Machine()
         self._changes = ChangeLog(self._machine)
-        self._epoch = 0
+        self._epoch = self._earlier_epoch = 0
         self._state_frame: Prepared | None = None
         self._shown: view.Shown | None = None
         """The state in that frame; None if nothing in it is hidden from anybody."""
@@ -140,7 +146,8 @@ class Stream:
         if epoch != self._epoch and not continues:
             self._messages.clear()
             self._message_bytes = 0
-        self._epoch = epoch
+        if epoch != self._epoch:
+            self._epoch, self._earlier_epoch = epoch, self._epoch
         self._machine, self._changes = machine, ChangeLog(machine, earlier)
         self._state_frame = None
         if continues:
@@ -172,7 +179,7 @@ class Stream:
     def send_late(self, messages: Sequence[Sent]) -> None:
         """Send the messages of entries that only the start of this epoch has committed."""
         for message in messages:
-            self._on_message_sent(message)
+            self._on_message_sent(message, self._earlier_epoch)
 
     def withhold(self, behind: bool) -> None:
         """Set whether the state is known to be behind."""
@@ -209,6 +216,7 @@ class Stream:
 
     def join(self, connection: RelayConnection, hello: frames.Hello) -> None:
         """Bring a client that has just joined up to date."""
+        connection.message_index = hello.message_index
         index, presenter = hello.state_index, connection.presenter
         if presenter:
             self._changes.expect_presenter()
@@ -231,6 +239,8 @@ class Stream:
             connection.send_prepared(self._status_frame)
 
     def _has_missed(self, hello: frames.Hello, message: _Message) -> bool:
+        if message.was_seen(hello.epoch, hello.message_index):
+            return False
         if message.epoch == self._epoch:
             # The entry that it handled last is sent again: it may hold several messages.
             return hello.epoch != self._epoch or message.index >= hello.message_index
@@ -383,20 +393,26 @@ class Stream:
 
     # --- messages ---------------------------------------------------------------------------
 
-    def _on_message_sent(self, effect: Sent) -> None:
+    def _on_message_sent(self, effect: Sent, earlier_epoch: int = 0) -> None:
         message = frames.Message(
             index=effect.index, position=effect.position, payload=effect.payload
         )
         prepared = Prepared(codec.encode(message))
-        self._store_message(effect.index, effect.to, prepared, anyway=False)
-        self._deliver(prepared, effect.to)
+        self._deliver(
+            _Message(self._epoch, effect.index, effect.to, prepared, False, earlier_epoch)
+        )
 
-    def _deliver(self, prepared: Prepared, to: tuple[str, ...] | None) -> None:
+    def _deliver(self, message: _Message) -> None:
+        """Send a message to the clients that are here, and keep it for the others."""
+        self._store_message(message)
         news: dict[int, Changes] = {}
-        for receiver in self._registry if to is None else self._receivers(to):
+        is_late = message.earlier_epoch > 0
+        for receiver in self._registry if message.to is None else self._receivers(message.to):
+            if is_late and message.was_seen(receiver.came_from[0], receiver.message_index):
+                continue
             if receiver.hidden:
                 self._activate(receiver, news)
-            receiver.send_prepared(prepared)
+            receiver.send_prepared(message.frame)
 
     def _receivers(self, ids: Iterable[str]) -> Iterable[RelayConnection]:
         registry = self._registry
@@ -412,14 +428,11 @@ class Stream:
             provisional=self._is_provisional,
         )
         prepared = Prepared(codec.encode(outcome))
-        self._store_message(effect.index, (effect.client_id,), prepared, anyway=True)
-        self._deliver(prepared, (effect.client_id,))
+        self._deliver(_Message(self._epoch, effect.index, (effect.client_id,), prepared, True))
 
-    def _store_message(
-        self, index: int, to: tuple[str, ...] | None, prepared: Prepared, *, anyway: bool
-    ) -> None:
-        self._messages.append(_Message(self._epoch, index, to, prepared, anyway))
-        self._message_bytes += _size(prepared)
+    def _store_message(self, message: _Message) -> None:
+        self._messages.append(message)
+        self._message_bytes += _size(message.frame)
         while len(self._messages) > OUTBOX_REPLAY or self._message_bytes > OUTBOX_BYTES:
             self._message_bytes -= _size(self._messages.popleft().frame)
 

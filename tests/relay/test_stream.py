@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ftweb.app import Changed, Machine
+from ftweb.app import Changed, Machine, Sent
 from ftweb.app.state import patch, payload, view
 from ftweb.protocol import codec, frames
 from ftweb.relay import changes as module
@@ -298,3 +298,24 @@ def test_a_cut_arrives_as_removals_or_as_the_whole_state(count: int, kind: type)
         assert page.held == view.view(room.machine.state, page.device_id, presenter=page.presenter)
         assert type(codec.decode(page.written[-1].text)) is kind
         assert '"cut"' not in page.written[-1].text
+
+
+@pytest.mark.parametrize("joins_first", [True, False])
+@pytest.mark.parametrize("message_index, expected", [(3, 1), (4, 0)])
+def test_a_late_message_skips_those_who_had_it_from_a_tab(joins_first, message_index, expected):
+    room = Room({})
+    wire = mock.Mock(backlog=0, closing=False)
+    connection = Page("eve", presenter=False).connect()
+    connection.wire, connection.came_from = wire, (1, 1)
+    hello = msgspec.structs.replace(HELLO, epoch=1, message_index=message_index)
+    room.registry.add(connection)
+    room.stream.join(connection, hello)
+    if not joins_first:
+        room.registry.remove(connection)
+    room.stream.on_restored(2, room.machine)
+    room.stream.send_late([Sent(index=5, position=0, to=(connection.client_id,), payload="hi")])
+    if not joins_first:
+        room.registry.add(connection)
+        room.stream.join(connection, hello)
+    texts = [call.args[0].text for call in wire.write.call_args_list]
+    assert sum('"hi"' in text for text in texts) == expected
