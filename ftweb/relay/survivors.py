@@ -10,6 +10,7 @@ tabs go with it, and are left out. So is a locked phone whose socket has closed.
 - Channels take time to open. A page is *cut off* only once it has lacked one for OPENING_SECONDS,
   and has been heard since then. Until that it counts as before, and a newcomer not at all. So
   neither an arrival, nor a new member, nor a phone that falls asleep raises a false alarm.
+  Pages that return to a restarted bridge have had that time already.
 - The count goes to all clients, in the status. So there is none while all would go on, and it
   changes at most once in HEAD_COUNT_SECONDS.
 """
@@ -46,6 +47,8 @@ class SurvivorCount:
         self._registry = registry
         self.reported: frames.Survivors | None = None
         self._reported_at = -math.inf
+        self._began_at = math.inf
+        """When pages were first judged."""
         self._lacking_since: dict[str, float] = {}
         """The clients that lack a channel to a possible host."""
         self._cut_off: dict[str, bool] = {}
@@ -88,13 +91,16 @@ class SurvivorCount:
         """Decide which pages are cut off, and forget those that have left."""
         lacking_since: dict[str, float] = {}
         cut_off: dict[str, bool] = {}
+        self._began_at = min(self._began_at, now)
+        is_new = now - self._began_at < OPENING_SECONDS
         for page in self._list_pages():
             client = page.client_id
             if all(client in clients for clients in reached):
                 cut_off[client] = False
                 continue
             since = lacking_since[client] = self._lacking_since.get(client, now)
-            if page.last_heard - since >= OPENING_SECONDS:
+            has_returned = is_new and page.came_from[0] > 0
+            if has_returned or page.last_heard - since >= OPENING_SECONDS:
                 cut_off[client] = True
             elif client in self._cut_off:
                 cut_off[client] = self._cut_off[client]

@@ -72,6 +72,14 @@ def test_a_hall_has_more_pages_than_channels() -> None:
     assert hall.watch()[-1] is None
 
 
+def test_a_restarted_bridge_does_not_promise_all_while_it_waits_for_channels() -> None:
+    hall = Hall(9)
+    hall.connect(hall.pages[:6])
+    for page in hall.pages:
+        page.came_from = (1, 40)
+    assert hall.watch() == [(6, 9)]
+
+
 def test_the_host_with_the_fewest_channels_counts_whichever_pages_the_others_reach() -> None:
     hall = Hall(300)
     for host, pages in zip(
