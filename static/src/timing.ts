@@ -75,9 +75,6 @@ export const PROOF_MS = 3_000;
 export const SEARCH_SHARE_MS = 40;
 export const SEARCH_MS = 10_000;
 
-/** Replaces SEARCH_SHARE_MS for pages that members would tell. Together they search four times a second. */
-export const BYSTANDER_SHARE_MS = 250;
-
 /** A page asks for one of four aliases for this long. The browser has forgotten it by its next turn. */
 export const ALIAS_MS = 20_000;
 

@@ -6,8 +6,8 @@
  * voucher, the node's replica, the socket and the other pages all go to the origin that was signed.
  * Only the page's own origin needs no proof for a socket, since its scripts come from there.
  *
- * Members look at once, and tell the others. A *bystander*, which has channels but is no member,
- * only helps, since its browser may resolve names that theirs do not. It waits for the election.
+ * Members look at once, and tell the others. A page that has channels but is no member first waits
+ * for their election. Then it looks too, since its browser may resolve names that theirs do not.
  */
 
 import * as v from "valibot";
@@ -25,7 +25,6 @@ import type { Browser, StandbyDependencies } from "../tab/dependencies";
 import type { NodeSupervisor } from "../tab/node";
 import {
   ALIAS_MS,
-  BYSTANDER_SHARE_MS,
   COPY_MS,
   GROUP_WORKS_MS,
   KNOCKING_MS,
@@ -105,20 +104,18 @@ export class Finder {
     this.lostAt = undefined;
   }
 
-  private get isBystander(): boolean {
-    const { peers } = this.parts;
-    return !peers.isMember && peers.open.length > 0;
-  }
-
   /** Whether the members may be holding an election, which a class's requests would slow. */
   private mustWait(now: number): boolean {
+    const { peers } = this.parts;
+    const { connected, via } = this.deps.status.facts;
     this.lostAt ??= now;
-    return this.isBystander && now - this.lostAt < GROUP_WORKS_MS;
+    if (peers.isMember || peers.open.length === 0 || (connected && isTab(via))) return false;
+    return now - this.lostAt < GROUP_WORKS_MS;
   }
 
   /** Ask where the bridge has been. */
   knock(): void {
-    if (!this.deps.status.facts.connected && this.mustWait(this.deps.clock.now())) return;
+    if (this.mustWait(this.deps.clock.now())) return;
     this.askUnlessAsked([this.home.origin, this.last], TICK_MS);
   }
 
@@ -130,8 +127,8 @@ export class Finder {
     this.askUnlessAsked([...this.told.take(now), ...(this.typed ? [this.typed] : [])]);
     const { status, connected } = this.deps.status.facts;
     const hasLeft = !connected && now - lostAt > KNOCKING_MS;
-    const share = this.isBystander ? BYSTANDER_SHARE_MS : SEARCH_SHARE_MS;
-    const pause = Math.min(hasLeft ? Infinity : share * (status?.participants ?? 0), SEARCH_MS);
+    const share = hasLeft ? Infinity : SEARCH_SHARE_MS * (status?.participants ?? 0);
+    const pause = Math.min(share, SEARCH_MS);
     // All pages lose the bridge at the same moment, and must not stay in step.
     if (this.mustWait(now)) this.searchedAt = now - clock.random() * pause;
     if (this.welcome === undefined || this.mustWait(now) || now - this.searchedAt < pause) return;

@@ -119,7 +119,7 @@ test("a typed address is tried again, and names less often in a large class", ()
   assert.deepEqual([page.results, times], [["server_not_found"], [9, 2]]);
 });
 
-test("a page that members would tell waits for their election, and then searches rarely", () => {
+test("a page that members would tell waits for their election, and then looks too", () => {
   const page = new Page(30, false);
   const look = (milliseconds: number): number[] => {
     for (let passed = 0; passed < milliseconds; passed += TICK_MS) {
@@ -130,9 +130,9 @@ test("a page that members would tell waits for their election, and then searches
     return [HOME, NAME].map((one) => page.asked.filter((url) => url.startsWith(one)).length);
   };
   assert.deepEqual(look(GROUP_WORKS_MS), [0, 0]);
-  assert.deepEqual(look(32 * TICK_MS), [32, 4]);
+  assert.deepEqual(look(32 * TICK_MS), [32, 16]);
   page.finder.endSearch();
-  assert.deepEqual(look(GROUP_WORKS_MS), [32, 4]);
+  assert.deepEqual(look(GROUP_WORKS_MS), [32, 16]);
 });
 
 test("an alias that may have led to a former address is not asked next", () => {
