@@ -104,7 +104,8 @@ class VotingClass:
         made = self.made
         if "laptop" not in made.tabs:
             # One thing at a time, since a real laptop would not take the phones' processors.
-            await until(self._is_idle, PATIENCE, 0)
+            linked = f"s.channels >= {Settings().max_tabs}"
+            await asyncio.gather(*(page.until(linked, PATIENCE) for page in self.pages))
             await made.bridge.start(PATIENCE)
             await asyncio.gather(*(page.until("s.bridge", PATIENCE) for page in self.pages))
             await until(self._is_idle, PATIENCE, 0)
