@@ -6,7 +6,7 @@ import type { FtwebStatus } from "../protocol/page-status";
 import { mayContinue, showLine, shownState } from "../client/status-line";
 import type { StayAwake } from "./awake";
 import { h, setAttribute, setChildren, setText } from "./dom";
-import { adviceInWords, hostInWords, stateInWords, type OwnWords } from "./words";
+import { adviceInWords, hostInWords, isAlone, stateInWords, type OwnWords } from "./words";
 import { loadPart } from "./later";
 import type * as Awake from "../entry/awake";
 
@@ -19,7 +19,10 @@ import type * as Awake from "../entry/awake";
  */
 export function showStatus(status: FtwebStatus, own: OwnWords = {}): void {
   const parts: Record<string, (element: Element) => void> = {
-    status: (element) => setText(element, stateInWords(status, own)),
+    status: (element) => {
+      setText(element, stateInWords(status, own));
+      element.toggleAttribute("data-alone", isAlone(status));
+    },
     advice: (element) => {
       const advice = adviceInWords(status, own);
       showLine(element, advice, mayContinue(status), connect, own.continueWithout);

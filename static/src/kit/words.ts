@@ -10,6 +10,7 @@ export type OwnWords = Partial<
   Record<
     | Condition
     | "starting"
+    | "alone"
     | "advice"
     | "cannotSave"
     | "cannotSaveAdvice"
@@ -61,12 +62,18 @@ function cannotSave(status: FtwebStatus): boolean {
   return status.error?.code === "storage_failed";
 }
 
+/** Phones are missed, and none is left. It may well be the laptop that has lost its network. */
+export function isAlone(status: FtwebStatus): boolean {
+  return shownState(status) === "provisional" && status.participants <= status.presenters;
+}
+
 /** The connection's state in a few words. */
 export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (status.error !== null && FINAL.has(status.error.code)) return errorInWords(status.error);
   if (cannotSave(status)) return own.cannotSave ?? "The laptop cannot save";
   // There has been no host to take over from.
   if (status.state === "taking-over" && !status.hostSeen) return own.starting ?? "Getting ready…";
+  if (isAlone(status)) return own.alone ?? "No student’s phone is connected";
   const state = shownState(status);
   return own[state] ?? STATES[state];
 }

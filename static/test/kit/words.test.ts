@@ -23,7 +23,8 @@ const STATES: readonly Condition[] = [
 ];
 
 function status(state: Condition, more: Partial<FtwebStatus> = {}): FtwebStatus {
-  return { ...toStatus(NOTHING_KNOWN, state), hostSeen: true, hostId: "n1", ...more };
+  const known = { hostSeen: true, hostId: "n1", participants: 5, presenters: 1 };
+  return { ...toStatus(NOTHING_KNOWN, state), ...known, ...more };
 }
 
 test("every state has its own text, which the app can override", () => {
@@ -55,6 +56,13 @@ test("only a presenter is told that the class is provisional", () => {
   assert.equal(stateInWords(status("provisional")), "Connected");
   assert.equal(stateInWords(status("provisional"), own), "Verbunden");
   assert.equal(stateInWords(status("provisional", { presenter: true }), own), "Einige fehlen");
+});
+
+test("a presenter whose laptop has lost all phones is not told that the class goes on", () => {
+  const alone = { presenter: true, participants: 2, presenters: 2 };
+  assert.equal(stateInWords(status("provisional", alone)), "No student’s phone is connected");
+  assert.equal(stateInWords(status("provisional", alone), { alone: "Allein" }), "Allein");
+  assert.equal(stateInWords(status("connected", alone)), "Connected");
 });
 
 test("a tab may be closed only if another one is awake", () => {

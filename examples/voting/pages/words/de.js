@@ -9,6 +9,7 @@ export default {
   "taking-over": "Host wechselt – Stimmen bleiben",
   offline: "Klasse nicht erreichbar. Neuer Versuch …",
   provisional: "Einige Handys fehlen; es geht weiter",
+  alone: "Kein Handy der Klasse ist verbunden",
   "no-quorum": "Warten auf Handys",
   "no-bridge": "Es geht ohne Laptop weiter",
   advice: "",

@@ -9,6 +9,7 @@ export default {
   "taking-over": "Cambio de anfitrión: los votos se conservan",
   offline: "Sin conexión. Reintentando…",
   provisional: "Faltan algunos móviles; la clase sigue",
+  alone: "Ningún móvil de la clase está conectado",
   "no-quorum": "Esperando a los móviles",
   "no-bridge": "Seguimos sin el portátil",
   advice: "",

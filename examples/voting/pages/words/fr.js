@@ -9,6 +9,7 @@ export default {
   "taking-over": "Changement d’hôte : votes conservés",
   offline: "Classe injoignable. Nouvel essai…",
   provisional: "Des téléphones manquent ; le cours continue",
+  alone: "Aucun téléphone d’élève n’est connecté",
   "no-quorum": "En attente des téléphones",
   "no-bridge": "On continue sans l’ordinateur",
   advice: "",
