@@ -24,6 +24,7 @@ AHEAD = (
     "/handouts.css",
     "/words/quiz/en.js",
     *(f"/lib/{name}.js" for name in ("name", "codes", "marks", "paced", "unsent")),
+    *(f"/lib/name-{name}.js" for name in ("badge", "form")),
     *(f"/lib/{name}.js" for name in ("later", "lists", "more", "quiz", "keys")),
     *(f"/lib/{name}.js" for name in ("kinds", "numbers", "handouts", "slide-page")),
 )
