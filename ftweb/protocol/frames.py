@@ -534,6 +534,8 @@ class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """A presenter has removed its device: others take its place before it goes."""
     presenter: bool = False
     """Its page is a presenter's. Only bridges say so, since tabs cannot check it."""
+    isolated: bool = False
+    """As a member it had no data channel to a device other than its bridge's."""
 
 
 class Directory(_Frame, frozen=True, tag="directory"):

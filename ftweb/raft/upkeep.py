@@ -3,7 +3,8 @@
 The goals, in order (the package docstring gives the reasons):
 
 1. *Members*: every bridge, and at most ``max_tabs`` tabs: the leader, then by rank, one per
-   device first. Dead and shunned nodes are not members, nor are those that are not ready.
+   device first. Dead and shunned nodes are not members, nor are those that are not ready. Within
+   a class of rank, isolated tabs come last, here and below: they cannot go on without the bridge.
 2. *Voters* are members that are caught up: bridges, and the best tab of each device. Hidden
    phones only if there is nobody else. Always an odd number:
 
@@ -45,7 +46,7 @@ from ftweb.raft.types import (
     Record,
 )
 
-type Rank = tuple[int, bool, Milliseconds, Milliseconds, NodeId]
+type Rank = tuple[int, bool, bool, Milliseconds, Milliseconds, NodeId]
 
 
 class Situation(Record, frozen=True, kw_only=True):
@@ -117,14 +118,18 @@ def _one_per_device_first(tabs: Iterable[PeerInfo], places: int) -> list[NodeId]
 def _sticky_rank(
     incumbents: Sequence[NodeId], first_host: str, leader: NodeId | None = None
 ) -> Callable[[PeerInfo], tuple[bool, Rank]]:
-    """A sort key: the leader first, then by class, incumbency, uptime and round trip."""
+    """A sort key: the leader first, then by class, isolation, incumbency, uptime and round trip."""
 
     def key(info: PeerInfo) -> tuple[bool, Rank]:
         node = info.node_id
-        rank = (rank_class(info, first_host), node not in incumbents, info.since, info.rtt, node)
-        return node != leader, rank
+        return node != leader, _rank(info, first_host, is_new=node not in incumbents)
 
     return key
+
+
+def _rank(info: PeerInfo, first_host: str, *, is_new: bool = False) -> Rank:
+    found = rank_class(info, first_host)
+    return found, info.isolated, is_new, info.since, info.rtt, info.node_id
 
 
 # --- voters -------------------------------------------------------------------------------
@@ -250,14 +255,12 @@ def _successors(situation: Situation, members: AbstractSet[NodeId]) -> tuple[Nod
         for node in members
         if node in situation.caught_up or node in old or node in situation.configuration.voters
     ]
-    unknown: Rank = (REMOTE_HIDDEN, True, 0.0, 0.0, NodeId(""))
 
     def rank(node: NodeId) -> Rank:
         info = situation.infos.get(node)
         if info is None:
-            return (*unknown[:4], node)
-        found = rank_class(info, situation.configuration.first_host)
-        return (found, False, info.since, info.rtt, node)
+            return REMOTE_HIDDEN, True, True, 0.0, 0.0, node
+        return _rank(info, situation.configuration.first_host)
 
     return tuple(sorted(listed, key=rank))
 

@@ -41,6 +41,7 @@ from ftweb.relay.early import EarlyReplies
 from ftweb.relay.host_watch import HostWatch
 from ftweb.relay.identity import RelayInfo, bridges, participants
 from ftweb.relay.invitations import Invitations
+from ftweb.relay.isolation import mark_isolated_nodes
 from ftweb.relay.links import LinkListener, Links
 from ftweb.relay.news import News
 from ftweb.relay.proof_filter import ProofFilter
@@ -272,6 +273,8 @@ class BridgeRelay(Relay, LinkListener):
             self.announce(News.NODES)
         if self._loop.time() >= self._survivors_due:
             self._count_survivors()
+            if mark_isolated_nodes(self._registry, self._loop.time()):
+                self.announce(News.NODES)
 
     def _count_survivors(self) -> None:
         now, survivors = self._loop.time(), self._survivors

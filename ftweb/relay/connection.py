@@ -87,6 +87,10 @@ class LocalNode:
     """The members to which it has a data channel."""
     channels: list[str] | None = None
     """All clients to which it has one, if it names them."""
+    alone_since: float | None = None
+    """Since when it has been a member without a channel beyond this laptop."""
+    isolated: bool = False
+    """That has lasted too long (:mod:`ftweb.relay.isolation`)."""
     vouched_at: float = float("-inf")
     """When the host last said that all members rest (:mod:`ftweb.relay.host_watch`)."""
     leave_by: float | None = None

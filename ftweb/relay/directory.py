@@ -128,6 +128,7 @@ class NodeDirectory:
                 not info.local,
                 not info.visible,
                 not info.presenter,
+                info.isolated,
                 info.since,
             )
         )
@@ -172,5 +173,6 @@ class NodeDirectory:
             client=connection.client_id,
             sockets=node.sockets,
             leaving=node.leave_by is not None,
+            isolated=node.isolated,
             presenter=connection.presenter and bool(self._info.bridge),
         )

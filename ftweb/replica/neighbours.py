@@ -84,5 +84,6 @@ def _peer(info: frames.NodeInfo, *, guest: bool) -> PeerInfo:
         rtt=info.rtt,
         presenter=info.presenter,
         ready=not info.leaving,
+        isolated=info.isolated,
         guest=guest,
     )

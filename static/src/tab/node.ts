@@ -122,7 +122,7 @@ export class NodeSupervisor {
   /** The members to which this tab has a data channel. */
   private reaches: readonly string[] = [];
   /** The clients to which it has one; undefined before the first. */
-  private channels: readonly string[] | undefined;
+  private channels: readonly string[] = [];
   /** The node is shutting down and has yet to hand in its requests. */
   private handingIn = false;
   /** `recalled` frames, buffered so that the whole series goes over one socket. */
@@ -604,13 +604,12 @@ export class NodeSupervisor {
     "type" | "node_id" | "visible"
   > {
     const { role, epoch = 0, term = 0, history, left = [] } = this.status ?? {};
-    const { channels } = this;
     return {
       ...(epoch > 0 ? { epoch } : {}),
       ...(role === "leader" ? { leads: { epoch, term, ...(history ? { history } : {}) } } : {}),
       ...(left.length > 0 ? { left } : {}),
       ...(this.member && this.reaches.length > 0 ? { reaches: this.reaches } : {}),
-      ...(this.member && this.viaBridge && channels ? { channels } : {}),
+      ...(this.member && this.viaBridge ? { channels: this.channels } : {}),
     };
   }
 }

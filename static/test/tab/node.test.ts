@@ -632,7 +632,7 @@ test("a node reports the epochs it left, and its log position when it ends", () 
   last().say({ kind: "position", left: position });
   supervisor.leave();
   assert.deepEqual(sent, [
-    { type: "node_update", node_id: "n1", visible: true, epoch: 2, left: [left] },
+    { type: "node_update", node_id: "n1", visible: true, epoch: 2, left: [left], channels: [] },
     { type: "node_down", node_id: "n1", reason: "leaving", left: [left, position] },
   ]);
 });
@@ -662,7 +662,9 @@ test("a leader reports its history", () => {
   const rest = { leaderId: "n1", successors: ["n1"], hosting: true, quorum: true, left: [] };
   last().say({ ...status, ...rest });
   const leads = { epoch: 3, term: 4, history };
-  assert.deepEqual(sent, [{ type: "node_update", node_id: "n1", visible: true, epoch: 3, leads }]);
+  assert.deepEqual(sent, [
+    { type: "node_update", node_id: "n1", visible: true, epoch: 3, leads, channels: [] },
+  ]);
 });
 
 test("Python comes from the current bridge, even if the last one has begun to send it", () => {
