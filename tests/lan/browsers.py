@@ -84,6 +84,7 @@ EXPECTED_CONSOLE = (
     re.compile(r"^WebSocket connection to 'wss?://[^']*/ftweb/socket[^']*' failed"),
     # Likewise for fetches, but only those that fail because the network is down.
     re.compile(r"^Failed to load resource: net::ERR_(CONNECTION|INTERNET|ADDRESS|NETWORK|TIMED)"),
+    re.compile(r"^Failed to load resource: net::ERR_SOCKET_NOT_CONNECTED"),  # killed as it accepted
     re.compile(r"^Failed to load resource: net::ERR_NAME_(NOT_RESOLVED|RESOLUTION_FAILED)"),
 )
 """Console errors that the browser writes, not the page."""
