@@ -10,6 +10,8 @@ channels.
 - A text for many clients is posted once, with a list of their channels.
 - No directory is sent in the first SETTLE_SECONDS: the others are still arriving, and nodes that
   are missing from a directory count as dead.
+- The voters answer over their own channels, and may join here last of a whole class. So there is a
+  quorum while the tab's node has one, whoever has joined.
 - A client that says goodbye, or leaves while its channel is open, has gone to a bridge or to the
   next host. So its node is not lost.
 - Frames are limited to the same rates as at a bridge (:mod:`ftweb.bridge.sockets.clients`). A
@@ -212,7 +214,9 @@ class TabRelay(Relay):
         self._merged.of_relay(self._directory.send(None, self.departures.list_needed([])))
 
     def _describe_status(self) -> frames.Status:
-        return msgspec.structs.replace(super()._describe_status(), bridges=self._found)
+        status, own = super()._describe_status(), self._replica.status
+        quorum = status.quorum or (own.hosting and own.quorum)
+        return msgspec.structs.replace(status, bridges=self._found, quorum=quorum)
 
     # --- the net worker's messages ------------------------------------------------------------
 

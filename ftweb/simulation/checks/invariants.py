@@ -33,7 +33,9 @@ one class               tabs that reach each other end in one epoch, with or wit
 no needless epoch       the loss of one tab begins no epoch while the others answer in time
 host keeps its quorum   a host that finds the returning bridge after its guests does not lose them;
                         for these three see :mod:`ftweb.simulation.schedule.rough`
-one election            see :mod:`ftweb.simulation.schedule.whole_class`
+one election            a whole class's loss of its laptop costs no second one
+no false alarm          a page that the winner serves does not say that it is cut off; for these two
+                        see :mod:`ftweb.simulation.schedule.whole_class`
 handed in               no browser keeps requests once it has met the bridge
 honest words count      no replica or page refuses a message as one that nobody honest could send
 convergence             once everything is healed, all requests are answered and all replicas

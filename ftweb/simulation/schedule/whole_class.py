@@ -2,7 +2,8 @@
 
 Nothing else goes wrong, and the phones have a quorum. So *one loss costs one election*: the term
 rises by one, the phones begin no epoch, and the winner does not step down. A deliberate hand-over
-is no election. The promise covers phones up to SLOWEST times as slow as a laptop.
+is no election. The promise covers phones up to SLOWEST times as slow as a laptop. There is also
+*no false alarm*: once a page says that the class goes on without its laptop, it keeps saying so.
 
 All pages are up to date when the laptop goes. Until two rounds of requests are answered, this
 counts what their channels carry in vain: WASTE.
@@ -107,6 +108,7 @@ class _Takeover:
         self._epoch = leader.replica.epoch
         self._term = leader.replica.node.term + 1
         self._winner: SimulatedNode | None = None
+        self._served: set[str] = set()
         self._lost_at = self._answered_at = world.now
         self._first_frame = self._terms_first_frame = len(world.said)
 
@@ -131,8 +133,18 @@ class _Takeover:
             self._count_waste()
             after = self._world.now - self._lost_at
             raise Violation("one election", f"{second}, {after:.0f} ms after the loss")
+        if not self._world.counts["winner hands over"]:
+            self._check_conditions()
         waiting = sum(page.pending > 0 for page in self._phones)
         return f"{waiting} pages wait for an answer" if waiting else ""
+
+    def _check_conditions(self) -> None:
+        for page in self._phones:
+            if page.condition == "no-bridge":
+                self._served.add(page.client_id)
+            elif page.client_id in self._served:
+                told = f"{page.client_id} was served, and says {page.condition}"
+                raise Violation("no false alarm", told)
 
     def _find_second_election(self) -> str:
         if self._winner is not None and self._winner.replica.node.role is not Role.LEADER:

@@ -214,7 +214,8 @@ export class StatusTracker {
   update(news: Partial<Facts>): void {
     const hostSeen = this.#current.hostSeen || typeof news.status?.host === "string";
     this.#current = { ...this.#current, ...news, hostSeen };
-    const { connected, statusFresh, status, merging } = this.#current;
+    const { connected, statusFresh, status, merging, via } = this.#current;
+    const withoutBridge = this.#since["no-bridge"];
     const now = this.clock.now();
     const up = connected && statusFresh;
     const lasts = (is: boolean, since: number | undefined): number | undefined =>
@@ -226,7 +227,8 @@ export class StatusTracker {
         merging || (up && status?.host === null && status.quorum),
         this.#since["taking-over"],
       ),
-      "no-bridge": lasts(up && isTab(this.#current.via), this.#since["no-bridge"]),
+      // This goes on while the page moves from one hosting tab to the next.
+      "no-bridge": lasts(isTab(via) && (up || withoutBridge !== undefined), withoutBridge),
     };
     this.#refresh();
   }
@@ -244,10 +246,11 @@ export class StatusTracker {
     else if (lasting?.state === "no-quorum" && isTab(this.#current.via)) this.#state = "offline";
     else if (lasting !== undefined) this.#state = lasting.state;
     else if (!troubles.some(({ state }) => state === this.#state)) {
-      // The problem shown is over. If there is still no host, say so without another delay.
+      // The problem shown is over. If there is still no host or bridge, say so without a delay.
       const hostless = this.#state === "offline" && this.#current.status?.host === null;
       const hosted = this.#since["taking-over"] === undefined && !hostless;
-      if (!HEALTHY.has(this.#state)) this.#state = hosted ? "connected" : "taking-over";
+      const served = this.#since["no-bridge"] === undefined ? "connected" : "no-bridge";
+      if (!HEALTHY.has(this.#state)) this.#state = hosted ? served : "taking-over";
     }
     if (HEALTHY.has(this.#state)) {
       const { provisional, misses_nobody } = this.#current.status ?? {};

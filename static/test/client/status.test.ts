@@ -6,6 +6,7 @@ import { test } from "node:test";
 import type { FtwebStatus } from "../../src/protocol/page-status";
 import type { Status } from "../../src/protocol/frames";
 import { NOTHING_KNOWN, StatusTracker, toStatus } from "../../src/client/status";
+import { TAB } from "../../src/client/targets";
 import { NO_QUORUM_MS, OFFLINE_MS, TAKING_OVER_MS } from "../../src/timing";
 import { WELCOME } from "../support/bridge";
 import { ManualClock } from "../support/clock";
@@ -198,6 +199,21 @@ test("back to a bridge without a host: never a moment of connected", () => {
   tracker.update({ status: HOSTLESS, statusFresh: true });
   clock.pass(1000);
   assert.deepEqual(words(told), ["offline", "connected", "offline", "taking-over"]);
+});
+
+test("from a lost bridge to one tab and the next: never a moment of connected", () => {
+  const { clock, tracker, told } = connected();
+  for (const [via, away] of [
+    [`${TAB}one`, OFFLINE_MS],
+    [`${TAB}other`, OFFLINE_MS - 1],
+  ] as const) {
+    tracker.update({ connected: false, statusFresh: false });
+    clock.pass(away);
+    tracker.update({ connected: true, via });
+    tracker.update({ status: HOSTED, statusFresh: true });
+    clock.pass(1000);
+  }
+  assert.deepEqual(words(told), ["offline", "connected", "offline", "no-bridge"]);
 });
 
 test("an unchanged status is not reported again", () => {

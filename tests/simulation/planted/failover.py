@@ -3,7 +3,9 @@
 from dataclasses import replace
 
 from ftweb.relay import reach
+from ftweb.relay.relay import Relay
 from ftweb.simulation.schedule import rough, whole_class
+from ftweb.tab.relay import TabRelay
 from ftweb.tab.storage import TabStorage
 from tests.simulation.planted.bugs import bug
 from tests.simulation.planted.page_code import rewrite
@@ -80,3 +82,8 @@ def slow_class(plan):
 @bug("one election", within=5, aim=slow_class)
 def consensus_waits_behind_all_guests(patch):
     rewrite(patch, "if (!this.unread) this.postBatch();", "this.post(this.waiting.pop());")
+
+
+@bug("no false alarm", within=5, aim=slow_class)
+def only_voters_that_have_joined_the_host_are_its_quorum(patch):
+    patch.setattr(TabRelay, "_describe_status", Relay._describe_status)
