@@ -80,7 +80,6 @@ export class Failover {
     this.cameFromTab ||= isTab(this.deps.status.facts.via);
     this.status = undefined;
     this.deferred = { epoch: 0, frames: [] };
-    this.answeredAt = -Infinity;
     this.dialer.stop();
     this.review();
   }
@@ -154,6 +153,7 @@ export class Failover {
   private changedFrom(before: Mode): void {
     const { mode } = this.machine;
     const { peers, node, kept } = this.parts;
+    this.answeredAt = -Infinity; // another relay may have been quicker, which ends that dial
     kept.setBridged(mode === "bridged");
     if (mode === "bridged") this.finder.endSearch();
     peers.update({ connected: mode !== "searching", viaBridge: this.lastPaths.followsRelay });

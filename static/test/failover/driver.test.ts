@@ -10,7 +10,7 @@ import { nothing } from "../../src/clock";
 import { Failover, type FailoverParts } from "../../src/failover/driver";
 import { OWN_TAB, type RelayChannels } from "../../src/peers/relay-channels";
 import type { Browser, StandbyDependencies } from "../../src/tab/dependencies";
-import { DIAL_MS, SPREAD_MS, TICK_MS } from "../../src/timing";
+import { DIAL_MS, PROBE_MS, SPREAD_MS, TICK_MS } from "../../src/timing";
 import { STATUS } from "../support/bridge";
 import { ManualClock } from "../support/clock";
 import { FakeSocket } from "../support/socket";
@@ -132,6 +132,20 @@ test("a bridge that answers a knock gets a fresh socket, but only one", () => {
   const fresh = page.socketTo(HOME);
   hostFor(2 * TICK_MS);
   assert.deepEqual([stale.closed, fresh.closed], [true, false]);
+});
+
+test("a page that is elected while it dials the returned bridge soon dials it again", () => {
+  const page = new Page(OLD);
+  page.bridgeIsBack = true;
+  page.socketTo(OLD).onclose?.();
+  page.clock.pass(TICK_MS + SPREAD_MS);
+  const overtaken = page.socketTo(HOME);
+  page.hearsOfHost(OWN_TAB);
+  page.clock.pass(SPREAD_MS);
+  page.join(OWN_TAB).say(STATUS);
+  assert.ok(overtaken.closed);
+  page.clock.pass(PROBE_MS + TICK_MS);
+  page.join(HOME);
 });
 
 test("what a bridge says of another epoch counts only if that epoch survives", () => {
