@@ -83,7 +83,7 @@ class BridgeRelay(Relay, LinkListener):
         self._survivors = SurvivorCount(registry)
         self._survivors_due = 0.0
         self._epoch_at_start = startup.before.epoch if startup.before else 0
-        self._missed_nobody = False
+        self._missed_nobody = self._covered = False
         """As the last status has said."""
         self.links = Links(bridge=info.bridge, start=info.start, loop=loop, listener=self)
         super().__init__(
@@ -272,14 +272,16 @@ class BridgeRelay(Relay, LinkListener):
         if self._directory.end_bans():
             self.announce(News.NODES)
         if self._loop.time() >= self._survivors_due:
+            before = self._survivors.reported
             self._count_survivors()
+            if self._survivors.reported != before:
+                self.announce(News.STATUS)
             if mark_isolated_nodes(self._registry, self._loop.time()):
                 self.announce(News.NODES)
 
     def _count_survivors(self) -> None:
         now, survivors = self._loop.time(), self._survivors
         self._survivors_due = now + COUNT_SECONDS
-        before = survivors.reported
         # A new count is sent at once, and a takeover needs the bandwidth.
         if self.hosting.host is None or (fallback := self._find_fallback()) is None:
             survivors.pause()
@@ -289,8 +291,6 @@ class BridgeRelay(Relay, LinkListener):
             listed = {bridge.node_id for bridge in self._list_bridges()}
             others = (one for one in self.links.routes.partners if one.node_id in listed)
             survivors.count_by_bridges([one for one in others if self.is_nearby(one.bridge)], now)
-        if survivors.reported != before:
-            self.announce(News.STATUS)
 
     def _find_fallback(self) -> cover.Fallback | None:
         status, continues = self._replica.status, self.info.continues
@@ -352,10 +352,13 @@ class BridgeRelay(Relay, LinkListener):
 
     def _describe_status(self) -> frames.Status:
         self._missed_nobody = self._misses_nobody()
+        was_covered, self._covered = self._covered, self._find_fallback() is not None
+        if self._covered and not was_covered:
+            self._count_survivors()  # or this status would promise that all pages go on
         return msgspec.structs.replace(
             super()._describe_status(),
             bridges=self._list_bridges(),
-            covered=self._find_fallback() is not None,
+            covered=self._covered,
             survivors=self._survivors.reported,
             storage_failed=self._replica.status.failed,
             overruled=self.life.overruled,

@@ -10,7 +10,8 @@ tabs go with it, and are left out. So is a locked phone whose socket has closed.
 - Channels take time to open. A page is *cut off* only once it has lacked one for OPENING_SECONDS,
   and has been heard since then. Until that it counts as before, and a newcomer not at all. So
   neither an arrival, nor a new member, nor a phone that falls asleep raises a false alarm.
-  Pages that return to a restarted bridge have had that time already.
+  Pages that return to a restarted bridge have had that time already, and so have isolated ones
+  (:mod:`ftweb.relay.isolation`).
 - The count goes to all clients, in the status. So there is none while all would go on, and it
   changes at most once in HEAD_COUNT_SECONDS.
 """
@@ -76,7 +77,7 @@ class SurvivorCount:
         """Count the pages that would reach whichever of these members hosts next."""
         channels = [(host, host.node.channels) for host in hosts if host.node is not None]
         reached = [{host.client_id, *named} for host, named in channels if named is not None]
-        self._judge_pages(reached, now)
+        self._judge_pages(hosts, reached, now)
         total = len(self._cut_off)
         cut_off = {client for client, is_cut_off in self._cut_off.items() if is_cut_off}
         count = total - max((len(cut_off - clients) for clients in reached), default=0)
@@ -87,7 +88,9 @@ class SurvivorCount:
     def _list_pages(self) -> list[RelayConnection]:
         return [page for page in self._registry if not page.local and not page.out]
 
-    def _judge_pages(self, reached: Sequence[set[str]], now: float) -> None:
+    def _judge_pages(
+        self, hosts: Sequence[RelayConnection], reached: Sequence[set[str]], now: float
+    ) -> None:
         """Decide which pages are cut off, and forget those that have left."""
         lacking_since: dict[str, float] = {}
         cut_off: dict[str, bool] = {}
@@ -100,10 +103,12 @@ class SurvivorCount:
                 continue
             since = lacking_since[client] = self._lacking_since.get(client, now)
             has_returned = is_new and page.came_from[0] > 0
-            if has_returned or page.last_heard - since >= OPENING_SECONDS:
+            is_host = page in hosts  # it has a channel, even if that is not named yet
+            is_isolated = page.node is not None and page.node.isolated and not is_host
+            if has_returned or is_isolated or page.last_heard - since >= OPENING_SECONDS:
                 cut_off[client] = True
-            elif client in self._cut_off:
-                cut_off[client] = self._cut_off[client]
+            elif client in self._cut_off or is_host:
+                cut_off[client] = self._cut_off.get(client, False)
         self._lacking_since, self._cut_off = lacking_since, cut_off
 
     def _report(self, count: int, total: int, now: float) -> None:

@@ -6,10 +6,12 @@ import dataclasses
 
 import pytest
 
+from ftweb.protocol import frames
 from ftweb.relay.isolation import mark_isolated_nodes
 from ftweb.relay.survivors import OPENING_SECONDS
 from tests.rejoin.test_life import Class
-from tests.relay.test_survivors import Hall
+from tests.relay.overhear import overhear
+from tests.relay.test_survivors import Hall, list_statuses
 
 
 def watch(hall: Hall, seconds: float = OPENING_SECONDS + 1) -> list[int]:
@@ -55,6 +57,12 @@ def test_a_member_cannot_deny_a_channel_that_another_names() -> None:
     assert watch(hall) == []
 
 
+def test_a_phone_that_was_alone_is_not_cut_off_while_it_has_yet_to_name_its_first_channel() -> None:
+    hall = Hall(2)
+    assert watch(hall) == [0, 1]
+    assert hall.watch(2) == [None]
+
+
 def join_without_webrtc(lesson: Class, count: int) -> None:
     room = lesson.room
     usual = room.setting
@@ -73,8 +81,12 @@ def test_phones_that_came_last_carry_the_class_if_the_first_have_no_channels(
     last = [lesson.room.join() for _ in range(3)]
     lesson.wait(5)
     assert not lesson.status.covered
+    heard = overhear(lesson.laptop)
     lesson.wait(OPENING_SECONDS + 10)
     assert lesson.status.covered
+    counts = [status.survivors for status in list_statuses(heard) if status.covered]
+    assert counts[-1] == frames.Survivors(count=3, total=7)
+    assert all(one and one.count == one.total - 4 for one in counts), counts
 
     lesson.bridge.crash()
     lesson.laptop.crash()
