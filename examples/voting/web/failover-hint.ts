@@ -9,6 +9,8 @@ type Status = ReturnType<VotingConnection["status"]>;
 export function chooseFailoverHint(status: Status): string | undefined {
   const inTrouble = ["offline", "no-quorum", "no-bridge"].includes(status.state);
   if (inTrouble || status.error?.code === "storage_failed") return undefined;
+  // The laptop may be cut off, and the phones going on without it.
+  if (status.state === "provisional" && status.participants <= status.presenters) return undefined;
   const needsTab = status.hosting && status.awakeStandbys === 0;
   if (!status.survivesLaptop) return needsTab ? "coverBoth" : "coverLaptop";
   if (needsTab) return "coverTab";

@@ -71,8 +71,10 @@ export function isAlone(status: FtwebStatus): boolean {
 export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (status.error !== null && FINAL.has(status.error.code)) return errorInWords(status.error);
   if (cannotSave(status)) return own.cannotSave ?? "The laptop cannot save";
-  // There has been no host to take over from.
-  if (status.state === "taking-over" && !status.hostSeen) return own.starting ?? "Getting ready…";
+  // There has been no host to take over from, or the bridge has yet to name it.
+  const joins = status.state === "offline" && status.bridge !== null;
+  if ((joins || status.state === "taking-over") && !status.hostSeen)
+    return own.starting ?? "Getting ready…";
   if (isAlone(status)) return own.alone ?? "No student’s phone is connected";
   const state = shownState(status);
   return own[state] ?? STATES[state];
@@ -105,8 +107,9 @@ export function hostInWords(status: FtwebStatus, own: OwnWords = {}): string {
 
 /** For presenters: whether the class would survive the laptop now, and if not, what helps. */
 export function coverInWords(status: FtwebStatus, own: OwnWords = {}): string {
-  // Without a bridge the laptop is lost already.
-  if (!status.presenter || inTheDark(status) || status.state === "no-bridge") return "";
+  // Without a bridge the laptop is lost already, and phones that are away may be going on without it.
+  const isApart = status.state === "no-bridge" || isAlone(status);
+  if (!status.presenter || inTheDark(status) || isApart) return "";
   if (status.survivingPages) {
     const { count, total } = status.survivingPages;
     const words =

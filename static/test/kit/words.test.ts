@@ -63,6 +63,13 @@ test("a presenter whose laptop has lost all phones is not told that the class go
   assert.equal(stateInWords(status("provisional", alone)), "No student’s phone is connected");
   assert.equal(stateInWords(status("provisional", alone), { alone: "Allein" }), "Allein");
   assert.equal(stateInWords(status("connected", alone)), "Connected");
+  assert.equal(coverInWords(status("provisional", alone)), "");
+});
+
+test("a page that waits for its bridge's first status is not told that it cannot reach it", () => {
+  const joining = { hostSeen: false, bridge: "http://192.0.2.1:8765" };
+  assert.equal(stateInWords(status("offline", joining)), "Getting ready…");
+  assert.match(stateInWords(status("offline", { ...joining, bridge: null })), /^Can’t reach/);
 });
 
 test("a tab may be closed only if another one is awake", () => {
