@@ -231,7 +231,9 @@ export class Failover {
     if (mode === "searching") socket.probe();
     else {
       this.dialer.dropStaleAttempts();
-      this.dialer.dial(bridges.origins);
+      // This one first: a dial of a host would replace the round, but keep an attempt that has begun.
+      const answered = bridges.origins.filter(({ name }) => name === origin);
+      this.dialer.dial([...answered, ...bridges.origins.filter(({ name }) => name !== origin)]);
     }
   }
 }
