@@ -149,10 +149,10 @@ VOTING = Path(__file__).parents[3] / "examples" / "voting"
 
 
 def test_the_voting_apps_invariants_hold() -> None:
-    summary = run_many(range(1, 19), app_dir=VOTING)
+    summary = run_many(range(1, 23), app_dir=VOTING)
     assert [str(found.violation) for found in summary.violations] == []
-    assert summary.votes >= 18 * 30
-    assert summary.with_host_change >= 8
+    assert summary.votes >= 22 * 30
+    assert summary.with_host_change >= 10
 
 
 @pytest.mark.parametrize(
