@@ -75,7 +75,8 @@ export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
   const joins = status.state === "offline" && status.bridge !== null;
   if ((joins || status.state === "taking-over") && !status.hostSeen)
     return own.starting ?? "Getting ready…";
-  if (isAlone(status)) return own.alone ?? "No student’s phone is connected";
+  // An app that translates only `provisional` must not get English here.
+  if (isAlone(status)) return own.alone ?? own.provisional ?? "No student’s phone is connected";
   const state = shownState(status);
   return own[state] ?? STATES[state];
 }

@@ -62,6 +62,7 @@ test("a presenter whose laptop has lost all phones is not told that the class go
   const alone = { presenter: true, participants: 2, presenters: 2 };
   assert.equal(stateInWords(status("provisional", alone)), "No student’s phone is connected");
   assert.equal(stateInWords(status("provisional", alone), { alone: "Allein" }), "Allein");
+  assert.equal(stateInWords(status("provisional", alone), { provisional: "Fehlen" }), "Fehlen");
   assert.equal(stateInWords(status("connected", alone)), "Connected");
   assert.equal(coverInWords(status("provisional", alone)), "");
 });
