@@ -121,7 +121,7 @@ export class NodeSupervisor {
   private bypassed = false;
   /** The members to which this tab has a data channel. */
   private reaches: readonly string[] = [];
-  /** The clients to which it has one; undefined before the first. */
+  /** The clients to which it has one. */
   private channels: readonly string[] = [];
   /** The node is shutting down and has yet to hand in its requests. */
   private handingIn = false;
