@@ -146,8 +146,13 @@ class Room:
         return tab
 
     async def meet(self, bridge):
-        """The phones connect, and their host tells of its history."""
-        for phone in self.phones.values():
+        """The phones connect, and their host tells of its history.
+
+        The host comes first. Unlike real tabs, these follow any later epoch at once, so a bridge
+        that has stopped listening would take the host's voters from it.
+        """
+        await eventually(lambda: self.host)  # all share one loop, and a stall costs an election
+        for phone in sorted(self.phones.values(), key=lambda one: one is not self.host):
             await phone.link.close()
             phone.link, phone.address = ClientSocket(bridge.socket_url), f"127.0.0.1:{bridge.port}"
             phone.frames.clear()
