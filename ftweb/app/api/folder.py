@@ -7,6 +7,7 @@ the bridge, so it changes only while the app's code runs.
 from __future__ import annotations
 
 import contextlib
+import os
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Final
@@ -19,7 +20,8 @@ def working_in(folder: Path | None) -> AbstractContextManager[None]:
     if folder is None:
         return _STAY
     with contextlib.suppress(OSError):
-        # Of two blocks that overlap, only the first may change back.
-        if not folder.samefile("."):
+        # Of two blocks that overlap, only the first may change back. Comparing the names first
+        # spares a tab two slow calls of stat for each request.
+        if os.getcwd() != str(folder) and not folder.samefile("."):  # noqa: PTH109
             return contextlib.chdir(folder)
     return _STAY
