@@ -92,6 +92,8 @@ class _Session:
     holes: list[tuple[int, int]] = field(default_factory=list)
     """Ranges of serials up to the floor, both ends included, that were never run here."""
     replies: dict[int, CachedReply] = field(default_factory=dict)
+    weights: dict[int, int] = field(default_factory=dict)
+    """Of each reply. Weighing one means encoding it, so that is done only once."""
     weight: int = 0
     owner: object = None
     """Copies of a table share their sessions. Only the table with this token may change one."""
@@ -332,13 +334,15 @@ class Sessions:
             }
             if cached and min(cached) <= floor:
                 raise ValueError("a session keeps a reply that is acknowledged")
+            weights = {serial: _weight(reply) for serial, reply in cached.items()}
             sessions[client_id] = _Session(
                 numbers=numbers,
                 used=used,
                 floor=floor,
                 holes=holes,
                 replies=cached,
-                weight=sum(map(_weight, cached.values())),
+                weights=weights,
+                weight=sum(weights.values()),
             )
         clock, time = msgspec.convert((data["clock"], data["time"]), tuple[Index, Index])
         if time > clock:
@@ -373,6 +377,7 @@ class Sessions:
                 floor=session.floor,
                 holes=list(session.holes),
                 replies=dict(session.replies),
+                weights=dict(session.weights),
                 weight=session.weight,
                 owner=self._token,
             )
@@ -384,7 +389,7 @@ class Sessions:
         if serial <= session.floor:
             _fill_hole(session, serial)
             return  # the client already has an answer
-        weight = _weight(cached)
+        weight = session.weights[serial] = _weight(cached)
         session.replies[serial] = cached
         session.weight += weight
         self._weight += weight
@@ -418,7 +423,8 @@ class Sessions:
             self._drop_reply(session, serial)
 
     def _drop_reply(self, session: _Session, serial: int) -> None:
-        weight = _weight(session.replies.pop(serial))
+        del session.replies[serial]
+        weight = session.weights.pop(serial)
         session.weight -= weight
         self._weight -= weight
 
