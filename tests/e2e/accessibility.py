@@ -21,14 +21,14 @@ PROBLEMS = """async percent => {
     root.style.fontSize = `${percent}%`;
     await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));
     const runOnly = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
-    // axe takes a field that is scrolled half under the form's Save bar for a small one.
-    const bar = document.querySelector("#composer .saving")?.style ?? {};
-    bar.position = "static";
+    // axe takes a control that is scrolled half under a bar at the screen's foot for a small one.
+    const bars = [...document.querySelectorAll("#composer .saving, #present .steps")];
+    for (const bar of bars) bar.style.position = "static";
     // Each place of the voting app is checked when it is in view.
     const { violations } = await axe.run(
         { exclude: [".places > :not([data-current])"] },
         { runOnly, resultTypes: ["violations"], preload: false });
-    bar.position = "";
+    for (const bar of bars) bar.style.position = "";
     const found = violations.flatMap(({ id, nodes }) =>
         nodes.map(node => `${id}: ${node.html} ${node.failureSummary}`));
     // A place of the voting app cuts off what is too wide, so the page itself never scrolls.
