@@ -9,7 +9,7 @@
  *   vouched for the page.
  * - A tab cannot check proofs of requests. So it ignores guests while a bridge serves, since the
  *   bridge would blame it for forged requests in the log. Live values pass, since nobody would
- *   repeat them.
+ *   repeat them. A hello is refused, or its guest would wait for a welcome without any relay.
  */
 
 import { isLive } from "../client/live";
@@ -24,6 +24,7 @@ import { TAB, type Socket, type Target } from "../client/targets";
 const OWN = "own";
 export const OWN_TAB = `${TAB}${OWN}`;
 const GOING_AWAY = 1001;
+const HELLO = '{"type":"hello"';
 
 type HostingTab = Host & Target & { readonly own: boolean };
 
@@ -90,6 +91,9 @@ export class RelayChannels {
         if (!this.guests.has(link)) peer.send("x", String(GOING_AWAY));
         else if (this.events.servesGuests() || isLive(text)) {
           this.events.toNode({ kind: "wire_in", link, text });
+        } else if (text.startsWith(HELLO)) {
+          this.events.toNode({ kind: "wire_closed", link, lost: false });
+          this.closeGuest(link, GOING_AWAY);
         }
         break;
       case "d":
