@@ -488,11 +488,14 @@ HANDLER_SECONDS: Final = 1.0
 """Longest a handler may run. Below the election timeout (1.5 s), so that the request that
 stops a host is known before the next host would run it."""
 
+VIEW_SECONDS: Final = 30.0
+"""Longest a view may run in an app that follows gunicorn's rules: that server's own timeout."""
+
 RERUN_SECONDS: Final = 3 * HANDLER_SECONDS
 """Longest a handler may run when its result is checked. It is timed then, which slows it down."""
 
 PRINTED_LINES: Final = 200
-"""Lines of the hosting tab's output that ``ftweb dev`` shows at once: several tracebacks."""
+"""Lines of the hosting tab's output that the terminal shows at once: several tracebacks."""
 
 PRINTED_PER_SECOND: Final = 20
 """Lines a second after that. Nobody reads more, and a loop that prints must not bury the rest."""
@@ -649,9 +652,9 @@ HTTP_STALL_SECONDS: Final = 30.0
 """A download that stalls for this long is cut off: a phone that left the room would otherwise keep
 its connection for a quarter of an hour."""
 
-BUNDLE_BYTES: Final = 24 * 1024 * 1024
+BUNDLE_BYTES: Final = 128 * 1024 * 1024
 """Largest app bundle, with the app's packages: it is loaded by every tab that may host. Django is
-14 MiB, and Litestar 21. Only the laptop with the app's source builds one; tabs and other bridges
+14 MiB, and Babel 32. Only the laptop with the app's source builds one; tabs and other bridges
 check its hash."""
 
 # --- files ----------------------------------------------------------------------------------

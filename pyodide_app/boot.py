@@ -43,15 +43,19 @@ from pyodide.ffi import to_js
 
 from ftweb.app import Server, load_app
 from ftweb.app.api import hashing, threadless
-from ftweb.app.api.loader import SITE, use_packages
+from ftweb.app.api.loader import SHARED_LIBRARIES, SITE, follows_gunicorn, use_packages
+from ftweb.app.web_app import read_web_app
 from ftweb.errors import AppLoadError
+from ftweb.flyweb.timers import run_timers_on_loop
 from ftweb.flyweb.wsgi import replace_adapters
+from ftweb.limits import HANDLER_SECONDS
 from ftweb.raft import NodeId
 from ftweb.replica.interface import Clock
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
-from pyodide_app import one_thread, passwords, writes
+from pyodide_app import one_thread, passwords, time_zone, writes
 from pyodide_app.mailbox import Mailbox
+from pyodide_app.output import Tee
 from pyodide_app.scheduler import Scheduler
 from pyodide_app.warm_up import warm_up
 from pyodide_app.websocket import SendBytes, open_socket
@@ -86,16 +90,22 @@ async def start(
         The handler for the net worker's JSON messages; None if the start failed, in
         which case ``failed`` has been posted.
     """
+    sys.stdout, sys.stderr = printed, logged = Tee(sys.stdout), Tee(sys.stderr)
     logging.basicConfig(level=logging.WARNING, format="%(name)s: %(message)s", stream=sys.stderr)
     seed()
     chosen = messages.decode_options(options)
+    time_zone.use_zone(chosen.welcome.time_zone)
 
     def load(sha256: str) -> Awaitable[Server]:
         return fetch_app(download, chosen.bundle_url.replace(chosen.bundle, sha256), sha256)
 
     scheduler: Scheduler | None = None
+    node: TabNode | None = None
     # Before the app is imported, since it may import the function by its name.
-    one_thread.limit_sleep(lambda: -math.inf if scheduler is None else scheduler.seconds_blocked())
+    one_thread.limit_sleep(
+        lambda: -math.inf if scheduler is None else scheduler.seconds_blocked(),
+        lambda: HANDLER_SECONDS if node is None else node.find_time_limit(),
+    )
     try:
         server = await load(chosen.bundle)
     except (OSError, ValueError, zipfile.BadZipFile) as error:
@@ -123,6 +133,9 @@ async def start(
         # Live reload is for localhost only: phones never accept a new version.
         load=load if LOCAL.match(chosen.bundle_url) else None,
     )
+    logged.on_line = node.send_output
+    if not server.atomic_requests:
+        printed.on_line = node.send_output
     node.start()
     return scheduler.receiver(node.receive)
 
@@ -148,6 +161,8 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
     # With "" on the path, the app's files could stand in for the standard library.
     sys.path[:] = filter(None, sys.path)
     os.chdir(APP_DIR)
+    if follows_gunicorn(APP_DIR):
+        run_timers_on_loop()
     with hasher.allow_blocking() if hasher else contextlib.nullcontext():
         server = load_app(APP_DIR, in_tab=True)
     if server.has_disk and server.workspace is not None:
@@ -163,13 +178,15 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
 async def load_packages(sources: list[str]) -> None:
     """Load the runtime's optional packages that the app needs."""
     packages = use_packages(APP_DIR)
-    if packages or any(map(USES_SQLITE.search, sources)):
+    if packages or read_web_app(APP_DIR) or any(map(USES_SQLITE.search, sources)):
         await pyodide_js.loadPackage("sqlite-stdlib")
     if packages:
         # Third-party packages need more of the standard library than apps do.
         await pyodide_js.loadPackage("more-stdlib")
         http.__path__ = pkgutil.extend_path(http.__path__, "http")
         threadless.log_in_place()
+        if (packages / SHARED_LIBRARIES).is_dir():
+            shutil.copytree(packages / SHARED_LIBRARIES, "/usr/lib", dirs_exist_ok=True)
     missing = sorted(
         name for name in imported_extras(sources) if not importlib.util.find_spec(name)
     )

@@ -16,7 +16,7 @@ from ftweb.app.api.threadless import call_in_place
 from ftweb.app.host.calls import SleepsTooLongError
 from ftweb.limits import HANDLER_SECONDS
 
-SLEEP_SECONDS: Final = 0.9 * HANDLER_SECONDS
+SLEEP_SHARE: Final = 0.9
 """The rest of the limit is for reporting the error."""
 
 
@@ -33,15 +33,26 @@ def run_anyio_in_place() -> None:
     backend.run_sync_in_worker_thread = staticmethod(call_in_place)
 
 
-def limit_sleep(blocked: Callable[[], float]) -> None:
-    """Replace ``time.sleep``. ``blocked`` tells for how many seconds the loop has been held up."""
+def limit_sleep(
+    blocked: Callable[[], float], limit: Callable[[], float] = lambda: HANDLER_SECONDS
+) -> None:
+    """Replace ``time.sleep``.
+
+    Args:
+        blocked: tells for how many seconds the loop has been held up.
+        limit: tells for how many the running code may hold it up.
+    """
     original = time.sleep
 
     def sleep(seconds: float, /) -> None:
-        if seconds + blocked() > SLEEP_SECONDS:
+        if seconds + blocked() > SLEEP_SHARE * limit():
+            is_view = limit() > HANDLER_SECONDS
+            advice = (
+                "threading.Timer" if is_view else "asyncio.sleep() in a route, or server.after()"
+            )
             raise SleepsTooLongError(
                 f"time.sleep({seconds:g}) would stop the host for too long: the limit is "
-                f"{HANDLER_SECONDS:g} s. Use asyncio.sleep() in a route, or server.after().",
+                f"{limit():g} s. Use {advice}.",
                 code="handler_timeout",
             )
         original(seconds)

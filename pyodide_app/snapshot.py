@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import gc
 import importlib
-import importlib.util
 import sys
-import time
 from types import ModuleType
 from typing import Final
+
+from pyodide_app.time_zone import read_zone
 
 IMPORTED: Final = ("pyodide_app.boot", "ftweb.files", "encodings.cp437", "importlib.metadata")
 """What tabs need. ``zipfile`` and ``invalidate_caches`` import the last two on first use."""
@@ -35,9 +35,4 @@ def prepare() -> str:
 
 def resume() -> None:
     """Finish a restore. :func:`pyodide_app.boot.start` seeds ``random`` afterwards."""
-    # The module reads the time zone when it is made, and Pyodide has no time.tzset().
-    assert time.__spec__.loader is not None
-    fresh = importlib.util.module_from_spec(time.__spec__)
-    time.__spec__.loader.exec_module(fresh)
-    for name in ("altzone", "daylight", "timezone", "tzname"):
-        setattr(time, name, getattr(fresh, name))
+    read_zone()

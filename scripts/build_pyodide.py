@@ -56,6 +56,7 @@ NOT_FOR_TABS = (
     "ftweb/bridge/",
     "ftweb/cli/",
     "ftweb/client/",
+    "ftweb/flyweb/manage.py",
     "ftweb/flyweb/prepare.py",
     "ftweb/mdns/",
     *(f"ftweb/protocol/{name}.py" for name in ("keys", "proof", "tokens", "whereabouts")),
@@ -77,14 +78,15 @@ SQLITE = ("sqlite3/__init__", "sqlite3/dbapi2", "sqlite3/dump")
 """SQLite itself is in Pyodide's binary."""
 
 WITH_SQLITE = tuple(
-    f"ftweb/app/disk/{name}"
+    f"ftweb/app/{name}"
     for name in (
-        *("apsw_connections", "btree", "connections", "raw_connections"),
-        *("rows", "schema", "setup", "tables"),
+        *("api/django_site", "api/mounting", "disk/apsw_connections", "disk/btree"),
+        *("disk/connections", "disk/raw_connections", "disk/rows", "disk/schema"),
+        *("disk/setup", "disk/tables"),
     )
 )
-"""ftweb's modules that only an app with ``sqlite3`` needs. They are in that wheel, to spare others
-the download."""
+"""ftweb's modules that only an app with ``sqlite3`` needs, or one without ``app.py``. They are in
+that wheel, to spare others the download."""
 
 NO_PROCESSES = """
 class SemLock:
@@ -198,6 +200,7 @@ def build(target: Path) -> None:
     for package in lock.packages.values():
         update_package_sha256(package, target / package.file_name)
     lock.to_json(target / "ftweb-lock.json", indent=1)
+    _describe_distribution(target / "distribution.json")
     wheels = [target / lock.packages[name].file_name for name in ("ftweb", "msgspec")]
     with ThreadPoolExecutor() as pool:
         snapshot = pool.submit(_snapshot, target, wheels)
@@ -207,6 +210,22 @@ def build(target: Path) -> None:
         snapshot.result()
     for path in target.iterdir():
         path.chmod(0o644)  # Pyodide's file system has no umask, and one npm file is executable
+
+
+def _describe_distribution(target: Path) -> None:
+    """Write where Pyodide's own packages are, and the hashes of those that are compiled."""
+    version = json.loads((NPM / "package.json").read_bytes())["version"]
+    (url,) = re.findall(
+        r"`(https://[^`]+/v)\$\{\w+\}/full/`", (NPM / "pyodide.mjs").read_text("utf-8")
+    )
+    listed = json.loads((NPM / "pyodide-lock.json").read_bytes())["packages"]
+    packages = {
+        name: {key: one[key] for key in ("version", "file_name", "sha256", "depends", "imports")}
+        for name, one in listed.items()
+        if one["file_name"].endswith("wasm32.whl") or one["package_type"] == "shared_library"
+    }
+    described = {"url": f"{url}{version}/full/", "packages": packages}
+    target.write_text(json.dumps(described), encoding="utf-8")
 
 
 def build_stock(target: Path) -> None:

@@ -6,6 +6,6 @@ import ftweb
 
 # If the network splits, only the larger part goes on: two databases cannot always be merged.
 server = ftweb.init_server("pinboard", on_quorum_loss="wait")
-server.database(DATABASE)
+server.database(DATABASE, atomic_requests=False)  # what it commits stays, as under gunicorn
 server.folder(UPLOADS)
 server.mount(app)

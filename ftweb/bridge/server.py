@@ -27,6 +27,7 @@ from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import make_private
+from ftweb.bridge.base.time_zone import find_time_zone
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.copies import Copier
 from ftweb.bridge.data.download import BackupDownload
@@ -355,6 +356,7 @@ def _relay_info(
         whole_bundle=bundle.sha256,
         has_app=config.app_dir is not None,
         laptop=socket.gethostname().partition(".")[0] or "laptop",
+        time_zone=find_time_zone(),
         runtime_url=assets.runtime_url,
         join_url=started.join_url,
         join_code=started.join_code,

@@ -11,6 +11,7 @@ from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.access.security import AllowedHosts, App, SecurityMiddleware
 from ftweb.bridge.archivist import Archivist
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.printed import Printed
 from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.dev.playground import Playground
 from ftweb.bridge.files.mirror import Mirror
@@ -22,6 +23,7 @@ from ftweb.bridge.http.front import Front
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.page_servers import PageServers
 from ftweb.bridge.http.provisional import Provisional
+from ftweb.bridge.http.remote_hosts import AllHosts
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channels
 from ftweb.bridge.http.tokens import TokenFilter
@@ -76,12 +78,17 @@ class Web:
         journal = HttpJournal(config.data_dir)
         relay.life.replay.http_journal = journal.requests
         self._channels = Channels(
-            registry=registry, gate=gate, verifier=verifier, relay=relay, journal=journal
+            registry=registry,
+            gate=gate,
+            verifier=verifier,
+            relay=relay,
+            journal=journal,
+            printed=None if playground else Printed(config.app_dir),  # that shows it by itself
         )
-        self._tokens = TokenFilter(
-            Forwarder(self._channels), member.replica, relay, config.data_dir
-        )
-        self._tab = Provisional(self._tokens, member.replica, relay.life, journal)
+        self._hosts = AllHosts(self._channels, relay)
+        forwarder = Forwarder(self._hosts, has_ended_host=relay.has_ended_host)
+        self._tokens = TokenFilter(forwarder, member.replica, relay, config.data_dir)
+        self._tab = Provisional(self._tokens, member.replica, relay, journal)
         self._files = Files(
             config.data_dir / "files", gate=gate, hosts=hosts, replica=member.replica
         )
@@ -122,6 +129,7 @@ class Web:
             tasks.create_task(self._reading.run(), name="open backups")
             if self._serves_http:
                 tasks.create_task(self._tokens.run(), name="tokens")
+                tasks.create_task(self._hosts.run(), name="tunnels")
 
     async def close(self) -> None:
         """Close every socket with 1001, and the backups that pages are reading."""
@@ -135,4 +143,4 @@ class Web:
         self._page_servers.door_changed()
 
     def hosting_changed(self) -> None:
-        self._channels.hosting_changed()
+        self._hosts.hosting_changed()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -13,7 +13,11 @@ import ftweb
 from ftweb.cli import errors
 from ftweb.cli.errors import is_debugging
 from ftweb.cli.terminal import quote_path
+from ftweb.cli.web_app import choose_app, web_app_options
 from ftweb.limits import GROUP_BRIDGES, SESSIONS
+
+if TYPE_CHECKING:
+    from ftweb.cli.data.backup import DataOptions
 
 PORT = 8765
 
@@ -103,6 +107,7 @@ def cli(context: click.Context) -> None:
     \b
     Examples:
       ftweb run voting              serve a built-in app on this network, open its page
+      ftweb run blog:app            serve a Flask, Django or FastAPI app as it is
       ftweb new my_app              create an app of your own
       ftweb dev my_app              develop it, with a reload on every save
       ftweb bridge ADDRESS          add this laptop to a running server
@@ -155,6 +160,7 @@ def cli(context: click.Context) -> None:
     is_flag=True,
     help="Say where the server is as one line of JSON on stdout; logs go to stderr.",
 )
+@web_app_options
 def run(
     app_dir: Path,
     name: str | None,
@@ -174,10 +180,15 @@ def run(
     server. Instead of a directory it may be a built-in app: voting, quiz, queue, chat, files,
     auction, sketch, asgi, hands-up, fastapi or flask.
 
+    An existing web app needs no file for ftweb. Give MODULE:APP or "MODULE:FACTORY()" as for
+    gunicorn, or a Django project's directory.
+
     \b
     Examples:
       ftweb run voting                       a built-in app
       ftweb run voting --name "Physics 101" --port 8000
+      ftweb run "blog:create_app()" --database blog.db --folder uploads
+      ftweb run .                            a Django project
       ftweb run my_app --data ./saved        keep tokens and state in ./saved
       ftweb run voting --nats embedded       for rooms in several subnets
       ftweb run voting --public-url https://vote.example.org
@@ -187,13 +198,12 @@ def run(
                                              join_code, presenter_token, locked,
                                              data, bridge_command
     """
-    from ftweb.cli.builtin import find_app
     from ftweb.cli.network import NetworkOptions
     from ftweb.cli.serve.run import RunOptions, run_app
 
     run_app(
         RunOptions(
-            app_dir=find_app(app_dir),
+            app_dir=choose_app(app_dir, network),
             name=name,
             network=NetworkOptions(**network),
             data=data,
@@ -249,7 +259,10 @@ def new(directory: Path, template: str) -> None:
 )
 @click.option("--no-browser", is_flag=True, help="Do not open the playground.")
 @click.option("--json", "as_json", is_flag=True, help="For scripts: one line says where it is.")
-def dev(app_dir: Path, port: int, data: Path | None, no_browser: bool, as_json: bool) -> None:
+@web_app_options
+def dev(
+    app_dir: Path, port: int, data: Path | None, no_browser: bool, as_json: bool, **web: Any
+) -> None:
     """Develop an app: it reloads when you save, and keeps its state.
 
     Opens the playground: the presenter's page and phones side by side, what they send, and the
@@ -259,13 +272,13 @@ def dev(app_dir: Path, port: int, data: Path | None, no_browser: bool, as_json: 
     \b
     Examples:
       ftweb dev my_app
+      ftweb dev blog:app --database blog.db
     """
-    from ftweb.cli.builtin import find_app
     from ftweb.cli.serve.dev import DevOptions, develop
 
     develop(
         DevOptions(
-            app_dir=find_app(app_dir),
+            app_dir=choose_app(app_dir, web),
             port=port,
             data=data,
             open_browser=not (no_browser or as_json),
@@ -283,7 +296,8 @@ def dev(app_dir: Path, port: int, data: Path | None, no_browser: bool, as_json: 
     is_flag=True,
     help="List every file that phones get, and what stays on the laptop and why.",
 )
-def check(app_dir: Path, as_json: bool, with_files: bool) -> None:
+@web_app_options
+def check(app_dir: Path, as_json: bool, with_files: bool, **web: Any) -> None:
     """Describe an app, or what is wrong with it, without running it.
 
     app.py is imported in a separate process, with only the modules that tabs have. Missing packages
@@ -293,15 +307,15 @@ def check(app_dir: Path, as_json: bool, with_files: bool) -> None:
     \b
     Examples:
       ftweb check my_app
+      ftweb check blog:app --database blog.db
       ftweb check my_app --files       with --json: sent, stays
       ftweb check my_app --json        name, messages, http, on_quorum_loss, hosting,
                                        packages, hidden, pages, presenter_page, files,
                                        bytes, simulation, notes
     """
-    from ftweb.cli.builtin import find_app
     from ftweb.cli.checks.report import report_app
 
-    report_app(find_app(app_dir), as_json=as_json, with_files=with_files)
+    report_app(choose_app(app_dir, web), as_json=as_json, with_files=with_files)
 
 
 @cli.command()
@@ -356,6 +370,7 @@ def types(app_dir: Path, output: Path | None) -> None:
 @click.option("--no-mdns", is_flag=True, help="Do not publish the server by name.")
 @click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
 @click.option("--json", "as_json", is_flag=True, help="As for `ftweb run`, once the class is here.")
+@web_app_options
 def rescue(
     app_dir: Path,
     link: str,
@@ -376,14 +391,13 @@ def rescue(
     Examples:
       ftweb rescue voting "http://192.0.2.7:8765/#presenter=TOKEN"
     """
-    from ftweb.cli.builtin import find_app
     from ftweb.cli.network import NetworkOptions
     from ftweb.cli.serve.rescue import read_link, rescue_class
     from ftweb.cli.serve.run import RunOptions
 
     token, links_port = read_link(link)
     options = RunOptions(
-        app_dir=find_app(app_dir),
+        app_dir=choose_app(app_dir, network),
         name=None,
         network=NetworkOptions(port=(links_port or PORT) if port is None else port, **network),
         data=data,
@@ -696,14 +710,22 @@ def _which_server[F: Callable[..., None]](command: F) -> F:
     app = click.option("--app", metavar="APP_DIR", type=folder, help="As given to `ftweb run`.")
     name = click.option("--name", metavar="NAME", help="As given to `ftweb run`.")
     data = click.option("--data", metavar="DIR", type=folder, help="The data directory itself.")
-    return app(name(data(command)))
+    return app(name(data(web_app_options(command))))
+
+
+def _choose_data(which: dict[str, Any]) -> DataOptions:
+    """Read the options of :func:`_which_server`."""
+    from ftweb.cli.data.backup import DataOptions
+
+    app = choose_app(which["app"], which, recalls=True)
+    return DataOptions(data=which["data"], app=app, name=which["name"])
 
 
 @cli.command()
 @click.argument("file", metavar="FILE", type=click.Path(path_type=Path, dir_okay=False))
 @_which_server
 @click.option("--force", is_flag=True, help="Replace FILE if it exists.")
-def backup(file: Path, app: Path | None, name: str | None, data: Path | None, force: bool) -> None:
+def backup(file: Path, force: bool, **which: Any) -> None:
     """Save a server's state, keys and shared files in FILE.
 
     The server may be running: the file has everything that was acknowledged before. Without options
@@ -716,16 +738,16 @@ def backup(file: Path, app: Path | None, name: str | None, data: Path | None, fo
       ftweb backup physics.zip --app voting --name "Physics 101"
       ftweb backup term.zip --data ./saved
     """
-    from ftweb.cli.data.backup import DataOptions, back_up
+    from ftweb.cli.data.backup import back_up
 
-    back_up(file, DataOptions(data=data, app=app, name=name), force=force)
+    back_up(file, _choose_data(which), force=force)
 
 
 @cli.command()
 @click.argument("file", metavar="FILE", type=click.Path(path_type=Path, dir_okay=False))
 @_which_server
 @click.option("--force", is_flag=True, help="Set aside the data that is there, without asking.")
-def restore(file: Path, app: Path | None, name: str | None, data: Path | None, force: bool) -> None:
+def restore(file: Path, force: bool, **which: Any) -> None:
     """Restore a backup or a dated copy, on this or another laptop.
 
     Without options the data goes where `ftweb run` looks for it. Data that is already there is
@@ -738,9 +760,9 @@ def restore(file: Path, app: Path | None, name: str | None, data: Path | None, f
       ftweb restore term.zip --app my_app      the app is in another place here
       ftweb restore term.zip --data ./saved
     """
-    from ftweb.cli.data.backup import DataOptions, restore_backup
+    from ftweb.cli.data.backup import restore_backup
 
-    restore_backup(file, DataOptions(data=data, app=app, name=name), force=force)
+    restore_backup(file, _choose_data(which), force=force)
 
 
 @cli.group()
@@ -769,10 +791,9 @@ def database_export(file: Path, of: str | None, force: bool, **which: Any) -> No
       ftweb database export today.db
       ftweb database export uploads.zip --of uploads --app my_app
     """
-    from ftweb.cli.data.backup import DataOptions
     from ftweb.cli.data.database import export_database
 
-    export_database(file, DataOptions(**which), of=of, force=force)
+    export_database(file, _choose_data(which), of=of, force=force)
 
 
 @database.command("import")
@@ -788,10 +809,9 @@ def database_import(file: Path, of: str | None, **which: Any) -> None:
     Examples:
       ftweb database import today.db --app my_app
     """
-    from ftweb.cli.data.backup import DataOptions
     from ftweb.cli.data.database import import_database
 
-    import_database(file, DataOptions(**which), of=of)
+    import_database(file, _choose_data(which), of=of)
 
 
 @database.command(
@@ -812,10 +832,9 @@ def database_run(arguments: tuple[str, ...], **which: Any) -> None:
       ftweb database run --app . -m flask --app blog init-db
       ftweb database run --app . -m sqlite3 blog.db
     """
-    from ftweb.cli.data.backup import DataOptions
     from ftweb.cli.data.database import run_on_database
 
-    run_on_database(arguments, DataOptions(**which))
+    run_on_database(arguments, _choose_data(which))
 
 
 @cli.command("open")

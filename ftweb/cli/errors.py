@@ -1,4 +1,4 @@
-"""Errors for people: one line and an exit status, no traceback."""
+"""Errors for people: one line and an exit status, no traceback. Only a list has more lines."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ def is_debugging() -> bool:
 
 
 def report(error: BaseException) -> int:
-    """Print an error on stderr and return the exit status."""
+    """Print an error on stderr and return the exit status.
+
+    A message keeps its lines only if it ends in a line break.
+    """
     found = _find(error)
     if isinstance(found, click.UsageError):
         command = found.ctx.command_path if found.ctx is not None else "ftweb"
@@ -29,7 +32,12 @@ def report(error: BaseException) -> int:
         _say(found.format_message())
         return found.exit_code
     if isinstance(found, FtwebError):
-        _say(f"{found.message} ({found.code})")
+        first, *more = (
+            found.message.split("\n") if found.message.endswith("\n") else [found.message]
+        )
+        _say(first if more else f"{first} ({found.code})")
+        if more:
+            click.echo("\n".join(more) + f"({found.code})", file=sys.stderr)
         return FAILED
     _say(
         f"{type(found).__name__}: {found}. This should not happen; FTWEB_DEBUG=1 shows where it "

@@ -28,9 +28,11 @@ module                          concept
 :mod:`~ftweb.flyweb.steps`      lets its tasks run only while the host is free
 :mod:`~ftweb.flyweb.reader`     WebSockets and the lifespan, beside a database
 :mod:`~ftweb.flyweb.prepare`    what an app's import and start-up do to its database
+:mod:`~ftweb.flyweb.manage`     Django's commands, for ``ftweb database run``
 :mod:`~ftweb.flyweb.recorded`   what the log stores of a request and its response
 :mod:`~ftweb.flyweb.cookies`    ends the logins from a history that was given up
 :mod:`~ftweb.flyweb.repeat`     runs a request again when its password has been hashed
+:mod:`~ftweb.flyweb.timers`     ``threading.Timer`` without threads
 :mod:`~ftweb.flyweb.submitter`  sends those requests through the log
 :mod:`~ftweb.flyweb.service`    the app's lifespan and its open exchanges
 :mod:`~ftweb.flyweb.port`       keeps the tab's HTTP socket open

@@ -13,10 +13,12 @@ from typing import Any
 
 from ftweb.app import Server, load_app
 from ftweb.app.api.folder import working_in
+from ftweb.app.api.loader import follows_gunicorn
 from ftweb.app.disk.image import DiskImage
 from ftweb.app.state import payload
 from ftweb.errors import AppLoadError, FtwebError
 from ftweb.flyweb.service import Lifespan
+from ftweb.flyweb.timers import ignore_timers
 from ftweb.flyweb.wsgi import as_asgi
 
 
@@ -54,6 +56,8 @@ def main(app_dir: str, exchange: str) -> None:
     """
     given, result = payload.decode(Path(exchange).read_bytes()), dict[str, Any]()
     try:
+        if follows_gunicorn(Path(app_dir)):
+            ignore_timers()
         saved = None if given is None else DiskImage.load(given)
         server = load_app(app_dir, saved=saved, outlined=saved is None)
         result = {"databases": server.databases, "folders": server.folders}

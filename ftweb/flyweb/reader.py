@@ -11,10 +11,11 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 
 from ftweb.app import Server
 from ftweb.app.api.folder import working_in
+from ftweb.app.api.server import HTTP_VIEW
 from ftweb.app.disk.workspace import CALLER
 from ftweb.errors import FtwebError
 from ftweb.flyweb.exchange import App, Message, Receive, Scope, Send
@@ -26,7 +27,7 @@ class Reader:
     """Supervises the tasks of one WebSocket or lifespan (:mod:`ftweb.flyweb.steps`)."""
 
     def __init__(self, server: Server, submitter: Submitter) -> None:
-        self._directory = server.directory
+        self._directory, self._atomic = server.directory, server.atomic_requests
         self._submitter = submitter
         self._is_starting = self._over = False
         self._permits: set[StepPermit] = set()
@@ -78,8 +79,12 @@ class Reader:
             disk.enter(self)
         elif disk is not None:
             disk.undo_unowned_writes()  # those are somebody else's
+        is_view = is_starting and not self._atomic
         try:
-            with working_in(self._directory):
+            with (
+                self._submitter.watch_route(f"{HTTP_VIEW}start-up") if is_view else nullcontext(),
+                working_in(self._directory),
+            ):
                 yield
         finally:
             if disk is not None and is_starting:

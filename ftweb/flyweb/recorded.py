@@ -23,6 +23,10 @@ from ftweb.raft.types import Json
 CREDENTIALS: Final = frozenset({"authorization", "cookie", "proxy-authorization", "set-cookie"})
 """Headers that identify a client to an app."""
 
+FAILED: Final = "failed"
+"""The member that marks a request whose writes were kept although it failed. Only the replay of
+such a request may fail and keep its writes too."""
+
 type Request = dict[str, Any]
 
 
@@ -120,18 +124,18 @@ class Response:
             raise RuntimeError(f"Unexpected ASGI message '{message['type']}'.")
 
     def prepare_log_entry(
-        self, transaction: Transaction, request: Request | None, *, keyed: bool
+        self, transaction: Transaction, request: Request | None, *, keyed: bool, atomic: bool
     ) -> Json:
         """Decide what the log stores of a transaction, and return the reply to log.
 
-        A status of 400 or more undoes the transaction. ``keyed`` says that the request has an
-        idempotency key; only then is the response stored.
+        With ``atomic``, a status of 400 or more undoes the transaction. ``keyed`` says that the
+        request has an idempotency key; only then is the response stored.
         """
         if not self.complete:
             self._set_text(500, "Internal Server Error")
         elif keyed and payload.size(self._as_json()) > HTTP_REPLY_BYTES:
             self._set_text(500, "The response is too large to be kept with its key.")
-        if self.status >= 400:
+        if self.status >= 400 and atomic:
             transaction.undo()
         transaction.request = None
         if request is None:

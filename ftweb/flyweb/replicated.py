@@ -7,6 +7,7 @@ An ASGI middleware around the app. Rules:
   straight to the app, which can then read the state but not change it.
   With a database or a folder, every request is a route.
 - A response of 400 or more commits no change, message or job, as if a handler had raised an error.
+  That is not so in an app without atomic requests.
 - With a key the log keeps the response, and another request with the same key gets it again. If
   its body differs, the answer is 422.
 - A request that is replayed after a merge runs like a handler from its start, to keep its order.
@@ -20,6 +21,7 @@ import asyncio
 import base64
 import logging
 import re
+from collections.abc import Callable
 from contextlib import ExitStack
 from typing import Any, Final
 
@@ -39,6 +41,7 @@ from ftweb.flyweb.exchange import (
 )
 from ftweb.flyweb.reader import Reader
 from ftweb.flyweb.recorded import (
+    FAILED,
     Request,
     Response,
     digest,
@@ -47,7 +50,7 @@ from ftweb.flyweb.recorded import (
     request_of,
     scope_of,
 )
-from ftweb.flyweb.route import TOO_SLOW, Route
+from ftweb.flyweb.route import Route
 from ftweb.flyweb.submitter import KEYED_CLIENT, HostingEndedError, Submitter, TooManyKeysError
 from ftweb.flyweb.wire import Withheld
 from ftweb.flyweb.wsgi import as_asgi
@@ -94,7 +97,8 @@ class Replicated:
         if self._server.has_disk and scope["type"] != "http":
             await Reader(self._server, self._submitter).run(self._app, scope, receive, send)
             return
-        if scope["type"] != "http" or not (changing or key or self._server.has_disk):
+        all_are_routes = self._server.has_disk or not self._server.atomic_requests
+        if scope["type"] != "http" or not (changing or key or all_are_routes):
             await self._app(scope, receive, send)
             return
         body, ended = await _read_body(receive)
@@ -122,8 +126,28 @@ class Replicated:
             text = "The host has changed; nobody can tell whether this was done."
             await Response.plain(503, text).send(send)
 
+    async def run_function(self, name: str, function: Callable[[], None], send: Send) -> None:
+        """Call a function as if it were a request's view, so that it can write.
+
+        Raises:
+            HostingEndedError, RetryOnAnotherHostError: this tab has stopped hosting.
+        """
+
+        async def call(scope: Scope, receive: Receive, send: Send) -> None:
+            function()
+            await Response.plain(200, "").send(send)
+
+        scope = {"method": "TIMER", "path": name, "raw_path": name.encode()}
+        await self._serve(scope, asyncio.Future[Message], send, None, None, call)
+
     async def _serve(
-        self, scope: Scope, receive: Receive, send: Send, request: Request | None, key: str | None
+        self,
+        scope: Scope,
+        receive: Receive,
+        send: Send,
+        request: Request | None,
+        key: str | None,
+        app: App | None = None,
     ) -> None:
         with ExitStack() as until_end, ExitStack() as until_commit:
             if key is not None:
@@ -138,10 +162,11 @@ class Replicated:
                 self._on_turn,
                 reads=key is None and scope["method"] not in CHANGING,
                 directory=self._server.directory,
+                atomic=self._server.atomic_requests,
             )
             task, replied = None, self._submitter.known_reply(ticket)
             if replied is None:
-                task = route.start(self._app, receive, send)
+                task = route.start(app or self._app, receive, send)
                 until_end.callback(route.end)
                 replied = await route.wait_for_reply()
             elif request is not None and self._submitter.is_provisional:
@@ -172,7 +197,9 @@ class Replicated:
         assert current is not None
         turn, keyed = current[1], source.client_id.startswith(KEYED_CLIENT)
         response, finished = await _run_again(self._app, request, self._lifespan_state)
-        reply: Any = response.prepare_log_entry(turn, {**request, "client": None}, keyed=keyed)
+        reply: Any = response.prepare_log_entry(
+            turn, {**request, "client": None}, keyed=keyed, atomic=FAILED not in request
+        )
         if finished and has_effect(turn):
             return reply
         return {**(reply or {}), "status": response.status, "finished": finished}
@@ -199,7 +226,7 @@ async def _respond(route: Route, replied: Replied, request: Request | None, send
         status, message = FAILURES.get(failure.ftweb_code, 500), failure.message
         message = re.sub(r"^Handler (Service|Routes)\._handle: ", "", message)
         if failure.ftweb_code == "handler_timeout":
-            status, message = 504, TOO_SLOW % route.name
+            status, message = 504, route.too_slow % route.name
         _log.error("%s failed: %s", route.name, message)
         response = Response.plain(status, f"{failure.code}: {message}")
     elif replied.payload is not None and request is not None:

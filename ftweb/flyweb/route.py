@@ -11,6 +11,8 @@
 - With a database or a folder, every request is a route, and has the files during each step. It
   takes a turn if it has written by the time it sends or waits: the host has been free until then.
   Without a turn, what it sends waits until all that it may have read is committed.
+- In an app without atomic requests, every request is a route too, called a *view*. It has
+  VIEW_SECONDS, and what it has committed stays whatever its status.
 """
 
 from __future__ import annotations
@@ -26,6 +28,7 @@ from typing import Final
 from ftweb.app import Replied
 from ftweb.app.api import hashing
 from ftweb.app.api.folder import working_in
+from ftweb.app.api.server import HTTP_ROUTE, HTTP_VIEW
 from ftweb.app.api.transaction import ON_DEMAND, Transaction, Visit
 from ftweb.app.disk.head import DiskHead
 from ftweb.app.disk.workspace import CALLER
@@ -41,11 +44,11 @@ from ftweb.flyweb.exchange import (
     Scope,
     Send,
 )
-from ftweb.flyweb.recorded import Request, Response, has_effect
+from ftweb.flyweb.recorded import FAILED, Request, Response, has_effect
 from ftweb.flyweb.steps import StepPermit, supervise
 from ftweb.flyweb.submitter import HostingEndedError, Submitter, Ticket
 from ftweb.flyweb.wire import Withheld
-from ftweb.limits import HANDLER_SECONDS, HTTP_REPLY_BYTES, REPLAY_PIECE_CHARS
+from ftweb.limits import HANDLER_SECONDS, HTTP_REPLY_BYTES, REPLAY_PIECE_CHARS, VIEW_SECONDS
 from ftweb.raft.types import Json
 
 _log = logging.getLogger(__name__)
@@ -58,6 +61,15 @@ TOO_SLOW: Final = (
     "waited. Nothing was changed. Wait before you use the state, or in a background task."
 )
 
+VIEW_TOO_SLOW: Final = (
+    f"%s was not done within {VIEW_SECONDS:g} s of its first write. Nothing was changed."
+)
+
+UNDONE: Final = (
+    "%s has committed and then failed, so its commit is undone. If such commits must stay, as a "
+    "count of failed logins must, write server.database(…, atomic_requests=False)."
+)
+
 
 class Route:
     """The app's run for one request.
@@ -68,11 +80,13 @@ class Route:
         reads: it is a route only because of the files. It reads the committed state, and the
             watchdog does not time it.
         directory: the working directory for its steps, if it has the files.
+        atomic: False if it is a view.
 
     Attributes:
         name: the method and the path.
         response: all of the response that has not been sent.
         started: a part of the response has been sent.
+        too_slow: the error text for a timeout, with a place for the name.
     """
 
     def __init__(
@@ -85,10 +99,13 @@ class Route:
         *,
         reads: bool = False,
         directory: Path | None = None,
+        atomic: bool = True,
     ) -> None:
         self.name = f"{scope['method']} {scope['raw_path'].decode('latin-1')}"
         self.response = Response()
         self.started = False
+        self.too_slow = TOO_SLOW if atomic else VIEW_TOO_SLOW
+        self._atomic = atomic
         self._scope = scope
         self._request = request
         self._submitter = submitter
@@ -165,7 +182,15 @@ class Route:
         if attempts is not None and attempts.wanted is not None:
             self._submitter.give_back(self._turn_id, hashing.HashWanted())
             raise hashing.HashWanted
-        reply = self.response.prepare_log_entry(turn, self._request, keyed=self._turn_has_key)
+        request, response = self._request, self.response
+        has_failed = not (response.complete and response.status < 400)
+        if has_failed and request and not self._atomic:
+            request = {**request, FAILED: True}
+        elif has_failed and self._atomic and turn.disk is not None and turn.disk.finish():
+            turn.disk.workspace.warn_once(UNDONE % self.name)
+        reply = response.prepare_log_entry(
+            turn, request, keyed=self._turn_has_key, atomic=self._atomic
+        )
         if attempts is not None:
             attempts.is_last = True
             if attempts.has_password:  # a registration may well come without a cookie
@@ -178,13 +203,13 @@ class Route:
         if has_effect(turn):
             self._first_effect = f"{self._turn_id.client_id}/{self._turn_id.serial}"
             if turn.request is None and self._submitter.is_provisional:
-                await self._send_to_journal(turn)
+                await self._send_to_journal(turn, request)
         return reply
 
-    async def _send_to_journal(self, turn: Transaction) -> None:
+    async def _send_to_journal(self, turn: Transaction, request: Request | None) -> None:
         """Give the bridge what a replay needs and the log lacks: the request, and its writes."""
         name = {"method": self._scope["method"], "path": self._scope["path"][:PATH_CHARS]}
-        parts, writes = [self._request or name], ""
+        parts, writes = [request or name], ""
         with suppress(FtwebError):  # the host refuses such writes in a moment
             writes = "" if turn.has_other_effects else turn.writes()
         for start in range(0, len(writes), REPLAY_PIECE_CHARS):
@@ -214,9 +239,11 @@ class Route:
 
     @contextmanager
     def _step(self) -> Iterator[None]:
+        is_timed = not (self._reads and self._atomic)
+        prefix = HTTP_ROUTE if self._atomic else HTTP_VIEW
         try:
             with (
-                nullcontext() if self._reads else self._submitter.watch_route(self.name),
+                self._submitter.watch_route(prefix + self.name) if is_timed else nullcontext(),
                 nullcontext() if self._disk is None else self._use_files(self._disk),
             ):
                 yield
@@ -272,6 +299,8 @@ class Route:
                 await app(self._scope, self._receive, self._send)
             self._review_disk()
         except Exception:
+            if not self._atomic:
+                self._review_disk()
             if self._disk and self._turn and not self._answered.is_set():
                 self.response.complete = False  # a commit() after the response may have failed
             raise
@@ -316,7 +345,7 @@ class Route:
         elif (failure := reply.result().error) is None:
             return
         elif failure.ftweb_code == "handler_timeout":
-            _log.error(TOO_SLOW, f"A background task of {self.name}")
+            _log.error(self.too_slow, f"A background task of {self.name}")
         else:
             _log.error("A background task of %s has failed: %s", self.name, failure.message)
 

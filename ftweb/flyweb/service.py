@@ -6,6 +6,8 @@
   finds the host.
 - The bridge sees the clients, so it limits the number of streams. Streams beyond the limit are
   refused here too.
+- The host also runs the app's timers (:mod:`ftweb.flyweb.timers`), and sends what the app prints to
+  its bridge's terminal.
 """
 
 from __future__ import annotations
@@ -14,25 +16,39 @@ import asyncio
 import contextlib
 import contextvars
 import logging
+import threading
 from collections.abc import Awaitable, Callable
-from typing import Any
+from functools import partial
+from typing import Any, Final
 
 from ftweb.app import Server, Source
 from ftweb.app.disk.workspace import CALLER
 from ftweb.errors import FrameError
-from ftweb.flyweb import wire
-from ftweb.flyweb.exchange import App, HttpExchange, Message, Receive, Scope, Send
+from ftweb.flyweb import timers, wire
+from ftweb.flyweb.exchange import (
+    WITHHELD,
+    App,
+    HttpExchange,
+    Message,
+    Receive,
+    RetryOnAnotherHostError,
+    Scope,
+    Send,
+)
 from ftweb.flyweb.recorded import Response
 from ftweb.flyweb.repeat import run_with_hashes
 from ftweb.flyweb.replicated import Replicated
 from ftweb.flyweb.socket import WebSocketExchange
 from ftweb.flyweb.streams import Inbox, Sender
-from ftweb.flyweb.submitter import Submitter
+from ftweb.flyweb.submitter import HostingEndedError, Submitter
 from ftweb.flyweb.wire import Kind
 from ftweb.limits import HTTP_STREAMS
 from ftweb.raft.types import Json
 
 _log = logging.getLogger(__name__)
+
+STANDBY_SECONDS: Final = 0.5
+"""How often a tab with a timer that is due looks whether it hosts."""
 
 
 class Lifespan:
@@ -102,7 +118,7 @@ async def _not_started(scope: Scope, receive: Receive, send: Send) -> None:
     if scope["type"] == "websocket":
         await send({"type": "websocket.close"})
         return
-    text = "The app could not start: its lifespan failed. The hosting tab's console has the cause."
+    text = "The app could not start: its lifespan failed. ftweb's terminal has the cause."
     await Response.plain(500, text).send(send)
 
 
@@ -115,6 +131,8 @@ class Service:
         self._lifespan = Lifespan()
         self._tasks: set[asyncio.Task[None]] = set()
         self._server = server
+        self._sender: Sender | None = None
+        """For the latest socket."""
         server.http_handler = self._handle
 
     def _serve(self, scope: Scope, receive: Receive, send: Send) -> Awaitable[None]:
@@ -124,7 +142,37 @@ class Service:
 
     def attach(self, post: Callable[[bytes], None]) -> Streams:
         """Serve one socket. ``post`` sends a message on it, and must not block."""
-        return Streams(self, Sender(post))
+        self._sender = Sender(post)
+        return Streams(self, self._sender)
+
+    def send_output(self, line: str) -> None:
+        """Send the bridge a line that the app has printed, if this tab hosts."""
+        if self._sender is not None and self.ready:
+            self._sender.send(wire.encode(Kind.OUTPUT, 0, line.encode(errors="replace")))
+
+    async def run_timers(self) -> None:
+        """Run each timer that is due once this tab hosts, until cancelled."""
+        while True:
+            timer = await timers.due.get()
+            while not timer.finished.is_set():
+                if self.ready:
+                    await self._run_timer(timer)
+                if not timer.finished.is_set():
+                    await asyncio.sleep(STANDBY_SECONDS)
+
+    async def _run_timer(self, timer: threading.Timer) -> None:
+        async def send(message: Message) -> None:
+            if message["type"] == WITHHELD and self._sender is not None:
+                self._sender.send(wire.encode_part(Kind.WITHHELD, 0, message["part"]), now=True)
+
+        name = getattr(timer.function, "__name__", "function")
+        try:
+            await self._lifespan.start(self._serve)
+            await self._app.run_function(name, partial(timers.fire, timer), send)
+        except (HostingEndedError, RetryOnAnotherHostError):
+            pass  # if it has not run, it waits until this tab hosts again
+        except Exception:
+            _log.exception("The timer for %s has failed.", name)
 
     async def stop(self) -> None:
         """Cancel all requests and shut down the app."""

@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from ftweb.app import Effect, Replied, SessionOpened
-from ftweb.app.api.server import HTTP_CLIENT, HTTP_ROUTE
+from ftweb.app.api.server import HTTP_CLIENT
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.disk.head import DiskHead
 from ftweb.app.host.provenance import HTTP_DEVICE
@@ -214,8 +214,11 @@ class Submitter:
 
     @contextmanager
     def watch_route(self, route: str) -> Iterator[None]:
-        """Have the watchdog end this tab's Python, and name the route, if the block hangs."""
-        self._replica.listener.handler_begins(self._forward(f"{HTTP_ROUTE}{route}"[:ID_CHARS]))
+        """Have the watchdog end this tab's Python, and name the route, if the block hangs.
+
+        ``route`` begins with ``HTTP_ROUTE`` or ``HTTP_VIEW``, which decides how long it may take.
+        """
+        self._replica.listener.handler_begins(self._forward(route[:ID_CHARS]))
         try:
             yield
         finally:

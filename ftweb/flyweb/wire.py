@@ -18,6 +18,7 @@ CREDIT      both           the receiver has consumed n bytes, so n more may foll
 CLOSE       both           the WebSocket ends, with a code: :class:`Close`
 RESET       both           this stream ends here, unfinished: :class:`Reset`
 WITHHELD    tab → bridge   a request that the log omits, also after its stream: :class:`Withheld`
+OUTPUT      tab → bridge   a line that the app has printed or logged, in UTF-8, on stream 0
 ==========  =============  =========================================================================
 
 - Only a bridge opens streams; their numbers rise and are never used twice on one socket.
@@ -67,6 +68,7 @@ class Kind(IntEnum):
     CLOSE = 6
     RESET = 7
     WITHHELD = 8
+    OUTPUT = 9
 
 
 type Headers = list[tuple[bytes, bytes]]
@@ -157,11 +159,11 @@ class Frame(msgspec.Struct, frozen=True, gc=False):
 _ENCODER: Final = msgspec.msgpack.Encoder()
 
 
-def encode(kind: Kind, stream: int, payload: bytes | memoryview = b"", flags: int = 0) -> bytes:
+def encode(kind: int, stream: int, payload: bytes | memoryview = b"", flags: int = 0) -> bytes:
     return b"".join((encode_header(kind, stream, len(payload), flags), payload))
 
 
-def encode_header(kind: Kind, stream: int, length: int, flags: int = 0) -> bytes:
+def encode_header(kind: int, stream: int, length: int, flags: int = 0) -> bytes:
     return _HEADER.pack(kind, flags, stream, length)
 
 

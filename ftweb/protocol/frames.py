@@ -46,6 +46,7 @@ link_welcome          bridge → bridge    linked: what a newcomer has to know o
 link_state            bridge → bridges   which nodes and clients are behind that bridge
 link_live             bridge → bridge    the live values of its clients
 link_describe         bridge → bridge    a piece of a state that the app shall put into words
+link_http             bridge → bridge    a piece of HTTP, for or from the host at the other bridge
 decision              bridge → bridge    which history a presenter keeps
 routed                bridge → bridge    a frame for a node or bridge further on
 ====================  =================  ====================================================
@@ -220,6 +221,8 @@ class Welcome(_Frame, frozen=True, tag="welcome"):
     """Origins with the bridge's ``.local`` name, then its aliases; empty if it publishes none."""
     topics: Topics | None = None
     """The app's, as far as the relay knows yet. None up to ftweb 1.1, which knows no ``live``."""
+    time_zone: str = ""
+    """The laptop's, such as ``Europe/Berlin``. The app's Python has it in any tab."""
 
 
 class Error(_Frame, frozen=True, tag="error"):
@@ -510,6 +513,8 @@ class NodeDown(_Frame, frozen=True, tag="node_down"):
     request: RequestId | None = None
     """The request that its handler was running, which must not run again."""
     left: FinalPositions = []
+    error: Annotated[str, msgspec.Meta(max_length=2000)] = ""
+    """Why the app does not start in this tab. Then there never was such a node."""
 
 
 class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -810,6 +815,8 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     """It knows ``link_live``."""
     comparison: Comparison | None = None
     """Absent up to ftweb 1.2."""
+    http: bool = False
+    """It knows ``link_http``."""
 
 
 class LinkLive(_Frame, frozen=True, tag="link_live"):
@@ -837,6 +844,24 @@ class LinkDescribe(_Frame, frozen=True, tag="link_describe"):
     data: bytes
 
 
+class LinkHttp(_Frame, frozen=True, tag="link_http"):
+    """A piece of a tunnel for HTTP, inside ``routed`` (:mod:`ftweb.bridge.http.tunnel`)."""
+
+    bridge: Id
+    """The sender."""
+    tunnel: Id
+    node: Id
+    """The tab to which the tunnel leads."""
+    n: Count = 0
+    """Numbers the sender's pieces from 1. With 0 the frame has none."""
+    data: bytes = b""
+    more: bool = False
+    """The message goes on in the next piece."""
+    seen: Count = 0
+    """The number of the last piece that the sender has received."""
+    closed: bool = False
+
+
 class Decision(_Frame, frozen=True, tag="decision"):
     """A presenter keeps the history with the epoch ``keep``. The receiver sets its own aside if
     that has the epoch ``drop``. This replaces any earlier decision."""
@@ -860,5 +885,5 @@ type Frame = (
     | State | Change | Resync | Live | Status | Continue | Answer | Volunteer | Invite
     | NodeUp | NodeUpdate | NodeDown | Directory | Lost | Enter | Resign | NewApp
     | Recall | Recalled | Kept | Forward | Forwards | Raft | Signal
-    | LinkHello | LinkWelcome | LinkState | LinkLive | LinkDescribe | Decision | Routed
+    | LinkHello | LinkWelcome | LinkState | LinkLive | LinkDescribe | LinkHttp | Decision | Routed
 )  # fmt: skip

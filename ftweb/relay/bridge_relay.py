@@ -25,10 +25,11 @@ import msgspec
 
 from ftweb.alarm import Alarm
 from ftweb.app import Effect, Replied, Sent
+from ftweb.app.api.server import HTTP_VIEW
 from ftweb.app.host.provenance import ProofVerifier
 from ftweb.epochs import Summary
 from ftweb.errors import FrameError
-from ftweb.limits import DEVICE_CHARS, LINK_DEVICES, STATUS_PER_SECOND
+from ftweb.limits import DEVICE_CHARS, ID_CHARS, LINK_DEVICES, STATUS_PER_SECOND
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import Startup
@@ -80,6 +81,8 @@ class BridgeRelay(Relay, LinkListener):
         """Whether the host has yet to hear of tokens from a history that this bridge gave up."""
         self.is_nearby: Callable[[str], bool] = lambda bridge: True
         """Whether the pages here can be expected to reach the bridge with this id."""
+        self.on_http: Callable[[frames.LinkHttp], None] = lambda frame: None
+        """Takes the frames of tunnels for HTTP."""
         self._survivors = SurvivorCount(registry)
         self._survivors_due = 0.0
         self._epoch_at_start = startup.before.epoch if startup.before else 0
@@ -157,6 +160,11 @@ class BridgeRelay(Relay, LinkListener):
         others = self.links.routes.partners
         presenters = self._registry.presenters + sum(other.presenters for other in others)
         return max(0, participants(self._registry, others) - presenters)
+
+    def has_ended_host(self, node_id: str, route: str) -> bool:
+        """Return whether a node's Python was ended because a view (method and path) blocked it."""
+        node, name = self._nodes.stuck_route
+        return node == node_id and f"{HTTP_VIEW}{route}"[:ID_CHARS] == name
 
     def post(self, *, own: list[frames.Notice], shown: list[frames.Notice]) -> None:
         """Put notices on the board, and pass on what has changed."""
@@ -476,6 +484,7 @@ class BridgeRelay(Relay, LinkListener):
             app=self.info.whole_bundle if self.info.has_app else "",
             notices=self.board.own,
             live=True,
+            http=True,
             comparison=self.board.comparison,
         )
 
@@ -505,6 +514,8 @@ class BridgeRelay(Relay, LinkListener):
                     self.on_routed(to, request, codec.encode(request))
             case frames.LinkLive() if to == self.info.bridge and self._live.bridges:
                 self._live.bridges.receive(frame)
+            case frames.LinkHttp():
+                self.on_http(frame)
             case frames.NodeDown():
                 self.links.mark_leaving(frame.node_id)
                 self._nodes.note_end(frame)

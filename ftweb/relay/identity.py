@@ -53,6 +53,7 @@ class RelayInfo:
     """It made the bundle from the app's own files."""
     laptop: str = ""
     """The machine's name, for people."""
+    time_zone: str = ""
     runtime_url: str
     join_url: str
     join_code: str = ""
@@ -123,6 +124,7 @@ def welcome(
         voucher=connection.vouchers[may_host],
         names=list(info.names),
         topics=topics,
+        time_zone=info.time_zone,
     )
 
 

@@ -17,10 +17,10 @@ import asyncio
 import logging
 from typing import Final
 
-from ftweb.app.api.server import HTTP_ROUTE
+from ftweb.app.api.server import HTTP_ROUTE, HTTP_VIEW
 from ftweb.app.commands import RUN_PREFIXES
 from ftweb.errors import CODES, FrameError
-from ftweb.limits import HANDLER_SECONDS, SILENT_VOTER_SECONDS
+from ftweb.limits import HANDLER_SECONDS, SILENT_VOTER_SECONDS, VIEW_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.departures import Departures
 from ftweb.relay.connection import SILENT, LocalNode, Registry, RelayConnection
@@ -60,6 +60,7 @@ class Nodes:
 
     Attributes:
         news: what has changed, until the relay takes it.
+        stuck_route: the last host that a route has blocked, and that route's name for the watchdog.
     """
 
     def __init__(
@@ -80,6 +81,8 @@ class Nodes:
         self._directory = directory
         self._inflight = inflight
         self.trust = Trust(info.helpers, replica)
+        self.stuck_route = "", ""
+        self._start_error = ""
         self.departures = Departures(replica)
         self.losses = Losses(replica=replica, registry=registry, routes=routes, loop=loop)
         self.news = News.NONE
@@ -155,6 +158,9 @@ class Nodes:
 
         Returns whether that node was here until now.
         """
+        if frame.error:
+            self._show_start_error(connection, frame.error)
+            return False
         holder = self._registry.with_node(frame.node_id)
         if holder is not connection:
             if self._routes.is_of_another(frame.node_id, connection.client_id):
@@ -177,17 +183,25 @@ class Nodes:
             holder.wire.close(SILENT, "its tab has a newer page")
         return True
 
+    def _show_start_error(self, connection: RelayConnection, error: str) -> None:
+        """Log why the app does not start in a presenter's tab. Any phone could make one up."""
+        if connection.presenter and error != self._start_error:
+            self._start_error = error
+            text = "".join(one if one.isprintable() else " " for one in error)
+            _log.error("The app does not start in a tab. %s", text.removeprefix("app: "))
+
     def note_end(self, frame: frames.NodeDown) -> None:
         """Record where a node's log ended, and the request or run in which it was stuck, if any."""
         self.departures.record_own_reports(frame.node_id, frame.left)
         if (stuck := frame.request) is None:
             return
-        if stuck.client_id.startswith(HTTP_ROUTE):
+        if stuck.client_id.startswith((HTTP_ROUTE, HTTP_VIEW)):
             if frame.node_id == self._replica.status.leader_id:
+                self.stuck_route = frame.node_id, stuck.client_id
                 _log.error(
                     "The route %a blocked the host for more than %g s, so its Python was ended.",
-                    stuck.client_id.removeprefix(HTTP_ROUTE),
-                    HANDLER_SECONDS,
+                    stuck.client_id.partition(" ")[2],
+                    VIEW_SECONDS if stuck.client_id.startswith(HTTP_VIEW) else HANDLER_SECONDS,
                 )
         elif not stuck.client_id.startswith(RUN_PREFIXES):
             self._inflight.stuck((stuck.client_id, stuck.session, stuck.serial), frame.node_id)

@@ -64,17 +64,12 @@ class Reach:
             return None
         return remote.bridge, remote.info.sockets, self._links.is_linked(remote.bridge)
 
-    def host_elsewhere(self) -> str | None:
-        """Return the origin of the host's bridge; None if that is this bridge, or unknown."""
-        host = self.host()
-        if host is None or self._registry.with_node(host) is not None:
+    def find_bridge_of(self, node_id: str | None) -> frames.LinkState | None:
+        """Return the report of a node's bridge; None if that is this bridge, or unknown."""
+        remote = self._remote(node_id)
+        if remote is None or self._registry.with_node(node_id) is not None:
             return None
-        remote = self._remote(host)
-        if remote is None:
-            return None
-        states = self.routes.bridges
-        urls = next((state.urls for state in states if state.bridge == remote.bridge), [])
-        return urls[0] if urls else None
+        return self.routes.state_of(remote.bridge)
 
     def standbys(self) -> int:
         """Count the tabs that could take over from the host."""

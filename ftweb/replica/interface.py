@@ -96,8 +96,10 @@ class Clock:
         monotonic: milliseconds that never go back.
         wall: milliseconds since 1970.
         jitter: uniformly distributed in [0, 1).
+        unpaused: like ``monotonic``, if that may stand still (:mod:`ftweb.tab.view_clock`).
     """
 
     monotonic: Callable[[], float]
     wall: Callable[[], float]
     jitter: Callable[[], float]
+    unpaused: Callable[[], float] | None = None

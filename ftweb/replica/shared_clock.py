@@ -23,6 +23,7 @@ class SharedClock:
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
+        self._monotonic = clock.unpaused or clock.monotonic
         self._ahead = 0
         self._measured_gap: float | None = None
         """The wall clock minus the monotonic one, at the last measurement."""
@@ -31,7 +32,7 @@ class SharedClock:
     def set_offset(self, ahead: int) -> None:
         """Record how far the page has found the shared clock to be ahead of the device's."""
         self._ahead = ahead
-        self._measured_gap = self._clock.wall() - self._clock.monotonic()
+        self._measured_gap = self._clock.wall() - self._monotonic()
 
     def record_log_time(self, at: int) -> None:
         """Record the state machine's time, just after it has applied an entry."""
@@ -41,7 +42,7 @@ class SharedClock:
         """Return the time by which a host stamps entries and runs jobs."""
         wall = self._clock.wall()
         if self._measured_gap is not None:
-            steady = self._clock.monotonic() + self._measured_gap
+            steady = self._monotonic() + self._measured_gap
             wall = steady if abs(wall - steady) > LEAP_MS else wall
         return wall + self._ahead
 

@@ -196,12 +196,14 @@ class Challenged(_WorkerMessage, frozen=True, tag="challenged"):
     nonce: str
 
 
-class HandlerBegan(_WorkerMessage, frozen=True, tag="begin"):
+class HandlerBegan(_WorkerMessage, frozen=True, tag="begin", omit_defaults=True):
     """A handler starts to run. Posted before it does, and delivered even if it never returns."""
 
     client_id: str
     session: int
     serial: int
+    view_ms: int = 0
+    """How long it may take if it is a view, for which heartbeats are repeated."""
 
 
 class HandlersBegan(_WorkerMessage, frozen=True, tag="group"):

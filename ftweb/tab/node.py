@@ -21,6 +21,7 @@
 from __future__ import annotations
 
 import asyncio
+import dataclasses
 import logging
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Final
@@ -29,13 +30,14 @@ import msgspec
 
 from ftweb.alarm import Alarm
 from ftweb.app import Effect, Server
+from ftweb.app.api.server import HTTP_CLIENT
 from ftweb.app.host.provenance import ProofVerifier
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.port import HttpPort, OpenSocket
 from ftweb.flyweb.service import Service
 from ftweb.flyweb.submitter import Submitter
-from ftweb.limits import BRANCH_FORKS
+from ftweb.limits import BRANCH_FORKS, HANDLER_SECONDS, VIEW_SECONDS
 from ftweb.protocol import codec, frames
 from ftweb.protocol.senders import Unverified
 from ftweb.raft import NodeId, Role
@@ -52,6 +54,7 @@ from ftweb.tab import messages
 from ftweb.tab.directory import NOBODY, MergedDirectory
 from ftweb.tab.relay import SETTLE_SECONDS, Outbox, TabRelay
 from ftweb.tab.storage import TabStorage
+from ftweb.tab.view_clock import ViewClock
 
 _log = logging.getLogger(__name__)
 
@@ -99,6 +102,10 @@ class TabNode(Listener):
         self._relay: TabRelay | None = None
         self._settling = Alarm(loop, self._end_settling)
         self._earlier = EarlierChanges(0)
+        self._view_clock: ViewClock | None = None
+        if not server.atomic_requests:
+            self._view_clock = views = ViewClock(clock.monotonic)
+            clock = dataclasses.replace(clock, monotonic=views.read, unpaused=clock.monotonic)
         storage = self._storage = TabStorage(tell)
         self._replica = make_replica(
             node_id=node_id, storage=storage, clock=clock, listener=self, server=server
@@ -117,7 +124,7 @@ class TabNode(Listener):
         self._position = (0, 0, 0)
         self._task: asyncio.Task[None] | None = None
         self._port: HttpPort | None = None
-        self._serving: asyncio.Task[None] | None = None
+        self._serving: list[asyncio.Task[None]] = []
         self._submitter = Submitter(self._replica)
         self._server = server
         self._bundle = welcome.bundle
@@ -141,15 +148,27 @@ class TabNode(Listener):
         self._tell(messages.Up(node_id=self._replica.node_id))
         self._task = self._loop.create_task(self._run())
         if self._port is not None:
-            self._serving = self._loop.create_task(self._port.run())
+            self._serving.append(self._loop.create_task(self._port.run()))
+            if not self._server.atomic_requests:
+                self._serving.append(self._loop.create_task(self._service.run_timers()))
 
     async def stop(self) -> None:
         """Cancel the node's tasks and wait for them."""
-        tasks = [task for task in (self._task, self._serving) if task is not None]
+        tasks = [task for task in (self._task, *self._serving) if task is not None]
         for task in tasks:
             task.cancel()
         if tasks:
             await asyncio.wait(tasks)
+
+    def find_time_limit(self) -> float:
+        """Return for how many seconds the running code may block."""
+        is_view = self._view_clock is not None and self._view_clock.is_in_view
+        return VIEW_SECONDS if is_view else HANDLER_SECONDS
+
+    def send_output(self, line: str) -> None:
+        """Pass a line that the app has printed to the terminal, if this tab serves HTTP."""
+        if self._port is not None:
+            self._service.send_output(line)
 
     def receive(self, text: str) -> None:
         """Handle a post from the net worker, which has a message as JSON on each line."""
@@ -376,6 +395,8 @@ class TabNode(Listener):
 
     def send(self, frame: frames.Frame) -> None:
         if isinstance(frame, frames.Raft):
+            if self._view_clock is not None:
+                self._view_clock.note_heartbeat()
             replica = self._replica
             position = (replica.epoch, replica.node.last_term, replica.node.last_index)
             if position != self._position:
@@ -384,16 +405,24 @@ class TabNode(Listener):
         self._tell(messages.FrameOut(text=codec.encode(frame)))
 
     def handler_begins(self, forward: frames.Forward) -> None:
-        if forward.serial and self._replica.runner.is_busy:
+        client_id = forward.source.client_id
+        views = self._view_clock if client_id.startswith(HTTP_CLIENT) else None
+        if views is not None:
+            views.begin_view()
+            self._loop.call_soon(views.end_view)  # a replay may wait, and consensus goes on then
+        elif forward.serial and self._replica.runner.is_busy:
             self._tell(_GROUP)
             return
         self._tell(
             messages.HandlerBegan(
-                client_id=forward.source.client_id,
+                client_id=client_id,
                 session=forward.session,
                 serial=forward.serial,
+                view_ms=0 if views is None else round(VIEW_SECONDS * 1000),
             )
         )
 
     def handler_ended(self) -> None:
+        if self._view_clock is not None:
+            self._view_clock.end_view()
         self._tell(_ENDED)

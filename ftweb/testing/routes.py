@@ -19,6 +19,7 @@ from msgspec.structs import replace
 
 from ftweb.app import Effect, Host, Machine, Server, commands
 from ftweb.app.api.folder import working_in
+from ftweb.app.api.server import HTTP_VIEW
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.host.calls import CallError
 from ftweb.errors import AppLoadError, RequestError
@@ -115,7 +116,7 @@ class _Alone:
         self.submitter = Submitter(replica)
         self._host, self._apply, self._watch = host, apply, watch
         self._work: asyncio.Task[None] | None = None
-        self._in_handler = False
+        self._in_handler = self._is_timed = False
 
     def receive(self, forward: Forward) -> None:
         self._work = asyncio.create_task(self._commit(forward), context=Context())
@@ -147,12 +148,14 @@ class _Alone:
         self._work.add_done_callback(lambda _: None if place.done() else place.set_result(None))
 
     def handler_begins(self, forward: Forward) -> None:
-        if not self._in_handler:  # the host is timing it then
+        # In a handler the host is timing it. A view has as long as its visitor waits.
+        self._is_timed = not (self._in_handler or forward.source.client_id.startswith(HTTP_VIEW))
+        if self._is_timed:
             self._watch.begin(forward)
 
     def handler_ended(self) -> None:
         try:
-            if not self._in_handler:
+            if self._is_timed:
                 self._watch.end()
         except CallError as error:
             if not self.late.done():

@@ -29,7 +29,7 @@ from typing import Any, Final
 from unittest import mock
 
 from ftweb.app import Server
-from ftweb.app.api.loader import is_own, load_app
+from ftweb.app.api.loader import follows_gunicorn, is_own, load_app
 from ftweb.app.api.threadless import submit_in_place
 from ftweb.app.api.transaction import CURRENT
 from ftweb.app.disk.workspace import locate
@@ -92,6 +92,7 @@ class Tab:
         self._folder = self._app if isinstance(self._app, Path) else None
         self._lacks = make_missing_module_test(self._folder) if self._folder else None
         self._hasher = frameworks.hasher_for(self._folder) if self._folder else None
+        self.has_timers = self._folder is not None and follows_gunicorn(self._folder)
         self._web = False
         self._sleepers: list[dict[str, Any]] = []
         self._tasks: set[asyncio.Task[Any]] = set()
@@ -259,7 +260,10 @@ def _sleep(seconds: float, /) -> None:
 
 def _start(thread: threading.Thread) -> None:
     caller = str(sys._getframe(1).f_globals.get("__name__"))
-    if _INSIDE.get() is not None and not caller.startswith(_MAY_START_THREADS):
+    tab = _INSIDE.get()
+    if tab is not None and tab.has_timers and isinstance(thread, threading.Timer):
+        return  # it never fires here
+    if tab is not None and not caller.startswith(_MAY_START_THREADS):
         raise RuntimeError("Tabs cannot start threads. Use server.after() or @server.every()")
     _REAL_START(thread)
 

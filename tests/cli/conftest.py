@@ -51,6 +51,7 @@ class Ftweb:
             "HOME": str(home),
             "XDG_DATA_HOME": str(home / "xdg"),
             "BROWSER": "none",
+            "FTWEB_PYODIDE_URL": (home / "no mirror").as_uri(),
             "PYTHONWARNINGS": "error",
         }
         self.started: list[subprocess.Popen[str]] = []

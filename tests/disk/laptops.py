@@ -62,19 +62,14 @@ class Laptops:
 
     def make_client(self, find_side):
         async def send(request):
-            # As a browser that follows 307 to the host's bridge, but with the token too.
-            port = self.bridges[find_side()].port
-            while True:
-                url = request.url.copy_with(port=port)
-                headers = {**request.headers, "host": url.netloc.decode()}
-                sent = httpx.Request(request.method, url, headers=headers, content=request.content)
-                answer = await self._http.handle_async_request(sent)
-                await answer.aread()
-                if answer.status_code != 307:
-                    return httpx.Response(
-                        answer.status_code, headers=answer.headers, content=answer.content
-                    )
-                port = httpx.URL(answer.headers["location"]).port
+            url = request.url.copy_with(port=self.bridges[find_side()].port)
+            headers = {**request.headers, "host": url.netloc.decode()}
+            sent = httpx.Request(request.method, url, headers=headers, content=request.content)
+            answer = await self._http.handle_async_request(sent)
+            await answer.aread()
+            return httpx.Response(
+                answer.status_code, headers=answer.headers, content=answer.content
+            )
 
         return httpx.AsyncClient(transport=httpx.MockTransport(send), base_url="http://127.0.0.1")
 

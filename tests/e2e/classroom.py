@@ -89,10 +89,13 @@ class Bridge:
         self.log = self.directory / "log"
         self.process: subprocess.Popen[str] | None = None
         self.info: dict[str, Any] = {}
+        self.target: Sequence[str] = ()
+        """For a web app: ``module:app`` and its options, which are given in its folder."""
+        self.env: dict[str, str] = {}
 
     def command(self) -> list[str | Path]:
         """The ``ftweb`` subcommand and its arguments."""
-        return ["run", self.app, "--no-browser"]
+        return ["run", *(self.target or [self.app]), "--no-browser"]
 
     async def start(self, patience: float = PATIENCE) -> None:
         """Start it, or restart it on the same data, and read its ``--json`` line."""
@@ -104,8 +107,8 @@ class Bridge:
                 *("--port", str(self.port), *self.options),
                 stdout=stdout.fileno(),
                 stderr=stderr.fileno(),
-                env={"BROWSER": "none"},
-                cwd=self.directory,
+                env={"BROWSER": "none", **self.env},
+                cwd=self.app if self.target else self.directory,
             )
         async with asyncio.timeout(patience):
             while "\n" not in (text := await asyncio.to_thread(out.read_text)):
@@ -128,7 +131,8 @@ class Bridge:
         """The URL that a phone opens: the LAN address, with the token in the fragment."""
         if {"--public-url", "--certfile"} & set(self.options):
             return str(self.info["join_url"])
-        home = "" if (self.app / "pages" / "index.html").is_file() else "ftweb/host"
+        has_pages = (self.app / "pages" / "index.html").is_file() and not self.target
+        home = "" if has_pages else "ftweb/host"
         return f"http://{self.host.address}:{self.port}/{home}#join={self.info['join_token']}"
 
     @property

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from pathlib import Path
 
 from playwright.async_api import Page, async_playwright
@@ -31,6 +31,10 @@ class Website:
         await self.room.kill_browser(self.room.presenter)
         await self.room.host_tab()
 
+    def forget_tab(self, name: str) -> None:
+        """Stop watching a tab whose Python was meant to end."""
+        del self.room.tabs[name]
+
     async def assert_no_host_was_lost(self) -> None:
         for name, tab in self.room.tabs.items():
             assert (await tab.status())["nodeId"] == self._nodes[name]
@@ -38,7 +42,11 @@ class Website:
 
 @contextlib.asynccontextmanager
 async def website(
-    app: Path, before: Callable[[Path], object] = lambda data: None
+    app: Path,
+    before: Callable[[Path], object] = lambda data: None,
+    *,
+    target: Sequence[str] = (),
+    env: Mapping[str, str] = {},
 ) -> AsyncIterator[Website]:
     """``before`` gets the data directory before the bridge starts."""
     with only_class(), make_lan() as lan:
@@ -46,6 +54,7 @@ async def website(
             room = Classroom(lan, playwright, app, phones=2)
             stack.push_async_callback(room.close)
             await stack.enter_async_context(diagnosed(room.describe))
+            room.bridge.target, room.bridge.env = target, dict(env)
             before(room.bridge.data)
             await room.bridge.start()
             standby, visitor = room.phones

@@ -1,4 +1,4 @@
-"""Loads an app: the directory's ``app.py``, and the one server in it.
+"""Loads an app: the directory's ``app.py`` and the one server in it, or else a web app.
 
 Works the same under CPython and Pyodide. The directory is put at the *end* of the module search
 path: the app can import its own modules, but none of them can replace a module of the standard
@@ -14,6 +14,8 @@ import re
 import sys
 import sysconfig
 import traceback
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from types import ModuleType
 from typing import Final
@@ -22,6 +24,7 @@ from ftweb.app.api.folder import working_in
 from ftweb.app.api.server import Server
 from ftweb.app.disk.image import DiskImage
 from ftweb.app.disk.workspace import IMPORTING, Workspace, watch_files
+from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.errors import AppLoadError
 
 APP_FILE: Final = "app.py"
@@ -30,6 +33,9 @@ MODULE: Final = "ftweb_app"
 
 SITE: Final = "site-packages"
 """The folder with an app's packages. In a tab it is directly inside the app's directory."""
+
+SHARED_LIBRARIES: Final = "ftweb.libs"
+"""The folder among the packages for tabs with the libraries that compiled ones link with."""
 
 KEPT: Final = ".ftweb"
 """The folder in an app's directory that holds its packages on a laptop."""
@@ -55,7 +61,7 @@ def load_app(
     copy of its directory.
 
     Args:
-        directory: holds ``app.py``.
+        directory: holds ``app.py``, or a web app (:mod:`ftweb.app.web_app`).
         saved: files that take the place of the first content in that copy.
         outlined: its databases have no rows, as in a tab.
         in_tab: the directory is a copy already.
@@ -65,7 +71,8 @@ def load_app(
     """
     folder = Path(directory).absolute()
     path = folder / APP_FILE
-    if not path.is_file():
+    web_app = read_web_app(folder)
+    if web_app is None and not path.is_file():
         what = f"no {APP_FILE} in it" if folder.is_dir() else "no such directory"
         raise AppLoadError(f"There is no app at {folder}: {what}.", code="app_missing")
     # A tab gets that module together with sqlite3, if its app needs them.
@@ -81,7 +88,7 @@ def load_app(
             if in_tab
             else setup.open_workspace_in_copy(folder, saved, outlined=outlined)
         )
-        server = _load_in(workspace, folder)
+        server = _load_in(workspace, folder, web_app, migrates=not (outlined or in_tab))
         setup.commit_open_transactions(workspace)
     else:
         server = _load(folder)
@@ -100,12 +107,26 @@ def load_app(
 
 
 def uses_disk(directory: Path) -> bool:
-    """Whether an app declares a database or a folder, as far as its text shows."""
+    """Whether an app declares a database or a folder, as far as its text shows.
+
+    A web app always may, in its settings.
+    """
+    return read_web_app(directory) is not None or declares_disk(_read_source(directory))
+
+
+def follows_gunicorn(directory: Path) -> bool:
+    """Whether an app does without atomic requests, as far as its text shows."""
+    switch = re.search(
+        r"^[^#\n]*atomic_requests\s*=\s*False", _read_source(directory), re.MULTILINE
+    )
+    return switch is not None or read_web_app(directory) is not None
+
+
+def _read_source(directory: Path) -> str:
     try:
-        text = (directory / APP_FILE).read_text(encoding="utf-8", errors="replace")
+        return (directory / APP_FILE).read_text(encoding="utf-8", errors="replace")
     except OSError:
-        return False
-    return declares_disk(text)
+        return ""
 
 
 def declares_disk(text: str) -> bool:
@@ -115,7 +136,9 @@ def declares_disk(text: str) -> bool:
     return any(name == "server" or re.search(made.format(name), text) for name in callers)
 
 
-def _load_in(workspace: Workspace, folder: Path) -> Server:
+def _load_in(
+    workspace: Workspace, folder: Path, web_app: WebApp | None, *, migrates: bool
+) -> Server:
     if (root := str(workspace.root)) != str(folder):
         _unload_modules(folder)
         gone = {one for one in _added if not Path(one).exists()}
@@ -126,7 +149,10 @@ def _load_in(workspace: Workspace, folder: Path) -> Server:
         _added.add(root)
     token = IMPORTING.set(workspace)
     try:
-        server = _load(workspace.root)
+        if web_app is None:
+            server = _load(workspace.root)
+        else:
+            server = _load_web_app(web_app, workspace.root, migrates=migrates)
     except AppLoadError as error:
         message = error.message.replace(root, str(folder))
         raise AppLoadError(message, code=error.code) from error.__cause__
@@ -136,9 +162,18 @@ def _load_in(workspace: Workspace, folder: Path) -> Server:
         if (code := next((folder / name).rglob("*.py"), None)) is not None:
             raise AppLoadError(
                 f"{code} is in the folder {name}, which tabs do not have when they import the app. "
-                "Give server.folder() one that holds only data."
+                f"Give {'--folder' if web_app else 'server.folder()'} one that holds only data."
             )
     server.workspace = workspace
+    return server
+
+
+def _load_web_app(web_app: WebApp, folder: Path, *, migrates: bool) -> Server:
+    from ftweb.app.api.mounting import mount_web_app  # late: other apps' tabs lack it
+
+    with _importing(folder, folder):
+        server = mount_web_app(web_app, folder, migrates=migrates)
+    server.directory = folder
     return server
 
 
@@ -147,7 +182,8 @@ def _load(folder: Path) -> Server:
     servers = _find_servers(_import(path, folder))
     if not servers:
         raise AppLoadError(
-            f"{path}: no server. Make one at the top level: server = ftweb.init_server(…)."
+            f"{path}: no server. Make one at the top level: server = ftweb.init_server(…). "
+            "For a Flask or FastAPI app, give its module and variable, as in: ftweb run app:app"
         )
     if len(servers) > 1:
         names = ", ".join(repr(name) for name in servers)
@@ -187,6 +223,18 @@ def _use_own_packages(folder: Path) -> None:
 
 
 def _import(path: Path, folder: Path) -> ModuleType:
+    with _importing(path, folder):
+        spec = importlib.util.spec_from_file_location(MODULE, path)
+        assert spec is not None
+        assert spec.loader is not None
+        module = sys.modules[MODULE] = importlib.util.module_from_spec(spec)
+        spec.loader.exec_module(module)
+    return module
+
+
+@contextmanager
+def _importing(path: Path, folder: Path) -> Iterator[None]:
+    """Let a block import the app's modules afresh. Its errors become ``AppLoadError``."""
     _unload_modules(folder)
     _use_own_packages(folder)
     if str(folder) not in sys.path:
@@ -194,26 +242,20 @@ def _import(path: Path, folder: Path) -> ModuleType:
         _added.add(str(folder))
     _put_before_other_apps(folder)
     importlib.invalidate_caches()
-    spec = importlib.util.spec_from_file_location(MODULE, path)
-    assert spec is not None
-    assert spec.loader is not None
-    module = importlib.util.module_from_spec(spec)
-    sys.modules[MODULE] = module
     # Byte code would hide an edit that keeps a file's size and comes within the same second.
     writes, sys.dont_write_bytecode = sys.dont_write_bytecode, True
     try:
         with working_in(folder):
-            spec.loader.exec_module(module)
+            yield
     except KeyboardInterrupt:
         raise
     except BaseException as error:
         _unload_modules(folder)
-        raise AppLoadError(
-            f"{_locate_error(error, path, folder)}: {_describe_error(error)}"
-        ) from error
+        if isinstance(error, AppLoadError):
+            raise
+        raise AppLoadError(explain_error(error, path, folder)) from error
     finally:
         sys.dont_write_bytecode = writes
-    return module
 
 
 def _put_before_other_apps(folder: Path) -> None:
@@ -254,6 +296,22 @@ def _unload_modules(folder: Path) -> None:
 def is_own(file: Path, folder: Path) -> bool:
     """Whether a file is the app's own: within its directory, but not in an environment there."""
     return folder in file.parents and "site-packages" not in file.parts
+
+
+def explain_error(error: BaseException, path: Path, folder: Path) -> str:
+    """Return the place and the text of an error in the app's code, and any likely cause."""
+    text = f"{_locate_error(error, path, folder)}: {_describe_error(error)}"
+    files = [frame.filename for frame in traceback.extract_tb(error.__traceback__)]
+    packages = re.findall(r"site-packages[/\\](?!ftweb)(\w+)", "\n".join(files))
+    is_own_line = any(is_own(Path(file), folder) for file in files[-1:])
+    signs = AssertionError | AttributeError | ImportError | SyntaxError | TypeError
+    if packages and isinstance(error, signs) and not is_own_line and "Name its package" not in text:
+        version = sysconfig.get_python_version()
+        text = text.rstrip(".") + (
+            f". That happened inside the package {packages[-1]}. If its version is from before "
+            f"Python {version}, update it in the app's requirements."
+        )
+    return text
 
 
 def _locate_error(error: BaseException, path: Path, folder: Path) -> str:

@@ -54,6 +54,9 @@ digits, so they never match."""
 HTTP_ROUTE: Final = f"{HTTP_CLIENT}route "
 """Followed by its method and path, this is a route's client id for the watchdog."""
 
+HTTP_VIEW: Final = f"{HTTP_CLIENT}view "
+"""The same for a route that has VIEW_SECONDS."""
+
 NOT_ASYNC: Final = 'With replication="active" a handler cannot be async: consensus waits for it.'
 
 
@@ -81,6 +84,7 @@ class Server:
         hooks: the jobs, and the functions for presence and upgrades.
         handler: the function that :meth:`on_receive` decorates, if any.
         databases, folders: the declared paths, from the app's directory. Folders end in ``/``.
+        atomic_requests: False if routes follow gunicorn's rules (:meth:`database`).
         workspace: the app's real files; set by the loader.
         directory: the working directory for the app's functions; None leaves it as it is.
         web: the ASGI or WSGI application that answers HTTP; None until :meth:`mount` is used.
@@ -125,6 +129,7 @@ class Server:
         self.directory: Path | None = None
         self.databases: list[str] = []
         self.folders: list[str] = []
+        self.atomic_requests = True
         self.workspace: Workspace | None = None
         self.web: Any = None
         self.web_kind: str | None = None
@@ -382,25 +387,32 @@ class Server:
             )
         self.web, self.web_kind = app, kind
 
-    def database(self, path: str | os.PathLike[str]) -> None:
+    def database(self, path: str | os.PathLike[str], *, atomic_requests: bool = True) -> None:
         """Replicate a SQLite database, which the app opens as usual. Call this in ``app.py``.
 
         What a route, handler or job commits takes effect with its state changes and its reply, or
         not at all. If the file comes with the app, it is the first content. It is never changed.
         See ``docs/database.md``.
 
+        Args:
+            path: the file, from the app's directory.
+            atomic_requests: False makes all of the app's routes behave as under gunicorn. What one
+                has committed stays, whatever its status. It has 30 s, and timers work.
+
         Raises:
             ValueError: the path is not inside the app's directory, or replication is active.
         """
         self._declare(self.databases, path, "database")
+        self.atomic_requests &= bool(atomic_requests)
 
-    def folder(self, path: str | os.PathLike[str]) -> None:
+    def folder(self, path: str | os.PathLike[str], *, atomic_requests: bool = True) -> None:
         """Replicate a folder, such as one for uploads, in the same way as a :meth:`database`.
 
         Raises:
             ValueError: the path is not inside the app's directory, or replication is active.
         """
         self._declare(self.folders, path, "folder")
+        self.atomic_requests &= bool(atomic_requests)
 
     def _declare(self, names: list[str], path: str | os.PathLike[str], what: str) -> None:
         if self.replication == "active":

@@ -5,7 +5,7 @@
   these settings only report them.
 - A transaction that the app leaves open is rolled back when its request ends.
 - A cursor with unread rows holds a lock. So its rows are read into memory before another request
-  runs.
+  runs, and before another connection writes: under a write-ahead log it would not be in the way.
 - A connection is read-only unless its caller is the workspace's owner.
 - In an app that declares no database or folder, a connection writes freely, and the app is warned.
 """
@@ -42,6 +42,8 @@ _MANAGED_PRAGMA: Final = re.compile(
     re.IGNORECASE,
 )
 
+_READING: Final = re.compile(r"\s*select\b[^;]*;?\s*\Z", re.IGNORECASE)
+
 OUR_PRAGMAS: Final = "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF"
 
 TOO_MANY_UNREAD_ERROR: Final = (
@@ -61,11 +63,18 @@ def connect(database: Any, *more: Any, **options: Any) -> Any:
     arguments = dict(zip(_PARAMETERS, more, strict=False)) | options
     if (found := locate(_path_of(database))) is None:
         return _REAL_CONNECT(database, *more, **options)
+    if not isinstance(arguments.get("factory", object), type):
+        # No class can be mixed into what a function makes. The file system still sees its writes.
+        return _REAL_CONNECT(database, *more, **options)
     # With autocommit=False a transaction would begin at once, and the pragmas fail in one.
     autocommit = arguments.pop("autocommit", sqlite3.LEGACY_TRANSACTION_CONTROL)
     factory = _mix_classes(arguments.get("factory", sqlite3.Connection), Connection)
     arguments |= {"timeout": 0, "check_same_thread": False, "factory": factory}
     connection = _REAL_CONNECT(database, **arguments)
+    try:
+        connection.total_changes  # noqa: B018
+    except sqlite3.ProgrammingError:  # its __init__ has not opened it, and a cursor would crash
+        return connection
     connection.ftweb_register(*found)
     if autocommit != sqlite3.LEGACY_TRANSACTION_CONTROL:
         connection.autocommit = autocommit
@@ -85,8 +94,6 @@ def _path_of(database: Any) -> str | None:
 @cache
 def _mix_classes(app_class: Any, our_class: type) -> Any:
     """Return a subclass of the app's class, whose calls to ``super()`` reach our class."""
-    if not isinstance(app_class, type):
-        raise TypeError(f"For a replicated database, factory must be a class, not {app_class!r}.")
     if issubclass(app_class, our_class):
         return app_class
     return (
@@ -126,6 +133,7 @@ class Connection(sqlite3.Connection):
         self.__cursors: WeakSet[Cursor] = WeakSet()
         self.__blobs: WeakSet[sqlite3.Blob] = WeakSet()
         self.__read_only = False
+        self.__advice = "" if workspace.is_declared(name) else advise_database(workspace.root, name)
         self.__changes_at_commit = self.__changes_seen = 0
         with suppress(sqlite3.DatabaseError):  # the app's first statement gets the error
             sqlite3.Cursor(self).executescript(OUR_PRAGMAS)
@@ -146,9 +154,11 @@ class Connection(sqlite3.Connection):
                 continue
             if not workspace.is_declared(name):
                 if not is_listed(name, workspace.listed_paths):  # tabs are sent none of its rows
-                    raise sqlite3.OperationalError(f"{advise_database(name)}{_OR_LIST_IT}")
+                    raise sqlite3.OperationalError(
+                        f"{advise_database(workspace.root, name)}{_OR_LIST_IT}"
+                    )
                 # A write to an attached one is judged when the request ends.
-                refusal = advise_database(name) if name == self.__name else refusal
+                refusal = self.__advice if name == self.__name else refusal
                 continue
             if problem := workspace.why_unreadable(name):
                 raise sqlite3.OperationalError(problem)
@@ -172,13 +182,25 @@ class Connection(sqlite3.Connection):
         if workspace is None or workspace.has_declared_files:
             return
         if self.total_changes != self.__changes_seen and not workspace.importing:
-            workspace.warn_once(advise_database(self.__name))
+            workspace.warn_once(advise_database(workspace.root, self.__name))
         self.__changes_seen = self.total_changes
 
     def ftweb_note_attached(self) -> None:
         """Record which files of the app's directory are attached to this connection."""
-        listed = sqlite3.Cursor(self).execute("PRAGMA database_list")
-        self.__attached = tuple(found[1] for *_, path in listed if path and (found := locate(path)))
+        with suppress(sqlite3.DatabaseError):  # the app's authorizer may forbid the pragma
+            paths = [path for *_, path in sqlite3.Cursor(self).execute("PRAGMA database_list")]
+            self.__attached = tuple(found[1] for path in paths if path and (found := locate(path)))
+
+    def ftweb_release_readers(self) -> None:
+        """Before a write, make the other connections to this file give up their cursors' locks."""
+        if (workspace := self.__workspace) is not None and len(workspace.connections) > 1:
+            for other in list(workspace.connections.values()):
+                if (
+                    other is not self
+                    and isinstance(other, Connection)
+                    and other.__name == self.__name
+                ):
+                    other.ftweb_read_ahead()
 
     def ftweb_is_writing(self) -> bool:
         return self.in_transaction and self.total_changes != self.__changes_at_commit
@@ -205,6 +227,9 @@ class Connection(sqlite3.Connection):
         self.__changes_at_commit = self.total_changes
 
     def cursor(self, factory: Any = sqlite3.Cursor) -> Any:
+        if not isinstance(factory, type):
+            self.ftweb_begin_statement(None)
+            return sqlite3.Connection.cursor(self, factory)
         return sqlite3.Connection.cursor(self, _mix_classes(factory, Cursor))
 
     def execute(self, sql: str, parameters: Any = (), /) -> Any:
@@ -222,8 +247,13 @@ class Connection(sqlite3.Connection):
         return blob
 
     def commit(self) -> None:
+        self.ftweb_release_readers()
         super().commit()
         self.__changes_at_commit = self.total_changes
+
+    def __exit__(self, *error: Any) -> Any:
+        self.ftweb_release_readers()  # it commits without calling commit()
+        return super().__exit__(*error)
 
     def close(self) -> None:
         if self.__workspace is not None:
@@ -260,6 +290,8 @@ class Cursor(sqlite3.Cursor):
     def __run(self, method: Callable[..., Any], sql: str, *more: Any) -> Self:
         connection: Any = self.connection
         refusal, self.__buffered_rows = connection.ftweb_begin_statement(self), None
+        if not _READING.match(str(sql)):
+            connection.ftweb_release_readers()
         try:
             method(disarm_pragmas(sql), *more)
         except sqlite3.OperationalError as error:

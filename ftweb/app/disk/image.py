@@ -229,7 +229,8 @@ class DiskImage:
         if size > DISK_BYTES or count > DISK_FILES:
             raise LimitError(
                 f"The app's databases and folders would have {size} bytes in {count} files; at "
-                f"most {DISK_BYTES >> 20} MiB in {DISK_FILES} are allowed. Nothing was changed.",
+                f"most {DISK_BYTES >> 20} MiB in {DISK_FILES} are allowed. Nothing was changed. "
+                "To make room, stop the app, and delete rows and VACUUM with `ftweb database run`.",
                 code="state_too_large",
             )
         return size
@@ -299,7 +300,8 @@ def _check_write_limit(blocks: Iterable[int]) -> None:
     if (amount := BLOCK * sum(max(1, count) for count in blocks)) > DISK_CHANGE_BYTES:
         raise LimitError(
             f"One request may write {DISK_CHANGE_BYTES >> 20} MiB to databases and files, and this "
-            f"one wrote {amount} bytes. Nothing was changed."
+            f"one wrote {amount} bytes. Nothing was changed. Write or delete in smaller steps. For "
+            "VACUUM or a large change, stop the app and use `ftweb database run`."
         )
 
 

@@ -44,12 +44,18 @@ _MIGRATIONS_TABLE: Final = re.compile(
     r"(django_|schema_|_yoyo_|_)?migrations?|migratehistory|(alembic|schema|db)_versions?"
 )
 
+_MIGRATIONS_COLUMN: Final = re.compile(
+    r"^(id|app|key|sql)$|_(at|on|by)$|appl|batch|date|descr|dirty|exec|file|hash|migrat|module|name"
+    r"|num|rev|script|seq|status|step|success|sum|time|version"
+)
+
 _QUOTED: Final = re.compile(r"""'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|--[^\n]*|/\*.*?\*/""", re.DOTALL)
 
 _NEWER_FEATURE: Final = re.compile(
-    r"""\b(?<!table\ )(?<!references\ )(?<!into\ )(?:
+    r"""\b(?<!table\ )(?<!view\ )(?<!references\ )(?<!into\ )(?:
         (?: concat(?:_ws)? | if | json_error_position | json_pretty | jsonb\w* | median
           | octet_length | percentile\w* | string_agg | timediff | unhex | unistr\w* ) (?=\s*\()
+        (?! \s*\([^()]*\) \s*as\s*\( )  # a common table expression
       | (?: contentless_delete | contentless_unindexed | tokendata ) (?=\s*=)
       | fts5\s*\(.*\blocale (?=\s*=)
       | (?: group_concat | json_group_\w+ ) \s*\( (?:[^()]|\([^()]*\))* \border\s+by
@@ -63,6 +69,17 @@ _NEWER_FEATURE: Final = re.compile(
 """Matches SQL that a schema may contain, but that is newer than :data:`TABS_SQLITE`. The format of
 the file itself is the same."""
 
+_DATE_CALL: Final = re.compile(
+    r"\b(date|datetime|julianday|strftime|time|unixepoch)\s*\((?=((?:'[^']*'|[^'()]|\([^()]*\))*))",
+    re.IGNORECASE,
+)
+
+_NEWER_MODIFIER: Final = re.compile(
+    r"'(?:subsec(?:ond)?|ceiling|floor|[+-]\d{4}-\d\d-\d\d[^']*)'", re.IGNORECASE
+)
+
+_TABS_DATE_FORMATS: Final = "dfHjJmMsSwWY%"
+
 
 def is_database(path: Path) -> bool:
     with suppress(OSError), path.open("rb") as file:
@@ -70,8 +87,22 @@ def is_database(path: Path) -> bool:
     return False
 
 
-def read_database(path: Path, name: str = "") -> bytes:
+def find_newer_date_format(sql: str) -> str | None:
+    """Return an argument of a date function for which SQLite in tabs gives NULL, if any."""
+    for function, arguments in _DATE_CALL.findall(sql):
+        if modifier := _NEWER_MODIFIER.search(arguments):
+            return modifier[0]
+        if function.lower() == "strftime" and (first := re.match(r"\s*'([^']*)'", arguments)):
+            for letter in re.findall("%(.)", first[1]):
+                if letter not in _TABS_DATE_FORMATS:
+                    return f"%{letter} in strftime"
+    return None
+
+
+def read_database(path: Path, name: str = "", saved: bytes | bytearray = b"") -> bytes:
     """Return a database's bytes for the disk, including the commits in its write-ahead log.
+
+    ``saved`` is what the disk has so far. What an earlier release has accepted there stays.
 
     Raises:
         AppLoadError: it is no database, is damaged, or needs more than the tabs' SQLite has.
@@ -80,9 +111,13 @@ def read_database(path: Path, name: str = "") -> bytes:
     with _open_copy(path, name) as (db, copy):
         if not copy.stat().st_size:
             db.execute("PRAGMA user_version=0")  # without a header it could have no counters
-        if (feature := next(_find_unsupported_features(db), None)) is not None:
+        if (features := list(_find_unsupported_features(db))) and saved:
+            with closing(sqlite3.Connection(":memory:")) as old, suppress(sqlite3.Error):
+                old.deserialize(saved)
+                features = sorted(set(features).difference(_find_unsupported_features(old)))
+        if features:
             raise AppLoadError(
-                f"{name}: {feature}, which tabs do not have with their SQLite {TABS_SQLITE}. "
+                f"{name}: {features[0]}, which tabs do not have with their SQLite {TABS_SQLITE}. "
                 "Nothing was changed."
             )
         # It cannot be checked if it needs the app's own functions or collations.
@@ -97,8 +132,13 @@ def _find_unsupported_features(db: sqlite3.Connection) -> Iterator[str]:
     """Yield a description of each part of a schema that SQLite in tabs does not support."""
     for kind, name, sql in _read_schema(db):
         bare = _QUOTED.sub(lambda found: " " if found[0][0] in "-/" else "'", sql)
-        if newer := _NEWER_FEATURE.search(bare):
+        bare = " ".join(bare.split())
+        # An index's table is followed by a parenthesis, like a function.
+        if newer := _NEWER_FEATURE.search(bare, bare.index("(") if kind == "index" else 0):
             yield f"the {kind} {name} uses {newer[0]}"
+        uncommented = _QUOTED.sub(lambda found: " " if found[0][0] in "-/" else found[0], sql)
+        if date_format := find_newer_date_format(uncommented):
+            yield f"the {kind} {name} uses {date_format}"
         if module := re.match(r"(?is)create virtual table.*?\busing\s+(\w+)", bare):
             if module[1].lower() not in TABS_MODULES:
                 yield f"the table {name} uses {module[1]}"
@@ -121,13 +161,22 @@ def make_outline(path: Path) -> str:
         ]
         for kind, name, sql in _read_schema(db):
             statements.append(sql)
-            if kind == "table" and _MIGRATIONS_TABLE.fullmatch(name.lower()):
+            if kind != "table" or not _MIGRATIONS_TABLE.fullmatch(name.lower()):
+                continue
+            listed = db.execute("SELECT name FROM pragma_table_info(?)", (name,))
+            columns = [column for (column,) in listed]
+            if _records_migrations(name, columns):
                 table = _quote_name(name)
-                columns = db.execute("SELECT name FROM pragma_table_info(?)", (name,))
-                values = " || ',' || ".join(f"quote({_quote_name(one)})" for (one,) in columns)
+                values = " || ',' || ".join(f"quote({_quote_name(one)})" for one in columns)
                 rows = db.execute(f"SELECT {values} FROM {table}")
                 statements += (f"INSERT INTO {table} VALUES ({row})" for (row,) in rows)
     return "\0".join(statements)
+
+
+def _records_migrations(table: str, columns: list[str]) -> bool:
+    """Return whether a table with such a name is a tool's record. Birds migrate too."""
+    fitting = sum(bool(_MIGRATIONS_COLUMN.search(column.lower())) for column in columns)
+    return not table.lower().startswith("migration") or 3 * fitting >= 2 * len(columns)
 
 
 def write_outline(path: Path, text: str) -> None:

@@ -13,11 +13,14 @@ import weakref
 from contextlib import suppress
 from pathlib import Path
 
+import msgspec
+
 from ftweb.app.disk import connections, schema
 from ftweb.app.disk.image import DiskImage
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
 from ftweb.app.disk.workspace import Workspace, write_file
 from ftweb.app.disk.writes import SIDE_FILES, TOOL_FOLDERS
+from ftweb.app.web_app import WEB_APP_FILE, read_web_app
 from ftweb.errors import AppLoadError
 
 
@@ -71,6 +74,8 @@ def open_workspace_in_copy(
                     schema.write_outline(target / path.name, schema.make_outline(path))
                 elif path.is_file() and not (outlined and path.name.endswith(SIDE_FILES)):
                     shutil.copyfile(path, target / path.name)
+        if (web_app := read_web_app(directory)) is not None:
+            (workspace.root / WEB_APP_FILE).write_bytes(msgspec.json.encode(web_app))
         _expand_outlines(workspace.root)  # the app may have come from a tab
         _allow_reading(workspace, listed)
         if saved is not None:
@@ -156,7 +161,7 @@ def capture_disk(workspace: Workspace, saved: DiskImage) -> DiskImage:
             disk.put(name, file.data, file.modified)
     for name in workspace.databases:
         (workspace.root / name).touch()
-        disk.put(name, schema.read_database(workspace.root / name, name))
+        disk.put(name, schema.read_database(workspace.root / name, name, saved.read(name)))
     disk.databases = list(dict.fromkeys([*workspace.databases, *saved.databases]))
     disk.prepared_for = "import"
     return disk

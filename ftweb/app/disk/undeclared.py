@@ -22,28 +22,33 @@ from ftweb.app.disk.writes import (
     is_sqlite_file,
     strip_side_suffix,
 )
+from ftweb.app.web_app import advise_declaring, read_web_app
 
 
-def why_not_declarable(name: str) -> str:
+def why_not_declarable(root: Path, name: str) -> str:
     """Return why a database or folder cannot have this name; empty if it can."""
     if not image.is_valid_name(name) or ":" in name:
         return "it must be a path inside the app's directory"
     if "/." in f"/{name}":
         return "hidden files are not part of the app"
-    if name.partition("/")[0].lower() == "pages":
+    if name.partition("/")[0].lower() == "pages" and read_web_app(root) is None:
         return "the laptop serves pages/ as it is, to everybody"
     return ""
 
 
-def advise_database(name: str) -> str:
+def advise_database(root: Path, name: str) -> str:
     """Return the error text for an undeclared database, which says how to declare it."""
     problem = f"The app uses the database {name}, which the next host would not have."
-    if why := why_not_declarable(name):
+    if why := why_not_declarable(root, name):
+        advice = _advise(root, "database", "data.db")
         return (
-            f"{problem} It cannot be kept there: {why}. Move it, and add a line like this to "
-            'app.py: server.database("data.db")'
+            f"{problem} It cannot be kept there: {why}. Move it, say to data.db, and add {advice}"
         )
-    return f'{problem} Add this line to app.py: server.database("{name}")'
+    return f"{problem} Add {_advise(root, 'database', name)}"
+
+
+def _advise(root: Path, kind: str, name: str) -> str:
+    return advise_declaring(kind, name, is_web_app=read_web_app(root) is not None)
 
 
 def advise_folder(root: Path, name: str) -> str:
@@ -51,11 +56,11 @@ def advise_folder(root: Path, name: str) -> str:
     folder, how = name.rpartition("/")[0], "Add"
     if not folder:
         folder, how = "files", "Put it into a folder, and add"
-    elif why_not_declarable(folder) or any((root / folder).rglob("*.py")):
+    elif why_not_declarable(root, folder) or any((root / folder).rglob("*.py")):
         folder, how = "files", f"{folder}/ cannot be kept, so put it into another folder, and add"
     return (
-        f"The app changes the file {name}, and that would be lost with the host. {how} this "
-        f'line to app.py: server.folder("{folder}")'
+        f"The app changes the file {name}, and that would be lost with the host. {how} "
+        + _advise(root, "folder", folder)
     )
 
 
@@ -107,7 +112,7 @@ class UndeclaredFiles:
             if name not in self._new or has_content(self._root / name):
                 database = strip_side_suffix(name)
                 if database != name or is_sqlite_file(self._root / name):
-                    return advise_database(database)
+                    return advise_database(self._root, database)
                 return advise_folder(self._root, name)
         return ""
 

@@ -181,7 +181,7 @@ class Workspace:
         text = os.fsdecode(path)
         absolute = (self.root / text).resolve()
         name = absolute.relative_to(self.root).as_posix() if self.root in absolute.parents else ""
-        why = why_not_declarable(name)
+        why = why_not_declarable(self.root, name)
         if not why and absolute.exists() and absolute.is_dir() != folder:
             why = "it is a file" if folder else "it is a folder"
         if why:

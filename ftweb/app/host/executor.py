@@ -26,6 +26,7 @@ from ftweb.app.machine import archive, door, trust
 from ftweb.app.machine.machine import Machine
 from ftweb.app.state import patch, payload
 from ftweb.errors import CODES, AppLoadError, FtwebError, LimitError
+from ftweb.limits import VIEW_SECONDS
 from ftweb.protocol import frames
 from ftweb.protocol.frames import Failure, Forward
 from ftweb.raft.types import Json
@@ -188,9 +189,11 @@ class Executor:
     ) -> Any:
         if transaction.recorder.root is self.state:  # a dry run has another, whose size is unknown
             transaction.bytes_before = self.bytes
+        is_http = watched.source.client_id.startswith(HTTP_CLIENT)
+        seconds = VIEW_SECONDS if is_http and not self.server.atomic_requests else self._seconds
         if self.disk is not None and self.disk.owner not in (None, transaction):
             # A route has the files, and reports its own steps to the watchdog.
-            return await call(self.server, transaction, name, function, self._seconds)
+            return await call(self.server, transaction, name, function, seconds)
         if self.disk is not None and transaction.disk is None:
             transaction.disk = self.disk
             self.disk.enter(transaction)
@@ -198,7 +201,7 @@ class Executor:
             self._on_begin(watched)
         try:
             waits = self._on_wait and partial(self._on_wait, watched)
-            return await call(self.server, transaction, name, function, self._seconds, waits)
+            return await call(self.server, transaction, name, function, seconds, waits)
         finally:
             if self._on_end is not None:
                 self._on_end()

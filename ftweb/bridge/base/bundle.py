@@ -25,6 +25,7 @@ from typing import Final
 from ftweb.app.api.loader import KEPT, SITE, TABS, uses_disk
 from ftweb.app.disk import schema
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
+from ftweb.app.web_app import SAVED_WEB_APP, WEB_APP_FILE, read_web_app
 from ftweb.bridge.base.selection.pages import PAGES, select_pages
 from ftweb.bridge.base.selection.rules import Selection, select_files
 from ftweb.bridge.base.selection.walk import list_folder
@@ -40,6 +41,8 @@ DECLARED: Final = f"{KEPT}/folders.txt"
 """The file that lists what the app declares as its data, where no other rule would withhold that
 from phones. Only importing the app can tell, so a check writes the file.
 """
+
+_ENTRIES: Final = ("app.py", WEB_APP_FILE)
 
 _EPOCH = (1980, 1, 1, 0, 0, 0)
 _UNIX = 3
@@ -67,7 +70,7 @@ def make_bundle(app_dir: Path) -> Bundle:
         AppLoadError: ``app_missing``: no such directory, or no ``app.py`` in it;
             ``app_broken``: too large, unreadable, or ambiguous names.
     """
-    if not (app_dir / "app.py").is_file():
+    if not (app_dir / "app.py").is_file() and read_web_app(app_dir) is None:
         raise AppLoadError(
             f"There is no app in {app_dir}: it must be a directory with an app.py. `ftweb run`"
             " takes that directory.",
@@ -147,12 +150,14 @@ def _make(data: bytes, contents: Mapping[str, bytes], selection: Selection) -> B
 def _not_for_tabs(contents: Mapping[str, bytes]) -> set[str]:
     """Return the names of the files that the app lists in :data:`NOT_FOR_TABS`."""
     paths = parse_paths(contents.get(NOT_FOR_TABS, b""))
-    return {name for name in contents if name != "app.py" and is_listed(name, paths)}
+    return {name for name in contents if name not in _ENTRIES and is_listed(name, paths)}
 
 
 def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     """Return the source of each member of the bundle, and what became of the app's own files."""
     files = list_folder(app_dir).files
+    if (app_dir / SAVED_WEB_APP).is_file():
+        files[WEB_APP_FILE] = app_dir / SAVED_WEB_APP
     _check_list(PART_OF_APP, files)
     _check_list(NOT_FOR_TABS, files)
     noted = app_dir / DECLARED

@@ -6,7 +6,6 @@ the app's packages may differ from the bridge's, and frameworks cannot be import
 
 from __future__ import annotations
 
-import os
 import subprocess
 import sys
 import tempfile
@@ -15,6 +14,7 @@ from typing import Any, Final
 
 from ftweb.app.disk.image import DiskImage
 from ftweb.app.state import payload
+from ftweb.bridge.base.environment import make_import_environment
 from ftweb.errors import AppLoadError
 
 MIGRATION_SECONDS: Final = 300.0
@@ -57,7 +57,7 @@ def _run_import(app_dir: Path, given: Any) -> Any:
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
                 timeout=MIGRATION_SECONDS,
-                env={**os.environ, "PYTHONUTF8": "1", "TMPDIR": folder},
+                env=make_import_environment(app_dir, folder),
                 check=False,
             )
             result = (payload.decode(exchange.read_bytes()) or {}).get("result")

@@ -64,8 +64,8 @@ def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> R
         check_not_newer(old.version, config.version)
         if old.disk.files and not disk_for:
             _log.warning(
-                "The data has a database or a folder that app.py does not declare. It is kept, and "
-                "every standby is sent it."
+                "The data has a database or a folder that the app does not declare. It is kept, "
+                "and every standby is sent it."
             )
         if records.is_outdated(old) or not old.disk.prepared_for.startswith(disk_for):
             storage.save(records.build_next_epoch(records.new_node_id()))

@@ -34,7 +34,7 @@ from starlette.routing import Route
 from ftweb.app import Machine
 from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.base.bundle import Bundle
-from ftweb.bridge.dev.printed import Printed
+from ftweb.bridge.base.printed import Printed
 from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.limits import PRINTED_CHARS, PRINTED_LINES

@@ -93,6 +93,10 @@ class PageRecord(TxtRecord):
         return {"path": self.path}
 
 
+class _Page(Channel):
+    socket: SocketWire
+
+
 class _Pages:
     """The pages of one server. The first answers, and the others stand by.
 
@@ -108,7 +112,7 @@ class _Pages:
         self.state = state
         self._name = name
         self._port = 0
-        self._pages: list[Channel] = []
+        self._pages: list[_Page] = []
         self._changed = asyncio.Event()
 
     def open(self, port: int) -> None:
@@ -116,13 +120,13 @@ class _Pages:
         self._port = port
         self._notify_first()
 
-    def enter(self, page: Channel) -> None:
+    def enter(self, page: _Page) -> None:
         """Another page stands by."""
         self._pages.append(page)
         if page is self._pages[0]:
             self._notify_first()
 
-    def leave(self, page: Channel) -> None:
+    def leave(self, page: _Page) -> None:
         """A page has gone."""
         answered = page is self._pages[0]
         self._pages.remove(page)
@@ -131,7 +135,7 @@ class _Pages:
             self._notify_first()
         self._changed.set()
 
-    def change(self, page: Channel, state: Json) -> None:
+    def change(self, page: _Page, state: Json) -> None:
         """A page has changed the state; only the one that answers may."""
         if page is self._pages[0] and self.state is not None:
             self.state = state
@@ -213,7 +217,7 @@ class PageServers:
             if wanted is None:
                 return
             self._admitted[wire] = self._admit(wanted)
-            page = Channel(wanted.name, wire)
+            page = _Page(wanted.name, wire)
             address = str((scope["client"] or ("", 0))[0])
             pages = self._servers.get(wanted.name)
             if pages is None:
@@ -238,9 +242,7 @@ class PageServers:
             if (code := self._gate.refusal(admission)) is not None:
                 wire.close(REFUSED, code)
 
-    async def _publish(
-        self, wanted: Publish, page: Channel, address: str, receive: Receive
-    ) -> None:
+    async def _publish(self, wanted: Publish, page: _Page, address: str, receive: Receive) -> None:
         """Serve until the last page has gone, which may be later than this one."""
         pages = _Pages(wanted.name, address, wanted.state)
         slot = self._slots.take(address, lambda: pages.close(REFUSED, "too_many_servers"))
@@ -266,7 +268,7 @@ class PageServers:
             del self._servers[name]
 
     async def _stand_by(
-        self, pages: _Pages, wanted: Publish, page: Channel, address: str, receive: Receive
+        self, pages: _Pages, wanted: Publish, page: _Page, address: str, receive: Receive
     ) -> None:
         barred = self._config.helpers is not None and address != pages.home
         if wanted.state is None or pages.state is None or barred:
@@ -341,7 +343,7 @@ class PageServers:
                     await done.wait()
             yield
 
-    async def _carry(self, pages: _Pages, page: Channel, receive: Receive) -> None:
+    async def _carry(self, pages: _Pages, page: _Page, receive: Receive) -> None:
         """Read a page's messages until it has gone."""
         loop, wire = asyncio.get_running_loop(), page.socket
         heard_at = loop.time()

@@ -18,7 +18,8 @@ from ftweb.flyweb.cookies import COMPANION
 from ftweb.flyweb.exchange import Message
 from ftweb.flyweb.replicated import CHANGING
 from ftweb.limits import HTTP_HOST_SECONDS
-from ftweb.rejoin.life import REVIEW_SECONDS, WATCH_SECONDS, EpochLife
+from ftweb.rejoin.life import REVIEW_SECONDS, WATCH_SECONDS
+from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.replica.replica import Replica
 
 HEADER: Final = b"ftweb-provisional"
@@ -27,15 +28,17 @@ HEADER: Final = b"ftweb-provisional"
 class Provisional:
     """ASGI middleware around the ``app`` that passes requests to the host."""
 
-    def __init__(self, app: App, replica: Replica, life: EpochLife, journal: HttpJournal) -> None:
+    def __init__(
+        self, app: App, replica: Replica, relay: BridgeRelay, journal: HttpJournal
+    ) -> None:
         self._app = app
         self._replica = replica
-        self._life = life
+        self._relay, self._life = relay, relay.life
         self._journal = journal
         self._tidy()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        if self._life.replaying and (scope.get("method") in CHANGING or _has_login(scope)):
+        if self._is_replaying and (scope.get("method") in CHANGING or _has_login(scope)):
             await self._wait_for_replay()
         epoch, was_firm = self._replica.epoch, self._is_firm
 
@@ -65,13 +68,19 @@ class Provisional:
         machine = self._replica.machine
         return self._life.saves and bool(machine.guid) and not machine.lineage.provisional
 
+    @property
+    def _is_replaying(self) -> bool:
+        """Whether this bridge replays, or another one of its epoch."""
+        others = (one for one in self._relay.others() if one.epoch == self._replica.epoch)
+        return self._life.replaying or any(node.replaying for one in others for node in one.nodes)
+
     def _tidy(self) -> None:
         if self._is_firm and not self._life.replaying:
             self._journal.delete()
 
     async def _wait_for_replay(self) -> None:
         for _ in range(round(HTTP_HOST_SECONDS / REVIEW_SECONDS)):
-            if self._life.replaying:
+            if self._is_replaying:
                 await asyncio.sleep(REVIEW_SECONDS)
 
 

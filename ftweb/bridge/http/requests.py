@@ -4,8 +4,8 @@ Every request for the app comes through here, except those for its page files.
 
 - Limits are checked before a tab hears of a request: 413, 429, 503 (with ``Retry-After``).
 - Without a host a request waits for HTTP_HOST_SECONDS, which is longer than a takeover, and then
-  gets 503. If the host is at another bridge, the client is sent there with 307, which keeps method
-  and body.
+  gets 503. It reaches a host at another bridge through a tunnel (:mod:`.remote_hosts`). If that
+  bridge has none, the client is sent there with 307, which keeps method and body.
 - Any request that the tab refused before it began goes to the next host.
 - If the host dies before the response begins, the request goes to the next host only if that is
   safe: its method is idempotent (RFC 9110, section 9.2.2) or it has an ``Idempotency-Key``, and
@@ -14,7 +14,8 @@ Every request for the app comes through here, except those for its page files.
 - If the host dies during a download, the next host continues from the next byte, provided that the
   app allows it (:mod:`ftweb.bridge.http.resume`). Otherwise the client's connection is closed
   early, so that nobody takes a part for the whole.
-- After HOST_DEATHS_PER_REQUEST hosts have died with a request, it is not tried again: 502.
+- After HOST_DEATHS_PER_REQUEST hosts have died with a request, it is not tried again: 502. Nor
+  is a view for which a watchdog has ended one host.
 - A tab has HTTP_HEAD_SECONDS to begin its response, or the client gets 504. If it breaks off
   before that, the client gets 502.
 """
@@ -25,7 +26,7 @@ import asyncio
 import contextlib
 import logging
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, Final
 
 from ftweb.bridge.access.security import Receive, Scope, Send
@@ -57,11 +58,17 @@ IDEMPOTENT: Final = frozenset({"GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE
 REFUSED_SECONDS: Final = 0.05
 """Pause before a host that refused is asked again, unless there is another one by then."""
 
+type HasEnded = Callable[[str, str], bool]
+
 
 class Forwarder:
-    """ASGI application that forwards requests and WebSockets to the host."""
+    """ASGI application that forwards requests and WebSockets to the host.
 
-    def __init__(self, channels: Hosts) -> None:
+    ``has_ended_host`` tells whether the node with an id was ended by a method and path.
+    """
+
+    def __init__(self, channels: Hosts, has_ended_host: HasEnded = lambda *_: False) -> None:
+        self._has_ended_host = has_ended_host
         self._channels = channels
         self._open: Counter[str] = Counter()
 
@@ -71,7 +78,8 @@ class Forwarder:
             if status:
                 await refuse(scope, receive, send, status)
             elif scope["type"] == "http":
-                await _Request(self._channels, scope, receive, send, self.window).answer()
+                request = _Request(self._channels, scope, receive, send, self.window)
+                await request.answer(self._has_ended_host)
             else:
                 await serve_websocket(self._channels, scope, receive, send, self.window)
 
@@ -114,7 +122,8 @@ class _Request:
         self._has_body = False
         self._safe_again = scope["method"] in IDEMPOTENT
         self._too_large = False
-        self._deaths = 0
+        self._lost_at: list[str] = []
+        """The nodes with which it was lost. A tunnel to a dead one may be tried before the news."""
         self._length: bytes | None = None
         self._route = f"{scope['method']} {scope['path'][:100]}"
         self._give_up_at = float("inf")
@@ -128,12 +137,16 @@ class _Request:
                 self._safe_again |= bool(value)
         self._progress = DownloadProgress(scope)
 
-    async def answer(self) -> None:
+    async def answer(self, has_ended_host: HasEnded) -> None:
         if self._too_large:
             await self._refuse(413)
             return
+        route = f"{self._scope['method']} {self._scope['raw_path'].decode('latin-1')}"
         while True:
             channel = await self._channels.host(HTTP_HOST_SECONDS)
+            if any(has_ended_host(node_id, route) for node_id in self._lost_at):
+                await self._refuse(502)
+                return
             if channel is None:
                 await self._no_channel()
                 return
@@ -151,13 +164,13 @@ class _Request:
                 stream.end()
             if status is None:
                 return
+            if status == "lost":
+                self._lost_at.append(channel.node_id)
             if not await self._may_retry(status):
                 return
 
     async def _may_retry(self, status: str) -> bool:
         """Whether to retry after a host refused or was lost. If not, this ends the response."""
-        if status == "lost":
-            self._deaths += 1
         if status == "refused":
             now = asyncio.get_running_loop().time()
             self._give_up_at = min(self._give_up_at, now + HTTP_HOST_SECONDS)
@@ -179,8 +192,9 @@ class _Request:
                 return True
             self._abort()
             return False
-        if self._deaths >= HOST_DEATHS_PER_REQUEST:
-            _log.warning("%d hosts were lost during %a. Does it block?", self._deaths, self._route)
+        deaths = max(len(set(self._lost_at)), len(self._lost_at) - 1)
+        if deaths >= HOST_DEATHS_PER_REQUEST:
+            _log.warning("%d hosts were lost during %a. Does it block?", deaths, self._route)
             await self._refuse(502)
             return False
         if self._safe_again and self._upload.replayable:

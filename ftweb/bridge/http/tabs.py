@@ -14,10 +14,12 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import time
 from typing import Final, Protocol
 
 from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.access.security import Receive, Scope, Send, authenticate_hello, challenge
+from ftweb.bridge.base.printed import Printed
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError
@@ -52,6 +54,7 @@ class TabStream:
         inbox: frames from the tab, :data:`LOST` as the last if it went away.
         credit: what may be sent to it.
         receipts: counts what the client has taken.
+        passes_credit_on: the tab's credit goes to the inbox, since another bridge sends the data.
     """
 
     def __init__(self, channel: Channel, number: int, opened: wire.OpenStream) -> None:
@@ -60,6 +63,7 @@ class TabStream:
         self.inbox: Inbox[wire.Frame] = Inbox()
         self.credit = Credit(0 if opened.asks else HTTP_UPLOAD_WINDOW)
         self.receipts = Receipts(number, opened.window, channel.sender)
+        self.passes_credit_on = False
         self._room = opened.window
 
     def on_frame(self, frame: wire.Frame) -> None:
@@ -68,7 +72,7 @@ class TabStream:
         Raises:
             FrameError: the frame is malformed, or exceeds the tab's credit.
         """
-        if frame.kind == Kind.CREDIT:
+        if frame.kind == Kind.CREDIT and not self.passes_credit_on:
             self.credit.grant(wire.decode_credit(frame))
             return
         if frame.kind == Kind.DATA:
@@ -133,10 +137,17 @@ class TabStream:
         self.channel.forget(self.number)
 
 
+class BinarySocket(Protocol):
+    """A WebSocket to a tab, or a tunnel through another bridge."""
+
+    def write_binary(self, data: bytes) -> None: ...
+    def close(self, code: int, reason: str = "") -> None: ...
+
+
 class Channel:
     """One tab's socket."""
 
-    def __init__(self, node_id: str, socket: SocketWire) -> None:
+    def __init__(self, node_id: str, socket: BinarySocket) -> None:
         self.node_id = node_id
         self.socket = socket
         self.sender = Sender(socket.write_binary)
@@ -160,18 +171,18 @@ class Channel:
         self._streams.pop(number, None)
 
     def on_message(self, message: bytes) -> list[wire.Frame]:
-        """Handle a message from the tab. Returns the frames that are for the journal.
+        """Handle a message from the tab. Returns the frames that are for the bridge itself.
 
         Raises:
             FrameError: it breaks the protocol.
         """
-        withheld = []
+        own = []
         for frame in wire.split(message):
-            if frame.kind == Kind.WITHHELD:
-                withheld.append(frame)
+            if frame.kind in (Kind.WITHHELD, Kind.OUTPUT):
+                own.append(frame)
             elif (stream := self._streams.get(frame.stream)) is not None:
                 stream.on_frame(frame)
-        return withheld
+        return own
 
     def is_open(self, number: int) -> bool:
         return number in self._streams
@@ -185,7 +196,10 @@ class Channel:
 
 
 class Channels:
-    """ASGI application for the WebSocket ``/ftweb/http``; finds the tab that hosts."""
+    """ASGI application for the WebSocket ``/ftweb/http``; finds the tab that hosts.
+
+    ``printed`` shows what the host prints.
+    """
 
     def __init__(
         self,
@@ -195,7 +209,9 @@ class Channels:
         verifier: Verifier,
         relay: Relay,
         journal: HttpJournal,
+        printed: Printed | None = None,
     ) -> None:
+        self._printed = printed
         self._journal = journal
         self._registry = registry
         self._gate = gate
@@ -206,10 +222,6 @@ class Channels:
 
     # --- finding the host -------------------------------------------------------------------
 
-    def elsewhere(self) -> str | None:
-        """The origin of the host's bridge, if that is another one."""
-        return self._relay.reach.host_elsewhere()
-
     def find_host_channel(self) -> Channel | None:
         """The channel to the tab that hosts, if it is there."""
         node_id = self._relay.hosting.host
@@ -217,9 +229,12 @@ class Channels:
 
     async def host(self, seconds: float) -> Channel | None:
         """Wait for the host's channel; None if there is none in time, or it is elsewhere."""
+        reach = self._relay.reach
         try:
             async with asyncio.timeout(seconds):
-                while (channel := self.find_host_channel()) is None and self.elsewhere() is None:
+                while (channel := self.find_host_channel()) is None:
+                    if reach.find_bridge_of(reach.host()) is not None:
+                        break
                     self._changed.clear()
                     await self._changed.wait()
         except TimeoutError:
@@ -263,7 +278,12 @@ class Channels:
         try:
             while (message := await receive())["type"] == "websocket.receive":
                 for frame in channel.on_message(message.get("bytes") or b""):
-                    if channel is self.find_host_channel() or channel.is_open(frame.stream):
+                    is_host = channel is self.find_host_channel()
+                    if frame.kind == Kind.OUTPUT:
+                        if is_host and self._printed is not None:
+                            line = frame.payload.decode(errors="replace")
+                            self._printed.show("app", [line], time.monotonic())
+                    elif is_host or channel.is_open(frame.stream):
                         self._journal.add(wire.decode_part(frame, wire.Withheld))
                 self._journal.save()  # before any task can pass a response on
         except FrameError as error:
@@ -312,10 +332,10 @@ class Channels:
 
 
 class Hosts(Protocol):
-    """Finds the tab or page that answers requests (:class:`Channels`)."""
+    """Finds the tab or page that answers requests."""
 
     def elsewhere(self) -> str | None:
-        """The origin of another bridge, if the host is behind that one."""
+        """The origin of the host's bridge, if visitors must be sent there."""
 
     async def host(self, seconds: float) -> Channel | None:
         """Wait for the host's channel; None if there is none in time, or it is elsewhere."""

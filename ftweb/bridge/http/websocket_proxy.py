@@ -1,7 +1,7 @@
 """Forwards a WebSocket to another bridge, message by message, if the host is there.
 
-Requests are redirected to the other bridge with 307, but browsers do not follow that for a
-WebSocket.
+This is for bridges of ftweb 1.2 or earlier, which have no tunnels (:mod:`.remote_hosts`). Requests
+are redirected to them with 307, but browsers do not follow that for a WebSocket.
 
 - The other bridge acts as an ordinary WebSocket server: it checks the request, waits for the host,
   and asks the tab. The client gets its answer to the handshake.

@@ -4,7 +4,7 @@
 - If the tab dies, the client gets 1012 (service restart) and reconnects, to the next host.
 - Messages are limited by FRAME_BYTES, like every other frame to a bridge, and by the receiver's
   credit.
-- If the host is at another bridge, the WebSocket is forwarded there
+- If the host is at a bridge without tunnels, the WebSocket is forwarded there
   (:mod:`ftweb.bridge.http.websocket_proxy`).
 - If a client leaves before it gets an answer, the tab is told, since the app might otherwise wait
   for ever.

@@ -69,7 +69,10 @@ PUBLIC = (
 )
 """Runtime files that also have a stable address directly below ``/ftweb/``."""
 
-NOT_SERVED = ("simulation.js",)
+LARGE_BUNDLE = 32 * 1024 * 1024
+"""Compressing more than this thoroughly would delay the start by seconds."""
+
+NOT_SERVED = ("distribution.json", "simulation.js")
 """Runtime files that no browser loads."""
 
 IMMUTABLE = b"public, max-age=31536000, immutable"
@@ -233,6 +236,8 @@ class Assets:
             (b"content-type", asset.media_type.encode()),
             (b"content-length", str(len(body)).encode()),
         ]
+        if scope["path"].startswith(BUNDLE_PATH):  # for a tab's progress, which gzip would hide
+            headers.append((b"ftweb-bytes", str(len(asset.body)).encode()))
         if use_gzip:
             headers.append((b"content-encoding", b"gzip"))
         await send({"type": "http.response.start", "status": 200, "headers": headers})
@@ -252,7 +257,8 @@ class Assets:
 
 
 def _make_app_assets(bundle: Bundle) -> dict[str, Asset]:
-    for_tabs = Asset.of("app.zip", bundle.tab_data, cache=PRIVATE)
+    level = 1 if len(bundle.tab_data) > LARGE_BUNDLE else 6
+    for_tabs = Asset.of("app.zip", bundle.tab_data, cache=PRIVATE, level=level)
     found = {f"{BUNDLE_PATH}{bundle.tab_sha256}.zip": for_tabs}
     if bundle.tab_sha256 != bundle.sha256:
         # Only bridges load this one, and they do not ask for gzip.

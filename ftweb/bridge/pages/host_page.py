@@ -26,6 +26,7 @@ FILES: Final[dict[str, str]] = {
 <main>
 <h1 id="name">Connecting…</h1>
 <p id="role" role="status" aria-live="polite"></p>
+<p id="loading" hidden><label><span id="loaded"></span><br><progress></progress></label></p>
 <p>Open it at <a id="address" href="/" target="_blank">this address</a> on any device of this
 network. Keep this tab open: while it is, it can answer for the others.</p>
 <div id="code"></div>
@@ -55,6 +56,15 @@ async function show(address) {
   const code = await qrSvg(address, "QR code of that address");
   if (address === shown) element("code").replaceChildren(code);
 }
+let isLoading = false;
+// The worker that loads the app says how far it has got (static/src/tab/python.ts).
+new BroadcastChannel("ftweb-progress").onmessage = ({ data: { loaded, total } }) => {
+  const [done, all] = [loaded, total].map((bytes) => Math.round(bytes / 1e6));
+  element("loaded").textContent =
+    loaded < total ? `Loading the app: ${done} of ${all} MB.` : "Starting the app.";
+  document.querySelector("progress").value = loaded / total;
+  element("loading").hidden = !isLoading;
+};
 try {
   const connection = await connect();
   element("name").textContent = document.title = connection.name;
@@ -68,6 +78,8 @@ try {
     void show(new URL("/", connection.joinUrl || location.href).href);
     const role = status.hosting ? "This tab is serving now." : ROLES[status.standby];
     element("role").textContent = role;
+    isLoading = status.standby === "loading";
+    if (!isLoading) element("loading").hidden = true;
   });
 } catch (error) {
   element("name").textContent = "Not connected";
@@ -78,6 +90,7 @@ try {
 main > * + * { margin-top: 1rem; }
 h1 { font-size: 1.7rem; overflow-wrap: anywhere; }
 #role { font-size: 1.3rem; }
+progress { width: min(16rem, 100%); }
 #address { overflow-wrap: anywhere; }
 #code { width: min(16rem, 100%); }
 #code svg { display: block; width: 100%; height: auto; background: #fff; border-radius: 8px; }

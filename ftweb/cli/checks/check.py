@@ -4,7 +4,7 @@ Given the directory of the browser runtime, the app can import only what tabs ha
 
 It runs as a separate process for three reasons: importing the app cannot harm the bridge, an import
 that hangs can be stopped, and the app's own output does not mix with the bridge's. It prints the
-fields of :class:`AppFacts` except ``packages``, or ``{"code", "message"}`` with exit status 1.
+fields of :class:`AppFacts` except ``packages``, or those of :class:`_Failure` with exit status 1.
 """
 
 from __future__ import annotations
@@ -12,20 +12,37 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
-from dataclasses import dataclass
+import traceback
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
+from ftweb.app.web_app import read_web_app
 from ftweb.cli.checks.tabs import guard
 from ftweb.errors import AppLoadError
+
+if TYPE_CHECKING:
+    from ftweb.cli.checks.packages import Packages
 
 IMPORT_SECONDS = 30.0
 """An app that takes longer to import would be too slow to take over in a tab."""
 
+WEB_APP_PATIENCE = 3
+"""A web app has that many times as long. Its packages may be large, and are not compiled yet."""
+
+IMPORTS = 8
+"""How often a web app is imported at most, to find all the modules that it lacks."""
+
 SHOWN_CHARS = 300
+SHOWN_FRAMES = 4
+
+FAKE = "--fake="
+"""Followed by a missing module, for which the subprocess is to have a stand-in."""
 
 TYPESCRIPT = "--typescript"
 
@@ -54,8 +71,35 @@ class AppFacts:
     folders: list[str]
     unclear_kind: bool
     """The mounted app may be WSGI, and is taken for ASGI."""
+    atomic_requests: bool = True
+    notes: list[str] = field(default_factory=list)
+    """On its packages and settings."""
+    modules: list[str] | None = None
+    """For a web app, the paths of those of its files that the import has run."""
     typescript: str = ""
     """The types of its requests, if they were asked for."""
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class _Failure:
+    """Why an import has failed."""
+
+    code: str
+    message: str
+    missing: list[str]
+    """The modules that tabs lack, if that is the cause."""
+    modules: list[str]
+    traceback: str
+
+
+class ObstaclesError(AppLoadError):
+    """A web app cannot be imported. ``modules`` are those of its files that have run."""
+
+    def __init__(self, obstacles: Sequence[str], modules: Sequence[str], code: str) -> None:
+        listed = "".join(f"\n  - {text}" for text in obstacles)
+        many = f"{len(obstacles)} things keep this app from running in a tab:{listed}\n"
+        super().__init__(many if len(obstacles) > 1 else obstacles[0], code=code)
+        self.modules = modules
 
 
 def check_app(
@@ -66,77 +110,144 @@ def check_app(
     Raises:
         AppLoadError: ``app_missing``, ``app_broken`` (with file and line) and so on.
     """
-    if not (app_dir / "app.py").is_file():
+    is_web_app = read_web_app(app_dir) is not None
+    if not (is_web_app or (app_dir / "app.py").is_file()):
         what = "it has no app.py" if app_dir.is_dir() else "there is no such directory"
         if app_dir.is_file():
             what = "that is a file"
         raise AppLoadError(
-            f"There is no app at {app_dir}: {what}. Give the directory that holds app.py.",
+            f"There is no app at {app_dir}: {what}. Give the directory that holds app.py or "
+            "Django's manage.py, or MODULE:APP as for gunicorn.",
             code="app_missing",
         )
-    from ftweb.cli.checks.packages import prepare  # late: the subprocess must not load it
+    from ftweb.bridge.base.bundle import note_declared_data  # late: the subprocess must not load it
+    from ftweb.cli.checks.packages import prepare
 
-    packages = prepare(app_dir)
+    packages, tried = prepare(app_dir), set[str]()
+    options = [TYPESCRIPT] * typescript
+    while isinstance(found := _import_app(app_dir, options, timeout), _Failure):
+        failures = [found]
+        while is_web_app and failures[-1].missing and len(failures) < IMPORTS:
+            # With stand-ins for what is missing, the import gets to the next obstacle.
+            faked = [FAKE + name for failure in failures for name in failure.missing]
+            further = _import_app(app_dir, faked, timeout)
+            if not (isinstance(further, _Failure) and further.missing):
+                break  # a stand-in may have caused any other error
+            failures.append(further)
+        wanted = (packages.find_left_out(name) for one in failures for name in one.missing)
+        untried = sorted(set(filter(None, wanted)) - tried) if is_web_app else []
+        for package in untried:
+            tried.add(package)
+            packages = prepare(app_dir, needed=package)
+        if all(package in packages.left_out for package in untried):
+            raise _explain_failures(failures, packages, is_web_app=is_web_app)
+    note_declared_data(app_dir, databases=found["databases"], folders=found["folders"])
+    found["notes"] = [*_describe_packages(packages, is_web_app=is_web_app), *found["notes"]]
+    return AppFacts(**found, packages=packages.installed)
+
+
+def _describe_packages(packages: Packages, *, is_web_app: bool) -> Iterator[str]:
+    lock = ".ftweb/" * is_web_app + "requirements.lock"
+    if packages.left_out:
+        yield (
+            f"Left out, for want of a wheel for tabs: {', '.join(packages.left_out)}. That matters "
+            "only if the app imports one of them later."
+        )
+    for package, why in packages.left_out.items():
+        if "Pyodide has a wheel" in why:
+            yield f"As for {package}, {why}. To try again, delete the file {lock}."
+    for new, old in packages.replaced.items():
+        if "==" in old and new != old:
+            yield f"The app gets {new} in place of {old}, since Pyodide has only that version."
+
+
+def _explain_failures(
+    failures: list[_Failure], packages: Packages, *, is_web_app: bool
+) -> AppLoadError:
+    obstacles, code = [], failures[0].code
+    for failure in failures:
+        left_out = dict.fromkeys(filter(None, map(packages.find_left_out, failure.missing)))
+        if not left_out:
+            obstacles.append(failure.message)
+        for package in left_out:
+            code, place = "packages_failed", failure.message.partition(": ")[0]
+            obstacles.append(
+                f"Tabs cannot run {package}: {packages.left_out[package]}. {place} needs it. Take "
+                "another package or another version, or let the app do without it."
+            )
+        others = [name for name in failure.missing if not packages.find_left_out(name)]
+        if left_out and others:
+            obstacles.append(f"Tabs have no module {', '.join(map(repr, others))} either.")
+    if not is_web_app:
+        return AppLoadError(" ".join(obstacles), code=code)
+    if failures[0].traceback and not failures[0].missing:
+        obstacles[0] += f"\n{failures[0].traceback}\n"
+    return ObstaclesError(obstacles, failures[-1].modules, code)
+
+
+def _import_app(app_dir: Path, options: list[str], timeout: float) -> dict[str, Any] | _Failure:
+    """Run :func:`print_facts`, and return what it prints."""
+    from ftweb.bridge.base.environment import make_import_environment  # late, as above
+    from ftweb.bridge.pages.assets import find_runtime
+
     command = [sys.executable, *PYTHON_OPTIONS, str(app_dir.absolute())]
-    from ftweb.bridge.base.bundle import note_declared_data
-    from ftweb.bridge.pages.assets import find_runtime  # likewise
-
     with contextlib.suppress(AppLoadError):  # a missing runtime is reported when serving
         command.append(str(find_runtime()))
-    if typescript:
-        command.append(TYPESCRIPT)
-    environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUTF8": "1"}
+    web_app = read_web_app(app_dir)
+    name = app_dir / "app.py" if web_app is None else web_app.target
     # The subprocess ends without tidying up, and may have copied the app.
-    scratch = tempfile.TemporaryDirectory(prefix="ftweb-", ignore_cleanup_errors=True)
-    environment["TMPDIR"] = scratch.name
-    try:
-        done = subprocess.run(
-            command,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            encoding="utf-8",
-            errors="replace",
-            timeout=timeout,
-            env=environment,
-            check=False,
-        )
-    except subprocess.TimeoutExpired:
-        raise AppLoadError(
-            f"{app_dir / 'app.py'} was not imported within {timeout:g} s. Does it wait for "
-            "something, or loop, at its top level?"
-        ) from None
-    finally:
-        scratch.cleanup()
+    with tempfile.TemporaryDirectory(prefix="ftweb-", ignore_cleanup_errors=True) as scratch:
+        try:
+            done = subprocess.run(
+                [*command, *options],
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                text=True,
+                encoding="utf-8",
+                errors="replace",
+                timeout=timeout if web_app is None else WEB_APP_PATIENCE * timeout,
+                env=make_import_environment(app_dir, scratch) | {"PYTHONDONTWRITEBYTECODE": "1"},
+                check=False,
+            )
+        except subprocess.TimeoutExpired as error:
+            raise AppLoadError(
+                f"{name} was not imported within {error.timeout:g} s. Does it wait for "
+                "something, or loop, at its top level?"
+            ) from None
     try:
         told = json.loads(done.stdout)
-        if done.returncode == 0:
-            note_declared_data(app_dir, databases=told["databases"], folders=told["folders"])
-            return AppFacts(**told, packages=packages)
-        message, code = str(told["message"]), str(told["code"])
-    except (ValueError, KeyError, TypeError):
+        return dict(told) if done.returncode == 0 else _Failure(**told)
+    except (ValueError, TypeError):
         stderr = " ".join(done.stderr.split())[-SHOWN_CHARS:]
         raise AppLoadError(
-            f"{app_dir / 'app.py'} ended Python while it was imported (status "
+            f"{name} ended Python while it was imported (status "
             f"{done.returncode}){f': {stderr}' if stderr else '.'}"
         ) from None
-    raise AppLoadError(message, code=code)
 
 
-def print_facts(app_dir: str, runtime: str | None = None, *, typescript: bool = False) -> int:
+def print_facts(app_dir: str, runtime: str | None = None, *, options: Sequence[str] = ()) -> int:
     """Run in the subprocess: import the app, print the result and exit."""
     # Redirect the app's output to stderr, including output from C code.
     told = os.fdopen(os.dup(1), "w", encoding="utf-8")
     os.dup2(2, 1)
-    from ftweb.app.api.loader import load_app
+    from ftweb.app.api.loader import follows_gunicorn, load_app
+    from ftweb.flyweb.timers import ignore_timers
     from ftweb.flyweb.wsgi import kind_of
 
-    if typescript:
+    folder, record = Path(app_dir), None
+    if TYPESCRIPT in options:
         from ftweb.cli.checks.declarations import declarations  # before the guard: tabs lack it
+    if read_web_app(folder) is not None:
+        from ftweb.cli.checks import web_project  # likewise
+
+        record = web_project.ImportRecord()
+    if follows_gunicorn(folder):
+        ignore_timers()
     if runtime is not None:
-        guard(Path(app_dir), Path(runtime))
+        faked = [option.removeprefix(FAKE) for option in options if option.startswith(FAKE)]
+        guard(folder, Path(runtime), faked)
     try:
-        server = load_app(Path(app_dir), outlined=True)
+        server = load_app(folder, outlined=True)
         facts: dict[str, Any] = {
             "name": server.name,
             "state": server.initial_state,
@@ -153,12 +264,19 @@ def print_facts(app_dir: str, runtime: str | None = None, *, typescript: bool = 
             "databases": server.databases,
             "folders": server.folders,
             "unclear_kind": server.web is not None and not (server.web_kind or kind_of(server.web)),
+            "atomic_requests": server.atomic_requests,
+            "notes": [],
         }
-        if typescript:
+        if record is not None:
+            facts["notes"] = web_project.inspect_django(server, folder)
+            record.check_databases(server)
+            facts["modules"] = list(record.modules)
+        if TYPESCRIPT in options:
             facts["typescript"] = declarations(server)
         status = 0
     except AppLoadError as error:
-        facts, status = {"code": error.code, "message": error.message}, 1
+        facts, status = _describe_failure(error, folder), 1
+        facts["modules"] = list(record.modules if record else ())
     json.dump(facts, told)
     told.close()
     sys.stdout.flush()
@@ -166,6 +284,26 @@ def print_facts(app_dir: str, runtime: str | None = None, *, typescript: bool = 
     os._exit(status)
 
 
+def _describe_failure(error: AppLoadError, folder: Path) -> dict[str, Any]:
+    """Return the fields of :class:`_Failure`, except ``modules``."""
+    missing: list[str] = []
+    cause = link = error.__cause__
+    while link is not None and not missing:  # a framework may have wrapped it
+        if isinstance(link, ModuleNotFoundError):
+            missing = getattr(link, "names", list(filter(None, [link.name])))
+        link = link.__cause__ or link.__context__
+    frames = traceback.extract_tb(None if cause is None else cause.__traceback__)
+    last = [one for one in frames if not re.search(r"^<|ftweb[/\\](app|cli)\b", one.filename)]
+    shown = [(one.filename, one.lineno or 0, one.name, one.line) for one in last[-SHOWN_FRAMES:]]
+    text = "".join(traceback.format_list(shown)).rstrip()
+    text = re.sub(
+        rf'(?<=File ")[^"]*ftweb-\w+.{re.escape(folder.resolve().name)}',
+        lambda _: str(folder),
+        text,
+    )
+    return {"code": error.code, "message": error.message, "missing": missing, "traceback": text}
+
+
 if __name__ == "__main__":
-    paths = [argument for argument in sys.argv[1:] if argument != TYPESCRIPT]
-    print_facts(*paths, typescript=TYPESCRIPT in sys.argv)
+    given = [argument for argument in sys.argv[1:] if argument.startswith("--")]
+    print_facts(*(argument for argument in sys.argv[1:] if argument not in given), options=given)

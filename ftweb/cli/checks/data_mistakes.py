@@ -12,18 +12,24 @@ from collections.abc import Iterator, Sequence
 from pathlib import PurePosixPath
 from typing import Final
 
+from ftweb.app.disk.schema import TABS_SQLITE, find_newer_date_format
+from ftweb.app.web_app import advise_declaring
+
 _WRITING_MODE: Final = re.compile(r"[bt]?([wax][bt+]*|r[bt]?\+[bt]?)")
 _SCRATCH: Final = re.compile(r"te?mp(?!l)|/dev/|devnull", re.IGNORECASE)
-_LOST: Final = "is lost with the host. Add this line to app.py"
+_LOST: Final = "is lost with the host. Add"
+_COMPUTED: Final = re.compile(r"[{%]|^(/|~|[A-Za-z]:|\.\.)")
+"""A pattern, or a path that is not from the app's directory, and so cannot be declared."""
 _IN_PAGES: Final = (
     "A file written here is lost with the host, and pages/ cannot be kept. Put it into another "
     'folder, and add this line to app.py: server.folder("files")'
 )
 _NO_SHELVE: Final = "shelve.open() needs dbm, and tabs have none. Use sqlite3 or the state."
+_NEWER_DATE: Final = f"In tabs, SQLite {TABS_SQLITE} gives NULL for %s. Use an older format."
 
 
 def data_mistakes(
-    source: bytes, databases: Sequence[str], folders: Sequence[str]
+    source: bytes, databases: Sequence[str], folders: Sequence[str], *, is_web_app: bool = False
 ) -> list[tuple[int, str]]:
     """Each mistake's line and remedy, given the names that the app declares."""
     try:
@@ -36,24 +42,30 @@ def data_mistakes(
     for line, path, start in _databases(tree):
         if start.removeprefix("./").startswith(tuple(folders)):
             continue
-        if (PurePosixPath(path).name not in kept) if path else not kept:
-            found.setdefault(f"This database {_LOST}: server.database({_quote_path(path)})", line)
+        if _SCRATCH.search(start) and _COMPUTED.match(start):
+            continue
+        name = "" if _COMPUTED.search(path) else path
+        if (PurePosixPath(name).name not in kept) if name else not kept:
+            advice = advise_declaring("database", name, is_web_app=is_web_app)
+            found.setdefault(f"This database {_LOST} {advice}", line)
     for line, path in _files(tree, uploads=b"request.files" in source):
         folder = path.removeprefix("./").rpartition("/")[0]
-        if (not f"{folder}/".startswith(tuple(folders))) if path else not folders:
-            text = f"A file written here {_LOST}: server.folder({_quote_path(folder)})"
-            found.setdefault(_IN_PAGES if path.startswith(("pages/", "./pages/")) else text, line)
+        is_known = path and not _COMPUTED.search(folder)
+        if (not f"{folder}/".startswith(tuple(folders))) if is_known else not folders:
+            advice = advise_declaring("folder", folder if is_known else "", is_web_app=is_web_app)
+            in_pages = path.startswith(("pages/", "./pages/")) and not is_web_app
+            found.setdefault(
+                _IN_PAGES if in_pages else f"A file written here {_LOST} {advice}", line
+            )
     for node in ast.walk(tree):
         match node:
             case ast.Attribute(ast.Name("shelve"), "open" | "DbfilenameShelf"):
                 found.setdefault(_NO_SHELVE, node.lineno)
             case ast.ImportFrom("shelve", names) if any(one.name == "open" for one in names):
                 found.setdefault(_NO_SHELVE, node.lineno)
+            case ast.Constant(str(text)) if date_format := find_newer_date_format(text):
+                found.setdefault(_NEWER_DATE % date_format, node.lineno)
     return sorted((line, text) for text, line in found.items())
-
-
-def _quote_path(path: str) -> str:
-    return f'"{path}"' if path else "PATH"
 
 
 def _databases(tree: ast.AST) -> Iterator[tuple[int, str, str]]:

@@ -1,42 +1,55 @@
-"""Installs the packages in an app's ``requirements.txt``, in versions that tabs can run.
+"""Installs the packages that an app asks for, in versions that tabs can run.
 
 - uv chooses the versions for Pyodide's platform and writes them to ``requirements.lock``, with
-  their hashes. It does so again when ``requirements.txt`` has changed. Authors commit both files.
+  their hashes. It does so again when the requirements have changed. Authors commit both files. A
+  web app's lock is in ``.ftweb``, since its project is to stay as it is.
 - An older version with a wheel is better than a newer one without. But what the app itself asks
   for never falls behind by a major version, or by a minor one before 1.0.
 - The packages are kept in ``.ftweb`` in the app's directory, so later runs need no network.
   ``tabs`` travels with the app; another folder lets this machine import the app, to check it.
-- A package without a wheel for tabs is built from source. The first attempt uses no compiler,
-  since many C extensions have a Python fallback. The second uses pyodide-build, whose wheels go to
-  ``wheels`` and should be committed too.
 - ftweb and msgspec are left out, since tabs already have them. So is what only speeds up a server
   with sockets of its own.
+
+For a package without a wheel for tabs, the first of these that works is taken:
+
+1. A build without a compiler, since many C extensions have a Python fallback.
+2. The wheel of Pyodide's own distribution, in the version that it has there.
+3. A build by pyodide-build, whose wheels go to ``wheels`` and should be committed too. That takes
+   long, so for a web app it is tried only once an import has missed the package.
+4. It is left out. The lock's comments record that, and step 2.
 """
 
 from __future__ import annotations
 
 import hashlib
 import json
-import os
 import re
 import shutil
-import subprocess
 import sys
 from collections.abc import Mapping
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
 import click
 
-from ftweb.app.api.loader import HERE, KEPT, SITE, TABS
+from ftweb.app.api.loader import HERE, KEPT, SHARED_LIBRARIES, SITE, TABS
+from ftweb.app.web_app import read_web_app
 from ftweb.bridge.pages.assets import find_runtime
+from ftweb.cli.checks.distribution import Distribution, DownloadError
+from ftweb.cli.checks.requirements import WANTED, find_requirements, read_requirements
+from ftweb.cli.checks.uv import UvError, run_uv
 from ftweb.errors import AppLoadError
 
-WANTED: Final = "requirements.txt"
 LOCK: Final = "requirements.lock"
 WHEELS: Final = "wheels"
+FROM_PYODIDE: Final = f"{KEPT}/pyodide"
 
-NO_COMPILER: Final = {"CC": "false", "CXX": "false", "PYYAML_FORCE_LIBYAML": "0"}
+NO_COMPILER: Final = {
+    **dict.fromkeys(("CC", "CXX", "CARGO", "RUSTC"), "false"),
+    "MATURIN_NO_INSTALL_RUST": "1",
+    "PYYAML_FORCE_LIBYAML": "0",
+}
 """Native code from this machine's compiler cannot run in a tab. Unless PyYAML is told, it marks its
 wheel as native even when it has compiled nothing."""
 
@@ -46,139 +59,211 @@ LEFT_OUT: Final = ("ftweb", "httptools", "uvloop", "watchfiles")
 NOT_FOR_TABS = ("*.po", "*.pyi", "*.dist-info/RECORD")
 """Tabs never read these. RECORD also contains local paths, which would make bundles differ."""
 
-SHOWN_CHARS = 500
+_DRIVER: Final = re.compile(r"psycopg.*|asyncpg|mysqlclient|mariadb|pyodbc|pymssql|cx-oracle")
+_DRIVER_REASON: Final = "it talks to a database server, and tabs have only SQLite"
+
+_MODULES: Final = {"mysqlclient": "mysqldb", "pillow": "pil"}
 
 
-def prepare(app_dir: Path) -> tuple[str, ...]:
+@dataclass(frozen=True, slots=True)
+class Packages:
+    """What tabs get of an app's requirements."""
+
+    installed: tuple[str, ...] = ()
+    """Names and versions: ``fastapi==0.168.3``."""
+    left_out: dict[str, str] = field(default_factory=dict)
+    """Why, by name and version."""
+    replaced: dict[str, str] = field(default_factory=dict)
+    """For each package from Pyodide's distribution, what was asked for."""
+
+    def find_left_out(self, module: str) -> str | None:
+        """Return the package that is left out and would probably have brought a module."""
+        top = _normalise(module.partition(".")[0])
+        for package in self.left_out:
+            name = _normalise(package)
+            if top in (name, _MODULES.get(name)) or top in name.split("-") or name == f"py{top}":
+                return package
+        return None
+
+
+def prepare(app_dir: Path, *, needed: str | None = None) -> Packages:
     """Install an app's packages, unless they are up to date.
 
-    Returns:
-        Their names and versions: ``fastapi==0.168.3``.
+    Args:
+        needed: one that is left out, and that an import has missed. All means are tried for it.
 
     Raises:
-        AppLoadError: ``packages_failed``: they are unavailable, or cannot run in tabs.
+        AppLoadError: ``packages_failed``: they are unavailable.
     """
-    if not (app_dir / WANTED).is_file():
+    if (listing := find_requirements(app_dir)) is None:
         for name in (TABS, HERE):
             shutil.rmtree(app_dir / KEPT / name, ignore_errors=True)
-        return ()
+        return Packages()
     if getattr(sys, "frozen", False):
         raise AppLoadError(
-            f"The standalone file cannot install what {WANTED} names. Install ftweb with Python.",
+            f"The standalone file cannot install what {listing.name} names. Install ftweb with "
+            "Python.",
             code="packages_failed",
         )
     try:
-        _Packages(app_dir.absolute(), find_runtime()).prepare()
+        return _Installer(app_dir.absolute(), listing.absolute(), find_runtime()).prepare(needed)
     except OSError as error:
         raise AppLoadError(
             f"The packages of the app cannot be kept in {app_dir}: {error.strerror}. Copy it to a "
             "directory of yours.",
             code="packages_failed",
         ) from error
-    return tuple(re.findall(r"^[\w.-]+==[^\s;]+", _read(app_dir / LOCK), re.MULTILINE))
 
 
-class _UvError(Exception):
-    """uv failed.
-
-    Attributes:
-        reason: its error message.
-        package: the name and version of the package that failed to build, if any.
-    """
-
-    def __init__(self, stderr: str) -> None:
-        last = stderr.strip().rpartition("\n")[2]  # pyodide-build prints a traceback
-        self.reason = (stderr.partition("error: ")[2] or last)[:SHOWN_CHARS]
-        found = re.search(r"build `([\w.-]+==[^`]+)`", stderr)
-        self.package = found[1] if found else None
-
-
-class _Packages:
+class _Installer:
     """The packages of one app."""
 
-    def __init__(self, folder: Path, runtime: Path) -> None:
-        self._folder = folder
+    def __init__(self, folder: Path, listing: Path, runtime: Path) -> None:
+        self._folder, self._listing = folder, listing
         self._kept = folder / KEPT
-        self._lock = folder / LOCK
+        self._is_web_app = read_web_app(folder) is not None
+        self._lock = (self._kept if self._is_web_app else folder) / LOCK
+        self._distribution = Distribution.load(runtime)
         tabs = json.loads((runtime / "pyodide" / "ftweb-lock.json").read_text("utf-8"))
         platform = f"wasm32-pyemscripten_{tabs['info']['abi_version']}"
         self._python = tabs["info"]["python"].rpartition(".")[0]
         self._for_tabs = ("--python-version", self._python, "--python-platform", platform)
         self._msgspec = tabs["packages"]["msgspec"]["version"]
-        wanted = hashlib.sha256((folder / WANTED).read_text("utf-8").encode()).hexdigest()
-        self._stamp = f"# Made by ftweb from {WANTED} {wanted[:16]} for {platform}\n"
+        self._wanted = read_requirements(folder, listing)
+        digest = hashlib.sha256(self._wanted.encode()).hexdigest()
+        self._stamp = f"# Made by ftweb from {WANTED} {digest[:16]} for {platform}\n"
+        lock = _read(self._lock)
+        self._is_locked = lock.startswith(self._stamp)
+        comments = lock if self._is_locked else ""
+        self._left_out = dict(re.findall(r"(?m)^# Left out (\S+): (.*)$", comments))
+        self._replaced = dict(re.findall(r"(?m)^# Pyodide's (\S+) stands for (\S+)$", comments))
+        self._built: set[str] = set()
 
-    def prepare(self) -> None:
-        """Resolve and install. If a package has no wheel, build one and retry."""
+    def prepare(self, needed: str | None) -> Packages:
+        """Resolve and install. If a package has no wheel, find a remedy and retry."""
         if not self._kept.is_dir():
             self._kept.mkdir()
             (self._kept / ".gitignore").write_text("*\n", "utf-8")
-        built: set[str] = set()
+        if needed is not None:
+            self._find_wheel(needed, may_build=True)
+        failed: set[str] = set()
         while True:
             try:
-                if built or not _read(self._lock).startswith(self._stamp):
+                if not self._is_locked:
                     self._choose()
                 self._install(TABS, *self._for_tabs, environment=NO_COMPILER)
                 break
-            except _UvError as error:
-                if error.package is None or error.package in built:
+            except UvError as error:
+                if error.package is None or _normalise(error.package) in failed:
                     raise self._make_install_error(error) from None
-                self._build(error.package)
-                built.add(error.package)
+                failed.add(_normalise(error.package))
+                self._find_wheel(error.package, may_build=not self._is_web_app)
         # For a package built for tabs, the lock file has only that wheel's hash.
-        options = ("--no-verify-hashes",) if (self._folder / WHEELS).is_dir() else ()
+        options = ("--no-verify-hashes",) if self._list_wheel_folders() else ()
         try:
             self._install(HERE, *options)
-        except _UvError as error:
+        except UvError as error:
             raise self._make_install_error(error) from None
+        installed = re.findall(r"^[\w.-]+==[^\s;]+", _read(self._lock), re.MULTILINE)
+        return Packages(tuple(installed), self._left_out, self._replaced)
 
-    def _make_install_error(self, error: _UvError) -> AppLoadError:
+    def _make_install_error(self, error: UvError) -> AppLoadError:
+        old = (
+            f"\nIf {error.package} is too old for this Python, update it there."
+            if error.package
+            else ""
+        )
         return AppLoadError(
-            f"Cannot install the packages in {self._folder / WANTED}: {error.reason}",
+            f"Cannot install the packages in {self._listing}: {error.reason}{old}",
             code="packages_failed",
         )
 
+    def _find_wheel(self, package: str, *, may_build: bool) -> None:
+        """Get a wheel for tabs of a package that has none, or else leave the package out."""
+        name, self._is_locked = _normalise(package), False
+        self._left_out.pop(package, None)
+        if _DRIVER.fullmatch(name):
+            self._left_out[package] = _DRIVER_REASON
+            return
+        reason = "it has compiled code and no wheel for Pyodide"
+        if name in self._distribution.packages:
+            click.echo(f"Fetching {name} from Pyodide's distribution.", err=True)
+            try:
+                self._distribution.fetch(name, self._folder / FROM_PYODIDE)
+            except DownloadError as error:
+                reason = f"it has compiled code. Pyodide has a wheel of it, but {error}"
+            else:
+                self._replaced[f"{name}=={self._distribution.packages[name].version}"] = package
+                return
+        if may_build:
+            try:
+                self._build(package)
+            except UvError as error:
+                reason += f". pyodide-build could not make one: {' '.join(error.reason.split())}"
+            else:
+                self._built.add(name)
+                return
+        self._left_out[package] = reason
+
     def _choose(self) -> None:
-        click.echo(f"Choosing versions for {WANTED} that run in tabs.", err=True)
-        constraints, msgspec = self._kept / "constraints.txt", f"msgspec=={self._msgspec}\n"
-        constraints.write_text(msgspec, "utf-8")
-        (self._kept / "excludes.txt").write_text("\n".join(LEFT_OUT), "utf-8")
+        if not (self._left_out or self._replaced or self._built):
+            click.echo(f"Choosing versions for {self._listing.name} that run in tabs.", err=True)
+        msgspec = f"msgspec=={self._msgspec}\n"
+        excluded = [*LEFT_OUT, *map(_normalise, self._left_out)]
+        constraints = self._write("constraints.txt", msgspec)
         command = [
-            *("pip", "compile", WANTED, "--no-header", "--no-emit-package", "msgspec"),
-            *("--constraints", f"{KEPT}/constraints.txt", "--excludes", f"{KEPT}/excludes.txt"),
+            *("pip", "compile", self._write("wanted.txt", self._wanted), "--no-header"),
+            *("--no-emit-package", "msgspec", "--constraints", constraints),
+            *("--excludes", self._write("excludes.txt", "\n".join(excluded))),
+            *("--overrides", self._write("overrides.txt", "\n".join(self._replaced))),
             *self._for_tabs,
         ]
-        locking = [*command, "--output-file", LOCK, "--generate-hashes", "--no-annotate"]
-        asked = self._kept / "asked.txt"
-        asked.write_text(_read(self._lock), "utf-8")  # uv keeps versions that are locked already
+        for name in (*map(_normalise, self._replaced), *self._built):
+            command += ("--upgrade-package", name)  # or its old hashes would stay
+        # uv keeps versions that are locked already.
+        asked, chosen = (
+            self._write(name, _read(self._lock)) for name in ("asked.txt", "chosen.txt")
+        )
+        locking = [*command, "--output-file", chosen, "--generate-hashes", "--no-annotate"]
         try:
-            self._uv(*command, "--no-deps", "--output-file", str(asked), environment=NO_COMPILER)
-            constraints.write_text(msgspec + _floors(_read(asked)), "utf-8")
-        except _UvError:
+            self._uv(*command, "--no-deps", "--output-file", asked, environment=NO_COMPILER)
+            self._write("constraints.txt", msgspec + _floors(_read(self._folder / asked)))
+        except UvError:
             pass  # its newest source cannot even be read here: only a wheel can help
-        if re.search(r"^django\b", _read(asked), re.MULTILINE):
+        if re.search(r"(?im)^django\b", _read(self._folder / asked) or self._wanted):
             # Django asks for the time zones only on Windows, but tabs lack them too.
-            (self._kept / "added.txt").write_text("tzdata\n", "utf-8")
-            locking.append(f"{KEPT}/added.txt")
+            locking.append(self._write("added.txt", "tzdata\n"))
         try:
             self._uv(*locking, "--only-binary", ":all:")
-        except _UvError:
-            constraints.write_text(msgspec, "utf-8")
+        except UvError:
+            self._write("constraints.txt", msgspec)
             self._uv(*locking, environment=NO_COMPILER)
-        self._lock.write_text(self._stamp + _read(self._lock), "utf-8")
+        comments = [f"# Left out {name}: {why}\n" for name, why in self._left_out.items()]
+        comments += (f"# Pyodide's {new} stands for {old}\n" for new, old in self._replaced.items())
+        text = "".join([self._stamp, *comments, _read(self._folder / chosen)])
+        self._lock.write_text(text, "utf-8")
+        self._is_locked = True
+
+    def _write(self, name: str, text: str) -> str:
+        """Write a file for uv, and return its path from the app's directory."""
+        (self._kept / name).write_text(text, "utf-8")
+        return f"{KEPT}/{name}"
 
     def _install(self, name: str, *options: str, environment: Mapping[str, str] = {}) -> None:
         """Install into the folder ``name``, unless it matches the lock file already."""
         lock, place = _read(self._lock), self._kept / name
-        if _read(place / LOCK) == lock:
+        if _strip_reasons(_read(place / LOCK)) == _strip_reasons(lock):
             return
-        whom = "tabs" if name == TABS else "this machine"
-        click.echo(f"Fetching the packages in {LOCK} for {whom}.", err=True)
+        if not place.exists() or (place / LOCK).exists():  # otherwise this is a further attempt
+            whom = "tabs" if name == TABS else "this machine"
+            click.echo(f"Fetching the packages in {LOCK} for {whom}.", err=True)
         shutil.rmtree(place, ignore_errors=True)
         (place / SITE).mkdir(parents=True)
+        if name == TABS:
+            self._unpack_libraries(place / SITE / SHARED_LIBRARIES)
         self._uv(
-            *("pip", "install", "--requirements", LOCK, "--no-deps"),
-            *("--target", f"{KEPT}/{name}/{SITE}", "--python", sys.executable),
+            *("pip", "install", "--requirements", str(self._lock.relative_to(self._folder))),
+            *("--no-deps", "--target", f"{KEPT}/{name}/{SITE}", "--python", sys.executable),
             # Links would lead out of the app's directory.
             *("--link-mode", "copy", *options),
             environment=environment,
@@ -190,57 +275,46 @@ class _Packages:
                 path.unlink()
         (place / LOCK).write_text(lock, "utf-8")
 
+    def _unpack_libraries(self, target: Path) -> None:
+        """Fetch what the lock takes from Pyodide's distribution, and unpack its libraries."""
+        for name in map(_normalise, self._replaced):
+            try:
+                _, *archives = self._distribution.fetch(name, self._folder / FROM_PYODIDE)
+            except DownloadError as error:
+                message = f"Tabs need {name} from Pyodide's distribution, but {error}."
+                raise AppLoadError(message, code="packages_failed") from None
+            for archive in archives:
+                shutil.unpack_archive(archive, target)
+
     def _build(self, package: str) -> None:
         click.echo(f"{package} has no wheel for tabs. Building one, which may take long.", err=True)
-        try:
-            self._uv(
-                *("tool", "run", "--python", self._python, "--from", "pyodide-cli"),
-                *("--with", "pyodide-build", "pyodide", "build", package, "--outdir", WHEELS),
-            )
-        except _UvError as error:
-            raise AppLoadError(
-                f"Tabs cannot run {package}: it has compiled code and no wheel for Pyodide. Take "
-                "another package, or another version. pyodide-build could not make one: "
-                f"{error.reason}",
-                code="packages_failed",
-            ) from None
+        self._uv(
+            *("tool", "run", "--python", self._python, "--from", "pyodide-cli"),
+            *("--with", "pyodide-build", "pyodide", "build", package),
+            *("--outdir", FROM_PYODIDE if self._is_web_app else WHEELS),
+        )
+
+    def _list_wheel_folders(self) -> list[str]:
+        return [name for name in (WHEELS, FROM_PYODIDE) if (self._folder / name).is_dir()]
 
     def _uv(self, *arguments: str, environment: Mapping[str, str] = {}) -> None:
-        environment = {**os.environ, **environment}
-        if (self._folder / WHEELS).is_dir():
-            places = (environment.get("UV_FIND_LINKS"), WHEELS)
-            environment["UV_FIND_LINKS"] = ",".join(filter(None, places))
-        done = subprocess.run(
-            [_find_uv(), "--no-progress", "--color", "never", *arguments],
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            encoding="utf-8",
-            errors="replace",
-            cwd=self._folder,
-            env=environment,
-            check=False,
-        )
-        if done.returncode != 0:
-            raise _UvError(done.stderr)
+        wheels = self._list_wheel_folders()
+        run_uv(arguments, folder=self._folder, wheels=wheels, environment=environment)
+
+
+def _normalise(package: str) -> str:
+    """Return a package's name as registries compare it, without a version."""
+    return re.sub(r"[-_.]+", "-", package.partition("==")[0]).lower()
+
+
+def _strip_reasons(lock: str) -> str:
+    return re.sub(r"(?m)^# Left out .*\n", "", lock)
 
 
 def _floors(pins: str) -> str:
     """For each pinned package, a constraint that keeps it within its series."""
     series = re.findall(r"^([\w.-]+)==(0\.\d+|\d+)", pins, re.MULTILINE)
     return "".join(f"{name}>={version}\n" for name, version in series)
-
-
-def _find_uv() -> str:
-    """Look for uv beside this Python, which may not be on PATH, and then on PATH."""
-    found = shutil.which("uv", path=str(Path(sys.executable).parent)) or shutil.which("uv")
-    if found is None:
-        raise AppLoadError(
-            f"The app has a {WANTED}. Its packages are fetched with uv, which is not installed: "
-            "pip install uv",
-            code="packages_failed",
-        )
-    return found
 
 
 def _read(path: Path) -> str:

@@ -7,6 +7,7 @@ warnings. What stands in a ``try`` that catches the failure is left alone.
 from __future__ import annotations
 
 import ast
+import re
 import warnings
 from collections.abc import Callable, Iterator
 from itertools import pairwise
@@ -22,6 +23,11 @@ _THREADS: Final = frozenset(
 _LATER: Final = frozenset({"create_task", "ensure_future", "call_later", "call_at", "call_soon"})
 """Recognised on any object, since an event loop may have any name."""
 
+_OUTGOING: Final = re.compile(
+    r"(requests|httpx)\.(get|post|put|patch|delete|request)|urllib\.request\.urlopen"
+    r"|smtplib\.SMTP(_SSL)?|socket\.create_connection"
+)
+
 _SLEEPS: Final = ("time.sleep", "asyncio.sleep")
 _INSTEAD: Final = "Use server.after() or @server.every()."
 _CATCH_ALL: Final = frozenset({"Exception", "BaseException"})
@@ -29,18 +35,28 @@ _CATCH_ALL: Final = frozenset({"Exception", "BaseException"})
 type _Function = ast.FunctionDef | ast.AsyncFunctionDef
 
 
-def python_mistakes(source: bytes, lacks: Callable[[str], bool]) -> list[tuple[int, str]]:
-    """Each mistake's line and remedy. ``lacks`` says whether tabs lack a module."""
+def python_mistakes(
+    source: bytes, lacks: Callable[[str], bool], *, atomic: bool = True
+) -> list[tuple[int, str]]:
+    """Each mistake's line and remedy.
+
+    Args:
+        lacks: says whether tabs lack a module.
+        atomic: False for an app that follows gunicorn's rules.
+    """
     try:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(source)
     except (SyntaxError, ValueError, RecursionError):
         return []  # if the app imports this file, that reports it
-    return sorted(set(_File(tree).mistakes(lacks)))
+    return sorted(set(_File(tree, atomic=atomic).mistakes(lacks)))
 
 
 class _File:
-    def __init__(self, tree: ast.Module) -> None:
+    def __init__(self, tree: ast.Module, *, atomic: bool) -> None:
+        self._atomic = atomic
+        self._threads = _THREADS if atomic else _THREADS - {"threading.Timer"}
+        self._instead = _INSTEAD if atomic else "Do the work in a view, or in a threading.Timer."
         self._nodes = list(ast.walk(tree))
         self._parents = {
             child: node for node in self._nodes for child in ast.iter_child_nodes(node)
@@ -56,8 +72,8 @@ class _File:
             if isinstance(node, ast.Call) and (text := self._of_call(node)):
                 yield node.lineno, text
             elif isinstance(node, ast.ClassDef):
-                for name in _THREADS.intersection(map(self._name, node.bases)):
-                    yield node.lineno, f"{name} does not work in a tab. {_INSTEAD}"
+                for name in self._threads.intersection(map(self._name, node.bases)):
+                    yield node.lineno, f"{name} does not work in a tab. {self._instead}"
             elif isinstance(node, ast.Import | ast.ImportFrom) and self._function(node):
                 # Those at the top level are checked by importing the app.
                 for name in filter(lacks, _modules(node)):
@@ -67,8 +83,15 @@ class _File:
     def _of_call(self, call: ast.Call) -> str | None:
         name = self._name(call.func)
         method = name.rpartition(".")[2]
-        if name in _THREADS and not self._is_caught(call, "RuntimeError"):
-            return f"{name} does not work in a tab. {_INSTEAD}"
+        if name in self._threads and not self._is_caught(call, "RuntimeError"):
+            return f"{name} does not work in a tab. {self._instead}"
+        if not self._atomic:
+            is_outgoing = _OUTGOING.fullmatch(name) and self._function(call)
+            return (
+                f"{name}() fails in a tab, which cannot reach other servers."
+                if is_outgoing
+                else None
+            )
         if method in _LATER and "." in name and not self._is_awaited(call):
             return f"{method}() starts something that nothing here waits for. {TASKS}"
         if name in _SLEEPS and self._sleeps_too_long(call, blocks=name == "time.sleep"):

@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+import ast
+import contextlib
 import io
 import json
 import re
+import warnings
 import zipfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, Final
 
 import click
 
 from ftweb.app.api.loader import SITE
+from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.bridge.base.bundle import Bundle, make_bundle
-from ftweb.cli.checks.check import AppFacts, check_app
+from ftweb.cli.checks.check import AppFacts, ObstaclesError, check_app
 from ftweb.cli.checks.data_mistakes import data_mistakes
 from ftweb.cli.checks.page_mistakes import page_mistakes
 from ftweb.cli.checks.python_mistakes import python_mistakes
@@ -24,7 +28,10 @@ from ftweb.cli.checks.sent_files import (
     list_sent_files,
     list_staying_files,
 )
+from ftweb.cli.checks.web_mistakes import find_secret_key_mistakes, find_variable_mistakes
 from ftweb.cli.terminal import quote_path
+from ftweb.cli.web_app import format_arguments
+from ftweb.errors import AppLoadError
 from ftweb.testing.imports import make_missing_module_test
 
 NOTES: Final = 30
@@ -37,7 +44,7 @@ def report_app(app_dir: Path, *, as_json: bool, with_files: bool = False) -> Non
     Raises:
         AppLoadError: the app cannot be run.
     """
-    facts = check_app(app_dir)
+    facts = check_app_thoroughly(app_dir)
     bundle = make_bundle(app_dir.absolute())
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
         sizes = [info.file_size for info in archive.infolist()]
@@ -65,6 +72,23 @@ def report_app(app_dir: Path, *, as_json: bool, with_files: bool = False) -> Non
         click.echo("\n".join(format_file_lists(found["sent"], found["stays"])))
 
 
+def check_app_thoroughly(app_dir: Path) -> AppFacts:
+    """Check an app. If a web app fails, the error also names what its source shows to be next."""
+    try:
+        return check_app(app_dir)
+    except ObstaclesError as error:
+        lacks, web_app, found = lambda _: False, read_web_app(app_dir), list[str]()
+        for name in error.modules:
+            with contextlib.suppress(OSError):
+                mistakes = _find_code_mistakes(
+                    (app_dir / name).read_bytes(), lacks, web_app, atomic=False
+                )
+                found += (f"\nNote: {name}:{line}: {text}" for line, text in mistakes)
+        found += (f"\nNote: {text}" for text in _describe_env_file(app_dir, web_app))
+        text = error.message.rstrip("\n") + "".join(found[:NOTES])
+        raise AppLoadError(text + "\n" * ("\n" in text), code=error.code) from None
+
+
 def hidden_names(app_dir: Path) -> list[str]:
     """Find the string literals in the app's source that look like hidden state keys."""
     sources = (path.read_text("utf-8", errors="replace") for path in app_dir.glob("*.py"))
@@ -81,7 +105,7 @@ def notes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> list[str]:
             "There is no pages/index.html, so phones that open the address get a page that only "
             "stands by as host. Put there what everybody is to see."
         )
-    return [*describe_data_files(bundle, facts.databases), *found]
+    return [*facts.notes, *describe_data_files(bundle, facts.databases), *found]
 
 
 def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
@@ -96,7 +120,19 @@ def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
         yield "Django needs time zones, which tabs lack. Add tzdata to requirements.txt."
     if "aiosqlite" in packages:
         yield "aiosqlite needs a thread, and tabs have none. Use sqlite3, or a sqlite:/// address."
-    if facts.serves_http and (app_dir / ".env").is_file():
+    if facts.serves_http:
+        yield from _describe_env_file(app_dir, read_web_app(app_dir))
+
+
+def _describe_env_file(app_dir: Path, web_app: WebApp | None) -> Iterator[str]:
+    if not (app_dir / ".env").is_file():
+        return
+    if web_app is not None and not web_app.environment:
+        yield (
+            "The app does not get .env. To give it those settings, add: --env-file .env. Whoever "
+            "has the join code can then read them."
+        )
+    elif web_app is None:
         yield (
             "Tabs get neither .env nor this machine's environment. Put settings such as the secret "
             "key into a file that is not hidden."
@@ -105,16 +141,40 @@ def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
 
 def _mistakes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> Iterator[str]:
     """In the app's own files that go to tabs and phones."""
-    lacks = make_missing_module_test(app_dir)
+    lacks, web_app = make_missing_module_test(app_dir), read_web_app(app_dir)
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
         for name in sorted(archive.namelist()):
             found = []
             if name.startswith("pages/") and name.removeprefix("pages/") in bundle.pages:
                 found = page_mistakes(name, archive.read(name))
-            elif name.endswith(".py") and not name.startswith(f"{SITE}/"):
-                found = python_mistakes(archive.read(name), lacks)
-                found += data_mistakes(archive.read(name), facts.databases, facts.folders)
+            elif _is_running_code(name, facts):
+                source, is_web_app = archive.read(name), web_app is not None
+                found = _find_code_mistakes(source, lacks, web_app, atomic=facts.atomic_requests)
+                found += data_mistakes(
+                    source, facts.databases, facts.folders, is_web_app=is_web_app
+                )
             yield from (f"{name}:{line}: {text}" for line, text in found)
+
+
+def _is_running_code(name: str, facts: AppFacts) -> bool:
+    """A web app's project also has scripts and tests, which no tab runs."""
+    if facts.modules is not None:
+        return name in facts.modules
+    return name.endswith(".py") and not name.startswith(f"{SITE}/")
+
+
+def _find_code_mistakes(
+    source: bytes, lacks: Callable[[str], bool], web_app: WebApp | None, *, atomic: bool
+) -> list[tuple[int, str]]:
+    found = python_mistakes(source, lacks, atomic=atomic)
+    given = () if web_app is None else web_app.environment
+    with contextlib.suppress(SyntaxError, ValueError, RecursionError):
+        with warnings.catch_warnings(action="ignore"):
+            tree = ast.parse(source)
+        found += find_secret_key_mistakes(tree, given)
+        if web_app is not None:
+            found += dict.fromkeys(find_variable_mistakes(tree, given))
+    return found
 
 
 _HOSTS: Final = {
@@ -123,11 +183,25 @@ _HOSTS: Final = {
 }
 
 
+def _describe_web_app(found: dict[str, Any], arguments: str, kept: str) -> str:
+    return "\n".join(
+        [
+            f"{found['name']} can be run: ftweb run {arguments}",
+            f"  packages         {', '.join(found['packages']) or 'none'}",
+            f"  keeps            {kept or 'nothing: what it writes is lost with the host'}",
+            f"  a host loads     {found['files']} files, {found['bytes'] / 1000:,.1f} kB",
+            *(f"Note: {note}" for note in found["notes"]),
+        ]
+    )
+
+
 def _for_people(found: dict[str, Any], app_dir: Path) -> str:
     pages = [name for name in found["pages"] if name.endswith(".html")]
     own = "" if found["presenter_page"] or not pages else " (the presenter opens it, too)"
     kept = ", ".join([*found["databases"], *found["folders"]])
     typed = quote_path(app_dir)
+    if (web_app := read_web_app(app_dir)) is not None:
+        return _describe_web_app(found, format_arguments(web_app, typed), kept)
     lines = {
         "messages": found["messages"] or "none",
         "HTTP": "a web application" if found["http"] else "none",

@@ -16,27 +16,31 @@ from __future__ import annotations
 
 import ast
 import builtins
+import importlib
+import importlib.util
 import sys
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from importlib.machinery import ModuleSpec, PathFinder
 from pathlib import Path
 from typing import Any, Final
 
 from ftweb.app.api import threadless
-from ftweb.app.api.loader import is_own, use_packages
+from ftweb.app.api.loader import follows_gunicorn, is_own, use_packages
 from ftweb.app.disk.workspace import IMPORTING, locate
+from ftweb.app.web_app import read_web_app
 
 RUNTIME_PACKAGES: Final = frozenset({"starlette"})
 """Packages of the runtime with modules that need a package of the app, such as Jinja2."""
 
 
-def guard(folder: Path, runtime: Path) -> None:
+def guard(folder: Path, runtime: Path, faked: Sequence[str] = ()) -> None:
     """Restrict this process's imports to those of a tab. This cannot be undone.
 
     Args:
         folder: the app's absolute path.
         runtime: the directory of the browser runtime.
+        faked: missing modules that get a stand-in, so that the import finds the next obstacle.
     """
     packages = use_packages(folder)
     modules, more = (
@@ -46,7 +50,10 @@ def guard(folder: Path, runtime: Path) -> None:
     tabs = _TabModules(
         [str(place) for place in (packages, folder) if place], more if packages else modules
     )
+    if faked:
+        tabs.fake_modules(faked)
     original = builtins.__import__
+    is_web_app = read_web_app(folder) is not None
 
     def checked_import(
         name: str,
@@ -65,7 +72,8 @@ def guard(folder: Path, runtime: Path) -> None:
                 raise _make_import_error([name], by=file)
             return original(name, globals, locals, fromlist or (), level)
         if tabs.is_missing(name):
-            raise _make_import_error(sorted({name, *filter(tabs.is_missing, _imports(Path(file)))}))
+            names = sorted({name, *filter(tabs.is_missing, _imports(Path(file)))})
+            raise _make_import_error(names, is_web_app=is_web_app)
         module = original(name, globals, locals, fromlist or (), level)
         for item in fromlist or ():
             submodule = f"{name}.{item}"
@@ -74,6 +82,7 @@ def guard(folder: Path, runtime: Path) -> None:
         return module
 
     builtins.__import__ = checked_import
+    _hide_modules_asked_by_name(tabs, folder, packages)
     sys.meta_path.insert(0, tabs)
     for name in list(sys.modules):
         if tabs.find_spec(name.partition(".")[0]):
@@ -84,31 +93,82 @@ def guard(folder: Path, runtime: Path) -> None:
     setattr(threading.Thread, "start", _no_threads)  # noqa: B010 - mypy forbids assigning it
 
 
+def _hide_modules_asked_by_name(tabs: _TabModules, folder: Path, packages: Path | None) -> None:
+    """Keep this machine's other packages from an app that looks for optional ones."""
+    find_spec, import_module = importlib.util.find_spec, importlib.import_module
+
+    def is_hidden(name: str) -> bool:
+        caller = sys._getframe(2).f_globals
+        file = Path(caller.get("__file__") or "")
+        is_apps = is_own(file, folder) or locate(file) or packages in file.parents
+        is_mounting = caller.get("__name__") == "ftweb.app.api.mounting"
+        is_absolute = not name.startswith(".")
+        return bool(is_apps or is_mounting) and is_absolute and tabs.is_missing(name)
+
+    def find_in_tabs(name: str, package: str | None = None) -> ModuleSpec | None:
+        return None if is_hidden(name) else find_spec(name, package)
+
+    def import_in_tabs(name: str, package: str | None = None) -> Any:
+        if is_hidden(name):
+            raise _make_import_error([name.partition(".")[0]], is_web_app=True)
+        return import_module(name, package)
+
+    importlib.util.find_spec, importlib.import_module = find_in_tabs, import_in_tabs
+
+
 class _TabModules:
     """What an app can import in a tab. Finds the app's own modules, which come last there."""
 
     def __init__(self, places: Sequence[str], modules: Sequence[str]) -> None:
-        self._places = places
+        self._packages, self._places = list(places[:-1]), list(places)
         self._modules = frozenset(modules)
+        self._faked: tuple[str, ...] = ()
+        self._make_fake: Callable[[], Any] = object
+
+    def fake_modules(self, names: Sequence[str]) -> None:
+        """From now on, have a stand-in for each of these modules and all that is in them."""
+        from unittest import mock  # late: it is slow to import
+
+        self._faked = tuple(f"{name}." for name in names)
+        self._make_fake = lambda: mock.MagicMock(__path__=[], __spec__=None, __file__=None)
+
+    def create_module(self, spec: ModuleSpec) -> Any:
+        """The loader protocol, for stand-ins."""
+        return self._make_fake()
+
+    def exec_module(self, module: object) -> None:
+        pass
 
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: object = None
     ) -> ModuleSpec | None:
         """The ``sys.meta_path`` finder protocol."""
+        if any(
+            f"{name}.".startswith(one) or one.startswith(f"{name}.") for one in self._faked
+        ) and (self._is_lacking(name)):
+            loader: Any = self
+            return ModuleSpec(name, loader, is_package=True)
         if path is not None or name in self._modules:
             return None
+        return PathFinder.find_spec(name, self._list_places())
+
+    def _list_places(self) -> list[str]:
         if (copy := IMPORTING.get()) is not None:  # an app with a database is imported from one
-            self._places = [*self._places[:-1], str(copy.root)]
-        return PathFinder.find_spec(name, self._places)
+            added = [path for path in sys.path if copy.root in Path(path).parents]
+            self._places = [*self._packages, str(copy.root), *added]
+        return self._places
 
     def is_missing(self, name: str) -> bool:
-        """Whether neither the runtime nor the app provides this module."""
+        """Whether neither the runtime, nor the app, nor a stand-in provides this module."""
+        return self._is_lacking(name) and not f"{name}.".startswith(self._faked)
+
+    def _is_lacking(self, name: str) -> bool:
         package = name.partition(".")[0]
         if name in self._modules or package in RUNTIME_PACKAGES:
             return False
-        if package in sys.stdlib_module_names:
-            return not self.find_spec(package)
-        return not PathFinder.find_spec(package, self._places)
+        if package in self._modules and package in sys.stdlib_module_names:
+            return True
+        return not PathFinder.find_spec(package, self._list_places())
 
 
 def _imports(file: Path) -> set[str]:
@@ -122,20 +182,28 @@ def _imports(file: Path) -> set[str]:
     return names
 
 
-def _make_import_error(names: Sequence[str], *, by: str = "") -> ModuleNotFoundError:
-    what = ", ".join(map(repr, names))
+def _make_import_error(
+    names: Sequence[str], *, by: str = "", is_web_app: bool = False
+) -> ModuleNotFoundError:
+    text = f"Tabs have no module {', '.join(map(repr, names))}"
+    standard = names[0].partition(".")[0] in sys.stdlib_module_names
     if by:
-        standard = names[0].partition(".")[0] in sys.stdlib_module_names
-        remedy = "" if standard else ". Name its package in requirements.txt"
-        return ModuleNotFoundError(
-            f"Tabs have no module {what}, which {by} needs{remedy}", name=names[0]
+        text += f", which {by} needs" + (
+            "" if standard else ". Name its package in requirements.txt"
         )
-    return ModuleNotFoundError(
-        f"Tabs have no module {what}. An app can import its own files, Starlette, what its "
-        "requirements.txt names, and what the standard library has without processes and sockets",
-        name=names[0],
-    )
+    elif is_web_app and not standard:
+        text += ". Name its package in requirements.txt, or in the file that --requirements names"
+    else:
+        text += (
+            ". An app can import its own files, Starlette, what its requirements.txt names, and "
+            "what the standard library has without processes and sockets"
+        )
+    error = ModuleNotFoundError(text, name=names[0])
+    vars(error)["names"] = list(names)
+    return error
 
 
 def _no_threads(thread: threading.Thread) -> None:
+    if (copy := IMPORTING.get()) is not None and follows_gunicorn(copy.root):
+        raise RuntimeError("Tabs cannot start threads. Do the work in a view or a threading.Timer")
     raise RuntimeError("Tabs cannot start threads. Let the handler do it, or an async function")

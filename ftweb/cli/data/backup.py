@@ -9,6 +9,7 @@ from pathlib import Path
 
 import click
 
+from ftweb.app.web_app import read_web_app
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup, write_backup
 from ftweb.bridge.data.check import DataLostError, load_keys, make_data_lost_error, quote_for_shell
@@ -26,6 +27,7 @@ from ftweb.cli.data.dropping import describe_dropped_work
 from ftweb.cli.data.own_app import find_own_app
 from ftweb.cli.data.second_laptop import find_joined_data
 from ftweb.cli.datadir import label_of, user_data_dir
+from ftweb.cli.web_app import format_arguments
 from ftweb.errors import StorageError
 
 
@@ -173,9 +175,11 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
         click.echo(f"What was there is kept in {aside}.")
     if label is not None:
         where = () if options.data is None else ("--data", data_dir)
-        click.echo(
-            f"Start it: ftweb run {quote_for_shell(label.app, '--name', label.name, *where)}"
-        )
+        arguments, place = quote_for_shell(label.app), ""
+        if not label.built_in and (web_app := read_web_app(Path(label.app))) is not None:
+            arguments, place = format_arguments(web_app), f" in {label.app}"
+        named = quote_for_shell("--name", label.name, *where)
+        click.echo(f"Start it{place}: ftweb run {arguments} {named}")
 
 
 def app_here(label: Label, given: Path | None) -> Path:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Callable, Sequence
@@ -14,6 +15,7 @@ from ftweb.app.api.loader import packages_of
 from ftweb.app.disk import schema, setup
 from ftweb.app.disk.image import DiskImage
 from ftweb.app.disk.workspace import SIDE_FILES
+from ftweb.app.web_app import MANAGE, read_web_app
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import writing_private
@@ -116,8 +118,12 @@ def _python(arguments: Sequence[str], app_dir: Path, copy: Path) -> int:
         arguments = [str(script.relative_to(inside)), *arguments[1:]]
     elif script.is_file() and not (copy / arguments[0]).is_file():
         arguments = [str(script), *arguments[1:]]
-    paths = os.pathsep.join(str(path) for path in (copy, packages_of(app_dir)) if path)
-    environment = {**os.environ, "PYTHONPATH": paths}
+    given = {} if (web_app := read_web_app(app_dir)) is None else web_app.environment
+    own = (copy / name for name in re.split("[:;]", given.get("PYTHONPATH", "")))
+    paths = os.pathsep.join(str(path) for path in (copy, *own, packages_of(app_dir)) if path)
+    environment = {**os.environ, **given, "PYTHONPATH": paths}
+    if web_app is not None and web_app.target == MANAGE == arguments[0]:
+        arguments = ["-m", "ftweb.flyweb.manage", *arguments[1:]]
     return subprocess.call([sys.executable, *arguments], cwd=copy, env=environment)
 
 
@@ -144,6 +150,8 @@ class _StoppedApp:
             raise click.UsageError("Say where the app is with --app.")
         self.facts = facts = check_app(self.folder)
         if not (facts.databases or facts.folders):
+            if read_web_app(self.folder) is not None:
+                raise AppLoadError("The app keeps no database. Name one with --database.")
             raise AppLoadError(f"{self.folder / 'app.py'} does not call server.database().")
         self._name = options.name or (label.name if label else facts.name)
         self._data = (data_dir or find_data_dir(self.folder, self._name, facts.state)).absolute()

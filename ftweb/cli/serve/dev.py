@@ -23,8 +23,8 @@ from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.data.restore import clear_data
 from ftweb.bridge.dev.playground import NAMES, PATH, Playground, server_part
 from ftweb.cli.checks.check import AppFacts
-from ftweb.cli.checks.packages import WANTED
 from ftweb.cli.checks.report import notes
+from ftweb.cli.checks.requirements import PYPROJECT, WANTED
 from ftweb.cli.datadir import data_dir_by_path
 from ftweb.cli.network import check_port
 from ftweb.cli.serve.run import app_to_check, open_page, presenter_page
@@ -183,7 +183,7 @@ class _Run:
                 unchecked = server_part(bundle) != checked
                 # Code that was refused may have been read in the middle of this very save.
                 code_saved = any(name.endswith(".py") for name in saved)
-                check_again = WANTED in saved or (unchecked and code_saved)
+                check_again = WANTED in saved or PYPROJECT in saved or (unchecked and code_saved)
                 if bundle.sha256 == latest and not check_again:
                     continue  # the file is not in the bundle, such as a page's build source
                 latest = bundle.sha256

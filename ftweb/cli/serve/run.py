@@ -21,6 +21,7 @@ import click
 
 from ftweb.app import Server, load_app
 from ftweb.app.api.server import check_name
+from ftweb.app.web_app import read_web_app
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.data.check import load_keys
@@ -29,8 +30,8 @@ from ftweb.bridge.data.label import save_label
 from ftweb.bridge.data.presenter_token import replace_presenter_token
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.replica.sqlite import make_in_use_error
-from ftweb.cli.checks.check import AppFacts, check_app
-from ftweb.cli.checks.report import notes
+from ftweb.cli.checks.check import AppFacts
+from ftweb.cli.checks.report import check_app_thoroughly, notes
 from ftweb.cli.checks.sent_files import describe_data_files
 from ftweb.cli.data.adopt import find_data_dir
 from ftweb.cli.data.audit import note_app
@@ -74,7 +75,7 @@ def run_app(options: RunOptions) -> None:
 
 def _run(options: RunOptions) -> None:
     app_dir = options.app_dir.absolute()
-    facts = check_app(app_dir)
+    facts = check_app_thoroughly(app_dir)
     try:
         name = check_name(options.name if options.name is not None else facts.name)
     except ValueError as error:
@@ -133,10 +134,15 @@ def _print_notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, is_built_in:
     found = describe_data_files(bundle, facts.databases)
     if not is_built_in:
         found = notes(app_dir, facts, bundle)
-    if facts.options["hosting"] == "trusted":
+    if facts.serves_http and not bundle.pages:
+        found.append(
+            "The site runs in the presenter's tab, or in a device that you let in there. Visitors "
+            "reach it through this laptop, so to outlast that takes a second one: ftweb bridge."
+        )
+    elif facts.options["hosting"] == "trusted":
         found.append(
             "The class can continue without this laptop only if you let two phones host, on the "
-            "presenter's page."
+            "presenter's page." + " Its web routes need a laptop in any case." * facts.serves_http
         )
     for note in found:
         click.echo(f"Note: {note}", err=True)
@@ -203,6 +209,8 @@ async def serve_and_print(
 
 def presenter_page(app_dir: Path) -> str:
     """The URL path of the presenter's page. It falls back on the page that everybody opens."""
+    if read_web_app(app_dir) is not None:
+        return host_page.PATH
     if (app_dir / "pages" / "presenter.html").is_file():
         return "/presenter.html"
     return "/" if (app_dir / "pages" / "index.html").is_file() else host_page.PATH

@@ -17,8 +17,9 @@ from ftweb.app.api.loader import KEPT
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.layout import owns_top_level
 from ftweb.bridge.base.selection.walk import list_folder
-from ftweb.cli.checks.check import AppFacts, check_app
-from ftweb.cli.checks.packages import WANTED
+from ftweb.cli.checks.check import AppFacts
+from ftweb.cli.checks.report import check_app_thoroughly
+from ftweb.cli.checks.requirements import WANTED
 from ftweb.errors import AppLoadError
 
 type Stamps = set[tuple[Path, int, int]]
@@ -52,14 +53,14 @@ async def read_app(app_dir: Path) -> tuple[AppFacts, Bundle]:
     """Import the app and bundle it, again if its code was saved meanwhile.
 
     Raises:
-        AppLoadError: as :func:`check_app` and :func:`make_bundle` do.
+        AppLoadError: as :func:`check_app_thoroughly` and :func:`make_bundle` do.
     """
 
     def code_saved(since: Stamps) -> bool:
         return any(path.suffix == ".py" for path, _, _ in since ^ source_stamps(app_dir))
 
     async def read() -> tuple[AppFacts, Bundle]:
-        return await asyncio.to_thread(check_app, app_dir), make_bundle(app_dir)
+        return await asyncio.to_thread(check_app_thoroughly, app_dir), make_bundle(app_dir)
 
     for _ in range(_REREADS):
         before = source_stamps(app_dir)

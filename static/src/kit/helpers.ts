@@ -72,7 +72,7 @@ function offer(ask: Ask, deviceId: string): Part {
       setAttribute(button, "hidden", own !== undefined);
       setText(number, own?.number ?? "");
       if (own === undefined) {
-        setText(words, "If the laptop fails, a few phones can keep this going.");
+        setText(words, "If the hosting tab fails, a few phones can keep this going.");
       } else if (own.trusted) {
         const can = ready ? "This phone can take over." : "The presenter has let this phone in.";
         setText(words, `${can} Keep this page open.`);

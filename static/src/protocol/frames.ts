@@ -74,6 +74,7 @@ const Welcome = v.object({
   voucher: v.optional(v.string()),
   names: v.optional(v.array(v.string())),
   topics: v.optional(v.unknown()),
+  time_zone: v.optional(v.string()),
   door: v.optional(Door),
   notices: v.optional(v.array(Notice)),
 });
@@ -273,6 +274,8 @@ export interface NodeDown {
   readonly node_id: string;
   readonly reason: "leaving" | "stuck" | "crashed";
   readonly request?: RequestId;
+  /** Why the app does not start in this tab. */
+  readonly error?: string;
   readonly left?: readonly FinalPosition[];
 }
 

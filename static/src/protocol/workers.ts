@@ -269,6 +269,8 @@ export const NodeToNet = v.variant("kind", [
     clientId: v.string(),
     session: count,
     serial: count,
+    /** How long it may take if it is a view (tab/heartbeats.ts). */
+    viewMs: v.optional(count),
   }),
   /** Like `begin`, for all handlers that start within this time. */
   v.object({ kind: v.literal("group"), milliseconds: count }),

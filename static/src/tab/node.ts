@@ -49,6 +49,7 @@ import {
 } from "../timing";
 import { FinalPositions } from "./final-positions";
 import { GuestQueue } from "./guest-queue";
+import { HeartbeatRepeater } from "./heartbeats";
 import { PING, LivenessCheck, Watchdog } from "./watchdog";
 
 /** The subset of Worker that is used here. */
@@ -98,6 +99,9 @@ const NO_MEMORY = /out of memory|MemoryError|RangeError|could not allocate|alloc
 /** As in ftweb/bridge/pages/bundle_access.py. */
 const BUNDLE_NONCE = "bundle";
 
+/** As in ftweb/protocol/frames.py. */
+const ERROR_CHARS = 2000;
+
 const UNSUPPORTED =
   "This browser is too old or too locked down to host. It takes part without hosting.";
 
@@ -146,6 +150,7 @@ export class NodeSupervisor {
   private readonly guests = new GuestQueue((text) => this.worker?.postMessage(text));
   private readonly watchdog: Watchdog;
   private readonly liveness: LivenessCheck;
+  private readonly heartbeats: HeartbeatRepeater;
 
   constructor(
     private readonly spawn: (url: string) => NodeWorker,
@@ -164,8 +169,9 @@ export class NodeSupervisor {
     this.liveness = new LivenessCheck(
       clock,
       () => this.worker?.postMessage(PING),
-      () => this.restartWithBackoff("stuck"),
+      () => (this.heartbeats.isBusy ? this.liveness.alive() : this.restartWithBackoff("stuck")),
     );
+    this.heartbeats = new HeartbeatRepeater(clock, (text) => events.sendText(text));
   }
 
   /** The node is a member, so it receives the host's heartbeats. */
@@ -278,6 +284,7 @@ export class NodeSupervisor {
     this.sendNodeDown("leaving");
     this.nodeId = this.status = this.position = undefined;
     this.guests.clear();
+    this.heartbeats.forgetFrames();
     this.resigned = true;
     this.post({ kind, nodeId: randomKey() });
   }
@@ -436,7 +443,10 @@ export class NodeSupervisor {
     switch (message.kind) {
       case "frame":
         if (isRecalled(message.text)) this.collectRecalled(message.text);
-        else if (!this.resigned) this.events.sendText(message.text);
+        else if (!this.resigned) {
+          this.heartbeats.noteFrame(message.text);
+          this.events.sendText(message.text);
+        }
         break;
       case "handed_in":
         this.finishHandIn(true);
@@ -450,14 +460,16 @@ export class NodeSupervisor {
       case "begin":
         this.watchdog.begin(
           { client_id: message.clientId, session: message.session, serial: message.serial },
-          handlerMs,
+          message.viewMs ?? handlerMs,
         );
+        if (message.viewMs !== undefined) this.heartbeats.beginView();
         break;
       case "group":
         this.watchdog.begin(undefined, handlerMs + message.milliseconds);
         break;
       case "end":
         this.watchdog.end();
+        this.heartbeats.endView();
         break;
       case "wire_out":
         this.events.toGuests(message.links, message.text);
@@ -490,6 +502,7 @@ export class NodeSupervisor {
       case "status":
         if (this.resigned) break;
         this.status = message;
+        if (message.role !== "leader") this.heartbeats.forgetFrames();
         this.events.changed({ nodeId: this.nodeId, node: message });
         this.announceIfChanged();
         break;
@@ -530,7 +543,12 @@ export class NodeSupervisor {
     console.warn(`ftweb: the app does not run in this tab: ${message}`);
     this.events.failed({ code: "node_failed", message });
     // A broken app would fail anywhere, so do not blame this device.
-    if (byApp) this.blameDevice = false;
+    if (byApp) {
+      this.blameDevice = false;
+      // For the terminal. There is no node, so any id will do.
+      const down = { node_id: randomKey(), error: message.slice(0, ERROR_CHARS) };
+      if (this.connected) this.events.send({ type: "node_down", reason: "crashed", ...down });
+    }
     // Any other failure before the node is up is a failed download, not a crash.
     const crashed = byApp || this.nodeId !== undefined || NO_MEMORY.test(message);
     if (crashed && this.connected && this.viaBridge) {
@@ -571,6 +589,8 @@ export class NodeSupervisor {
     this.cancelTimer();
     this.watchdog.end();
     this.liveness.end();
+    this.heartbeats.endView();
+    this.heartbeats.forgetFrames();
     const { worker } = this;
     this.worker = undefined;
     this.nodeId = undefined;

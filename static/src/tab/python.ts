@@ -9,8 +9,12 @@
 import type { PyodideAPI } from "pyodide";
 
 import { ENVIRONMENT, restore, type Emscripten } from "./snapshot";
+import { offerTimeZones } from "./time-zone";
 import { offerWrites } from "./writes";
 import { loadZstd } from "./zstd";
+
+/** A smaller bundle is there before anybody could read how far it has got. */
+const PROGRESS_BYTES = 4 * 2 ** 20;
 
 async function get(url: string, options?: RequestInit): Promise<Response> {
   const response = await fetch(url, options);
@@ -22,6 +26,29 @@ async function download(url: string, options?: RequestInit): Promise<ArrayBuffer
   return (await get(url, options)).arrayBuffer();
 }
 
+/** Downloads the bundle, and tells the page `/ftweb/host` how far it has got. */
+async function downloadWithProgress(url: string, options: RequestInit): Promise<ArrayBuffer> {
+  const response = await get(url, options);
+  const total = Number(response.headers.get("ftweb-bytes"));
+  if (total < PROGRESS_BYTES || response.body === null) return response.arrayBuffer();
+  const channel = new BroadcastChannel("ftweb-progress");
+  const whole = new Uint8Array(total);
+  const reader = response.body.getReader();
+  try {
+    for (let loaded = 0; ;) {
+      // oxlint-disable-next-line no-await-in-loop -- the pieces come in order
+      const { value } = await reader.read();
+      if (value === undefined) return whole.buffer;
+      whole.set(value, loaded);
+      loaded += value.length;
+      // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a channel has none
+      channel.postMessage({ loaded, total });
+    }
+  } finally {
+    channel.close();
+  }
+}
+
 /**
  * Start the bundle's download early. The returned function hands it out once, so that it can be
  * freed, and downloads later versions.
@@ -30,7 +57,7 @@ async function download(url: string, options?: RequestInit): Promise<ArrayBuffer
  */
 export function prefetch(first: string, credential = ""): (url: string) => Promise<ArrayBuffer> {
   const options = { headers: { "ftweb-token": credential } };
-  const started = new Map([[first, download(first, options)]]);
+  const started = new Map([[first, downloadWithProgress(first, options)]]);
   started.get(first)?.catch(() => {}); // the caller gets the error later
   return (url) => {
     const content = started.get(url) ?? download(url, options);
@@ -150,7 +177,8 @@ export async function loadPython(folder: string): Promise<PyodideAPI> {
   const python = await fromSnapshot(folder)
     .catch(instead("python_stdlib.zip"))
     .catch(instead("python_stdlib_stock.zip"))
-    .then(offerWrites);
+    .then(offerWrites)
+    .then(offerTimeZones);
   // For pyodide_app/passwords.py: Python has no way to import a script.
   const passwords = folder.replace(/(pyodide\/)?$/, "passwords.js");
   return Object.assign(python, { loadPasswords: () => import(passwords) });

@@ -145,10 +145,15 @@ export function restore(module: Emscripten, snapshot: Uint8Array): void {
   if (patch(module.HEAP32, pages, changes) !== checksum || module.wasmTable.length !== functions) {
     throw new Error("The restored memory is not the one that was saved.");
   }
-  const { _timezone, _daylight, _tzname } = module;
-  module.__tzset_js(_timezone, _daylight, read(module, _tzname), read(module, _tzname + 4));
+  readTimeZone(module);
   // Python's start makes this alias for libraries written in Rust.
   const { exports } = module.LDSO.loadedLibsByName.__main__;
   exports["open64"] = exports["open"];
   module.API.restoreSnapshot = () => references; // Pyodide calls this next
+}
+
+/** Makes the C library read the time zone again. */
+export function readTimeZone(module: Emscripten): void {
+  const { _timezone, _daylight, _tzname } = module;
+  module.__tzset_js(_timezone, _daylight, read(module, _tzname), read(module, _tzname + 4));
 }

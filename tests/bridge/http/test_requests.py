@@ -109,8 +109,8 @@ async def test_websockets_both_ways(served: tuple[Bridge, Tab]) -> None:
     assert (closed.value.rcvd.code, closed.value.rcvd.reason) == (4001, "as you wish")
 
 
-async def test_another_bridge_redirects_to_the_hosts_bridge(
-    hosted: tuple[Bridge, Tab], pair: tuple[Bridge, Bridge]
+async def test_visitors_are_redirected_to_the_hosts_bridge_of_an_earlier_release(
+    without_tunnels: None, hosted: tuple[Bridge, Tab], pair: tuple[Bridge, Bridge]
 ) -> None:
     first, second = pair
     tab = await first.tab(ftweb.flyweb.publish("web", make_app()))

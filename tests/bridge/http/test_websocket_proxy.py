@@ -1,4 +1,4 @@
-"""A bridge proxies WebSockets to the host's bridge."""
+"""A bridge passes WebSockets to the host's bridge: through a tunnel, or as a proxy."""
 
 from __future__ import annotations
 
@@ -61,6 +61,13 @@ class Talks:
         await socket.send_denial_response(JSONResponse({"why": "full"}, status_code=429))
 
 
+@pytest.fixture(autouse=True, params=["tunnel", "proxy"])
+def way(request: pytest.FixtureRequest) -> str:
+    if request.param == "proxy":
+        request.getfixturevalue("without_tunnels")
+    return request.param
+
+
 @pytest.fixture
 def talks() -> Talks:
     return Talks()
@@ -81,7 +88,7 @@ def opened(bridge: Bridge, path: str = "/echo?x=%C3%A9", **options: Any) -> Any:
 
 
 async def test_messages_subprotocol_and_headers(
-    host: Tab, pair: tuple[Bridge, Bridge], talks: Talks
+    host: Tab, pair: tuple[Bridge, Bridge], talks: Talks, way: str
 ) -> None:
     first, second = pair
     options: dict[str, Any] = {
@@ -92,9 +99,10 @@ async def test_messages_subprotocol_and_headers(
     async with opened(second, **options) as socket:
         assert socket.subprotocol == "chat"
         assert socket.response.headers["x-room"] == "4"
+        seen, via = (first, '"1.1 ftweb"') if way == "proxy" else (second, "null")
         assert await socket.recv() == (
-            f'{{"query":"x=%C3%A9","origin":"{first.origin}","cookie":"a=1",'
-            f'"via":"1.1 ftweb","host":"127.0.0.1:{first.port}"}}'
+            f'{{"query":"x=%C3%A9","origin":"{seen.origin}","cookie":"a=1",'
+            f'"via":{via},"host":"127.0.0.1:{seen.port}"}}'
         )
         for message in ("hé", b"\x00" * 200_000, "", b""):
             await socket.send(message)
@@ -166,6 +174,7 @@ async def test_the_apps_refusal_reaches_the_client(
     assert (refused.value.response.status_code, refused.value.response.body) == (status, body)
 
 
+@pytest.mark.parametrize("way", ["proxy"], indirect=True)
 async def test_a_socket_is_proxied_only_once(host: Tab, pair: tuple[Bridge, Bridge]) -> None:
     with pytest.raises(websockets.InvalidStatus) as refused:
         await opened(pair[1], additional_headers={"Via": "1.1 ftweb"})

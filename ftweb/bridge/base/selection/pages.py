@@ -11,6 +11,7 @@ from pathlib import PurePosixPath
 from typing import Final
 
 from ftweb.app.disk.schema import OUTLINE
+from ftweb.app.web_app import WEB_APP_FILE
 from ftweb.bridge.base.selection.references import References
 
 PAGES: Final = "pages/"
@@ -20,7 +21,9 @@ _SOURCE_FOLDERS: Final = frozenset({"fixtures", "jinja2", "locale", "migrations"
 
 
 def select_pages(contents: Mapping[str, bytes]) -> dict[str, bytes]:
-    """Return a bundle's pages, by their paths from ``pages/``."""
+    """Return a bundle's pages, by their paths from ``pages/``. A web app has none."""
+    if WEB_APP_FILE in contents:
+        return {}
     names = [name for name in contents if name.startswith(PAGES) and not name.endswith(OUTLINE)]
     packages = {PurePosixPath(name).parent for name in names if name.endswith("/__init__.py")}
     has_python = any(name.endswith(".py") for name in names)

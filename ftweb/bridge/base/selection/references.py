@@ -24,6 +24,7 @@ from itertools import islice, product
 from typing import Final
 from urllib.parse import unquote
 
+from ftweb.app.web_app import WEB_APP_FILE
 from ftweb.bridge.base.selection.links import find_links, find_settings
 
 _WEB_SUFFIXES: Final = (".htm", ".html", ".js", ".mjs")
@@ -133,6 +134,8 @@ class References:
         waiting = [name for name in self._sources if name.endswith(".py")]
         modules: list[_Module] = []
         wanted = {"app"}
+        if WEB_APP_FILE in self._names:  # it names the module to begin with, or manage.py
+            wanted = set(re.findall(r"\w+", self._read(WEB_APP_FILE).decode(errors="replace")))
         while reached := [one for one in waiting if re.split(r"[/.]", one)[0] in wanted]:
             waiting = [one for one in waiting if one not in reached]
             for name in reached:

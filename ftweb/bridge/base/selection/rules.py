@@ -25,6 +25,7 @@ from ftweb.app.api.loader import APP_FILE, declares_disk
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
 from ftweb.app.disk.schema import OUTLINE
 from ftweb.app.disk.workspace import SIDE_FILES
+from ftweb.app.web_app import WEB_APP_FILE
 from ftweb.bridge.base.layout import find_row, is_half_written
 from ftweb.bridge.base.selection.content import (
     BACKUP_MARKER,
@@ -163,7 +164,7 @@ def _find_data_entry(name: str, directories: Collection[str]) -> str | None:
 
 
 def _recognise_file(name: str, directories: list[str], open_file: Opener) -> DataKind | None:
-    if name.endswith(OUTLINE):
+    if name.endswith(OUTLINE) or name == WEB_APP_FILE:
         return None
     with open_file(name) as file:
         kind = recognise(file)
@@ -195,7 +196,8 @@ class _Judge:
         self._references = References(kinds, read, data)
         self._listed = parse_paths(read(PART_OF_APP)) if PART_OF_APP in kinds else []
         source = read(APP_FILE) if APP_FILE in kinds else b""
-        self._has_disk = declares_disk(source.decode(errors="replace"))
+        self._is_web_app = WEB_APP_FILE in kinds
+        self._has_disk = self._is_web_app or declares_disk(source.decode(errors="replace"))
 
     def place(self, name: str, kind: DataKind | None, selection: Selection) -> None:
         """Add a file to the right part of the selection."""
@@ -221,7 +223,7 @@ class _Judge:
             selection.admitted.append(
                 AdmittedFile(name, kind.description, "the app", is_exact=False)
             )
-        elif may_be_own and not name.startswith(PAGES):
+        elif may_be_own and (self._is_web_app or not name.startswith(PAGES)):
             selection.outlined.append(name)
         elif use := self._references.find(name, through="pages" if may_be_own else ""):
             selection.sent.append(name)

@@ -6,10 +6,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from ftweb.app.web_app import read_web_app
+
 NOT_SENT: Final = frozenset(
     {"node_modules", "requirements.lock", "requirements.txt", "simulation.py", "tests", "web"}
 )
 """Names at the top of an app's directory that stay on the laptop."""
+
+_MAY_BE_MODULES: Final = frozenset({"simulation.py", "web"})
+"""Those of them that mean nothing to ftweb in a web app's project."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,11 +29,13 @@ class Listing:
 def list_folder(root: Path) -> Listing:
     """List a folder by names alone. No file is opened."""
     listing, resolved = Listing({}, {}), root.resolve()
+    not_sent = NOT_SENT if read_web_app(root) is None else NOT_SENT - _MAY_BE_MODULES
     for folder, directories, names in root.walk():
         for name in [*directories, *names]:
             path, is_folder = folder / name, name in directories
             relative = path.relative_to(root).as_posix()
-            if reason := _find_reason_to_skip(path, relative, resolved, is_folder=is_folder):
+            reason = _find_reason_to_skip(path, resolved, is_folder=is_folder)
+            if reason := reason or "only for development" * (relative in not_sent):
                 listing.skipped[relative + "/" * is_folder] = reason
                 if is_folder:
                     directories.remove(name)
@@ -37,11 +44,9 @@ def list_folder(root: Path) -> Listing:
     return listing
 
 
-def _find_reason_to_skip(path: Path, relative: str, root: Path, *, is_folder: bool) -> str:
+def _find_reason_to_skip(path: Path, root: Path, *, is_folder: bool) -> str:
     if path.name.startswith("."):
         return "hidden"
-    if relative in NOT_SENT:
-        return "only for development"
     if is_folder:
         if path.name == "__pycache__":
             return "compiled Python"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ftweb.bridge.dev.printed import Printed
+from ftweb.bridge.base.printed import Printed
 from ftweb.limits import PRINTED_CHARS, PRINTED_LINES
 
 

@@ -1,4 +1,4 @@
-"""Shows in the terminal of ``ftweb dev`` what Python prints and logs in the hosting tab."""
+"""Shows in the terminal what Python prints and logs in the hosting tab."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ _REORDERING: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")
 class Printed:
     """Logs lines within the limits. Files get the paths that they have on this machine."""
 
-    def __init__(self, app_dir: Path) -> None:
-        self._folder = f"{app_dir}{os.sep}"
+    def __init__(self, app_dir: Path | None) -> None:
+        self._folder = "" if app_dir is None else f"{app_dir}{os.sep}"
         self._bucket = TokenBucket(rate=PRINTED_PER_SECOND, burst=PRINTED_LINES, now=0)
         self._dropping = False
 
