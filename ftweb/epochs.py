@@ -177,6 +177,8 @@ class Summary(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     version: Count = 1
     """The app's version that the state has."""
     voters: Count = 0
+    bundles: Annotated[list[str], msgspec.Meta(max_length=64)] = []
+    """How the hashes begin of the bundles that its databases were migrated for, latest first."""
 
     def __post_init__(self) -> None:
         """Reject a history whose epochs do not increase. Also runs when a frame is decoded."""

@@ -32,6 +32,8 @@ class WebApp(msgspec.Struct, frozen=True, kw_only=True):
     databases: list[str] = []
     folders: list[str] = []
     environment: dict[str, str] = {}
+    environment_options: list[str] = []
+    """The words of the command line that gave ``environment``."""
     requirements: str = ""
     """The file that lists its packages; empty for the usual ones."""
 

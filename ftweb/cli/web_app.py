@@ -21,6 +21,7 @@ from ftweb.app.api.loader import APP_FILE
 from ftweb.app.api.server import NAME_BYTES
 from ftweb.app.web_app import MANAGE, SAVED_WEB_APP, WebApp, read_web_app
 from ftweb.cli.builtin import find_app
+from ftweb.cli.terminal import quote_word
 from ftweb.errors import AppLoadError
 
 _TARGET: Final = re.compile(r"([\w.-]+):([^\W\d][\w.]*(?:\(.*\))?)", re.DOTALL)
@@ -143,22 +144,23 @@ def _choose_directory(folder: Path, *, recalls: bool) -> Path:
 
 
 def format_arguments(web_app: WebApp, folder: str = ".") -> str:
-    """Return the arguments that start a web app in its folder, without its variables' values."""
+    """Return the arguments that start a web app in its folder."""
     words = [] if web_app.target == MANAGE else [web_app.target]
     for option, values in (
         ("--database", web_app.databases),
         ("--folder", web_app.folders),
-        ("--env", web_app.environment),
         ("--requirements", filter(None, [web_app.requirements])),
     ):
         words += (word for value in values for word in (option, value))
-    quoted = (word if re.fullmatch(r"[\w.:/-]+", word) else f'"{word}"' for word in words)
-    return " ".join([*[folder] * (web_app.target == MANAGE), *quoted])
+    words += web_app.environment_options
+    return " ".join([*[folder] * (web_app.target == MANAGE), *map(quote_word, words)])
 
 
 def _describe(folder: Path, target: str, chosen: _Given) -> WebApp:
     environment = _read_env_file(Path(chosen.env_file)) if chosen.env_file else {}
+    typed = ["--env-file", chosen.env_file] if chosen.env_file else []
     for variable in chosen.variables:
+        typed += ("--env", variable)
         name, has_value, value = variable.partition("=")
         if not name or not (has_value or name in os.environ):
             raise click.UsageError(f"--env: {name!r} is not set here. Give it as NAME=VALUE.")
@@ -173,6 +175,7 @@ def _describe(folder: Path, target: str, chosen: _Given) -> WebApp:
         databases=[_name_in(folder, path, "--database") for path in chosen.databases],
         folders=[_name_in(folder, path, "--folder") for path in chosen.folders],
         environment=environment,
+        environment_options=typed,
         requirements=requirements and Path(os.path.relpath(requirements, folder)).as_posix(),
     )
 

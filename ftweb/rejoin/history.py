@@ -47,6 +47,7 @@ class ReplicaHistory:
             work=lineage.work,
             version=replica.machine.version,
             voters=len(replica.node.configuration.voters),
+            bundles=[bundle[:12] for bundle in replica.machine.disk.prepared_for.split()[:32]],
         )
 
     def journal(self) -> list[Replayable]:

@@ -13,7 +13,8 @@ it cannot simply be replayed.
   side with the lower stake is an idle group with several voters, since its tabs could give a final
   reply while its bridge is leaving.
 - **An upgrade is not work**, since a bridge with the newer app can repeat it. But the older version
-  gives way if that costs nothing, or if the upgrade has only just split off from it.
+  gives way if that costs nothing, or if the upgrade has only just split off from it. Running
+  a changed app's migrations is an upgrade too.
 - **Nothing to lose.** A bridge may simply join if it lacks a quorum and its log of an ancestor ends
   before the other branch left it.
 - **Only an epoch with a quorum can be joined.** Until it has one, both wait. If only the side that
@@ -114,10 +115,19 @@ def _follows_upgrade(one: Summary, its_stake: Stake, other: Summary) -> bool:
     """Whether ``one`` gives way because the other has a newer version of the app.
 
     It may even give up a remnant. A busy bridge always has one by the time it hears of an upgrade,
-    however often the upgrade is repeated.
+    however often the upgrade is repeated. It gives up none for a mere migration, since a remnant's
+    writes to a database cannot run again. The other then joins it, and migrates once more.
     """
+    if one.version == other.version:
+        return _is_migrated_further(other, one) and its_stake <= Stake.JOURNAL
     most = Stake.REMNANT if _can_replay(other, one) else Stake.JOURNAL
     return one.version < other.version and its_stake <= most
+
+
+def _is_migrated_further(one: Summary, other: Summary) -> bool:
+    """Whether ``one`` has been migrated for the other's last bundle, and then for a new one."""
+    last = other.bundles[0] if other.bundles else None
+    return last in one.bundles and one.bundles[0] not in other.bundles
 
 
 def _may_go_on(one: Summary) -> bool:

@@ -100,7 +100,7 @@ def test_an_undeclared_database_is_named_and_data_commands_recall_the_options(ft
 def test_a_folder_that_was_a_web_app_can_get_an_app_py(ftweb):
     write(ftweb, {"blog.py": SITE})
     check(ftweb, "blog:app", "--env", "KEY=secret")
-    assert "last run there as: ftweb run blog:app --env KEY (" in ftweb("check", ".").stderr
+    assert "last run there as: ftweb run blog:app --env KEY=secret (" in ftweb("check", ".").stderr
     write(ftweb, {"app.py": GOOD_APP})
     assert check(ftweb, ".")["name"] == "classroom vote"
 

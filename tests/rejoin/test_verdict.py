@@ -160,6 +160,17 @@ def test_an_upgrade_wins_unless_it_would_cost_work():
 
 
 @pytest.mark.parametrize(
+    "running, migrated, verdict",
+    [("a", "ba", JOIN), ("ba", "aba", STAY), ("ca", "ba", STAY), ("a", "", STAY), ("", "b", STAY)],
+)
+def test_a_migration_is_an_upgrade_if_it_follows_the_others_last(running, migrated, verdict):
+    one = Laptop("b").idles().summary(bundles=list(running), voters=3)
+    other = Laptop("a").forks().waits().summary(bundles=list(migrated))
+    assert verdicts(one, other) == (verdict, JOIN if verdict is STAY else STAY)
+    assert verdicts(taught("b").summary(bundles=list(running)), other) == (STAY, JOIN)
+
+
+@pytest.mark.parametrize(
     "entries, session, verdict", [(0, 0, JOIN), (3, 0, ASIDE), (3, 1, APART), (40, 0, APART)]
 )
 def test_a_snapshot_of_an_earlier_release_is_never_given_up_in_silence(entries, session, verdict):

@@ -35,6 +35,7 @@ from ftweb.app import Machine
 from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.printed import Printed
+from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.limits import PRINTED_CHARS, PRINTED_LINES
@@ -166,6 +167,7 @@ class Playground:
     def wrap(self, app: App, assets: Assets, machine: Machine) -> App:
         """Become middleware around the bridge's application."""
         self._app, self._assets, self._machine = app, assets, machine
+        assets.replace_host_page(_with_script(host_page.FILES["host.html"].encode()))
         return self
 
     def join_at(self, path: str) -> None:

@@ -184,6 +184,10 @@ class Assets:
         self._table |= _make_app_assets(bundle)  # every tab begins with this version
         self._newest: dict[str, Asset] = {}
 
+    def replace_host_page(self, page: bytes) -> None:
+        """Serve another ``/ftweb/host``, for ``ftweb dev``."""
+        self._table[host_page.PATH] = Asset.of("host.html", page, cache=REVALIDATE)
+
     def reload_app(self, bundle: Bundle) -> None:
         """Serve a new version of the app, for ``ftweb dev``.
 

@@ -27,8 +27,8 @@ FILES: Final[dict[str, str]] = {
 <h1 id="name">Connecting…</h1>
 <p id="role" role="status" aria-live="polite"></p>
 <p id="loading" hidden><label><span id="loaded"></span><br><progress></progress></label></p>
-<p>Open it at <a id="address" href="/" target="_blank">this address</a> on any device of this
-network. Keep this tab open: while it is, it can answer for the others.</p>
+<p>Visitors open <a id="address" href="/" target="_blank">this address</a>.
+Keep this tab open: while it is, it can answer for the others.</p>
 <div id="code"></div>
 <p>
 <button type="button" class="plain" id="other" hidden>Doesn’t open? Try another address</button>

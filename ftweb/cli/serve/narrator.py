@@ -80,8 +80,8 @@ class Narrator:
             return []
         self._hostless_since = math.inf
         return [
-            "No tab hosts the app. Open the presenter's page; if it is open, its console (F12) "
-            "says why the app does not start there."
+            "No tab hosts the app. Open the presenter's page. If it is open, it may still be "
+            "loading; should the app fail there, the reason will be shown here."
         ]
 
     def _host_line(self, last: _Facts | None, facts: _Facts) -> list[str]:

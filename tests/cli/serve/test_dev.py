@@ -8,6 +8,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import httpx
+
 from ftweb.bridge.data.restore import clear_data
 from ftweb.cli.serve.saves import saves, source_stamps
 from tests.cli.conftest import GOOD_APP, SECONDS
@@ -82,3 +84,11 @@ async def test_saves_from_before_the_watching_are_reported(app):
     (app / "pages" / "index.html").unlink()
     async with contextlib.aclosing(saves(app, stamps)) as saved, asyncio.timeout(SECONDS):
         assert {"app.py", "index.html"} <= set(await anext(saved))
+
+
+def test_the_page_of_an_app_without_pages_reports_to_the_playground(ftweb, app):
+    port = ftweb.first_line(ftweb.start("dev", app, "--json", "--port", "0"))["port"]
+    assert (
+        "/ftweb/dev-page.js"
+        in httpx.get(f"http://127.0.0.1:{port}/ftweb/host", trust_env=False).text
+    )
