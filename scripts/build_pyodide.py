@@ -70,7 +70,7 @@ NOT_FOR_TABS = (
 
 MORE_STDLIB = (
     *("_pyrepl", "bdb", "doctest", "http/server", "multiprocessing", "pdb", "pydoc", "smtplib"),
-    *("socketserver", "unittest", "wsgiref", "xmlrpc"),
+    *("cProfile", "profile", "pstats", "socketserver", "unittest", "wsgiref", "xmlrpc"),
 )
 """Modules that web frameworks import eagerly, though a tab can hardly use them."""
 

@@ -305,7 +305,8 @@ def explain_error(error: BaseException, path: Path, folder: Path) -> str:
     packages = re.findall(r"site-packages[/\\](?!ftweb)(\w+)", "\n".join(files))
     is_own_line = any(is_own(Path(file), folder) for file in files[-1:])
     signs = AssertionError | AttributeError | ImportError | SyntaxError | TypeError
-    if packages and isinstance(error, signs) and not is_own_line and "Name its package" not in text:
+    is_explained = "Name its package" in text or "Tabs have no module" in text
+    if packages and isinstance(error, signs) and not (is_own_line or is_explained):
         version = sysconfig.get_python_version()
         text = text.rstrip(".") + (
             f". That happened inside the package {packages[-1]}. If its version is from before "

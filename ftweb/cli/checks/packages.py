@@ -15,7 +15,8 @@ For a package without a wheel for tabs, the first of these that works is taken:
 1. A build without a compiler, since many C extensions have a Python fallback.
 2. The wheel of Pyodide's own distribution, in the version that it has there.
 3. A build by pyodide-build, whose wheels go to ``wheels`` and should be committed too. That takes
-   long, so for a web app it is tried only once an import has missed the package.
+   long, so for a web app it is tried only once an import has missed the package, and no other
+   version has a wheel.
 4. It is left out. The lock's comments record that, and step 2.
 """
 
@@ -173,9 +174,12 @@ class _Installer:
             if error.package
             else ""
         )
+        lines = dict(enumerate(self._wanted.splitlines(), 1))  # uv names a line of its own copy
+        reason = re.sub(
+            r"\S*wanted\.txt:(\d+):\d+", lambda found: lines.get(int(found[1]), ""), error.reason
+        )
         return AppLoadError(
-            f"Cannot install the packages in {self._listing}: {error.reason}{old}",
-            code="packages_failed",
+            f"Cannot install the packages in {self._listing}: {reason}{old}", code="packages_failed"
         )
 
     def _find_wheel(self, package: str, *, may_build: bool) -> None:
@@ -195,7 +199,9 @@ class _Installer:
             else:
                 self._replaced[f"{name}=={self._distribution.packages[name].version}"] = package
                 return
-        if may_build:
+        if may_build and self._is_web_app and (usable := self._find_usable_version(name)):
+            reason = f"that version has no wheel for tabs, but {usable} has one. Update your pin"
+        elif may_build:
             try:
                 self._build(package)
             except UvError as error:
@@ -204,6 +210,16 @@ class _Installer:
                 self._built.add(name)
                 return
         self._left_out[package] = reason
+
+    def _find_usable_version(self, name: str) -> str:
+        """Return the newest version of a package that has a wheel for tabs; empty if none has."""
+        asked, chosen = self._write("asked.txt", name), self._write("chosen.txt", "")
+        options = ("--no-deps", "--no-header", "--no-annotate", "--only-binary", ":all:")
+        try:
+            self._uv("pip", "compile", asked, "--output-file", chosen, *options, *self._for_tabs)
+        except UvError:
+            return ""
+        return _read(self._folder / chosen).strip()
 
     def _choose(self) -> None:
         if not (self._left_out or self._replaced or self._built):

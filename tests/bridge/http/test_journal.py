@@ -60,7 +60,8 @@ def test_it_refuses_what_no_host_could_be_sent(tmp_path, body):
 def bridge_with(journal, app=None, *, provisional=False, replaying=False):
     machine = SimpleNamespace(guid="g", lineage=SimpleNamespace(provisional=provisional))
     life = SimpleNamespace(saves=True, replaying=replaying)
-    return Provisional(app, SimpleNamespace(machine=machine, epoch=1), life, journal), life
+    relay = SimpleNamespace(life=life, others=list)
+    return Provisional(app, SimpleNamespace(machine=machine, epoch=1), relay, journal), life
 
 
 @pytest.mark.parametrize("need", [{}, {"provisional": True}, {"replaying": True}])

@@ -88,6 +88,21 @@ def test_a_package_without_a_wheel_matters_only_if_it_is_imported(ftweb, registr
     assert "Tabs cannot run psycopg2-binary==1: it talks to a database server" in done.stderr
 
 
+def test_an_old_pin_is_told_which_version_has_a_wheel(ftweb, registry):
+    registry.wheel("orm", tag=NATIVE)
+    registry.wheel("orm", version="2")
+    (ftweb.home / "requirements.txt").write_text("orm==1\n")
+    (ftweb.home / "blog.py").write_text(f"import cProfile, pstats, orm\n{SITE}")
+    done = ftweb("check", "blog:app", **registry.settings)
+    assert "orm==1: that version has no wheel for tabs, but orm==2 has one" in done.stderr
+    assert "Building" not in done.stderr
+    (ftweb.home / "requirements.txt").write_text('# packages\n"orm==2"\n')
+    assert ': "orm==2"' in ftweb("check", "blog:app", **registry.settings).stderr
+    (ftweb.home / "requirements.txt").write_text("orm==2\n")
+    done = ftweb("check", "blog:app", **registry.settings)
+    assert done.returncode == 0, done.stderr
+
+
 class Mirror:
     """Pyodide's distribution on a local server, and a runtime that has its lock file."""
 
