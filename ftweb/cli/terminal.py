@@ -60,12 +60,7 @@ def has_colours(out: TextIO) -> bool:
 
 
 def quote_path(path: Path, platform: str = sys.platform) -> str:
-    """A path as part of a command to type."""
-    return quote_word(str(path), platform)
-
-
-def quote_word(word: str, platform: str = sys.platform) -> str:
-    """Quote one word of a command to type. cmd.exe knows no single quotes."""
+    """A path as part of a command to type. cmd.exe knows no single quotes."""
     if platform != "win32":
-        return shlex.quote(word)
-    return word if re.fullmatch(r"[\w.:/\\-]+", word) else f'"{word}"'
+        return shlex.quote(str(path))
+    return str(path) if re.fullmatch(r"[\w.:/\\-]+", str(path)) else f'"{path}"'

@@ -21,7 +21,6 @@ from ftweb.app.api.loader import APP_FILE
 from ftweb.app.api.server import NAME_BYTES
 from ftweb.app.web_app import MANAGE, SAVED_WEB_APP, WebApp, read_web_app
 from ftweb.cli.builtin import find_app
-from ftweb.cli.terminal import quote_word
 from ftweb.errors import AppLoadError
 
 _TARGET: Final = re.compile(r"([\w.-]+):([^\W\d][\w.]*(?:\(.*\))?)", re.DOTALL)
@@ -145,6 +144,8 @@ def _choose_directory(folder: Path, *, recalls: bool) -> Path:
 
 def format_arguments(web_app: WebApp, folder: str = ".") -> str:
     """Return the arguments that start a web app in its folder."""
+    from ftweb.bridge.data.check import quote_for_shell  # late: it loads the whole bridge
+
     words = [] if web_app.target == MANAGE else [web_app.target]
     for option, values in (
         ("--database", web_app.databases),
@@ -153,7 +154,7 @@ def format_arguments(web_app: WebApp, folder: str = ".") -> str:
     ):
         words += (word for value in values for word in (option, value))
     words += web_app.environment_options
-    return " ".join([*[folder] * (web_app.target == MANAGE), *map(quote_word, words)])
+    return " ".join([*[folder] * (web_app.target == MANAGE), *map(quote_for_shell, words)])
 
 
 def _describe(folder: Path, target: str, chosen: _Given) -> WebApp:
