@@ -131,7 +131,7 @@ SCRATCH = "sqlite:////tmp/scratch.db"
 SECRET_KEY = os.environ.get("KEY") or os.urandom(9)
 
 def view():
-    time.sleep(2)
+    time.sleep(2)  # never runs: check must not warn of it
 """
     write(ftweb, {"blog.py": source + SITE, "seed.py": "import sqlite3; sqlite3.connect('a.db')"})
     assert check(ftweb, "blog:app", "--database", "blog.db", "--env", "KEY=1")["notes"] == []

@@ -78,7 +78,7 @@ def read_slowly():
 @site.post("/slow")
 def write_slowly():
     add_post("slow")
-    time.sleep(2)
+    time.sleep(2)  # longer than the one second that an atomic request has
     return "Done"
 
 
