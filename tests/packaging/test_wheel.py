@@ -158,7 +158,9 @@ def test_run_serves_everything_that_a_tab_loads(running: dict[str, object]) -> N
         assert "Mozilla Public License" in client.get("/ftweb/LICENSES.txt").text
         assert client.get(f"/ftweb/runtime/{manifest['build']}/simulation.js").is_error
         for name, size in manifest["files"].items():
-            if name.startswith("pyodide/"):
+            if name == "pyodide/distribution.json":  # only the commands read it
+                assert client.get(f"/ftweb/runtime/{manifest['build']}/{name}").is_error
+            elif name.startswith("pyodide/"):
                 response = client.get(f"/ftweb/runtime/{manifest['build']}/{name}")
                 assert (response.status_code, len(response.content)) == (200, size), name
 

@@ -47,7 +47,8 @@ def run_uv(
         UvError: it has failed.
         AppLoadError: it is not installed.
     """
-    environment = {**os.environ, **environment}
+    # uv would break its errors' lines at the width of the terminal.
+    environment = {**os.environ, "UV_NO_WRAP": "1", **environment}
     if wheels:
         places = (environment.get("UV_FIND_LINKS"), *wheels)
         environment["UV_FIND_LINKS"] = ",".join(filter(None, places))

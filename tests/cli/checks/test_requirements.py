@@ -97,7 +97,7 @@ def test_an_old_pin_is_told_which_version_has_a_wheel(ftweb, registry):
     assert "orm==1: that version has no wheel for tabs, but orm==2 has one" in done.stderr
     assert "Building" not in done.stderr
     (ftweb.home / "requirements.txt").write_text('# packages\n"orm==2"\n')
-    assert ': "orm==2"' in ftweb("check", "blog:app", **registry.settings).stderr
+    assert ': "orm==2"' in ftweb("check", "blog:app", COLUMNS="60", **registry.settings).stderr
     (ftweb.home / "requirements.txt").write_text("orm==2\n")
     done = ftweb("check", "blog:app", **registry.settings)
     assert done.returncode == 0, done.stderr
