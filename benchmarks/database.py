@@ -49,9 +49,8 @@ SETTLE_SECONDS = 8
 class Client:
     """Keeps its connection if the server does. ``written`` gets each acknowledged row's text."""
 
-    def __init__(self, port: int, written: list[str]) -> None:
-        self._port, self._written = port, written
-        self._streams: Any = None
+    def __init__(self, port: int, written: list[str], streams: Any = None) -> None:
+        self._port, self._written, self._streams = port, written, streams
 
     async def ask(self, line: str, body: str = "", header: str = "") -> Any:
         self._streams = self._streams or await asyncio.open_connection("127.0.0.1", self._port)
@@ -174,15 +173,20 @@ async def measure(lan: Lan, part: str, phones: int, runs: int) -> tuple[dict[str
     return result | ({"entry_bytes": logged} if part == "rate" else {}), ok
 
 
+def install_gunicorn() -> None:
+    if not GUNICORN.exists():
+        install = [sys.executable, "-m", "pip", "install", "--quiet", "--target", GUNICORN]
+        subprocess.run([*install, "gunicorn", "-r", APP / "requirements.txt"], check=True)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--part", choices=("rate", "size"), default="rate")
     parser.add_argument("--phones", type=int, default=2, help="standbys besides the laptop's tab")
     parser.add_argument("--runs", type=int, default=3)
     options = parser.parse_args()
-    if options.part == "rate" and not GUNICORN.exists():
-        install = [sys.executable, "-m", "pip", "install", "--quiet", "--target", GUNICORN]
-        subprocess.run([*install, "gunicorn", "-r", APP / "requirements.txt"], check=True)
+    if options.part == "rate":
+        install_gunicorn()
     prepare(APP)  # the LAN has no way to a package index
     # Only a thread enters the laptop's namespace, since the LAN ends every process in there.
     with Lan() as lan, ThreadPoolExecutor() as pool:

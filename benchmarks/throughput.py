@@ -76,7 +76,7 @@ async def check_and_clear(made: Classroom, votes: int) -> None:
     counts = [count for mine in state["counted"].values() for count in mine.values()]
     assert counts == [1] * votes, f"{votes} votes were acknowledged, {sum(counts)} counted"
     assert not state["overtaken"]
-    await made.presenter.send({"type": "clear"})
+    await made.script({"type": "clear"})
 
 
 def medians(runs: list[Figures]) -> Figures:
@@ -90,8 +90,9 @@ async def compare(made: Classroom, load: Load, runs: int) -> dict[str, Any]:
     parts = {
         "host": [pid for pid in bridge.host.pids() if pid != bridge.process.pid],
         "bridge": [bridge.process.pid],
-        "phone": made.phones[0].host.pids(),
     }
+    if made.phones:
+        parts["phone"] = made.phones[0].host.pids()
     address, token = f"{bridge.host.address}:{bridge.port}", bridge.info["join_token"]
     database = bridge.directory / f"plain-{load.clients}.sqlite3"
     ours, plain = [], []

@@ -195,7 +195,7 @@ async def load_packages(sources: list[str]) -> None:
     threadless.run_pools_in_place()
     one_thread.refuse_waits()
     if (packages or missing) and importlib.util.find_spec("anyio"):
-        one_thread.run_anyio_in_place()
+        threadless.run_anyio_in_place()
 
 
 def own_sources() -> list[str]:

@@ -10,9 +10,8 @@ from __future__ import annotations
 import threading
 import time
 from collections.abc import Callable
-from typing import Any, Final
+from typing import Final
 
-from ftweb.app.api.threadless import call_in_place
 from ftweb.app.host.calls import SleepsTooLongError
 from ftweb.limits import HANDLER_SECONDS
 
@@ -23,14 +22,6 @@ SLEEP_SHARE: Final = 0.9
 def refuse_waits() -> None:
     """Make waiting for a thread fail."""
     threading.Condition.wait = _wait  # type: ignore[assignment, method-assign]
-
-
-def run_anyio_in_place() -> None:
-    """Make anyio call functions itself, instead of in a thread."""
-    from anyio._backends import _asyncio
-
-    backend: Any = _asyncio.AsyncIOBackend
-    backend.run_sync_in_worker_thread = staticmethod(call_in_place)
 
 
 def limit_sleep(

@@ -26,6 +26,7 @@ from ftweb.bridge.access.started import Started, describe
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.bridge.base.private import make_private
 from ftweb.bridge.base.time_zone import find_time_zone
 from ftweb.bridge.data.check import check_database
@@ -37,6 +38,7 @@ from ftweb.bridge.dev.playground import Playground
 from ftweb.bridge.group.group import BridgeGroup, local_names
 from ftweb.bridge.group.twins import renew_bridge_id
 from ftweb.bridge.member import Member
+from ftweb.bridge.native_host import run_native_host
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets, find_runtime
 from ftweb.bridge.replica.audit_log import AuditLogStorage
@@ -51,6 +53,7 @@ from ftweb.client.sealing import KeyPair
 from ftweb.errors import FtwebError
 from ftweb.mdns.address_watch import address_readings
 from ftweb.mdns.addresses import is_loopback, shown_addresses, url
+from ftweb.native.folder import HostFolder
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import RelayInfo
@@ -145,7 +148,7 @@ class _Bridge:
         records = open_records(storage, config, bundle.tab_sha256)
         self._keeper = FolderKeeper(storage, config.data_dir)
         self._is_running = False
-        self._config, self._on_moved = config, on_moved
+        self._config, self._on_moved, self._bundle = config, on_moved, bundle
         self._home = _home(bundle)
         self._addresses = shown_addresses(config.host)
         self._started = started = describe(config, port, self._addresses, home=self._home)
@@ -238,6 +241,7 @@ class _Bridge:
                 mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
                 copying = tasks.create_task(copier.run(), name="dated copies")
                 telling = tasks.create_task(notices.run(), name="notices")
+                hosting = tasks.create_task(self._run_native_host(), name="native host")
                 events = (
                     stop.wait(),
                     self._group.needs_new_id.wait(),
@@ -249,9 +253,9 @@ class _Bridge:
                     await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
                     _log.info("Stopping." if stop.is_set() else "Restarting.")
                 finally:
-                    for task in (mdns, telling, *ends):
+                    for task in (mdns, telling, hosting, *ends):
                         task.cancel()
-                    await asyncio.wait([mdns])  # the goodbye
+                    await asyncio.wait([mdns, hosting])  # their goodbyes
                     await self._web.close()
                     links.cancel()  # not earlier, or pages would hear that no other bridge is left
                     web.cancel()
@@ -265,6 +269,11 @@ class _Bridge:
                     self._member.close()
         self._web.catch_up.save(self._storage, self._keeper)
         return self._group.needs_new_id.is_set()
+
+    async def _run_native_host(self) -> None:
+        if self._config.native:
+            folder = HostFolder(self._config.data_dir / NATIVE_FOLDER)
+            await run_native_host(folder, self._bundle, self._member, self._web.channels)
 
     def _move(self, addresses: tuple[str, ...]) -> None:
         """Show these addresses from now on."""
@@ -370,6 +379,7 @@ def _relay_info(
         standbys=config.standbys,
         ack=config.ack,
         serves_http=config.serves_http,
+        runs_in_tabs=not bundle.native_lock.reason,
         continues=config.on_quorum_loss == "continue",
     )
 

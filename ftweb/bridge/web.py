@@ -77,7 +77,7 @@ class Web:
         )
         journal = HttpJournal(config.data_dir)
         relay.life.replay.http_journal = journal.requests
-        self._channels = Channels(
+        self.channels = Channels(
             registry=registry,
             gate=gate,
             verifier=verifier,
@@ -85,7 +85,7 @@ class Web:
             journal=journal,
             printed=None if playground else Printed(config.app_dir),  # that shows it by itself
         )
-        self._hosts = AllHosts(self._channels, relay)
+        self._hosts = AllHosts(self.channels, relay)
         forwarder = Forwarder(self._hosts, has_ended_host=relay.has_ended_host)
         self._tokens = TokenFilter(forwarder, member.replica, relay, config.data_dir)
         self._tab = Provisional(self._tokens, member.replica, relay, journal)
@@ -107,7 +107,7 @@ class Web:
                 *FindEndpoint(token, hosts, config.host, self.catch_up).routes(),
                 WebSocketRoute("/ftweb/socket", self._sockets),
                 WebSocketRoute("/ftweb/socket/{attempt:int}", self._sockets),
-                WebSocketRoute("/ftweb/http", self._channels),
+                WebSocketRoute("/ftweb/http", self.channels),
                 WebSocketRoute("/ftweb/publish", self._page_servers),
                 WebSocketRoute(LINK_PATH, links),
                 Mount("/ftweb/files", app=self._files),
@@ -134,7 +134,7 @@ class Web:
     async def close(self) -> None:
         """Close every socket with 1001, and the backups that pages are reading."""
         self.catch_up.close()
-        self._channels.close()
+        self.channels.close()
         self._page_servers.close()
         await self._sockets.close()
         await self._reading.close()

@@ -53,6 +53,15 @@ _port = click.option(
     show_default=True,
     help="Port to listen on; 0 lets the system choose.",
 )
+_native = click.option(
+    "--native",
+    is_flag=True,
+    help="Run the app in this machine's own Python, so that it needs no tab and can use any "
+    "package.",
+)
+_token = click.option(
+    "--token", metavar="T", help="The presenter token, unless ADDRESS has it after #presenter=."
+)
 _FILE = click.Path(path_type=Path)
 _NETWORK = (
     _host,
@@ -111,6 +120,7 @@ def cli(context: click.Context) -> None:
       ftweb new my_app              create an app of your own
       ftweb dev my_app              develop it, with a reload on every save
       ftweb bridge ADDRESS          add this laptop to a running server
+      ftweb continue ADDRESS        go on without a machine that is lost
       ftweb rescue voting LINK      take a class over from its phones
       ftweb browse                  list the servers on this network
       ftweb doctor                  see why phones do not get through
@@ -137,6 +147,7 @@ def cli(context: click.Context) -> None:
     "among the user's data.",
 )
 @click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
+@_native
 @_network
 @click.option(
     "--audit",
@@ -166,6 +177,7 @@ def run(
     name: str | None,
     data: Path | None,
     no_browser: bool,
+    native: bool,
     audit: bool,
     new_join_code: bool,
     new_presenter_token: bool,
@@ -189,6 +201,7 @@ def run(
       ftweb run voting --name "Physics 101" --port 8000
       ftweb run "blog:create_app()" --database blog.db --folder uploads
       ftweb run .                            a Django project
+      ftweb run . --native                   with no tab
       ftweb run my_app --data ./saved        keep tokens and state in ./saved
       ftweb run voting --nats embedded       for rooms in several subnets
       ftweb run voting --public-url https://vote.example.org
@@ -208,6 +221,7 @@ def run(
             network=NetworkOptions(**network),
             data=data,
             open_browser=not no_browser,
+            native=native,
             audit=audit,
             new_join_code=new_join_code,
             new_presenter_token=new_presenter_token,
@@ -296,8 +310,9 @@ def dev(
     is_flag=True,
     help="List every file that phones get, and what stays on the laptop and why.",
 )
+@click.option("--native", is_flag=True, help="Check it for `ftweb run --native`.")
 @web_app_options
-def check(app_dir: Path, as_json: bool, with_files: bool, **web: Any) -> None:
+def check(app_dir: Path, as_json: bool, with_files: bool, native: bool, **web: Any) -> None:
     """Describe an app, or what is wrong with it, without running it.
 
     app.py is imported in a separate process, with only the modules that tabs have. Missing packages
@@ -311,11 +326,11 @@ def check(app_dir: Path, as_json: bool, with_files: bool, **web: Any) -> None:
       ftweb check my_app --files       with --json: sent, stays
       ftweb check my_app --json        name, messages, http, on_quorum_loss, hosting,
                                        packages, hidden, pages, presenter_page, files,
-                                       bytes, simulation, notes
+                                       bytes, simulation, runs_in_tabs, notes
     """
     from ftweb.cli.checks.report import report_app
 
-    report_app(choose_app(app_dir, web), as_json=as_json, with_files=with_files)
+    report_app(choose_app(app_dir, web), as_json=as_json, with_files=with_files, native=native)
 
 
 @cli.command()
@@ -410,9 +425,8 @@ def rescue(
 
 @cli.command()
 @click.argument("address", metavar="[ADDRESS]", required=False)
-@click.option(
-    "--token", metavar="T", help="The presenter token, unless ADDRESS has it after #presenter=."
-)
+@_token
+@_native
 @click.option(
     "--data",
     metavar="DIR",
@@ -430,6 +444,7 @@ def rescue(
 def bridge(
     address: str | None,
     token: str | None,
+    native: bool,
     data: Path | None,
     as_json: bool,
     **network: Any,
@@ -451,6 +466,7 @@ def bridge(
       ftweb bridge 192.0.2.7:8765 --token TOKEN
       ftweb bridge                          find it by name, ask for the token
       ftweb bridge --data ./saved           restart, even if no other laptop is left
+      ftweb bridge ADDRESS --native         also run the app's code here
       ftweb bridge --nats URL ADDRESS       from another subnet, over NATS
       ftweb bridge ADDRESS --json           for scripts: as ftweb run
     """
@@ -464,8 +480,28 @@ def bridge(
             network=NetworkOptions(**network),
             data=data,
             as_json=as_json,
+            native=native,
         )
     )
+
+
+@cli.command("continue")
+@click.argument("address", metavar="ADDRESS")
+@_token
+def continue_(address: str, token: str | None) -> None:
+    """Let a bridge go on without the machines that it cannot reach.
+
+    Of two machines, the one that is left waits, since it cannot tell a lost partner from a broken
+    cable. Use this once you know that the other one is off. ADDRESS is the Presenter address of the
+    one that is left. Its terminal prints the whole command.
+
+    \b
+    Examples:
+      ftweb continue 'http://localhost:8765/#presenter=TOKEN'
+    """
+    from ftweb.cli.serve.carry_on import continue_alone
+
+    continue_alone(address, token)
 
 
 @cli.command()

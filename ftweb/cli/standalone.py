@@ -54,6 +54,10 @@ def main() -> None:
         from ftweb.bridge.reading import loading  # late: checking an app must not load the bridge
 
         loading.main(*arguments[3:])
+    if arguments == ["-P", "-m", "ftweb.native.host"]:
+        from ftweb.native import host  # late: it is slow to import
+
+        host.main()
     # The simulator opens no browser, and its workers need this process's unpacked files.
     if sys.platform == "linux" and arguments[:1] != ["simulate"]:
         _restore_library_path()

@@ -23,6 +23,7 @@ import logging
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from pathlib import Path
+from threading import get_ident
 from typing import Final
 
 from ftweb.app import Replied
@@ -65,6 +66,8 @@ VIEW_TOO_SLOW: Final = (
     f"%s was not done within {VIEW_SECONDS:g} s of its first write. Nothing was changed."
 )
 
+IN_OTHER_THREAD: Final = "A thread cannot change the state. Let the route do it with the result."
+
 UNDONE: Final = (
     "%s has committed and then failed, so its commit is undone. If such commits must stay, as a "
     "count of failed logins must, write server.database(…, atomic_requests=False)."
@@ -106,6 +109,7 @@ class Route:
         self.started = False
         self.too_slow = TOO_SLOW if atomic else VIEW_TOO_SLOW
         self._atomic = atomic
+        self._thread = get_ident()
         self._scope = scope
         self._request = request
         self._submitter = submitter
@@ -151,6 +155,11 @@ class Route:
                 raise RuntimeError("The host has changed in the middle of a response.") from None
             raise
 
+    @property
+    def is_running(self) -> bool:
+        """Whether the app has yet to return."""
+        return not (self._returned or self._over)
+
     def mark_answered(self) -> None:
         """Record that the client has its response, which lets the app go on."""
         self._answered.set()
@@ -161,6 +170,9 @@ class Route:
         self._over = True
         self._task.cancel()
         self._stepped.set()
+        self._release_permits()
+
+    def _release_permits(self) -> None:
         for permit in self._permits:
             if not permit.done():
                 permit.set_result(None)
@@ -253,7 +265,9 @@ class Route:
     @contextmanager
     def _use_files(self, disk: DiskHead) -> Iterator[None]:
         """Give the route the files for one step, and free them unless it has taken a turn."""
-        if disk.owner is None:
+        if disk.owner is self:
+            disk.workspace.sharing.offer()
+        elif disk.owner is None and not self._returned:  # after that, no write would be kept
             disk.enter(self)
         self._use_count = disk.workspace.use_count
         try:
@@ -317,6 +331,10 @@ class Route:
             return self._turn if self._turn.running else None
         if not writes and (self.response.complete or self._request is None or self._reads):
             return None
+        if get_ident() != self._thread:
+            if writes:
+                raise FtwebError(IN_OTHER_THREAD, code="not_replicated")
+            return None
         if self._take_turn() is None:
             raise FtwebError("This tab cannot change the state now.", code="not_leader")
         return self._turn
@@ -328,6 +346,7 @@ class Route:
         try:
             self._turn_id, self._turn, reply = self._submitter.take_turn(ticket)
             self._on_turn(self)
+            self._release_permits()  # its other tasks would wait in line behind their own turn
         except HostingEndedError as error:
             reply = asyncio.get_running_loop().create_future()
             reply.set_exception(error)

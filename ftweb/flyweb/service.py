@@ -161,18 +161,33 @@ class Service:
                     await asyncio.sleep(STANDBY_SECONDS)
 
     async def _run_timer(self, timer: threading.Timer) -> None:
-        async def send(message: Message) -> None:
-            if message["type"] == WITHHELD and self._sender is not None:
-                self._sender.send(wire.encode_part(Kind.WITHHELD, 0, message["part"]), now=True)
-
+        """Run a timer. If the host changes first, it waits until this tab hosts again."""
         name = getattr(timer.function, "__name__", "function")
         try:
             await self._lifespan.start(self._serve)
-            await self._app.run_function(name, partial(timers.fire, timer), send)
-        except (HostingEndedError, RetryOnAnotherHostError):
-            pass  # if it has not run, it waits until this tab hosts again
+            await self.run_function(name, partial(timers.fire, timer))
         except Exception:
             _log.exception("The timer for %s has failed.", name)
+
+    async def run_function(self, name: str, function: Callable[[], None]) -> str:
+        """Call a function as if it were a view, unless this node does not host.
+
+        Returns:
+            Why its writes may not last; empty once they are committed.
+        """
+        response = Response()
+
+        async def send(message: Message) -> None:
+            if message["type"] != WITHHELD:
+                response.take(message)
+            elif self._sender is not None:
+                self._sender.send(wire.encode_part(Kind.WITHHELD, 0, message["part"]), now=True)
+
+        try:
+            await self._app.run_function(name, function, send)
+        except (HostingEndedError, RetryOnAnotherHostError):
+            return "The host has changed; nobody can tell whether this was done."
+        return response.body.decode()
 
     async def stop(self) -> None:
         """Cancel all requests and shut down the app."""

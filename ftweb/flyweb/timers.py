@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import threading
+from functools import partial
 from typing import Any, Final
 
 from ftweb.flyweb.streams import Inbox
@@ -16,13 +17,14 @@ from ftweb.flyweb.streams import Inbox
 due: Final[Inbox[threading.Timer]] = Inbox()
 
 
-def run_timers_on_loop() -> None:
-    """Make timers wait on the running loop, and not in threads. This cannot be undone."""
-    loop = asyncio.get_running_loop()
+def run_timers_on_loop(loop: asyncio.AbstractEventLoop | None = None) -> None:
+    """Make timers wait on a loop, by default the running one. This cannot be undone."""
+    chosen = loop or asyncio.get_running_loop()
 
     def start(timer: threading.Timer) -> None:
-        _mark_as_started(timer)
-        loop.call_later(timer.interval, due.put, timer, context=contextvars.Context())
+        if _mark_as_started(timer):
+            wait = partial(chosen.call_later, timer.interval, due.put, timer)
+            chosen.call_soon_threadsafe(wait, context=contextvars.Context())
 
     _replace_start(start)
 
@@ -35,18 +37,28 @@ def ignore_timers() -> None:
 def _replace_start(start: Any) -> None:
     timer: Any = threading.Timer
     timer.start = start
-    timer.is_alive = lambda self: "ftweb_started" in vars(self) and not self.finished.is_set()
+    timer.is_alive = lambda self: (
+        not self.finished.is_set()
+        if "ftweb_started" in vars(self)
+        else threading.Thread.is_alive(self)
+    )
 
 
-def _mark_as_started(timer: threading.Timer) -> None:
+def _mark_as_started(timer: threading.Timer) -> bool:
+    """Return whether a timer is to wait on the loop. One with its own ``run`` gets a thread."""
     if type(timer).run is not threading.Timer.run:
-        raise RuntimeError(
-            f"{type(timer).__name__} has a run() of its own, which needs a thread. To repeat "
-            "something, let a plain threading.Timer's function start the next one."
-        )
+        try:
+            threading.Thread.start(timer)
+        except RuntimeError:
+            raise RuntimeError(
+                f"{type(timer).__name__} has a run() of its own, which needs a thread. To repeat "
+                "something, let a plain threading.Timer's function start the next one."
+            ) from None
+        return False
     if "ftweb_started" in vars(timer):
         raise RuntimeError("threads can only be started once")
     vars(timer)["ftweb_started"] = True
+    return True
 
 
 def fire(timer: threading.Timer) -> None:

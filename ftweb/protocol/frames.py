@@ -541,6 +541,8 @@ class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """Its page is a presenter's. Only bridges say so, since tabs cannot check it."""
     isolated: bool = False
     """As a member it had no data channel to a device other than its bridge's."""
+    native: bool = False
+    """It runs in the Python of its bridge's machine, not in a browser. Its ``kind`` is a tab's."""
 
 
 class Directory(_Frame, frozen=True, tag="directory"):

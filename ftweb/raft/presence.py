@@ -22,7 +22,8 @@ from ftweb.raft.settings import Settings
 from ftweb.raft.slow_hosts import SlowHosts
 from ftweb.raft.types import Milliseconds, NodeId, NodeKind, PeerInfo
 
-FIRST_HOST, LOCAL_VISIBLE, LOCAL_HIDDEN, PRESENTER, REMOTE_VISIBLE, REMOTE_HIDDEN, BRIDGE = range(7)
+NATIVE, FIRST_HOST, LOCAL_VISIBLE, LOCAL_HIDDEN = range(4)
+PRESENTER, REMOTE_VISIBLE, REMOTE_HIDDEN, BRIDGE = range(4, 8)
 """Rank classes for choosing the host, best first."""
 
 
@@ -38,6 +39,8 @@ def rank_class(info: PeerInfo, first_host: str = "") -> int:
     """
     if info.kind is NodeKind.BRIDGE:
         return BRIDGE
+    if info.native:
+        return NATIVE
     if info.device_id == first_host and info.visible and (info.local or info.presenter):
         return FIRST_HOST
     if info.local:

@@ -138,5 +138,7 @@ class PeerInfo(Record, frozen=True, kw_only=True):
     """Whether it may be a member. If not, it stays only until it has been replaced."""
     isolated: bool = False
     """It reaches other devices only through its bridge, so others of its class come first."""
+    native: bool = False
+    """It is a process of its bridge, and needs no browser."""
     guest: bool = False
     """It is at the relay in this tab and at no bridge, so nodes at a bridge cannot reach it."""

@@ -218,7 +218,8 @@ class BridgeRelay(Relay, LinkListener):
         elif type(frame) is frames.Recalled:
             self.life.on_recalled(connection, frame)
         elif type(frame) is frames.Volunteer:
-            self._invitations.volunteer(connection, frame)
+            if self.info.runs_in_tabs:
+                self._invitations.volunteer(connection, frame)
             self._stream.set_visible(connection, frame.visible)
         elif type(frame) is frames.Continue and connection.presenter:
             self.life.stop_waiting()

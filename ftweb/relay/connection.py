@@ -115,6 +115,8 @@ class RelayConnection:
     local: bool
     """It comes from the bridge's own machine."""
     last_heard: float
+    native: bool = False
+    """It is a native host's, and no client (:mod:`ftweb.native.supervisor`)."""
     address: str = ""
     """The socket's remote address."""
     addresses: tuple[str, ...] = ()

@@ -125,6 +125,7 @@ class NodeDirectory:
         tabs.sort(
             key=lambda info: (
                 info.node_id not in members,
+                not info.native,
                 not info.local,
                 not info.visible,
                 not info.presenter,
@@ -174,5 +175,6 @@ class NodeDirectory:
             sockets=node.sockets,
             leaving=node.leave_by is not None,
             isolated=node.isolated,
+            native=connection.native,
             presenter=connection.presenter and bool(self._info.bridge),
         )

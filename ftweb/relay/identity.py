@@ -74,6 +74,8 @@ class RelayInfo:
     """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
     serves_http: bool = False
     """The app has routes. They read the host's replica, so no reply may be ahead of that."""
+    runs_in_tabs: bool = True
+    """False for an app that only native hosts can run. No page is invited then."""
     continues: bool = False
     """The app goes on without a quorum."""
     standbys: int = STANDBYS

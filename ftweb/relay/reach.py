@@ -81,6 +81,12 @@ class Reach:
         """Return the nodes at other bridges."""
         return self.routes.known_in(self._replica.epoch)
 
+    def list_native_nodes(self) -> set[str]:
+        """Return the native hosts at this bridge and at others."""
+        here = (page.node for page in self._registry.nodes() if page.native and page.node)
+        there = (info for info in self.elsewhere() if info.native)
+        return {one.node_id for one in here} | {one.node_id for one in there}
+
     def awake_tabs(self) -> dict[str, str]:
         """Return the tabs that are in view or on a bridge's laptop, with their devices."""
         there = (info for info in self.elsewhere() if info.kind == "tab")

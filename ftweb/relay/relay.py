@@ -408,11 +408,12 @@ class Relay(Listener):
     def _describe_status(self) -> frames.Status:
         status, reach, registry = self._replica.status, self.reach, self._registry
         others, helpers = reach.routes.partners, self.trust.helpers
+        native = reach.list_native_nodes()  # pages would try to open data channels to them
         return frames.Status(
             epoch=status.epoch,
             term=status.term,
             host=reach.host(),
-            successors=list(status.successors),
+            successors=[node for node in status.successors if node not in native],
             quorum=reach.has_quorum(),
             participants=participants(registry, others),
             presenters=registry.presenters + sum(other.presenters for other in others),

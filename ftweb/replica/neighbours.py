@@ -85,5 +85,6 @@ def _peer(info: frames.NodeInfo, *, guest: bool) -> PeerInfo:
         presenter=info.presenter,
         ready=not info.leaving,
         isolated=info.isolated,
+        native=info.native,
         guest=guest,
     )

@@ -24,6 +24,7 @@ import asyncio
 import dataclasses
 import logging
 from collections.abc import Awaitable, Callable, Sequence
+from functools import cached_property
 from typing import Final
 
 import msgspec
@@ -135,13 +136,16 @@ class TabNode(Listener):
         self._access: asyncio.Future[messages.Access] | None = None
         """What :meth:`_greet` waits for."""
         if server.web is not None and open_socket is not None:
-            self._service = Service(server, self._submitter)
             self._port = HttpPort(
                 service=self._service,
                 open_socket=open_socket,
                 greet=self._greet,
             )
             self._port.at(http_url)
+
+    @cached_property
+    def _service(self) -> Service:
+        return Service(self._server, self._submitter)
 
     def start(self) -> None:
         """Announce the node and start its tasks."""
@@ -164,6 +168,10 @@ class TabNode(Listener):
         """Return for how many seconds the running code may block."""
         is_view = self._view_clock is not None and self._view_clock.is_in_view
         return VIEW_SECONDS if is_view else HANDLER_SECONDS
+
+    async def run_function(self, name: str, function: Callable[[], None]) -> str:
+        """See :meth:`ftweb.flyweb.service.Service.run_function`."""
+        return await self._service.run_function(name, function)
 
     def send_output(self, line: str) -> None:
         """Pass a line that the app has printed to the terminal, if this tab serves HTTP."""

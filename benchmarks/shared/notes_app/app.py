@@ -1,4 +1,6 @@
 import importlib
+import os
+import sys
 
 from website import app
 
@@ -11,4 +13,6 @@ server.mount(app)
 
 @app.get("/where")
 def where():
+    if sys.platform != "emscripten":
+        return [os.getpid()]
     return [importlib.import_module("js").navigator.userAgent]

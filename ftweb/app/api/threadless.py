@@ -6,6 +6,7 @@ replacements are never undone.
 
 from __future__ import annotations
 
+import importlib
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
@@ -14,6 +15,12 @@ from typing import Any
 def run_pools_in_place() -> None:
     """Make thread pools call a function at once."""
     ThreadPoolExecutor.submit = submit_in_place  # type: ignore[assignment, method-assign]
+
+
+def run_anyio_in_place() -> None:
+    """Make anyio call functions itself, instead of in a thread."""
+    backend = importlib.import_module("anyio._backends._asyncio").AsyncIOBackend
+    backend.run_sync_in_worker_thread = staticmethod(call_in_place)
 
 
 def log_in_place() -> None:

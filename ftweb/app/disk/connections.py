@@ -19,7 +19,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cache
 from itertools import islice
-from typing import Any, Final, Self
+from typing import Any, ClassVar, Final, Self
 from urllib.parse import unquote, urlsplit
 from weakref import WeakSet
 
@@ -36,13 +36,13 @@ _PARAMETERS: Final = (
     *("factory", "cached_statements", "uri"),
 )
 
-_MANAGED_PRAGMA: Final = re.compile(
+MANAGED_PRAGMA: Final = re.compile(
     r"""(pragma\s+(?:\S+\s*\.\s*)?["'`\[]?(?:journal_mode|locking_mode|busy_timeout|mmap_size)"""
     r"""["'`\]]?)\s*[=(][^;]*""",
     re.IGNORECASE,
 )
 
-_READING: Final = re.compile(r"\s*select\b[^;]*;?\s*\Z", re.IGNORECASE)
+READING: Final = re.compile(r"\s*select\b[^;]*;?\s*\Z", re.IGNORECASE)
 
 OUR_PRAGMAS: Final = "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF"
 
@@ -58,6 +58,12 @@ def install() -> None:
     sqlite3.connect = sqlite3.dbapi2.connect = connect
 
 
+def use_class(managed: type[Connection], pragmas: re.Pattern[str]) -> None:
+    """Make new connections of a subclass, and disarm the pragmas that match another pattern."""
+    global _managed_class, _managed_pragma
+    _managed_class, _managed_pragma = managed, pragmas
+
+
 def connect(database: Any, *more: Any, **options: Any) -> Any:
     """Open a database as ``sqlite3.connect`` does, and manage it if it is in a workspace."""
     arguments = dict(zip(_PARAMETERS, more, strict=False)) | options
@@ -68,7 +74,7 @@ def connect(database: Any, *more: Any, **options: Any) -> Any:
         return _REAL_CONNECT(database, *more, **options)
     # With autocommit=False a transaction would begin at once, and the pragmas fail in one.
     autocommit = arguments.pop("autocommit", sqlite3.LEGACY_TRANSACTION_CONTROL)
-    factory = _mix_classes(arguments.get("factory", sqlite3.Connection), Connection)
+    factory = _mix_classes(arguments.get("factory", sqlite3.Connection), _managed_class)
     arguments |= {"timeout": 0, "check_same_thread": False, "factory": factory}
     connection = _REAL_CONNECT(database, **arguments)
     try:
@@ -111,7 +117,7 @@ def disarm_pragmas(sql: Any) -> Any:
         return found[0] if is_quoted else found[1]
 
     return (
-        _MANAGED_PRAGMA.sub(query, sql) if isinstance(sql, str) and "pragma" in sql.lower() else sql
+        _managed_pragma.sub(query, sql) if isinstance(sql, str) and "pragma" in sql.lower() else sql
     )
 
 
@@ -124,10 +130,12 @@ class Connection(sqlite3.Connection):
     calls.
     """
 
+    ftweb_cursor_class: ClassVar[type[Cursor]]
+
     __workspace: Workspace | None = None
     __attached: tuple[str, ...] = ()
 
-    def ftweb_register(self, workspace: Workspace, name: str) -> None:
+    def ftweb_register(self, workspace: Workspace, name: str, pragmas: str = "") -> None:
         """Tie a new connection to its workspace and its file, and apply ftweb's settings."""
         self.__workspace, self.__name = workspace, name
         self.__cursors: WeakSet[Cursor] = WeakSet()
@@ -136,7 +144,7 @@ class Connection(sqlite3.Connection):
         self.__advice = "" if workspace.is_declared(name) else advise_database(workspace.root, name)
         self.__changes_at_commit = self.__changes_seen = 0
         with suppress(sqlite3.DatabaseError):  # the app's first statement gets the error
-            sqlite3.Cursor(self).executescript(OUR_PRAGMAS)
+            sqlite3.Cursor(self).executescript(pragmas or OUR_PRAGMAS)
 
     def ftweb_begin_statement(self, cursor: Cursor | None) -> str:
         """Prepare for a statement. Return why it must not write; empty if it may.
@@ -230,7 +238,7 @@ class Connection(sqlite3.Connection):
         if not isinstance(factory, type):
             self.ftweb_begin_statement(None)
             return sqlite3.Connection.cursor(self, factory)
-        return sqlite3.Connection.cursor(self, _mix_classes(factory, Cursor))
+        return sqlite3.Connection.cursor(self, _mix_classes(factory, self.ftweb_cursor_class))
 
     def execute(self, sql: str, parameters: Any = (), /) -> Any:
         return Connection.cursor(self).execute(sql, parameters)
@@ -290,7 +298,7 @@ class Cursor(sqlite3.Cursor):
     def __run(self, method: Callable[..., Any], sql: str, *more: Any) -> Self:
         connection: Any = self.connection
         refusal, self.__buffered_rows = connection.ftweb_begin_statement(self), None
-        if not _READING.match(str(sql)):
+        if not READING.match(str(sql)):
             connection.ftweb_release_readers()
         try:
             method(disarm_pragmas(sql), *more)
@@ -330,6 +338,11 @@ class Cursor(sqlite3.Cursor):
 
     def fetchall(self) -> list[Any]:
         return super().fetchall() if self.__buffered_rows is None else list(self.__buffered_rows)
+
+
+Connection.ftweb_cursor_class = Cursor
+
+_managed_class, _managed_pragma = Connection, MANAGED_PRAGMA
 
 
 def raise_later(rows: list[Any], error: Exception) -> Iterator[Any]:

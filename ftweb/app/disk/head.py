@@ -35,6 +35,7 @@ class DiskHead:
         self.disk = committed.copy()
         self._changes: Changes | None = None
         self._waiting: list[asyncio.Future[None]] = []
+        workspace.sharing.reclaim()
         workspace.owner = None
         workspace.check_out(self.disk)
 
@@ -51,9 +52,11 @@ class DiskHead:
     def enter(self, owner: object) -> None:
         """Give the files to an owner: code may write if :data:`CALLER` is this object."""
         if self.is_open:
+            self.workspace.sharing.reclaim()
             self.workspace.end_transactions()  # of readers
             self.undo_unowned_writes()
             self.workspace.owner = owner
+            self.workspace.sharing.offer()
 
     def undo_unowned_writes(self) -> str:
         """Undo and log writes made while the files had no owner. Return the error text, if any."""
@@ -95,6 +98,7 @@ class DiskHead:
         """
         if not self.is_open:
             return False
+        self.workspace.sharing.reclaim()
         for connection in list(self.workspace.connections.values()):
             connection.ftweb_read_ahead()
             if connection.ftweb_is_writing() or (for_reading and connection.in_transaction):
@@ -104,6 +108,7 @@ class DiskHead:
     def finish(self) -> Changes:
         """End the owner's SQL transactions, and return its changes. Later calls return the same."""
         if self._changes is None and self.is_open:
+            self.workspace.sharing.reclaim()
             self._changes = self.workspace.collect_changes()
         return self._changes or {}
 
@@ -130,4 +135,5 @@ class DiskHead:
         """Give the files the head's bytes again. The owner stays the same."""
         self._changes = None
         if self.is_open:
+            self.workspace.sharing.reclaim()
             self.workspace.revert()

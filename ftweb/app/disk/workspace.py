@@ -121,6 +121,24 @@ class ManagedConnection(Protocol):
         """Release the cursors' locks, and roll back what has not been committed."""
 
 
+class Sharing:
+    """How a workspace is shared with the app's threads. Only a native host does share it, with
+    :class:`ftweb.native.lending.Lender`."""
+
+    def offer(self) -> None:
+        """Note that the owner's code is about to run, and may wait for a thread."""
+
+    def reclaim(self) -> None:
+        """Take that offer back, and wait until no thread has the files."""
+
+    def is_other_thread(self) -> bool:
+        """Return whether the calling thread has to borrow the files."""
+        return False
+
+    def borrow_for_file(self, name: str) -> None:
+        """Get the files for the calling thread, or raise ``PermissionError``."""
+
+
 class Workspace:
     """The real files of one imported app.
 
@@ -136,8 +154,10 @@ class Workspace:
         owner: who may write now, if anybody.
         use_count: counts SQL statements and opened files, so that a route can tell if it has read.
         connections: those that have been used since the last owner left.
-        take_writes: returns the file system's reports since the last call. None outside a tab.
+        take_writes: returns the file system's reports since the last call. Without it they are
+            scanned for.
         undeclared: the other files in the directory.
+        sharing: how threads get the files.
     """
 
     def __init__(self, root: Path) -> None:
@@ -153,6 +173,7 @@ class Workspace:
         self.connections: WeakValueDictionary[int, ManagedConnection] = WeakValueDictionary()
         self.take_writes: Callable[[], Iterable[Write]] | None = None
         self.undeclared = UndeclaredFiles(self.root)
+        self.sharing = Sharing()
         self._scanner = Scanner(self.root)
         self._touched: set[str] = set()
         """The paths in the declared folders that may have changed."""
@@ -244,6 +265,10 @@ class Workspace:
         Raises:
             PermissionError: the app may not use the path in this way.
         """
+        if self.sharing.is_other_thread():
+            if not writes or is_bytecode(name) or name in self.undeclared.logs:
+                return
+            self.sharing.borrow_for_file(name)
         if self._is_audit_suspended:
             return
         if self.importing:

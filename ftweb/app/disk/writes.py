@@ -1,14 +1,15 @@
 """Reports which files in an app's directory have changed, whichever library has changed them.
 
 In a tab the file system itself makes these reports (``static/src/tab/writes.ts``). Elsewhere a
-:class:`Scanner` makes them. This module also has the tests for kinds of file that the others share.
+:class:`Scanner` makes them, which a native host spares where it can (:mod:`ftweb.native.writes`).
+This module also has the tests for kinds of file that the others share.
 """
 
 from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from pathlib import Path
 from typing import Final, Literal
@@ -39,10 +40,13 @@ and keeps none open."""
 
 
 class Scanner:
-    """Finds changes by comparing a directory with what it was at the last scan."""
+    """Finds changes by comparing a directory with what it was at the last scan.
 
-    def __init__(self, root: Path) -> None:
-        self._root = root
+    ``on_folder`` gets the name of each folder, with its slash, just before that is read.
+    """
+
+    def __init__(self, root: Path, on_folder: Callable[[str], None] = lambda _: None) -> None:
+        self._root, self._on_folder = root, on_folder
         self._versions: dict[str, object] = {}
 
     def scan(self, databases: Collection[str], watched: Collection[str]) -> list[Write]:
@@ -55,7 +59,7 @@ class Scanner:
         old, new = self._versions, dict[str, object]()
         prefixes, pending = tuple(watched), [""]
         while pending:
-            prefix = pending.pop()
+            self._on_folder(prefix := pending.pop())
             with suppress(OSError), os.scandir(f"{self._root}/{prefix}") as entries:
                 for entry in entries:
                     new[name := prefix + entry.name] = None

@@ -25,6 +25,7 @@ from typing import Final
 from ftweb.app.api.loader import KEPT, SITE, TABS, uses_disk
 from ftweb.app.disk import schema
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
+from ftweb.app.native_lock import NATIVE_LOCK, SAVED_NATIVE_LOCK, NativeLock
 from ftweb.app.web_app import SAVED_WEB_APP, WEB_APP_FILE, read_web_app
 from ftweb.bridge.base.selection.pages import PAGES, select_pages
 from ftweb.bridge.base.selection.rules import Selection, select_files
@@ -61,6 +62,7 @@ class Bundle:
     tab_data: bytes
     selection: Selection = field(compare=False)
     """What was left out, and why."""
+    native_lock: NativeLock = field(default_factory=NativeLock)
 
 
 def make_bundle(app_dir: Path) -> Bundle:
@@ -144,6 +146,7 @@ def _make(data: bytes, contents: Mapping[str, bytes], selection: Selection) -> B
         data=data,
         pages=MappingProxyType(select_pages(contents)),
         selection=selection,
+        native_lock=NativeLock.parse(contents.get(NATIVE_LOCK, b"")),
     )
 
 
@@ -158,6 +161,10 @@ def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     files = list_folder(app_dir).files
     if (app_dir / SAVED_WEB_APP).is_file():
         files[WEB_APP_FILE] = app_dir / SAVED_WEB_APP
+    lock = NativeLock()
+    if (app_dir / SAVED_NATIVE_LOCK).is_file():
+        files[NATIVE_LOCK] = app_dir / SAVED_NATIVE_LOCK
+        lock = NativeLock.parse(files[NATIVE_LOCK].read_bytes())
     _check_list(PART_OF_APP, files)
     _check_list(NOT_FOR_TABS, files)
     noted = app_dir / DECLARED
@@ -166,7 +173,7 @@ def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     selection = select_files(files, lambda name: files[name].open("rb"), declared)
     members = {name: files[name] for name in selection.sent}
     members |= {name + schema.OUTLINE: files[name] for name in selection.outlined}
-    packages = list_folder(app_dir / PACKAGES).files
+    packages = {} if lock.pins else list_folder(app_dir / PACKAGES).files
     return members | {f"{SITE}/{name}": path for name, path in packages.items()}, selection
 
 

@@ -100,6 +100,8 @@ class BridgeConfig:
     """The app answers HTTP (:mod:`ftweb.flyweb`). Otherwise no tab is asked for anything."""
     checks: Server | None = None
     """The app, if its replication is active: the bridge then runs its handlers too."""
+    native: bool = False
+    """Run a native host (:mod:`ftweb.native`). Its packages must be in its folder."""
     audit: bool = False
     """Keep the whole log (:mod:`ftweb.bridge.replica.audit_log`)."""
     copies: bool = True

@@ -22,6 +22,9 @@ from ftweb.limits import AUDIT_LOG_BYTES
 
 COPY_EXPIRY_DAYS: Final = 30
 
+NATIVE_FOLDER: Final = ".ftweb-native"
+"""Hidden, so that it is no part of an app in whose project the data directory is."""
+
 _PLACEHOLDERS: Final = {
     "*": "[^/]+",
     "DATE": "[0-9]{4}-[0-9]{2}-[0-9]{2}-[0-9]{4}(?:[0-9]{2})?",
@@ -345,6 +348,14 @@ LAYOUT: Final = (
         restore=OnRestore.MOVED,
         set_aside=False,
         expiry=Expiry.AT_START,
+    ),
+    Row(
+        names=(f"{NATIVE_FOLDER}/",),
+        holds="for `--native`: the app's packages, and while it runs a working copy of its data",
+        backup=InBackup.NO,
+        restore=OnRestore.UNTOUCHED,  # each start fills it from the replica
+        set_aside=False,
+        expiry=Expiry.BY_HAND,
     ),
     Row(
         names=(".restoring.*/",),

@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import BinaryIO, Final
 
-from ftweb.bridge.base.layout import owns_top_level
+from ftweb.bridge.base.layout import NATIVE_FOLDER, owns_top_level
 
 _log = logging.getLogger(__name__)
 
@@ -71,5 +71,5 @@ def _all_in(paths: list[Path]) -> Iterator[Path]:
     for path in paths:
         if not path.is_symlink():
             yield path
-            if path.is_dir():
+            if path.is_dir() and path.name != NATIVE_FOLDER:  # packages may bring programs
                 yield from _all_in(list(path.iterdir()))

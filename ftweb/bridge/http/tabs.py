@@ -268,32 +268,48 @@ class Channels:
         channel = await self._hello(socket, scope, receive)
         if channel is None:
             return
+        self.add(channel)
+        socket.mark_joined(size=HTTP_FRAME_BYTES)
+        try:
+            while (message := await receive())["type"] == "websocket.receive":
+                self.take_message(channel, message.get("bytes") or b"")
+        except FrameError as error:
+            _log.warning("Closed a tab's socket for HTTP: %s", error)
+            socket.close(CLOSE_CODES["bad_frame"], "bad_frame")
+        finally:
+            self.remove(channel)
+
+    def add(self, channel: Channel) -> None:
+        """Make a channel its node's, in place of any older one."""
         older = self._channels.get(channel.node_id)
         self._channels[channel.node_id] = channel
         if older is not None:
             older.socket.close(REPLACED, "replaced by a newer connection")
             older.close()
         self._changed.set()
-        socket.mark_joined(size=HTTP_FRAME_BYTES)
-        try:
-            while (message := await receive())["type"] == "websocket.receive":
-                for frame in channel.on_message(message.get("bytes") or b""):
-                    is_host = channel is self.find_host_channel()
-                    if frame.kind == Kind.OUTPUT:
-                        if is_host and self._printed is not None:
-                            line = frame.payload.decode(errors="replace")
-                            self._printed.show("app", [line], time.monotonic())
-                    elif is_host or channel.is_open(frame.stream):
-                        self._journal.add(wire.decode_part(frame, wire.Withheld))
-                self._journal.save()  # before any task can pass a response on
-        except FrameError as error:
-            _log.warning("Closed a tab's socket for HTTP: %s", error)
-            socket.close(CLOSE_CODES["bad_frame"], "bad_frame")
-        finally:
-            channel.close()
-            if self._channels.get(channel.node_id) is channel:
-                del self._channels[channel.node_id]
-            self._changed.set()
+
+    def take_message(self, channel: Channel, message: bytes) -> None:
+        """Handle a message from a channel's node.
+
+        Raises:
+            FrameError: it breaks the protocol.
+        """
+        for frame in channel.on_message(message):
+            is_host = channel is self.find_host_channel()
+            if frame.kind == Kind.OUTPUT:
+                if is_host and self._printed is not None:
+                    line = frame.payload.decode(errors="replace")
+                    self._printed.show("app", [line], time.monotonic())
+            elif is_host or channel.is_open(frame.stream):
+                self._journal.add(wire.decode_part(frame, wire.Withheld))
+        self._journal.save()  # before any task can pass a response on
+
+    def remove(self, channel: Channel) -> None:
+        """Forget a channel whose socket has ended."""
+        channel.close()
+        if self._channels.get(channel.node_id) is channel:
+            del self._channels[channel.node_id]
+        self._changed.set()
 
     async def _hello(self, socket: SocketWire, scope: Scope, receive: Receive) -> Channel | None:
         nonce = challenge(socket, self._gate)

@@ -10,8 +10,9 @@ field           meaning
 ``local_name``  under which mDNS publishes it, or null
 ``epoch``       and ``term``: of the present host
 ``host``        its node id, or null
+``native``      whether that is a native host, and no tab
 ``nodes``       replicas that are reachable, this bridge's own included
-``standbys``    tabs that could take over from the host, at all bridges
+``standbys``    tabs and native hosts that could take over from the host, at all bridges
 ``clients``     that have joined, each page or script once
 ``visitors``    how many of them are on other machines
 ``reached``     whether any other machine has sent a request to the present address
@@ -81,6 +82,7 @@ class Health:
             "epoch": hosting.epoch,
             "term": hosting.term,
             "host": hosting.host,
+            "native": hosting.host in relay.reach.list_native_nodes(),
             "nodes": 1 + len(self._registry.nodes()),
             "standbys": relay.reach.standbys(),
             "clients": len(self._registry),

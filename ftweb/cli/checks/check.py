@@ -22,6 +22,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from ftweb.app.native_lock import NativeLock
 from ftweb.app.web_app import read_web_app
 from ftweb.cli.checks.tabs import guard
 from ftweb.errors import AppLoadError
@@ -45,6 +46,8 @@ FAKE = "--fake="
 """Followed by a missing module, for which the subprocess is to have a stand-in."""
 
 TYPESCRIPT = "--typescript"
+
+NATIVE_ADVICE = "With --native it runs in this machine's own Python, and needs no tab."
 
 PYTHON_OPTIONS = ("-P", "-m", "ftweb.cli.checks.check")
 """With -P, files in the current directory cannot stand in for the standard library."""
@@ -78,6 +81,8 @@ class AppFacts:
     """For a web app, the paths of those of its files that the import has run."""
     typescript: str = ""
     """The types of its requests, if they were asked for."""
+    why_not_in_tabs: str = ""
+    """Empty unless only native hosts can run it."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -103,9 +108,17 @@ class ObstaclesError(AppLoadError):
 
 
 def check_app(
-    app_dir: Path, *, timeout: float = IMPORT_SECONDS, typescript: bool = False
+    app_dir: Path,
+    *,
+    timeout: float = IMPORT_SECONDS,
+    typescript: bool = False,
+    native: bool | None = None,
 ) -> AppFacts:
     """Import an app in another process.
+
+    Args:
+        native: it is enough if a native host can run it. By default that is so if the last check
+            has found that only one can.
 
     Raises:
         AppLoadError: ``app_missing``, ``app_broken`` (with file and line) and so on.
@@ -121,10 +134,47 @@ def check_app(
             code="app_missing",
         )
     from ftweb.bridge.base.bundle import note_declared_data  # late: the subprocess must not load it
-    from ftweb.cli.checks.packages import prepare
+    from ftweb.cli.checks.native_packages import load_native_lock, save_native_lock
 
+    options, lock = [TYPESCRIPT] * typescript, NativeLock()
+    if load_native_lock(app_dir).reason if native is None else native:
+        found, packages, lock = _check_for_native_host(app_dir, options, timeout)
+    else:
+        found, packages = _check_for_tabs(app_dir, options, timeout)
+    save_native_lock(app_dir, lock)
+    note_declared_data(app_dir, databases=found["databases"], folders=found["folders"])
+    found["notes"] = [*_describe_packages(packages, is_web_app=is_web_app), *found["notes"]]
+    return AppFacts(**found, packages=packages.installed, why_not_in_tabs=lock.reason)
+
+
+def _check_for_native_host(
+    app_dir: Path, options: list[str], timeout: float
+) -> tuple[dict[str, Any], Packages, NativeLock]:
+    """Import an app as a tab would, or else as a native host would."""
+    from ftweb.cli.checks.native_packages import prepare_for_native_host  # late, as above
+
+    packages, lock = prepare_for_native_host(app_dir)
+    if not lock.reason:
+        if not isinstance(found := _import_app(app_dir, options, timeout), _Failure):
+            return found, packages, lock
+        # The rest is advice, and the path would make bundles differ.
+        reason = re.split(
+            r"\. (?=[A-Z])", found.message.replace(f"{app_dir.absolute()}{os.sep}", "")
+        )
+        lock = NativeLock(f"{reason[0].rstrip('.')}.")
+    if isinstance(found := _import_app(app_dir, options, timeout, as_tab=False), _Failure):
+        raise AppLoadError(f"{found.message}\n{found.traceback}".strip(), code=found.code)
+    return found, packages, lock
+
+
+def _check_for_tabs(
+    app_dir: Path, options: list[str], timeout: float
+) -> tuple[dict[str, Any], Packages]:
+    """Import an app as a tab would, and fetch the packages that the import turns out to need."""
+    from ftweb.cli.checks.packages import prepare  # late, as above
+
+    is_web_app = read_web_app(app_dir) is not None
     packages, tried = prepare(app_dir), set[str]()
-    options = [TYPESCRIPT] * typescript
     while isinstance(found := _import_app(app_dir, options, timeout), _Failure):
         failures = [found]
         while is_web_app and failures[-1].missing and len(failures) < IMPORTS:
@@ -141,9 +191,7 @@ def check_app(
             packages = prepare(app_dir, needed=package)
         if all(package in packages.left_out for package in untried):
             raise _explain_failures(failures, packages, is_web_app=is_web_app)
-    note_declared_data(app_dir, databases=found["databases"], folders=found["folders"])
-    found["notes"] = [*_describe_packages(packages, is_web_app=is_web_app), *found["notes"]]
-    return AppFacts(**found, packages=packages.installed)
+    return found, packages
 
 
 def _describe_packages(packages: Packages, *, is_web_app: bool) -> Iterator[str]:
@@ -151,7 +199,7 @@ def _describe_packages(packages: Packages, *, is_web_app: bool) -> Iterator[str]
     if packages.left_out:
         yield (
             f"Left out, for want of a wheel for tabs: {', '.join(packages.left_out)}. That matters "
-            "only if the app imports one of them later."
+            f"only if the app imports one of them later. {NATIVE_ADVICE}"
         )
     for package, why in packages.left_out.items():
         if "Pyodide has a wheel" in why:
@@ -178,6 +226,8 @@ def _explain_failures(
         others = [name for name in failure.missing if not packages.find_left_out(name)]
         if left_out and others:
             obstacles.append(f"Tabs have no module {', '.join(map(repr, others))} either.")
+    if code == "packages_failed" or any(map(_is_only_in_tabs, failures)):
+        obstacles[-1] = f"{obstacles[-1].rstrip('.')}.\n{NATIVE_ADVICE}"
     if not is_web_app:
         return AppLoadError(" ".join(obstacles), code=code)
     if failures[0].traceback and not failures[0].missing:
@@ -185,14 +235,24 @@ def _explain_failures(
     return ObstaclesError(obstacles, failures[-1].modules, code)
 
 
-def _import_app(app_dir: Path, options: list[str], timeout: float) -> dict[str, Any] | _Failure:
+def _is_only_in_tabs(failure: _Failure) -> bool:
+    """Return whether an import has failed for want of something that any other Python has."""
+    modules = (name.partition(".")[0] for name in failure.missing)
+    return bool(re.search(r"\ba thread|\bthreads\b", failure.message)) or any(
+        name in sys.stdlib_module_names for name in modules
+    )
+
+
+def _import_app(
+    app_dir: Path, options: list[str], timeout: float, *, as_tab: bool = True
+) -> dict[str, Any] | _Failure:
     """Run :func:`print_facts`, and return what it prints."""
     from ftweb.bridge.base.environment import make_import_environment  # late, as above
     from ftweb.bridge.pages.assets import find_runtime
 
     command = [sys.executable, *PYTHON_OPTIONS, str(app_dir.absolute())]
     with contextlib.suppress(AppLoadError):  # a missing runtime is reported when serving
-        command.append(str(find_runtime()))
+        command += [str(find_runtime())] if as_tab else []
     web_app = read_web_app(app_dir)
     name = app_dir / "app.py" if web_app is None else web_app.target
     # The subprocess ends without tidying up, and may have copied the app.

@@ -87,11 +87,14 @@ class Packages:
         return None
 
 
-def prepare(app_dir: Path, *, needed: str | None = None) -> Packages:
+def prepare(
+    app_dir: Path, *, needed: str | None = None, only_if_complete: bool = False
+) -> Packages:
     """Install an app's packages, unless they are up to date.
 
     Args:
         needed: one that is left out, and that an import has missed. All means are tried for it.
+        only_if_complete: give up at the first that is left out, and build none.
 
     Raises:
         AppLoadError: ``packages_failed``: they are unavailable.
@@ -107,7 +110,8 @@ def prepare(app_dir: Path, *, needed: str | None = None) -> Packages:
             code="packages_failed",
         )
     try:
-        return _Installer(app_dir.absolute(), listing.absolute(), find_runtime()).prepare(needed)
+        installer = _Installer(app_dir.absolute(), listing.absolute(), find_runtime())
+        return installer.prepare(needed, only_if_complete=only_if_complete)
     except OSError as error:
         raise AppLoadError(
             f"The packages of the app cannot be kept in {app_dir}: {error.strerror}. Copy it to a "
@@ -140,7 +144,7 @@ class _Installer:
         self._replaced = dict(re.findall(r"(?m)^# Pyodide's (\S+) stands for (\S+)$", comments))
         self._built: set[str] = set()
 
-    def prepare(self, needed: str | None) -> Packages:
+    def prepare(self, needed: str | None, *, only_if_complete: bool) -> Packages:
         """Resolve and install. If a package has no wheel, find a remedy and retry."""
         if not self._kept.is_dir():
             self._kept.mkdir()
@@ -149,6 +153,8 @@ class _Installer:
             self._find_wheel(needed, may_build=True)
         failed: set[str] = set()
         while True:
+            if only_if_complete and self._left_out:
+                return Packages(left_out=self._left_out)
             try:
                 if not self._is_locked:
                     self._choose()
@@ -158,7 +164,9 @@ class _Installer:
                 if error.package is None or _normalise(error.package) in failed:
                     raise self._make_install_error(error) from None
                 failed.add(_normalise(error.package))
-                self._find_wheel(error.package, may_build=not self._is_web_app)
+                self._find_wheel(
+                    error.package, may_build=not (self._is_web_app or only_if_complete)
+                )
         # For a package built for tabs, the lock file has only that wheel's hash.
         options = ("--no-verify-hashes",) if self._list_wheel_folders() else ()
         try:

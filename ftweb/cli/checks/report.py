@@ -18,7 +18,7 @@ import click
 from ftweb.app.api.loader import SITE
 from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.bridge.base.bundle import Bundle, make_bundle
-from ftweb.cli.checks.check import AppFacts, ObstaclesError, check_app
+from ftweb.cli.checks.check import NATIVE_ADVICE, AppFacts, ObstaclesError, check_app
 from ftweb.cli.checks.data_mistakes import data_mistakes
 from ftweb.cli.checks.page_mistakes import page_mistakes
 from ftweb.cli.checks.python_mistakes import python_mistakes
@@ -37,14 +37,19 @@ from ftweb.testing.imports import make_missing_module_test
 NOTES: Final = 30
 """More would push the address to join off the screen."""
 
+_ABOUT_TABS: Final = re.compile("does not work in a tab|fails in a tab|Tabs have no module")
+"""Finds the notes on what a native host can do."""
 
-def report_app(app_dir: Path, *, as_json: bool, with_files: bool = False) -> None:
+
+def report_app(
+    app_dir: Path, *, as_json: bool, with_files: bool = False, native: bool = False
+) -> None:
     """Run the command.
 
     Raises:
         AppLoadError: the app cannot be run.
     """
-    facts = check_app_thoroughly(app_dir)
+    facts = check_app_thoroughly(app_dir, native=native)
     bundle = make_bundle(app_dir.absolute())
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
         sizes = [info.file_size for info in archive.infolist()]
@@ -63,19 +68,21 @@ def report_app(app_dir: Path, *, as_json: bool, with_files: bool = False) -> Non
         "files": len(sizes),
         "bytes": sum(sizes),
         "simulation": (app_dir / "simulation.py").is_file(),
-        "notes": notes(app_dir, facts, bundle),
+        "runs_in_tabs": not facts.why_not_in_tabs,
+        "notes": notes(app_dir, facts, bundle, native=native)
+        + describe_native_cover(facts, bundle) * native,
     }
     if with_files:
         found |= {"sent": list_sent_files(bundle), "stays": list_staying_files(app_dir, bundle)}
-    click.echo(json.dumps(found) if as_json else _for_people(found, app_dir))
+    click.echo(json.dumps(found) if as_json else _for_people(found, app_dir, native=native))
     if with_files and not as_json:
         click.echo("\n".join(format_file_lists(found["sent"], found["stays"])))
 
 
-def check_app_thoroughly(app_dir: Path) -> AppFacts:
+def check_app_thoroughly(app_dir: Path, *, native: bool = False) -> AppFacts:
     """Check an app. If a web app fails, the error also names what its source shows to be next."""
     try:
-        return check_app(app_dir)
+        return check_app(app_dir, native=native)
     except ObstaclesError as error:
         lacks, web_app, found = lambda _: False, read_web_app(app_dir), list[str]()
         for name in error.modules:
@@ -89,15 +96,31 @@ def check_app_thoroughly(app_dir: Path) -> AppFacts:
         raise AppLoadError(text + "\n" * ("\n" in text), code=error.code) from None
 
 
+def describe_native_cover(facts: AppFacts, bundle: Bundle) -> list[str]:
+    """Say what an app with a native host would survive."""
+    machines = (
+        "It outlives this machine only with `ftweb bridge --native` on others: with two more by "
+        "itself, with one more after `ftweb continue`."
+    )
+    restarts = "If the app's process fails, it starts again and nothing is lost."
+    if facts.why_not_in_tabs:
+        return [f"Tabs cannot stand by. {facts.why_not_in_tabs}", f"{restarts} {machines}"]
+    if facts.serves_http and not bundle.pages:
+        return [f"{restarts} A tab at the Presenter address can answer meanwhile. {machines}"]
+    return [f"{restarts} Tabs stand by as usual, and take over if it or this machine is lost."]
+
+
 def hidden_names(app_dir: Path) -> list[str]:
     """Find the string literals in the app's source that look like hidden state keys."""
     sources = (path.read_text("utf-8", errors="replace") for path in app_dir.glob("*.py"))
     return sorted({name for text in sources for name in re.findall(r"[\"'](_[a-z]\w*)[\"']", text)})
 
 
-def notes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> list[str]:
+def notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, native: bool = False) -> list[str]:
     """Warnings about probable mistakes that do not keep an app from starting."""
     found = [*_surroundings(app_dir, facts), *_mistakes(app_dir.absolute(), facts, bundle)]
+    if not native and any(map(_ABOUT_TABS.search, found)):
+        found.append(NATIVE_ADVICE)
     if len(found) > NOTES:
         found[NOTES:] = [f"And {len(found) - NOTES} more. Fix those above to see them."]
     if not (facts.serves_http or (app_dir / "pages" / "index.html").is_file()):
@@ -116,10 +139,15 @@ def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
             'server.mount(app, kind="wsgi") or kind="asgi".'
         )
     packages = {package.partition("==")[0] for package in facts.packages}
+    if facts.why_not_in_tabs:
+        packages = set()
     if "django" in packages and "tzdata" not in packages:
         yield "Django needs time zones, which tabs lack. Add tzdata to requirements.txt."
     if "aiosqlite" in packages:
-        yield "aiosqlite needs a thread, and tabs have none. Use sqlite3, or a sqlite:/// address."
+        yield (
+            "aiosqlite needs a thread, and tabs have none. Use sqlite3, a sqlite:/// address, or "
+            "--native."
+        )
     if facts.serves_http:
         yield from _describe_env_file(app_dir, read_web_app(app_dir))
 
@@ -150,6 +178,8 @@ def _mistakes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> Iterator[str]:
             elif _is_running_code(name, facts):
                 source, is_web_app = archive.read(name), web_app is not None
                 found = _find_code_mistakes(source, lacks, web_app, atomic=facts.atomic_requests)
+                if facts.why_not_in_tabs:
+                    found = [one for one in found if not _ABOUT_TABS.search(one[1])]
                 found += data_mistakes(
                     source, facts.databases, facts.folders, is_web_app=is_web_app
                 )
@@ -195,13 +225,13 @@ def _describe_web_app(found: dict[str, Any], arguments: str, kept: str) -> str:
     )
 
 
-def _for_people(found: dict[str, Any], app_dir: Path) -> str:
+def _for_people(found: dict[str, Any], app_dir: Path, *, native: bool) -> str:
     pages = [name for name in found["pages"] if name.endswith(".html")]
     own = "" if found["presenter_page"] or not pages else " (the presenter opens it, too)"
     kept = ", ".join([*found["databases"], *found["folders"]])
-    typed = quote_path(app_dir)
+    typed, flag = quote_path(app_dir), " --native" * native
     if (web_app := read_web_app(app_dir)) is not None:
-        return _describe_web_app(found, format_arguments(web_app, typed), kept)
+        return _describe_web_app(found, format_arguments(web_app, typed) + flag, kept)
     lines = {
         "messages": found["messages"] or "none",
         "HTTP": "a web application" if found["http"] else "none",
@@ -210,13 +240,13 @@ def _for_people(found: dict[str, Any], app_dir: Path) -> str:
         **({"keeps": kept} if kept else {}),
         "hidden state": ", ".join(found["hidden"]) or "none: every page gets all of it",
         "too few left": found["on_quorum_loss"],
-        "can take over": _HOSTS[found["hosting"]],
+        "can take over": _HOSTS[found["hosting"]] if found["runs_in_tabs"] else "no tab",
         "a host loads": f"{found['files']} files, {found['bytes'] / 1000:,.1f} kB",
         "simulation": f"ftweb simulate --app {typed}" if found["simulation"] else "none",
     }
     return "\n".join(
         [
-            f"{found['name']} can be run: ftweb run {typed}",
+            f"{found['name']} can be run: ftweb run {typed}{flag}",
             *(f"  {name:<16} {value}" for name, value in lines.items()),
             *(f"Note: {note}" for note in found["notes"]),
         ]

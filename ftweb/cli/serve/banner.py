@@ -12,28 +12,54 @@ from urllib.parse import urlsplit
 
 import click
 
-from ftweb.bridge import Started
+from ftweb.bridge import BridgeConfig, Started
+from ftweb.bridge.group.group import local_names
 from ftweb.bridge.nats.address import parse
 from ftweb.bridge.pages import host_page
 from ftweb.cli.serve.qr import qr_lines
 from ftweb.cli.terminal import has_colours
 from ftweb.mdns.addresses import is_loopback, is_public, url
 
+PORT = BridgeConfig.__dataclass_fields__["port"].default
+
 LOCKED = "The door is locked, so nobody new can join. Unlock it on the presenter's page."
 
 
-def as_json(started: Started, *, data_dir: str, nats: str = "") -> str:
+def as_json(started: Started, *, data_dir: str, nats: str = "", native: bool = False) -> str:
     """The one line of ``--json``."""
     facts: dict[str, Any] = dataclasses.asdict(started)
-    return json.dumps({**facts, "data": data_dir, "bridge_command": bridge_command(started, nats)})
+    command = bridge_command(started, nats, native=native)
+    return json.dumps({**facts, "data": data_dir, "bridge_command": command})
 
 
-def bridge_command(started: Started, nats: str = "") -> str:
+def bridge_command(started: Started, nats: str = "", *, native: bool = False) -> str:
     """The command that adds another laptop as a bridge."""
     parts = urlsplit(_direct(started))
     servers = ",".join(server.url(parts.hostname or "") for server in parse(nats))
     command = f"ftweb bridge --nats {shlex.quote(servers)}" if servers else "ftweb bridge"
-    return f"{command} '{parts.scheme}://{parts.netloc}/#presenter={started.presenter_token}'"
+    address = f"{parts.scheme}://{parts.netloc}/#presenter={started.presenter_token}"
+    return f"{command} '{address}'" + " --native" * native
+
+
+def for_site(started: Started, config: BridgeConfig) -> str:
+    """The first output for a web app with a native host, whose visitors are given its name."""
+    here, *others = started.urls
+    has_name = config.mdns and not (_is_fronted(started) or _only_here(here))
+    shown = url(local_names(config)[0], started.port) if has_name else here
+    joined = " as a further bridge" * (config.app_dir is None)
+    lines = [*_code(shown, sys.stdout), f"{started.name} is running{joined}.", ""]
+    lines += [f"  Visitors       {shown}" + "  (it moves to another machine if need be)" * has_name]
+    lines += (f"  This machine   {address}" for address in [*[here] * has_name, *others])
+    lines += [f"  Presenter      {started.presenter_url}"]
+    if not _only_here(_direct(started)):
+        command = bridge_command(started, config.nats, native=True)
+        port = f" --port {started.port}" * (has_name and started.port != PORT)
+        lines += [
+            "",
+            "On another machine, so that nobody depends on this one:",
+            f"  {command}{port}",
+        ]
+    return "\n".join([*lines, "", "Press Ctrl-C to stop.", ""])
 
 
 def for_people(
@@ -43,6 +69,7 @@ def for_people(
     serves_http: bool = False,
     alone: bool = False,
     nats: str = "",
+    native: bool = False,
     out: TextIO | None = None,
 ) -> str:
     """Name, QR code, addresses, and how to stop.
@@ -53,6 +80,7 @@ def for_people(
         serves_http: the app answers HTTP, so it has a front page even without page files.
         alone: no other bridge can join.
         nats: the value of ``--nats``.
+        native: it runs a native host.
         out: where it will be printed.
     """
     out = out or sys.stdout
@@ -91,7 +119,7 @@ def for_people(
             "On another laptop, so that nobody depends on this one:"
             if not second
             else "On a third laptop:",
-            f"  {bridge_command(started, nats)}",
+            f"  {bridge_command(started, nats, native=native)}",
         ]
         if any(server.user for server in parse(nats)):
             lines.append("  Add your NATS credentials, or leave out --nats and set FTWEB_NATS.")

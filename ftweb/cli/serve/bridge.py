@@ -31,6 +31,7 @@ from ftweb.bridge.group.join import (
 )
 from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.replica.sqlite import make_in_use_error
+from ftweb.cli.checks.native_packages import install_for_host
 from ftweb.cli.data.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, list_joined_data_dirs
 from ftweb.cli.network import NetworkOptions, check_nats
@@ -51,6 +52,7 @@ class BridgeOptions:
     network: NetworkOptions
     data: Path | None
     as_json: bool
+    native: bool = False
 
 
 def run_bridge(options: BridgeOptions) -> None:
@@ -82,6 +84,16 @@ async def _run(options: BridgeOptions) -> None:
     nats = remember_nats(data_dir, options.network.nats)
     check_nats(nats)
     load_keys(data_dir)
+    if options.native:
+        if is_in_use(data_dir):
+            raise make_in_use_error(data_dir)
+        await asyncio.to_thread(install_for_host, data_dir, bundle)
+    elif bundle.native_lock.reason:
+        click.echo(
+            "Note: Tabs cannot run this app, so this machine keeps a copy but cannot take over. "
+            "For that, add --native.",
+            err=True,
+        )
     config = BridgeConfig.create(
         name=joined.name,
         app_dir=None,
@@ -93,6 +105,7 @@ async def _run(options: BridgeOptions) -> None:
         serves_http=joined.serves_http,
         standbys=joined.standbys,
         ack=joined.ack,
+        native=options.native,
         helpers=joined.helpers,
         door=DoorState.load(joined.door),
         **network | {"nats": nats},

@@ -15,6 +15,9 @@ from typing import Any
 
 COUNT_SECONDS = 3.0
 
+WAITING_SECONDS = 3.0
+"""A quorum that is lost for longer does not come back by itself."""
+
 BOOT_SECONDS = 20.0
 """A tab should have booted by then; a cold phone takes ten seconds."""
 
@@ -27,12 +30,19 @@ class _Facts:
     clients: int
     quorum: bool
     storage: str
+    native: bool
 
 
 class Narrator:
-    """Turns successive health reports into lines. Times are seconds of a monotonic clock."""
+    """Turns successive health reports into lines. Times are seconds of a monotonic clock.
 
-    def __init__(self, *, now: float) -> None:
+    ``continue_command`` is given if the bridge runs a native host.
+    """
+
+    def __init__(self, *, now: float, continue_command: str = "") -> None:
+        self._continue_command = continue_command
+        self._waits_since: float | None = None
+        """Since when the quorum has been lost; infinite once the command has been shown."""
         self._last: _Facts | None = None
         self._last_host: str | None = None
         self._told_clients = 0
@@ -49,6 +59,7 @@ class Narrator:
             clients=int(report.get("clients", 0)),
             quorum=bool(report.get("quorum", True)),
             storage=str(report.get("storage", "ok")),
+            native=bool(report.get("native")),
         )
         last, self._last = self._last, facts
         lines = []
@@ -64,6 +75,7 @@ class Narrator:
             )
         lines += self._host_line(last, facts)
         lines += self._hostless_line(facts, now)
+        lines += self._waiting_line(facts, now)
         if facts.clients != self._told_clients and now - self._told_at >= COUNT_SECONDS:
             change = facts.clients - self._told_clients
             lines.append(f"{_count(facts.clients)} connected ({change:+d}).")
@@ -71,7 +83,7 @@ class Narrator:
         return lines
 
     def _hostless_line(self, facts: _Facts, now: float) -> list[str]:
-        if facts.host is not None or not facts.clients:
+        if facts.host is not None or not facts.clients or self._continue_command:
             self._hostless_since = None
             return []
         if self._hostless_since is None:
@@ -84,12 +96,24 @@ class Narrator:
             "loading; should the app fail there, the reason will be shown here."
         ]
 
+    def _waiting_line(self, facts: _Facts, now: float) -> list[str]:
+        if facts.quorum or facts.storage != "ok" or not self._continue_command:
+            self._waits_since = None
+            return []
+        self._waits_since = now if self._waits_since is None else self._waits_since
+        if now - self._waits_since < WAITING_SECONDS:
+            return []
+        self._waits_since = math.inf
+        return [f"If the other machines are off, go on without them: {self._continue_command}"]
+
     def _host_line(self, last: _Facts | None, facts: _Facts) -> list[str]:
         if last is None and facts.host is None:
             return []
         if last is not None and last.host == facts.host:
             return []
         if facts.host is None:
+            if self._continue_command:
+                return ["The host is gone."]
             if not facts.clients:
                 return [
                     "The host is gone, and nobody else is here: the next page that opens hosts."
@@ -97,6 +121,8 @@ class Narrator:
             return ["The host is gone; another tab takes over."]
         where = f"(tab {facts.host[:8]}, term {facts.term})"
         before, self._last_host = self._last_host, facts.host
+        if facts.native:
+            return [f"A native host runs the app now (node {facts.host[:8]}, term {facts.term})."]
         if before is None:
             return [f"A browser tab hosts the app now {where}."]
         if before == facts.host:

@@ -31,7 +31,8 @@ from ftweb.bridge.data.presenter_token import replace_presenter_token
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.checks.check import AppFacts
-from ftweb.cli.checks.report import check_app_thoroughly, notes
+from ftweb.cli.checks.native_packages import install_for_host
+from ftweb.cli.checks.report import check_app_thoroughly, describe_native_cover, notes
 from ftweb.cli.checks.sent_files import describe_data_files
 from ftweb.cli.data.adopt import find_data_dir
 from ftweb.cli.data.audit import note_app
@@ -59,6 +60,7 @@ class RunOptions:
     audit: bool
     new_join_code: bool = False
     new_presenter_token: bool = False
+    native: bool = False
 
 
 def run_app(options: RunOptions) -> None:
@@ -75,7 +77,7 @@ def run_app(options: RunOptions) -> None:
 
 def _run(options: RunOptions) -> None:
     app_dir = options.app_dir.absolute()
-    facts = check_app_thoroughly(app_dir)
+    facts = check_app_thoroughly(app_dir, native=options.native)
     try:
         name = check_name(options.name if options.name is not None else facts.name)
     except ValueError as error:
@@ -96,6 +98,8 @@ def _run(options: RunOptions) -> None:
     load_keys(data_dir, new_join_code=options.new_join_code)
     save_label(data_dir, label)
     bundle = make_bundle(app_dir)  # only now, so that a new data directory in it is recognised
+    if options.native:
+        install_for_host(data_dir, bundle)
     config = BridgeConfig.create(
         name=name,
         app_dir=app_dir,
@@ -106,6 +110,7 @@ def _run(options: RunOptions) -> None:
         standbys=facts.standbys,
         ack=facts.options["ack"],
         on_quorum_loss=facts.options["on_quorum_loss"],
+        native=options.native,
         audit=options.audit,
         checks=app_to_check(app_dir, facts),
         serves_http=facts.serves_http,
@@ -118,26 +123,37 @@ def _run(options: RunOptions) -> None:
         note_app(data_dir, app_dir)
         command = f"ftweb audit {quote_path(data_dir)}"
         click.echo(f"Note: Every request is kept. To check the results: {command}", err=True)
-    _print_notes(app_dir, facts, bundle, is_built_in=label.built_in)
+    _print_notes(app_dir, facts, bundle, is_built_in=label.built_in, native=options.native)
     asyncio.run(
         serve_and_print(
             config,
             presenter_page=presenter_page(app_dir),
             as_json=options.as_json,
-            open_browser=options.open_browser,
+            # A site's presenter's page is only there to host.
+            open_browser=options.open_browser and not _is_native_site(config),
         )
     )
 
 
-def _print_notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, is_built_in: bool) -> None:
+def _is_native_site(config: BridgeConfig) -> bool:
+    has_pages = config.bundle is not None and bool(config.bundle.pages)
+    return config.native and config.serves_http and not has_pages
+
+
+def _print_notes(
+    app_dir: Path, facts: AppFacts, bundle: Bundle, *, is_built_in: bool, native: bool
+) -> None:
     # Looking for mistakes would take a third of the voting app's start, and tests have done it.
     found = describe_data_files(bundle, facts.databases)
     if not is_built_in:
-        found = notes(app_dir, facts, bundle)
-    if facts.serves_http and not bundle.pages:
+        found = notes(app_dir, facts, bundle, native=native)
+    if native:
+        found += describe_native_cover(facts, bundle)
+    elif facts.serves_http and not bundle.pages:
         found.append(
             "The site runs in the presenter's tab, or in a device that you let in there. Visitors "
-            "reach it through this laptop, so to outlast that takes a second one: ftweb bridge."
+            "reach it through this laptop, so to outlast that takes a second one: ftweb bridge. "
+            "With --native it needs no tab."
         )
     elif facts.options["hosting"] == "trusted":
         found.append(
@@ -170,12 +186,15 @@ async def serve_and_print(
 
     def for_people(started: Started) -> str:
         second = config.app_dir is None
+        if _is_native_site(config):
+            return banner.for_site(started, config)
         return banner.for_people(
             started,
             second=second,
             serves_http=config.serves_http,
             alone=config.checks is not None,
             nats=config.nats,
+            native=config.native,
         )
 
     def on_moved(started: Started) -> None:
@@ -192,7 +211,11 @@ async def serve_and_print(
     def ready(started: Started) -> None:
         started = with_page(started)
         if as_json:
-            click.echo(banner.as_json(started, data_dir=str(config.data_dir), nats=config.nats))
+            click.echo(
+                banner.as_json(
+                    started, data_dir=str(config.data_dir), nats=config.nats, native=config.native
+                )
+            )
         else:
             click.echo(for_people(started))
         if open_browser and os.environ.get("BROWSER", "").lower() != "none":

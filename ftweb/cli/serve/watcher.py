@@ -50,7 +50,9 @@ class Watcher:
             self._thread.join(5 * POLL_SECONDS)
 
     def _run(self) -> None:
-        narrator = Narrator(now=time.monotonic())
+        address = f"{self.started.local_url}#presenter={self.started.presenter_token}"
+        command = f"ftweb continue '{address}'" * self._config.native
+        narrator = Narrator(now=time.monotonic(), continue_command=command)
         host = urlsplit(self.started.local_url).hostname or "localhost"
         # Windows would try ::1 first, and take two seconds to give up.
         host = "127.0.0.1" if host == "localhost" else host

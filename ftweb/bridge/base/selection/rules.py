@@ -25,6 +25,7 @@ from ftweb.app.api.loader import APP_FILE, declares_disk
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
 from ftweb.app.disk.schema import OUTLINE
 from ftweb.app.disk.workspace import SIDE_FILES
+from ftweb.app.native_lock import NATIVE_LOCK
 from ftweb.app.web_app import WEB_APP_FILE
 from ftweb.bridge.base.layout import find_row, is_half_written
 from ftweb.bridge.base.selection.content import (
@@ -164,7 +165,7 @@ def _find_data_entry(name: str, directories: Collection[str]) -> str | None:
 
 
 def _recognise_file(name: str, directories: list[str], open_file: Opener) -> DataKind | None:
-    if name.endswith(OUTLINE) or name == WEB_APP_FILE:
+    if name.endswith(OUTLINE) or name in (WEB_APP_FILE, NATIVE_LOCK):
         return None
     with open_file(name) as file:
         kind = recognise(file)

@@ -1,0 +1,225 @@
+"""Starts a bridge's native host (:mod:`ftweb.native`), and starts it again whenever it has ended.
+
+- A host that had run for a while is started again at once. Otherwise the pause doubles each time.
+- The host's output goes to the bridge's standard error, since scripts read its standard output.
+- When the bridge stops, the host gets a moment for the app's shutdown. If the bridge is killed, the
+  host notices and ends by itself.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import logging
+import os
+import secrets
+import signal
+import sys
+from functools import partial
+from typing import Final
+
+import msgspec
+
+from ftweb.bridge.base.bundle import Bundle
+from ftweb.bridge.base.environment import make_import_environment
+from ftweb.bridge.http.tabs import Channel, Channels
+from ftweb.bridge.member import Member
+from ftweb.errors import FrameError
+from ftweb.native.activity import Activity, ActivityFile
+from ftweb.native.folder import HostFolder
+from ftweb.native.link import HELLO_BYTES, Hello, Kind, Link, Orders
+from ftweb.native.supervisor import Supervisor
+from ftweb.relay.identity import welcome
+from ftweb.tab import messages
+
+_log = logging.getLogger(__name__)
+
+PYTHON_OPTIONS: Final = ("-P", "-m", "ftweb.native.host")
+
+FIRST_PAUSE_SECONDS: Final = 0.1
+LONGEST_PAUSE_SECONDS: Final = 10.0
+
+SOUND_SECONDS: Final = 10.0
+"""A host that has run this long has not failed at its start."""
+
+SHUTDOWN_SECONDS: Final = 2.0
+
+_OUTGOING: Final[msgspec.json.Decoder[messages.Outgoing]] = msgspec.json.Decoder(
+    messages.Outgoing.__value__
+)
+
+
+async def run_native_host(
+    folder: HostFolder, bundle: Bundle, member: Member, channels: Channels
+) -> None:
+    """Keep a native host running until cancelled."""
+    loop, pause = asyncio.get_running_loop(), FIRST_PAUSE_SECONDS
+    try:
+        while True:
+            began = loop.time()
+            try:
+                await asyncio.to_thread(folder.unpack, bundle.tab_data)
+                why = await _HostProcess(folder, member, channels).run()
+            except OSError as error:
+                why = f"cannot be started: {error}"
+            _log.error("The app's process %s. Starting it again.", why)
+            if loop.time() - began > SOUND_SECONDS:
+                pause = FIRST_PAUSE_SECONDS
+            await asyncio.sleep(pause)
+            pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
+    finally:
+        with contextlib.suppress(OSError):  # the next start tries again
+            folder.clear()
+
+
+class _HostProcess:
+    """One run of the child, with its links."""
+
+    def __init__(self, folder: HostFolder, member: Member, channels: Channels) -> None:
+        self._folder, self._member, self._channels = folder, member, channels
+        self._loop = asyncio.get_running_loop()
+        self._secret = secrets.token_hex(16)
+        self._links: set[Link] = set()
+        self._node_link: Link | None = None
+        self._pid = 0
+        self._why: asyncio.Future[str] = self._loop.create_future()
+        self._activity = ActivityFile(folder.activity, creates=True)
+        self._supervisor = Supervisor(
+            process=self,
+            relay=member.relay,
+            replica=member.replica,
+            store=folder,
+            loop=self._loop,
+            make_id=partial(secrets.token_hex, 16),
+        )
+
+    async def run(self) -> str:
+        """Run the child, and return why it has ended.
+
+        Raises:
+            OSError: it cannot be started.
+        """
+        async with contextlib.AsyncExitStack() as stack:
+            stack.callback(self._activity.close)
+            stack.callback(self._supervisor.end, "leaving")
+            listener = await self._loop.create_server(self._accept, "127.0.0.1", 0)
+            stack.callback(listener.close)
+            process = await self._spawn(listener.sockets[0].getsockname()[1])
+            stack.push_async_callback(self._end, process)
+            exit_status = asyncio.ensure_future(process.wait())
+            exit_status.add_done_callback(lambda _: self.kill(""))
+            why = await self._why
+            self._supervisor.end("crashed")
+            if why:
+                self._send_kill(process)
+                return why
+        status = await exit_status
+        return f"was ended by signal {-status}" if status < 0 else f"has ended with status {status}"
+
+    async def _spawn(self, port: int) -> asyncio.subprocess.Process:
+        folder, relay, replica = self._folder, self._member.relay, self._member.replica
+        environment = make_import_environment(folder.app, str(folder.scratch))
+        process = await asyncio.create_subprocess_exec(
+            sys.executable,
+            *PYTHON_OPTIONS,
+            stdin=asyncio.subprocess.PIPE,
+            stdout=2,
+            env=environment | {"PYTHONUNBUFFERED": "1"},
+        )
+        greeting = welcome(
+            relay.info, self._supervisor.connection, node_id=replica.node_id, time=0, door=None
+        )
+        orders = Orders(port=port, secret=self._secret, folder=str(folder.path), welcome=greeting)
+        assert process.stdin is not None
+        process.stdin.write(msgspec.json.encode(orders))
+        process.stdin.close()
+        return process
+
+    async def _end(self, process: asyncio.subprocess.Process) -> None:
+        """Close the links, which tells the child to end, and kill it if it does not."""
+        self._supervisor.end("leaving")
+        for link in list(self._links):
+            link.close()
+        try:
+            with contextlib.suppress(TimeoutError):
+                await asyncio.wait_for(process.wait(), SHUTDOWN_SECONDS)
+        finally:
+            self._send_kill(process)
+        await process.wait()
+
+    def _send_kill(self, process: asyncio.subprocess.Process) -> None:
+        if process.returncode is None:
+            with contextlib.suppress(OSError):
+                os.kill(self._pid or process.pid, getattr(signal, "SIGKILL", signal.SIGTERM))
+
+    # --- for the supervisor -------------------------------------------------------------------
+
+    def send_frame(self, text: str) -> None:
+        if self._node_link is not None:
+            self._node_link.send(Kind.FRAME, text.encode())
+
+    def post(self, message: messages.Incoming) -> None:
+        if self._node_link is not None:
+            self._node_link.send(Kind.MESSAGE, msgspec.json.encode(message))
+
+    def read_activity(self) -> Activity:
+        return self._activity.read()
+
+    def kill(self, why: str) -> None:
+        """End the run. Without a reason the process is ending by itself."""
+        if not self._why.done():
+            self._why.set_result(why)
+
+    # --- the links ----------------------------------------------------------------------------
+
+    def _accept(self) -> Link:
+        link = Link()
+        link.limit = HELLO_BYTES
+        link.on_message = lambda _, data: self._greet(link, data)
+        link.on_close = partial(self._links.discard, link)
+        self._links.add(link)
+        return link
+
+    def _greet(self, link: Link, data: bytes) -> None:
+        try:
+            hello = msgspec.json.decode(data, type=Hello)
+        except ValueError:
+            hello = None
+        if hello is None or not secrets.compare_digest(
+            hello.secret.encode(), self._secret.encode()
+        ):
+            link.close()
+            return
+        link.limit = sys.maxsize
+        if hello.purpose == "lifeline":
+            self._pid = hello.pid
+        elif hello.purpose == "node":
+            self._node_link = link
+            link.on_message, link.on_close = self._take, partial(self.kill, "")
+        elif hello.node_id == self._supervisor.node_id:
+            self._serve_http(link, Channel(hello.node_id, link))
+        else:
+            link.close()  # it tries again once the relay knows its node
+
+    def _take(self, kind: int, data: bytes) -> None:
+        try:
+            if kind == Kind.FRAME:
+                self._supervisor.take_frame(data.decode())
+            else:
+                self._supervisor.take_message(_OUTGOING.decode(data))
+        except (FrameError, ValueError) as error:
+            self.kill(f"has sent what the bridge cannot read: {error}")
+
+    def _serve_http(self, link: Link, channel: Channel) -> None:
+        def take(_: int, message: bytes) -> None:
+            try:
+                self._channels.take_message(channel, message)
+            except FrameError as error:
+                self.kill(f"has sent what the bridge cannot read: {error}")
+
+        def forget() -> None:
+            self._links.discard(link)
+            self._channels.remove(channel)
+
+        link.on_message, link.on_close = take, forget
+        self._channels.add(channel)

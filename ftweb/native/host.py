@@ -1,0 +1,234 @@
+"""Runs as a native host: imports the app, and drives its node until the bridge is gone.
+
+The bridge starts ``python -m ftweb.native.host`` (:mod:`ftweb.bridge.native_host`).
+
+The app keeps its threads. Two kinds of work still run in place, as in a tab, because one request
+hands its transaction from call to call there: FastAPI's ``def`` routes and dependencies, which
+anyio runs, and aiosqlite's statements.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import faulthandler
+import importlib
+import importlib.util
+import logging
+import os
+import random
+import secrets
+import select
+import signal
+import socket
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterable
+from functools import partial
+from pathlib import Path
+from typing import Any, Final, NoReturn
+
+import msgspec
+
+from ftweb.app import Server, load_app
+from ftweb.app.api import threadless
+from ftweb.app.api.loader import follows_gunicorn, uses_disk
+from ftweb.app.web_app import read_web_app
+from ftweb.errors import AppLoadError
+from ftweb.flyweb.streams import Inbox
+from ftweb.flyweb.timers import run_timers_on_loop
+from ftweb.flyweb.wsgi import WsgiApp, kind_of, replace_adapters
+from ftweb.limits import VIEW_SECONDS
+from ftweb.native import connections
+from ftweb.native.activity import ActivityFile
+from ftweb.native.folder import HostFolder
+from ftweb.native.lending import Lender
+from ftweb.native.link import Hello, Kind, Link, Orders, encode
+from ftweb.native.writes import WriteTracker
+from ftweb.protocol import codec, frames
+from ftweb.raft import NodeId
+from ftweb.replica.interface import Clock
+from ftweb.tab import messages
+from ftweb.tab.node import TabNode
+
+STEP_SECONDS: Final = 1.0
+"""How often an idle event loop shows that it runs."""
+
+SHUTDOWN_SECONDS: Final = 1.5
+
+
+def main() -> NoReturn:
+    """Run the host with the orders on standard input."""
+    orders = msgspec.json.decode(sys.stdin.buffer.read(), type=Orders)
+    signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C reaches the bridge too, which ends this
+    logging.getLogger("ftweb").addHandler(logging.StreamHandler())
+    logging.getLogger("ftweb").propagate = False  # the root logger is the app's to set up
+    threading.Thread(target=_end_with_bridge, args=[_connect(orders)], daemon=True).start()
+    folder, loop = HostFolder(Path(orders.folder)), asyncio.new_event_loop()
+    lender = Lender(loop, joins_any_view=follows_gunicorn(folder.app))
+    try:
+        server = _import_app(folder.app, loop, lender)
+    except AppLoadError as error:
+        print(error.message, file=sys.stderr)  # noqa: T201
+        os._exit(1)
+    loop.run_until_complete(_Host(orders, folder).run(server, lender))
+    os._exit(0)  # without waiting for the app's threads
+
+
+def _connect(orders: Orders) -> socket.socket:
+    lifeline = socket.create_connection(("127.0.0.1", orders.port))
+    hello = Hello(secret=orders.secret, purpose="lifeline", pid=os.getpid())
+    lifeline.sendall(encode(Kind.HELLO, msgspec.json.encode(hello)))
+    return lifeline
+
+
+def _end_with_bridge(lifeline: socket.socket) -> NoReturn:
+    """End the process when the bridge is gone, whatever the app is doing."""
+    while not select.select([lifeline], [], [], VIEW_SECONDS / 3)[0]:
+        # Compiled code that hangs would keep even this thread from running, but not that timer.
+        faulthandler.dump_traceback_later(2 * VIEW_SECONDS, exit=True)
+    time.sleep(SHUTDOWN_SECONDS)
+    os._exit(0)
+
+
+def _import_app(folder: Path, loop: asyncio.AbstractEventLoop, lender: Lender) -> Server:
+    os.chdir(folder)
+    if follows_gunicorn(folder):
+        run_timers_on_loop(loop)
+    tracker = WriteTracker()
+    if uses_disk(folder):
+        connections.install(lender, tracker)
+    server = load_app(folder, in_tab=True)
+    server.directory = None  # it is the working directory for good
+    if server.has_disk and server.workspace is not None:
+        tracker.watch(server.workspace)
+        lender.manage(server.workspace)
+    replace_adapters()
+    if importlib.util.find_spec("anyio") and server.web is not None:
+        threadless.run_anyio_in_place()
+    if server.has_disk and importlib.util.find_spec("aiosqlite"):
+        importlib.import_module("aiosqlite").Connection._execute = _execute_in_place
+    if read_web_app(folder) and (server.web_kind or kind_of(server.web)) == "wsgi":
+        app: Any = server.web
+        server.web, server.web_kind = partial(_call_without_loop, app), "wsgi"
+    return server
+
+
+async def _execute_in_place(
+    connection: Any, function: Callable[..., Any], *arguments: Any, **options: Any
+) -> Any:
+    """Stand in for the method by which aiosqlite hands a call to its thread."""
+    if not (connection._running and connection._connection):
+        raise ValueError("Connection closed")
+    return function(*arguments, **options)
+
+
+def _call_without_loop(
+    app: WsgiApp, environ: dict[str, Any], start_response: Callable[..., Any]
+) -> Iterable[bytes]:
+    """Call a WSGI app with no event loop in sight, so that a view can run one of its own."""
+    loop = asyncio.get_running_loop()
+    asyncio._set_running_loop(None)
+    try:
+        return app(environ, start_response)
+    finally:
+        asyncio._set_running_loop(loop)
+
+
+class _Host:
+    """Connects the node with the bridge."""
+
+    def __init__(self, orders: Orders, folder: HostFolder) -> None:
+        self._orders = orders
+        self._activity = ActivityFile(folder.activity)
+        self._node_id = secrets.token_hex(16)
+
+    async def run(self, server: Server, lender: Lender) -> None:
+        """Drive the node until the bridge closes its link."""
+        self._link, is_closed = Link(), asyncio.Event()
+        self._node = node = TabNode(
+            node_id=NodeId(self._node_id),
+            server=server,
+            clock=Clock(
+                monotonic=lambda: time.monotonic() * 1000,
+                wall=lambda: time.time() * 1000,
+                jitter=random.Random().random,  # the app may seed the shared generator
+            ),
+            loop=asyncio.get_running_loop(),
+            welcome=self._orders.welcome,
+            tell=self._tell,
+            http_url="bridge",
+            open_socket=self._open_http,
+        )
+        lender.serve(node)
+        self._link.on_message, self._link.on_close = self._take, is_closed.set
+        await self._open(self._link, Hello(secret=self._orders.secret, purpose="node"))
+        node.start()
+        stepping = asyncio.create_task(self._note_steps())
+        await is_closed.wait()
+        stepping.cancel()
+        await node.stop()
+
+    async def _note_steps(self) -> None:
+        while True:
+            self._activity.note_step()
+            await asyncio.sleep(STEP_SECONDS)
+
+    async def _open(self, link: Link, hello: Hello) -> None:
+        loop = asyncio.get_running_loop()
+        await loop.create_connection(lambda: link, "127.0.0.1", self._orders.port)
+        link.send(Kind.HELLO, msgspec.json.encode(hello))
+
+    async def _open_http(self, _: str) -> _HttpSocket:
+        opened = _HttpSocket()
+        hello = Hello(secret=self._orders.secret, purpose="http", node_id=self._node_id)
+        await self._open(opened.link, hello)
+        return opened
+
+    def _take(self, kind: int, data: bytes) -> None:
+        if kind == Kind.FRAME:
+            self._node.take(messages.FrameIn(text=data.decode()))
+        else:
+            self._node.receive(data.decode())
+
+    def _tell(self, message: messages.Outgoing) -> None:
+        if type(message) is messages.FrameOut:
+            self._link.send(Kind.FRAME, message.text.encode())
+        elif type(message) is messages.HandlerEnded:
+            self._activity.end()
+        elif type(message) is messages.HandlerBegan or type(message) is messages.HandlersBegan:
+            self._link.flush()  # it may take long
+            self._activity.begin(message)
+        elif type(message) is messages.Challenged:
+            self._node.take(messages.Access(proof="", token=""))
+        else:
+            if type(message) is messages.Up:
+                self._node_id = message.node_id
+            self._link.send(Kind.MESSAGE, msgspec.json.encode(message))
+
+
+class _HttpSocket:
+    """A link in the role of a tab's socket for HTTP. Its hello stands for a tab's handshake."""
+
+    def __init__(self) -> None:
+        self.link = Link()
+        self._inbox: Inbox[bytes | None] = Inbox()
+        self._inbox.put(codec.encode(frames.Challenge(nonce="0" * 32)).encode())
+        self.link.on_message = lambda _, data: self._inbox.put(data)
+        self.link.on_close = partial(self._inbox.put, None)
+
+    def send(self, data: bytes | str) -> None:
+        if isinstance(data, bytes):
+            self.link.write_binary(data)
+
+    async def receive(self) -> bytes | None:
+        if (message := await self._inbox.get()) is None:
+            self._inbox.put(None)  # for the next call
+        return message
+
+    def close(self) -> None:
+        self.link.close()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,227 @@
+"""``--native`` on one machine: real processes, and no browser."""
+
+import asyncio
+import contextlib
+import http.server
+import json
+import os
+import shutil
+import signal
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from urllib.parse import quote
+
+import httpx
+import psutil
+import pytest
+
+import ftweb as library
+from ftweb.native.supervisor import IDLE_SECONDS
+from tests.cli.conftest import SECONDS
+
+HERE = ("--host", "127.0.0.1", "--no-mdns", "--json", "--native")
+KEPT = ("--database", "notes.db", "--folder", "uploads")
+
+COUNTER = """
+import os, re, ftweb
+
+server = ftweb.init_server("counter", state={"count": 0})
+
+@server.on("add")
+def add():
+    with server.change() as state:
+        state["count"] += 1
+        return [state["count"], os.getpid()]
+
+@server.on("hang")
+def hang():
+    re.match("(a+)+b", "a" * 99)  # in compiled code, which lets no other thread run
+"""
+
+
+def until(condition):
+    deadline = time.monotonic() + SECONDS
+    while not (found := condition()):
+        assert time.monotonic() < deadline
+        time.sleep(0.02)  # other processes offer no event to wait for
+    return found
+
+
+def has_ended(pid):
+    with contextlib.suppress(psutil.NoSuchProcess):
+        return psutil.Process(pid).status() == psutil.STATUS_ZOMBIE
+    return True
+
+
+class Site:
+    """A running bridge, and a visitor of it."""
+
+    def __init__(self, ftweb, *arguments, port=0):
+        self.process = ftweb.start(*arguments, *HERE, "--port", port, PYTHONWARNINGS="")
+        self.info = ftweb.first_line(self.process)
+        self.url = f"http://127.0.0.1:{self.info['port']}"
+        until(lambda: self.health()["native"])
+
+    def health(self):
+        return httpx.get(f"{self.url}/healthz", verify=False).json()
+
+    def request(self, path, text=""):
+        return httpx.post(f"{self.url}/{path}?{quote(text)}", timeout=SECONDS, verify=False)
+
+    def __call__(self, path, text=""):
+        response = self.request(path, text)
+        assert response.status_code == 200, response.text
+        return response.json()
+
+    def end_host(self, number=signal.SIGKILL):
+        """Signal the hosting process, and wait for another host."""
+        node = self.health()["host"]
+        os.kill(pid := self("pid"), number)
+        until(lambda: self.health()["host"] not in (None, node))
+        return pid
+
+
+@pytest.fixture
+def project(ftweb):
+    shutil.copy(Path(__file__).parent / "apps" / "threaded" / "website.py", ftweb.home)
+
+
+@pytest.mark.usefixtures("project")
+def test_a_site_needs_no_tab_and_outlives_its_process(ftweb):
+    site = Site(ftweb, "run", "website:wsgi", *KEPT)
+    site("add", "first")
+    term = site.health()["term"]
+    site("slow")
+    assert (site.health()["term"], site.health()["clients"]) == (term, 0)
+    site.end_host()
+    site("add", "second")
+    stopped = site.end_host(signal.SIGSTOP)
+    assert has_ended(stopped)
+    assert site("rows") == ["first", "second", "slow"]
+
+    host = site("pid")
+    site.process.kill()
+    until(lambda: has_ended(host))
+    said = site.process.communicate()[1]
+    assert "The app's process was ended by signal 9. Starting it again." in said
+    assert f"has not answered for {IDLE_SECONDS:g} s" in said
+
+    again = Site(ftweb, "run", "website:wsgi", *KEPT)
+    assert again("rows") == ["first", "second", "slow"]
+    host = again("pid")
+    assert ftweb.stop(again.process)[0] == 0
+    assert has_ended(host)
+    assert not list(Path(again.info["data"]).rglob("notes.db*"))
+    assert ftweb("database", "export", "copy.db", "--app", ".").returncode == 0
+
+
+@pytest.mark.usefixtures("project")
+def test_what_threads_write_is_replicated_or_refused(ftweb):
+    site = Site(ftweb, "run", "website:with_worker()", *KEPT)
+    ways = ("add", "joined", "left_behind", "pooled_and_left", "locked", "locked_and_left")
+    calls = [(way, f"{way}{number}") for number in range(15) for way in ways]
+    with ThreadPoolExecutor(6) as visitors:
+        list(visitors.map(lambda call: site(*call), calls))
+    site("pooled", "job")
+    site("pooled_file", "a")
+    site("pooled_file_and_left", "b")
+    site("program_file", "uploads/c")
+    rows = sorted([text for _, text in calls] + [f"job{number}" for number in range(4)])
+    files = {"a": "a", "b": "b", "c": "x"}
+
+    def has_all():  # the worker has written once for each start
+        return ([one for one in site("rows") if one != "worker"], site("files")) == (rows, files)
+
+    until(lambda: site("failures") or has_all())
+    assert site("failures") == []
+
+    site("thread_file", "d")
+    site("forgetful", "never committed")
+    site("commit")
+    site("too_large")
+    until(lambda: len(site("failures")) == 3)
+    for error, words in zip(site("failures"), ("ThreadPool", "rolled back", "MiB"), strict=True):
+        assert words in error
+    refused = site.request("program_file", "beside.txt")
+    assert (refused.status_code, "--folder" in refused.text) == (500, True)
+
+    workers = site("rows").count("worker")
+    site.end_host()
+    assert has_all()
+    until(lambda: site("rows").count("worker") == workers + 1)
+
+
+@pytest.mark.usefixtures("project")
+def test_an_async_app_writes_through_threads_and_aiosqlite(ftweb):
+    site = Site(ftweb, "run", "website:asgi", *KEPT)
+    ways = ("add", "with_aiosqlite", "in_two_calls")
+    calls = [(way, f"{way}{number}") for number in range(15) for way in ways]
+    with ThreadPoolExecutor(6) as visitors:
+        list(visitors.map(lambda call: site(*call), calls))
+    site("file_in_two_calls", "a")
+    site.end_host()
+    assert (site("rows"), site("files")) == (sorted(text for _, text in calls), {"a": "a"})
+
+
+@pytest.mark.usefixtures("project")
+def test_a_view_calls_another_server_and_runs_an_event_loop(ftweb):
+    class Service(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\nsunny")
+
+    site = Site(ftweb, "run", "website:wsgi", *KEPT)
+    with http.server.HTTPServer(("127.0.0.1", 0), Service) as service:
+        threading.Thread(target=service.handle_request, daemon=True).start()
+        assert site("fetched", f"http://127.0.0.1:{service.server_port}/") == "sunny"
+    assert site("own_loop", "done") == "done"
+
+
+async def test_a_handler_that_hangs_is_ended_and_given_up(ftweb, make_app):
+    site = await asyncio.to_thread(Site, ftweb, "run", make_app(COUNTER), "--no-browser")
+    async with asyncio.timeout(SECONDS), library.connect(site.info["join_url"]) as connection:
+        count, first = await connection.send({"type": "add"})
+        with pytest.raises(library.RequestError) as refused:
+            await connection.send({"type": "hang"})
+        next_count, second = await connection.send({"type": "add"})
+    assert (count, next_count, refused.value.code) == (1, 2, "handler_timeout")
+    assert first != second
+    assert has_ended(first)
+
+
+@pytest.mark.usefixtures("project")
+def test_of_two_machines_the_survivor_goes_on_when_told(ftweb):
+    first = Site(ftweb, "run", "website:wsgi", *KEPT)
+    second = Site(ftweb, "bridge", first.info["presenter_url"], "--data", "second")
+    until(lambda: first.health()["spare"] == 1)
+    first("add", "before")
+    assert "waits for nobody" in ftweb("continue", second.info["presenter_url"]).stdout
+    first.process.kill()
+    said = ftweb.until_it_says(second.process, "go on without them")
+    assert not second.health()["quorum"]
+    address = said.rpartition("ftweb continue ")[2].strip().strip("'")
+    assert "bad_token" in ftweb("continue", f"{address}x").stderr
+    assert "goes on without the others" in ftweb("continue", address).stdout
+    second("add", "after")
+
+    first = Site(ftweb, "run", "website:wsgi", *KEPT, port=first.info["port"])
+    until(lambda: first.health()["epoch"] == second.health()["epoch"])
+    assert first("rows") == ["after", "before"]
+
+
+@pytest.mark.usefixtures("project")
+def test_check_suggests_native_and_says_what_the_site_survives(ftweb, app):
+    website = ftweb.home / "website.py"
+    website.write_text(website.read_text().replace("import aiosqlite", ""))
+    refused = ftweb("check", "website:with_worker()", *KEPT)
+    assert (refused.returncode, "With --native it runs" in refused.stderr) == (1, True)
+    said = ftweb("check", "website:with_worker()", *KEPT, "--native").stdout
+    assert "--folder uploads --native\n" in said
+    assert "Tabs cannot stand by. website.py:" in said
+    assert "in a tab" not in said
+    assert "with two more by itself" in said
+    found = json.loads(ftweb("check", app, "--native", "--json").stdout)
+    assert found["runs_in_tabs"]
+    assert "Tabs stand by as usual" in found["notes"][-1]
+    assert not (app / ".ftweb").exists()
