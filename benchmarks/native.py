@@ -49,7 +49,9 @@ async def measure_sizes(client: Client, runs: int) -> dict[str, Any]:
     for mebibytes in (1, 16):
         while (await client.ask("POST /fill"))[0] < mebibytes << 20:
             pass
-        result[f"{mebibytes} MiB"] = summary([await client.write() for _ in range(200 * runs)][100:])
+        result[f"{mebibytes} MiB"] = summary(
+            [await client.write() for _ in range(200 * runs)][100:]
+        )
     client.close()
     return result | {"ratio": round(result["16 MiB"]["median"] / result["1 MiB"]["median"], 2)}
 

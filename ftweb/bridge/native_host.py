@@ -2,8 +2,8 @@
 
 - A host that had run for a while is started again at once. Otherwise the pause doubles each time.
 - The host's output goes to the bridge's standard error, since scripts read its standard output.
-- When the bridge stops, the host gets a moment for the app's shutdown. If the bridge is killed, the
-  host notices and ends by itself.
+- When the bridge stops, the host first hands over to another machine, and then gets a moment for
+  the app's shutdown. If the bridge is killed, the host notices and ends by itself.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from ftweb.errors import FrameError
 from ftweb.native.activity import Activity, ActivityFile
 from ftweb.native.folder import HostFolder
 from ftweb.native.link import HELLO_BYTES, Hello, Kind, Link, Orders
-from ftweb.native.supervisor import Supervisor
+from ftweb.native.supervisor import CHECK_SECONDS, Supervisor
 from ftweb.relay.identity import welcome
 from ftweb.tab import messages
 
@@ -42,6 +42,7 @@ LONGEST_PAUSE_SECONDS: Final = 10.0
 SOUND_SECONDS: Final = 10.0
 """A host that has run this long has not failed at its start."""
 
+HAND_OVER_SECONDS: Final = 3.0
 SHUTDOWN_SECONDS: Final = 2.0
 
 _OUTGOING: Final[msgspec.json.Decoder[messages.Outgoing]] = msgspec.json.Decoder(
@@ -108,13 +109,25 @@ class _HostProcess:
             stack.push_async_callback(self._end, process)
             exit_status = asyncio.ensure_future(process.wait())
             exit_status.add_done_callback(lambda _: self.kill(""))
-            why = await self._why
+            try:
+                why = await asyncio.shield(self._why)
+            except asyncio.CancelledError:
+                await self._hand_over()
+                raise
             self._supervisor.end("crashed")
             if why:
                 self._send_kill(process)
                 return why
         status = await exit_status
         return f"was ended by signal {-status}" if status < 0 else f"has ended with status {status}"
+
+    async def _hand_over(self) -> None:
+        """Wait a moment until the other machines can do without this one."""
+        deadline = self._loop.time() + HAND_OVER_SECONDS
+        if self._supervisor.is_awaited():
+            self._supervisor.retire()
+        while self._supervisor.is_awaited() and self._loop.time() < deadline:  # noqa: ASYNC110
+            await asyncio.sleep(CHECK_SECONDS)
 
     async def _spawn(self, port: int) -> asyncio.subprocess.Process:
         folder, relay, replica = self._folder, self._member.relay, self._member.replica

@@ -253,9 +253,12 @@ class _Bridge:
                     await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
                     _log.info("Stopping." if stop.is_set() else "Restarting.")
                 finally:
-                    for task in (mdns, telling, hosting, *ends):
+                    if self._config.native:
+                        hosting.cancel()
+                        await asyncio.wait([hosting])  # it hands over, while all else still works
+                    for task in (mdns, telling, *ends):
                         task.cancel()
-                    await asyncio.wait([mdns, hosting])  # their goodbyes
+                    await asyncio.wait([mdns])  # the goodbye
                     await self._web.close()
                     links.cancel()  # not earlier, or pages would hear that no other bridge is left
                     web.cancel()

@@ -619,6 +619,11 @@ def browse(timeout: float, as_json: bool) -> None:
     help="Only lessons in which the laptop goes and returns, among busy tabs and slow channels.",
 )
 @click.option(
+    "--native",
+    is_flag=True,
+    help="Every bridge runs a native host, which crashes, hangs and hands over.",
+)
+@click.option(
     "--whole-class",
     is_flag=True,
     help="Only lessons in which up to 30 slow phones vote just as the laptop is lost.",
@@ -650,6 +655,7 @@ def simulate(
     sql: bool,
     failover: bool,
     whole_class: bool,
+    native: bool,
     terms: bool,
     replay: str | None,
     campus: tuple[int, int] | None,
@@ -676,6 +682,8 @@ def simulate(
     from ftweb.cli.simulate import simulate as run_simulation
     from ftweb.simulation.checks.authors_app import SQL_APP
 
+    if native and any((app_dir, campus, sleeping, sql, failover, terms, whole_class)):
+        raise click.UsageError("--native can be combined only with --timed.")
     if whole_class and any((app_dir, campus, sleeping, timed, sql, failover, terms)):
         raise click.UsageError("--whole-class cannot be combined with another kind of run.")
     if sql and (app_dir or campus or timed or failover or terms):
@@ -705,6 +713,7 @@ def simulate(
             terms=terms,
             failover=failover,
             whole_class=whole_class,
+            native=native,
             as_json=as_json,
         )
     )

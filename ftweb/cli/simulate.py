@@ -54,6 +54,7 @@ class SimulateOptions:
     terms: bool = False
     failover: bool = False
     whole_class: bool = False
+    native: bool = False
 
     def plan_for(self, seed: int, app: App) -> Plan:
         return plan_for(
@@ -63,6 +64,7 @@ class SimulateOptions:
             timed=self.timed,
             failover=self.failover,
             whole_class=self.whole_class,
+            native=self.native,
         )
 
 
@@ -149,6 +151,7 @@ def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Tot
             timed=options.timed,
             failover=options.failover,
             whole_class=options.whole_class,
+            native=options.native,
             on_result=advance,
         )
 
@@ -196,6 +199,7 @@ def _print_summary(
         app += " --timed" if options.timed else ""
         app += " --failover" if options.failover else ""
         app += " --whole-class" if options.whole_class else ""
+        app += " --native" if options.native else ""
         click.echo(
             f"Smallest schedule that shows it; as a file, for --replay:\n{shrink.to_json(smallest)}"
         )

@@ -50,6 +50,12 @@ ALIASES: Final = 4
 ALIAS_SECONDS: Final = 4
 """How long their address may be cached."""
 
+HOST_SECONDS: Final = 120
+"""The same for the server's name (RFC 6762, section 10)."""
+
+MOVING_HOST_SECONDS: Final = 10
+"""The same where visitors depend on the name. One may miss the announcement that it has moved."""
+
 MULTICAST: Final = "224.0.0.251"
 
 NAMES_TRIED = 9
@@ -99,6 +105,7 @@ class Publisher:
         interfaces: addresses to publish on; None for those of the LAN.
         ours: this server already owns the name, so skip probing for conflicts.
         aliases: from :func:`aliases_of`.
+        host_seconds: how long the name's address may be cached.
         on_host_name: called with the ``.local`` name that was registered.
     """
 
@@ -111,10 +118,12 @@ class Publisher:
         interfaces: Sequence[str] | None = None,
         ours: bool = False,
         aliases: Sequence[str] = (),
+        host_seconds: int = HOST_SECONDS,
         on_host_name: Callable[[str], None] | None = None,
     ) -> None:
         self._ours = ours
         self._aliases = aliases
+        self._host_seconds = host_seconds
         self._name = instance_label(name)
         self._port = port
         self._record = record
@@ -228,6 +237,7 @@ class Publisher:
             properties=self._record.properties(),
             server=host_name(self._name, number),
             parsed_addresses=list(self._addresses),
+            host_ttl=self._host_seconds,
         )
 
     def _alias_info(self, alias: str) -> AsyncServiceInfo:

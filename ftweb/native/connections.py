@@ -47,19 +47,19 @@ def install(lender: Lender, tracker: WriteTracker) -> None:
 class Cursor(connections.Cursor):
     """A cursor whose calls go through its :class:`Connection`."""
 
-    def __run(self, method: Callable[..., Any], sql: str, *more: Any) -> Any:
+    def __call(self, method: Callable[..., Any], sql: str, *more: Any) -> Any:
         connection: Any = self.connection
         is_reading = bool(connections.READING.match(str(sql)))
         return connection.ftweb_call(partial(method, sql, *more), is_reading=is_reading)
 
     def execute(self, sql: str, parameters: Any = (), /) -> Any:
-        return self.__run(super().execute, sql, parameters)
+        return self.__call(super().execute, sql, parameters)
 
     def executemany(self, sql: str, parameters: Any, /) -> Any:
-        return self.__run(super().executemany, sql, parameters)
+        return self.__call(super().executemany, sql, parameters)
 
     def executescript(self, script: str, /) -> Any:
-        return self.__run(super().executescript, script)
+        return self.__call(super().executescript, script)
 
     # Another thread may be reading these rows ahead.
 
@@ -89,6 +89,7 @@ class Connection(connections.Connection):
 
     __place: tuple[Workspace, str] | None = None
     __keeps_journal = __has_written = __is_broken_off = __is_closed = False
+    __changes_noted = 0
 
     def ftweb_register(self, workspace: Workspace, name: str, pragmas: str = "") -> None:
         self.__place, self.__keeps_journal = (workspace, name), name in workspace.databases
@@ -122,7 +123,16 @@ class Connection(connections.Connection):
             return function()
         finally:
             if not is_reading and self.__keeps_journal and self.__place is not None:
-                self.ftweb_tracker.note_commit(self.__place[1])
+                self.__note_commit(self.__place[1])
+
+    def __note_commit(self, name: str) -> None:
+        """Have the journal read if rows may have been committed, before it is used again."""
+        if self.__is_closed or self.total_changes == self.__changes_noted:
+            return
+        if not self.in_transaction:
+            self.__changes_noted = self.total_changes
+        if not self.in_transaction or self.autocommit is False:
+            self.ftweb_tracker.note_commit(name)
 
     def __end(self, function: Callable[[], Any], *, commits: bool) -> Any:
         """Call a function that ends the transaction. Without one, there is no need to wait."""

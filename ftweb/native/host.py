@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 import faulthandler
+import gc
 import importlib
 import importlib.util
 import logging
@@ -71,6 +72,7 @@ def main() -> NoReturn:
     except AppLoadError as error:
         print(error.message, file=sys.stderr)  # noqa: T201
         os._exit(1)
+    gc.freeze()  # or each full collection would walk through all of a framework
     loop.run_until_complete(_Host(orders, folder).run(server, lender))
     os._exit(0)  # without waiting for the app's threads
 

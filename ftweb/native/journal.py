@@ -14,6 +14,8 @@ from typing import Final, NamedTuple
 
 from ftweb.app.disk.image import HEADER_BYTES
 
+JOURNAL_HEADER_BYTES: Final = 28
+
 SECTORS: Final = (512, 4096)
 """The journal's header fills one sector. Which size that has was zeroed with it."""
 

@@ -25,6 +25,7 @@ from ftweb.errors import FrameError
 from ftweb.limits import HANDLER_SECONDS
 from ftweb.native.activity import Activity
 from ftweb.protocol import codec, frames
+from ftweb.raft import quorum
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import RelayConnection
 from ftweb.relay.news import News
@@ -124,6 +125,19 @@ class Supervisor(Wire):
             self._has_ended = True
             self._alarm.cancel()
             self._report_node_down(reason, request)
+
+    def retire(self) -> None:
+        """Have the other members take the node's lead and its vote, since the bridge will stop."""
+        self.connection.leaving = True
+        self._relay.announce(News.NODES | News.URGENT)
+
+    def is_awaited(self) -> bool:
+        """Return whether another machine could go on without this one, but cannot yet."""
+        elsewhere, status = self._relay.reach.elsewhere(), self._replica.status
+        if not (self._relay.hosting.quorum and any(info.kind == "tab" for info in elsewhere)):
+            return False
+        others = {info.node_id for info in elsewhere}
+        return self.node_id in status.members or not quorum.holds(status.voters, others)
 
     # --- from the relay -----------------------------------------------------------------------
 

@@ -17,7 +17,7 @@ from typing import Final
 from ftweb.app.disk.image import FORMAT_VERSIONS
 from ftweb.app.disk.workspace import Workspace
 from ftweb.app.disk.writes import WHOLE_FILE, Scanner, Write
-from ftweb.native.journal import Version, find_written_spans, read_version
+from ftweb.native.journal import JOURNAL_HEADER_BYTES, Version, find_written_spans, read_version
 
 _JOURNAL: Final = "-journal"
 
@@ -69,8 +69,9 @@ class WriteTracker:
             self._compare_versions(name, may_read_journal=False)
             if 2 not in self._versions.get(name, Version(b"", 0)).header[FORMAT_VERSIONS]:
                 followed.add(name)  # commits through a write-ahead log leave the header as it is
-            if written is None or name + _JOURNAL in written:
-                self._writes.append(("write", name + _JOURNAL, 0, 0))  # it may be in use
+            journal = name + _JOURNAL
+            if any(read_version(f"{workspace.root}/{journal}").header[:JOURNAL_HEADER_BYTES]):
+                self._writes.append(("write", journal, 0, 0))  # a transaction is open
         journals = (name + _JOURNAL for name in followed)
         if written is None or written.difference(followed, journals, workspace.undeclared.logs):
             watched = [*workspace.folders, *workspace.undeclared.opened_at_start]
@@ -89,7 +90,7 @@ class _Notifications:
             from inotify_simple import INotify, flags
 
             self._modify = flags.MODIFY
-            self._mask = flags.MODIFY | flags.ATTRIB | flags.CREATE | flags.DELETE
+            self._mask = flags.MODIFY | flags.CREATE | flags.DELETE
             self._mask |= flags.MOVED_FROM | flags.MOVED_TO
             with suppress(OSError):
                 self._inotify = INotify()

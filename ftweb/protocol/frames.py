@@ -536,7 +536,7 @@ class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     replaying: bool = False
     """The bridge is still replaying requests from an epoch that it gave up."""
     leaving: bool = False
-    """A presenter has removed its device: others take its place before it goes."""
+    """Its device was removed, or its bridge stops: others take its place before it goes."""
     presenter: bool = False
     """Its page is a presenter's. Only bridges say so, since tabs cannot check it."""
     isolated: bool = False

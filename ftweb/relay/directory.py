@@ -173,7 +173,7 @@ class NodeDirectory:
             rtt=connection.rtt,
             client=connection.client_id,
             sockets=node.sockets,
-            leaving=node.leave_by is not None,
+            leaving=node.leave_by is not None or connection.leaving,
             isolated=node.isolated,
             native=connection.native,
             presenter=connection.presenter and bool(self._info.bridge),

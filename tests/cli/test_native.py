@@ -7,6 +7,7 @@ import json
 import os
 import shutil
 import signal
+import sysconfig
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -19,7 +20,10 @@ import pytest
 
 import ftweb as library
 from ftweb.native.supervisor import IDLE_SECONDS
+from tests.cli.checks.test_packages import registry
 from tests.cli.conftest import SECONDS
+
+__all__ = ["registry"]
 
 HERE = ("--host", "127.0.0.1", "--no-mdns", "--json", "--native")
 KEPT = ("--database", "notes.db", "--folder", "uploads")
@@ -58,14 +62,20 @@ def has_ended(pid):
 class Site:
     """A running bridge, and a visitor of it."""
 
-    def __init__(self, ftweb, *arguments, port=0):
-        self.process = ftweb.start(*arguments, *HERE, "--port", port, PYTHONWARNINGS="")
+    def __init__(self, ftweb, *arguments, port=0, **environment):
+        self.process = ftweb.start(
+            *arguments, *HERE, "--port", port, PYTHONWARNINGS="", **environment
+        )
         self.info = ftweb.first_line(self.process)
         self.url = f"http://127.0.0.1:{self.info['port']}"
         until(lambda: self.health()["native"])
 
     def health(self):
         return httpx.get(f"{self.url}/healthz", verify=False).json()
+
+    def has_standby(self):
+        health = self.health()
+        return health["spare"] == health["standbys"] == 1
 
     def request(self, path, text=""):
         return httpx.post(f"{self.url}/{path}?{quote(text)}", timeout=SECONDS, verify=False)
@@ -92,6 +102,7 @@ def project(ftweb):
 def test_a_site_needs_no_tab_and_outlives_its_process(ftweb):
     site = Site(ftweb, "run", "website:wsgi", *KEPT)
     site("add", "first")
+    assert (site("pragma", "journal_mode=WAL"), site("pragma", "synchronous=2")) == ("persist", 0)
     term = site.health()["term"]
     site("slow")
     assert (site.health()["term"], site.health()["clients"]) == (term, 0)
@@ -194,7 +205,7 @@ async def test_a_handler_that_hangs_is_ended_and_given_up(ftweb, make_app):
 def test_of_two_machines_the_survivor_goes_on_when_told(ftweb):
     first = Site(ftweb, "run", "website:wsgi", *KEPT)
     second = Site(ftweb, "bridge", first.info["presenter_url"], "--data", "second")
-    until(lambda: first.health()["spare"] == 1)
+    until(first.has_standby)
     first("add", "before")
     assert "waits for nobody" in ftweb("continue", second.info["presenter_url"]).stdout
     first.process.kill()
@@ -208,6 +219,45 @@ def test_of_two_machines_the_survivor_goes_on_when_told(ftweb):
     first = Site(ftweb, "run", "website:wsgi", *KEPT, port=first.info["port"])
     until(lambda: first.health()["epoch"] == second.health()["epoch"])
     assert first("rows") == ["after", "before"]
+
+
+def write_project(ftweb, package):
+    (ftweb.home / "requirements.txt").write_text(f"{package}\n")
+    (ftweb.home / "website.py").write_text(
+        "def wsgi(environ, start_response):\n"
+        f"    import {package}\n"
+        "    start_response('200 OK', [])\n"
+        f"    return [{package}.ANSWER]\n"
+    )
+
+
+def test_a_further_machine_gets_its_own_packages_and_yields_to_a_changed_app(ftweb, registry):
+    system = sysconfig.get_platform().replace("-", "_").replace(".", "_")
+    registry.wheel("pure", "ANSWER = b'1'")
+    registry.wheel("compiled", "ANSWER = b'2'", tag=f"py3-none-{system}")
+    no_index = registry.settings | {"UV_FIND_LINKS": str(ftweb.home)}
+    write_project(ftweb, "pure")
+    first = Site(ftweb, "run", "website:wsgi", **registry.settings)
+    joining = ("bridge", first.info["presenter_url"], "--data", "second")
+    second = Site(ftweb, *joining, **no_index)
+    until(first.has_standby)
+    node = first.health()["host"]
+    ftweb.stop(first.process)
+    until(lambda: second.health()["host"] not in (None, node))
+    assert second("") == 1
+
+    write_project(ftweb, "compiled")
+    first = Site(ftweb, "run", "website:wsgi", port=first.info["port"], **registry.settings)
+    until(lambda: second.request("").text == "2")
+    ftweb.stop(second.process)
+    assert "reach the package index" in ftweb(*joining, *HERE, "--port", "0", **no_index).stderr
+    second = Site(ftweb, *joining, **registry.settings)
+    until(first.has_standby)
+    node = first.health()["host"]
+    said = ftweb.stop(first.process)[2]
+    assert "Tabs cannot stand by. They lack compiled==1." in said
+    until(lambda: second.health()["host"] not in (None, node))
+    assert second("") == 2
 
 
 @pytest.mark.usefixtures("project")

@@ -1,6 +1,8 @@
 """A class whose laptop runs the wheel on Windows' CPython, under Wine."""
 
 import asyncio
+import contextlib
+import http.client
 import json
 import os
 import shutil
@@ -11,11 +13,12 @@ import subprocess
 import sys
 import zipfile
 
+import psutil
 import pytest
 import pytest_asyncio
 from playwright.async_api import async_playwright
 
-from tests.e2e.classroom import APPS, ROOT, Classroom
+from tests.e2e.classroom import APPS, ROOT, Bridge, Classroom, until
 from tests.e2e.ledger import voting
 from tests.lan.lan import Lan, MissingError
 
@@ -112,6 +115,56 @@ async def test_a_backup_of_the_running_class_is_restored(made):
     assert status == 0, said
     await made.restore()
     assert list((await made.script())["state"]["ballots"].values()) == ["größer"]
+
+
+async def test_a_native_host_serves_and_is_started_again(made):
+    project = made.bridge.data.with_name("Notizen für alle")
+    project.mkdir()
+    source = (ROOT / "tests" / "cli" / "apps" / "threaded" / "website.py").read_text()
+    (project / "website.py").write_text(source.replace("import aiosqlite", ""))
+    bridge = Bridge(made.bridge.host, project, port=8801, options=["--native", "--no-mdns"])
+    bridge.target = ["website:wsgi", "--database", "notes.db", "--folder", "uploads"]
+    bridge.data = project.with_name("Daten der Notizen")
+
+    def ask(path):
+        with contextlib.closing(http.client.HTTPConnection("localhost", bridge.port)) as visitor:
+            visitor.sock = bridge.host.connect("127.0.0.1", bridge.port, 60)
+            visitor.request("POST", path)
+            response = visitor.getresponse()
+            return json.load(response) if response.status == 200 else response.status
+
+    async def wait_for_host(besides=None):
+        async def has_host():
+            return (await bridge.healthz())["host"] not in (None, besides)
+
+        await until(has_host, 90)
+        return (await bridge.healthz())["host"]
+
+    def list_hosts():
+        processes = map(psutil.Process, bridge.host.pids())
+        return [one for one in processes if "ftweb.native.host" in one.cmdline()]
+
+    await bridge.start(120)
+    try:
+        first = await wait_for_host()
+        for path in ("/add?one", "/joined?two", "/pooled_file?a"):
+            assert await asyncio.to_thread(ask, path) is None
+        assert await asyncio.to_thread(ask, "/program_file?beside.txt") == 500
+        (host,) = list_hosts()
+        host.suspend()
+        await wait_for_host(besides=first)
+        assert await asyncio.to_thread(ask, "/rows") == ["one", "two"]
+        assert await asyncio.to_thread(ask, "/files") == {"a": "a"}
+        assert len(list_hosts()) == 1
+        os.kill(bridge.process.pid, signal.SIGKILL)  # the bridge alone
+
+        async def has_ended():
+            return not list_hosts()
+
+        await until(has_ended)
+    finally:
+        bridge.kill()
+    assert "Traceback" not in bridge.log.read_text(errors="replace")
 
 
 async def test_the_doctor_reads_windows_firewall(made):

@@ -68,6 +68,13 @@ def make_server(room: Any, *, in_tasks: bool) -> Server:
 
         return StreamingResponse(pieces())
 
+    async def pair(request: Request) -> Response:
+        async def change() -> int:
+            await wait()
+            return add()
+
+        return PlainTextResponse(str(max(await asyncio.gather(change(), change()))))
+
     async def refuse(request: Request) -> Response:
         server.after(60, add)
         return Response(status_code=409)
@@ -87,7 +94,7 @@ def make_server(room: Any, *, in_tasks: bool) -> Server:
 
     routes = [
         Route(f"/{route.__name__}", route, methods=["POST"])
-        for route in (later, background, stream, refuse)
+        for route in (later, background, stream, pair, refuse)
     ]
     routes.append(Route("/dependency", Dependency()))
     middleware = [Middleware(BaseHTTPMiddleware, dispatch=passing)] if in_tasks else []
@@ -117,6 +124,16 @@ async def test_routes_wait_side_by_side_and_then_change_one_at_a_time(room: Any)
     counts += [int(answer.text) for answer in await asked]
     assert sorted(counts) == list(range(2, 27))
     room.tab.replica.runner.idle_host.assert_in_step()
+
+
+async def test_two_tasks_of_a_route_that_wait_in_line_share_its_turn(room: Any) -> None:
+    ahead = asyncio.ensure_future(room.http.post("/later"))
+    await eventually(lambda: room.waiting == 1)
+    asked = asyncio.gather(ahead, room.http.post("/pair"))
+    await eventually(lambda: room.waiting == 3)
+    room.go.set()
+    assert [answer.status_code for answer in await asked] == [200, 200]
+    assert room.count() == 3
 
 
 async def test_a_repeat_with_a_key_waits_for_the_first(room: Any) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import os
 import pty
@@ -145,6 +146,22 @@ def test_with_arguments_it_checks_an_app_of_several_modules(desktop: Desktop) ->
     with (app / "app.py").open("a") as source:
         source.write("import helper\n")
     assert "can be run" in desktop.host.run(*desktop.command("check", app), timeout=SECONDS)
+
+
+async def test_it_runs_a_native_host_that_ends_with_it(desktop: Desktop) -> None:
+    command = desktop.command("run", "voting", "--native", "--no-browser")
+    process, bridge = desktop.host.popen(*command), Bridge(desktop.host, VOTING)
+
+    async def hosts() -> bool:
+        with contextlib.suppress(OSError):
+            return bool((await bridge.healthz())["native"])
+        return False
+
+    await until(hosts, SECONDS)
+    process.terminate()
+    assert process.wait(SECONDS) == 0
+    assert desktop.host.pids() == []
+    assert list((desktop.home / "tmp").iterdir()) == []
 
 
 def test_it_simulates_in_several_processes(desktop: Desktop) -> None:

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import msgspec
 import pytest
 
 from ftweb.raft.presence import (
@@ -53,6 +54,11 @@ def dead(presence: PeerPresence, now: float, *silent: NodeId) -> set[NodeId]:
 )
 def test_classes_of_rank(peer: PeerInfo, expected: int) -> None:
     assert rank_class(peer) == expected
+
+
+def test_a_native_host_outranks_the_first_hosts_tab() -> None:
+    tab = info(A, local=True)
+    assert rank_class(msgspec.structs.replace(tab, native=True), "d") < rank_class(tab, "d")
 
 
 def test_without_a_directory_only_the_lost_are_dead() -> None:

@@ -38,7 +38,14 @@ from ftweb.limits import LINKED_BRIDGES
 from ftweb.mdns.address_watch import mdns_addresses
 from ftweb.mdns.addresses import url
 from ftweb.mdns.browser import Found, browse
-from ftweb.mdns.publisher import Publisher, TxtRecord, aliases_of, host_name
+from ftweb.mdns.publisher import (
+    HOST_SECONDS,
+    MOVING_HOST_SECONDS,
+    Publisher,
+    TxtRecord,
+    aliases_of,
+    host_name,
+)
 from ftweb.mdns.rivals import Rival, find_rivals, should_publish
 from ftweb.protocol import frames
 from ftweb.protocol.whereabouts import AddressProver
@@ -261,6 +268,7 @@ class BridgeGroup:
                 interfaces=self._config.mdns_interfaces,
                 ours=self._has_seen_others,
                 aliases=local_names(self._config)[1:],
+                host_seconds=MOVING_HOST_SECONDS if self._config.native else HOST_SECONDS,
                 on_host_name=self._on_host_name,
             ) as self._publisher:
                 try:

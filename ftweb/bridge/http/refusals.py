@@ -26,9 +26,8 @@ WAITING_PAGE: Final = b"""<!doctype html>
 <link rel="icon" href="data:,">
 <main style="max-width: 36rem; margin: auto; padding: 1rem; font: 1.1rem/1.5 system-ui, sans-serif">
 <h1>Waiting for a host</h1>
-<p>This site runs in a browser tab, and none is answering right now. It will open here as soon as
-one is back.</p>
-<p>If you run it, open the presenter's address that ftweb printed.</p>
+<p>Nothing is running this site right now. It will open here as soon as its host is back.</p>
+<p>If you run it, open the presenter's address that ftweb printed, or look at its terminal.</p>
 </main>
 </html>
 """

@@ -148,6 +148,8 @@ class Bridge(Listener, Place, Records, Keeper):
         self.hosts: list[tuple[int, int, str]] = []
         """(epoch, term, host) in the order in which they were seen."""
         self.starts = 0
+        self.on_start: Callable[[], None] = lambda: None
+        self.on_crash: Callable[[], None] = lambda: None
         self.damage_next = False
         """The next start finds a damaged disk."""
         self.disk = new_disk()
@@ -203,6 +205,7 @@ class Bridge(Listener, Place, Records, Keeper):
             on_news=self._on_news,
         )
         self.node.need_turn()
+        self.on_start()
         world.say(f"{node_id} starts, epoch {generation_of(self.node.replica.epoch)}")
 
     def _prepare(self) -> Startup:
@@ -361,6 +364,7 @@ class Bridge(Listener, Place, Records, Keeper):
             return
         self.world.say(f"{self.node_id} is killed")
         self.process.end()
+        self.on_crash()
         for socket in list(self.sockets):
             socket.close_bridge(1006)
         self.sockets.clear()

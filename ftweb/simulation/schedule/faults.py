@@ -12,7 +12,7 @@ from typing import Final
 from ftweb.protocol import frames
 from ftweb.raft import quorum
 from ftweb.simulation.actors.page import SimulatedPage
-from ftweb.simulation.schedule import finding, leader_faults, rough, sleep, whole_class
+from ftweb.simulation.schedule import finding, leader_faults, native, rough, sleep, whole_class
 from ftweb.simulation.schedule.plan import (
     BRIDGE_POINTS,
     HOST_POINTS,
@@ -422,6 +422,7 @@ KINDS: Final[dict[str, Happens]] = {
     "all tap": whole_class.tap_all,
     "laptop is killed": whole_class.lose_laptop,
     "laptop is unplugged": whole_class.lose_laptop,
+    **dict.fromkeys(native.KINDS, native.strike_native_host),
     "storm": _storm,
     "burst of joins": _burst_of_joins,
 }

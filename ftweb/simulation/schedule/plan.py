@@ -146,6 +146,7 @@ class Plan:
         careful: crashes spare a majority of the voters.
         bridges: how many are linked. The first begins the history, and the others join it.
         channels: tabs reach one another without a bridge, and continue when they have none.
+        native: each bridge runs a native host.
         continues: the app continues without a quorum.
         liar: one more page sends arbitrary frames (:mod:`ftweb.simulation.actors.liar`).
         trusted: the presenter decides who may host, and has let in everybody but the liar.
@@ -185,6 +186,7 @@ class Plan:
     deaf: bool = False
     bridges: int = 1
     channels: bool = False
+    native: bool = False
     continues: bool = False
     liar: bool = False
     trusted: bool = False

@@ -24,6 +24,7 @@ from ftweb.raft import NodeId, Role, Settings, quorum
 from ftweb.simulation.actors.bridge import LAPTOP, Bridge, Place
 from ftweb.simulation.actors.cable import Cable
 from ftweb.simulation.actors.liar import Liar, TabDoor
+from ftweb.simulation.actors.native_host import NativeHost
 from ftweb.simulation.actors.node import CheckedMachine, Environment, SimulatedNode
 from ftweb.simulation.actors.page import Lan, SimulatedPage
 from ftweb.simulation.browser import engine
@@ -103,6 +104,7 @@ class SimulatedRoom:
             Bridge(self.setting, number, self._new_disk) for number in range(plan.bridges)
         ]
         self.bridge = self.bridges[0]
+        self.native_hosts = [NativeHost(self.setting, one) for one in self.bridges if plan.native]
         self.cables = [Cable(self.network, *ends) for ends in combinations(self.bridges, 2)]
         self._pages: list[SimulatedPage] = []
         self.lan = Lan(self.bridges)
@@ -145,7 +147,11 @@ class SimulatedRoom:
     @property
     def nodes_made(self) -> int:
         """Replicas that took part, the bridge's included."""
-        return len(self.bridges) + sum(page.worker is not None for page in self._all_pages)
+        return (
+            len(self.bridges)
+            + len(self.native_hosts)
+            + sum(page.worker is not None for page in self._all_pages)
+        )
 
     def names(self) -> list[str]:
         """The ids of the live replicas."""
@@ -154,6 +160,7 @@ class SimulatedRoom:
     def nodes(self) -> list[SimulatedNode]:
         """The live replicas, bridges first."""
         nodes = [bridge.node for bridge in self.bridges if bridge.process.alive]
+        nodes += [host.node for host in self.native_hosts if host.node is not None]
         return nodes + [page.node for page in self.pages if page.node is not None]
 
     def join(
@@ -334,6 +341,9 @@ class SimulatedRoom:
         for bridge in self.bridges:
             bridge.spare()
             bridge.process.thaw()
+        for child in (host.child for host in self.native_hosts if host.child is not None):
+            child.process.spare()
+            child.process.thaw()
         for page in list(self.pages):
             page.process.spare()
             page.process.thaw()
@@ -343,7 +353,9 @@ class SimulatedRoom:
             if not bridge.running:
                 bridge.crash()
         self.restart_bridge()
-        if not any(page.has_replica for page in self.pages):
+        if not self.pages or not (
+            self.native_hosts or any(page.has_replica for page in self.pages)
+        ):
             self.join()  # a bridge runs no handlers: without a tab nobody would answer
         world.run(world.now + 50.0)
 

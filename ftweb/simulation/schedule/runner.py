@@ -24,6 +24,7 @@ from typing import Any, Final
 
 from ftweb.simulation.checks.authors_app import AuthorsApp
 from ftweb.simulation.checks.workload import App, Workload
+from ftweb.simulation.schedule.native import draw_native
 from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_plan, with_rest
 from ftweb.simulation.schedule.rough import draw_failover
 from ftweb.simulation.schedule.run import Result, run
@@ -159,17 +160,21 @@ def plan_for(
     timed: bool = False,
     failover: bool = False,
     whole_class: bool = False,
+    native: bool = False,
 ) -> Plan:
     """The plan of a seed.
 
     An author's app always has a presenter. It has no liar or forger, whose requests could change
     the state without appearing in the history. One schedule in ten is a sleeping class. If the app
     continues without a quorum, two more in ten split the class and merge it again. The
-    built-in app has the same mix if it is ``timed``; otherwise two in ten are about ``failover``.
+    built-in app has the same mix if it is ``timed``; otherwise two in ten are about ``failover``,
+    and one in twenty has ``native`` hosts.
     """
     built_in = isinstance(app, Workload)
     if built_in and whole_class:
         return draw_whole_class(seed)
+    if built_in and (native or (seed % 20 == 17 and not (sleeping or timed or failover))):
+        return replace(with_rest(draw_native(seed)), timed=timed)
     if built_in and (failover or (seed % 5 == 3 and not (sleeping or timed))):
         return replace(with_rest(draw_failover(seed)), timed=timed)
     if built_in and not timed:
@@ -197,6 +202,7 @@ def run_seeds(
     timed: bool = False,
     failover: bool = False,
     whole_class: bool = False,
+    native: bool = False,
 ) -> list[tuple[Result, float]]:
     """Run schedules in this process. Return each result with its CPU seconds."""
     app = load_app(app_dir)
@@ -207,6 +213,7 @@ def run_seeds(
         timed=timed,
         failover=failover,
         whole_class=whole_class,
+        native=native,
     )
     return run_each(lambda seed: run(draw(seed), app=app), seeds)
 
@@ -245,6 +252,7 @@ def run_many(
     timed: bool = False,
     failover: bool = False,
     whole_class: bool = False,
+    native: bool = False,
     on_result: Callable[[Result], None] = lambda result: None,
 ) -> Totals:
     """Run many schedules.
@@ -257,6 +265,7 @@ def run_many(
         timed: the built-in app has jobs and presence.
         failover: every schedule of the built-in app is about the page's failover.
         whole_class: in every schedule of the built-in app, slow phones lose their laptop.
+        native: in every schedule of the built-in app, the bridges run native hosts.
         on_result: called with each result, in no particular order.
     """
     run_chunk = partial(
@@ -266,6 +275,7 @@ def run_many(
         timed=timed,
         failover=failover,
         whole_class=whole_class,
+        native=native,
     )
     return sum_up(run_chunk, seeds, jobs=jobs, on_result=on_result)
 

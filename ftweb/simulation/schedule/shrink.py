@@ -39,6 +39,7 @@ _SETTINGS: Final = (
     "one_by_one",
     "deaf",
     "liar",
+    "native",
     "trusted",
     "slowness",
     "state_kilobytes",

@@ -122,6 +122,12 @@ def own_loop(text):
     return asyncio.run(asyncio.sleep(0, text))
 
 
+def pragma(setting):
+    with contextlib.closing(sqlite3.connect("notes.db")) as db:
+        db.execute(f"PRAGMA {setting}")
+        return db.execute(f"PRAGMA {setting.partition('=')[0]}").fetchone()[0]
+
+
 def slow(_):
     time.sleep(4)  # longer than the election timeout
     add("slow")
