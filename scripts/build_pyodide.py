@@ -53,6 +53,7 @@ NOT_FOR_TABS = (
     "ftweb/__main__.py",
     "ftweb/app/api/describer.py",
     "ftweb/app/api/upgrade.py",
+    "ftweb/app/disk/held_threads.py",
     "ftweb/app/native_lock.py",
     "ftweb/bridge/",
     "ftweb/cli/",

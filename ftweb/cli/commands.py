@@ -682,21 +682,18 @@ def simulate(
     from ftweb.cli.simulate import simulate as run_simulation
     from ftweb.simulation.checks.authors_app import SQL_APP
 
-    if native and any((app_dir, campus, sleeping, sql, failover, terms, whole_class)):
-        raise click.UsageError("--native can be combined only with --timed.")
-    if whole_class and any((app_dir, campus, sleeping, timed, sql, failover, terms)):
-        raise click.UsageError("--whole-class cannot be combined with another kind of run.")
+    alone = ["--whole-class"] * whole_class + ["--native"] * native
+    if alone and any((alone[1:], app_dir, campus, sleeping, timed, sql, failover, terms)):
+        raise click.UsageError(f"{alone[0]} cannot be combined with another kind of run.")
     if sql and (app_dir or campus or timed or failover or terms):
         raise click.UsageError("Of the other kinds of run, --sql goes only with --sleeping.")
     app_dir = SQL_APP if sql else app_dir
     if terms and (app_dir or campus or sleeping or timed):
-        raise click.UsageError(
-            "--terms cannot be combined with --app, --campus, --sleeping or --timed."
-        )
+        text = "--terms cannot be combined with --app, --campus, --sleeping or --timed."
+        raise click.UsageError(text)
     if failover and (app_dir or campus or sleeping or terms):
-        raise click.UsageError(
-            "--failover cannot be combined with --app, --campus, --sleeping or --terms."
-        )
+        text = "--failover cannot be combined with --app, --campus, --sleeping or --terms."
+        raise click.UsageError(text)
     if campus is not None:
         if app_dir is not None or replay is not None:
             raise click.UsageError("--campus cannot be combined with --app or --replay.")

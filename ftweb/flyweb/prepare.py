@@ -55,6 +55,9 @@ def main(app_dir: str, exchange: str) -> None:
     If the file holds null, only find out which databases and folders the app declares.
     """
     given, result = payload.decode(Path(exchange).read_bytes()), dict[str, Any]()
+    from ftweb.app.disk.held_threads import hold_new_threads  # late: it imports sqlite3
+
+    hold_new_threads()
     try:
         if follows_gunicorn(Path(app_dir)):
             ignore_timers()

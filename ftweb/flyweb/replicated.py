@@ -66,6 +66,8 @@ CHANGING: Final = frozenset({"POST", "PUT", "PATCH", "DELETE"})
 FAILURES: Final = {"too_large": 413, "state_too_large": 507, SET_ASIDE: 409}
 """Error code of the host → status; 500 for others."""
 
+HOST_CHANGED: Final = "The host has changed; nobody can tell whether this was done."
+
 REPLAY_SECONDS: Final = HANDLER_SECONDS / 2
 """How long a replay waits for background tasks, which may change the state too."""
 
@@ -123,8 +125,7 @@ class Replicated:
         except HostingEndedError:
             if key or not changing:
                 raise RetryOnAnotherHostError from None
-            text = "The host has changed; nobody can tell whether this was done."
-            await Response.plain(503, text).send(send)
+            await Response.plain(503, HOST_CHANGED).send(send)
 
     async def run_function(self, name: str, function: Callable[[], None], send: Send) -> None:
         """Call a function as if it were a request's view, so that it can write.

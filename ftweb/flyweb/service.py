@@ -37,7 +37,7 @@ from ftweb.flyweb.exchange import (
 )
 from ftweb.flyweb.recorded import Response
 from ftweb.flyweb.repeat import run_with_hashes
-from ftweb.flyweb.replicated import Replicated
+from ftweb.flyweb.replicated import HOST_CHANGED, Replicated
 from ftweb.flyweb.socket import WebSocketExchange
 from ftweb.flyweb.streams import Inbox, Sender
 from ftweb.flyweb.submitter import HostingEndedError, Submitter
@@ -186,7 +186,7 @@ class Service:
         try:
             await self._app.run_function(name, function, send)
         except (HostingEndedError, RetryOnAnotherHostError):
-            return "The host has changed; nobody can tell whether this was done."
+            return HOST_CHANGED
         return response.body.decode()
 
     async def stop(self) -> None:

@@ -15,9 +15,10 @@ from contextlib import suppress
 from functools import partial
 from typing import Any, ClassVar, Final
 
-from ftweb.app.disk import connections
+from ftweb.app.disk import connections, held_threads
 from ftweb.app.disk.workspace import Workspace
 from ftweb.errors import FtwebError
+from ftweb.flyweb.replicated import HOST_CHANGED
 from ftweb.native.lending import Lender
 from ftweb.native.writes import WriteTracker
 
@@ -102,28 +103,42 @@ class Connection(connections.Connection):
         Raises:
             sqlite3.OperationalError: its writes, or earlier ones of its transaction, are undone.
         """
+        held_threads.wait_if_held()
         lender, place = self.ftweb_lender, self.__place
-        if place is None or not place[0].is_declared(place[1]) or self.__is_closed:
+        if place is None or place[0].importing or self.__is_closed:
+            return function()
+        if not place[0].is_declared(place[1]):
             return function()
         if not lender.is_other_thread():
             with lender.lock:
                 lender.wait_for_return(self)
                 return self.__run(function, is_reading)
-        try:
-            return lender.call_with_files(self, partial(self.__run, function, is_reading))
-        except FtwebError as error:
-            raise sqlite3.OperationalError(error.message) from None
+        while True:
+            try:
+                return lender.call_with_files(self, partial(self.__run, function, is_reading))
+            except FtwebError as error:
+                if not (is_reading and error.message == HOST_CHANGED):  # a query can be repeated
+                    raise sqlite3.OperationalError(error.message) from None
 
     def __run(self, function: Callable[[], Any], is_reading: bool) -> Any:
         if self.__is_broken_off:
             self.__is_broken_off = False
             raise sqlite3.OperationalError(BROKEN_OFF_ERROR)
+        if not (is_reading or self.__keeps_journal or self.in_transaction):
+            self.__begin_journal()
         self.__has_written |= not is_reading
         try:
             return function()
         finally:
             if not is_reading and self.__keeps_journal and self.__place is not None:
                 self.__note_commit(self.__place[1])
+
+    def __begin_journal(self) -> None:
+        """Keep the journal from now on if the file was declared only after it was opened."""
+        if self.__place is not None and self.__place[1] in self.__place[0].databases:
+            with suppress(sqlite3.DatabaseError):  # the app's statement gets the error
+                sqlite3.Cursor(self).executescript(_LASTING_JOURNAL)
+                self.__keeps_journal = True
 
     def __note_commit(self, name: str) -> None:
         """Have the journal read if rows may have been committed, before it is used again."""
@@ -142,6 +157,7 @@ class Connection(connections.Connection):
             self.__has_written = False
             return result
 
+        held_threads.wait_if_held()
         self.__is_broken_off &= commits
         if self.__is_broken_off or self.ftweb_holds_transaction():
             return self.ftweb_call(end)

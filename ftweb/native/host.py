@@ -25,6 +25,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterable
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 from typing import Any, Final, NoReturn
@@ -34,12 +35,16 @@ import msgspec
 from ftweb.app import Server, load_app
 from ftweb.app.api import threadless
 from ftweb.app.api.loader import follows_gunicorn, uses_disk
+from ftweb.app.disk import held_threads
+from ftweb.app.disk.workspace import CALLER
 from ftweb.app.web_app import read_web_app
 from ftweb.errors import AppLoadError
+from ftweb.flyweb.replicated import HOST_CHANGED
+from ftweb.flyweb.route import Route
 from ftweb.flyweb.streams import Inbox
 from ftweb.flyweb.timers import run_timers_on_loop
 from ftweb.flyweb.wsgi import WsgiApp, kind_of, replace_adapters
-from ftweb.limits import VIEW_SECONDS
+from ftweb.limits import HTTP_STREAMS, VIEW_SECONDS
 from ftweb.native import connections
 from ftweb.native.activity import ActivityFile
 from ftweb.native.folder import HostFolder
@@ -66,6 +71,8 @@ def main() -> NoReturn:
     logging.getLogger("ftweb").propagate = False  # the root logger is the app's to set up
     threading.Thread(target=_end_with_bridge, args=[_connect(orders)], daemon=True).start()
     folder, loop = HostFolder(Path(orders.folder)), asyncio.new_event_loop()
+    # A request that has the files may need a thread, while many others wait for them in theirs.
+    loop.set_default_executor(ThreadPoolExecutor(HTTP_STREAMS))
     lender = Lender(loop, joins_any_view=follows_gunicorn(folder.app))
     try:
         server = _import_app(folder.app, loop, lender)
@@ -100,20 +107,38 @@ def _import_app(folder: Path, loop: asyncio.AbstractEventLoop, lender: Lender) -
     tracker = WriteTracker()
     if uses_disk(folder):
         connections.install(lender, tracker)
+        held_threads.hold_new_threads()
     server = load_app(folder, in_tab=True)
     server.directory = None  # it is the working directory for good
     if server.has_disk and server.workspace is not None:
         tracker.watch(server.workspace)
         lender.manage(server.workspace)
+    threading.excepthook = partial(_restart_if_cut_off, threading.excepthook)
+    held_threads.release_threads()
     replace_adapters()
     if importlib.util.find_spec("anyio") and server.web is not None:
-        threadless.run_anyio_in_place()
+        is_web_app = read_web_app(folder) is not None
+        threadless.run_anyio_in_place(_call_for_route if is_web_app else threadless.call_in_place)
     if server.has_disk and importlib.util.find_spec("aiosqlite"):
         importlib.import_module("aiosqlite").Connection._execute = _execute_in_place
     if read_web_app(folder) and (server.web_kind or kind_of(server.web)) == "wsgi":
         app: Any = server.web
         server.web, server.web_kind = partial(_call_without_loop, app), "wsgi"
     return server
+
+
+def _restart_if_cut_off(report: Callable[[Any], object], ended: threading.ExceptHookArgs) -> None:
+    """End the process if a change of host has ended a thread, which it would lack from now on."""
+    report(ended)
+    if HOST_CHANGED in str(ended.exc_value):
+        os._exit(1)
+
+
+async def _call_for_route(func: Callable[..., Any], args: tuple[Any, ...], **_: Any) -> Any:
+    """Call a function that anyio was given: in place, unless it is a background task."""
+    if isinstance(route := CALLER.get(), Route) and route.response.complete:
+        return await asyncio.to_thread(func, *args)
+    return func(*args)
 
 
 async def _execute_in_place(

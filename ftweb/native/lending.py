@@ -16,16 +16,15 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
-import dis
-import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any, Final, NamedTuple, Protocol
+from typing import Any, Final, Protocol
 
+from ftweb.app.disk.held_threads import STANDSTILL_SECONDS, Place, watch_main_thread
 from ftweb.app.disk.workspace import CALLER, ManagedConnection, Sharing, Workspace
 from ftweb.errors import FtwebError
 from ftweb.flyweb.reader import Reader
@@ -39,9 +38,6 @@ SLOW_POLL_SECONDS: Final = 0.05
 
 WAITING_SECONDS: Final = 0.02
 """A view that is at a lock for this long is taken to wait for a thread. Starting one is quicker."""
-
-STANDSTILL_SECONDS: Final = 2.0
-"""A view that stands still for this long is taken to wait for a thread, whatever it has called."""
 
 LOAN_SHARE: Final = 0.8
 """The share of a request's time limit that a loan may last."""
@@ -75,14 +71,6 @@ class _Loan:
     """In a turn of its own: why that was undone; empty once it is replicated."""
 
 
-class _Place(NamedTuple):
-    """Where the loop's thread is. ``is_waiting``: that is at a lock, or in a wait for a thread."""
-
-    frame: int
-    instruction: int
-    is_waiting: bool
-
-
 class _ThreadState(threading.local):
     loan: _Loan | None = None
     job: contextvars.Context | None = None
@@ -90,7 +78,7 @@ class _ThreadState(threading.local):
 
 
 class Lender(Sharing):
-    """Shares one workspace between the event loop, whose thread creates this, and other threads.
+    """Shares one workspace between the event loop, in the main thread, and other threads.
 
     Args:
         joins_any_view: the app has no atomic requests.
@@ -109,14 +97,13 @@ class Lender(Sharing):
         self._node: asyncio.Future[TabNode] = loop.create_future()
         self._own = _ThreadState()
         self._loan: _Loan | None = None
-        self._is_offered = True
-        """The loop's thread runs the app's code: at first its import."""
-        self._joined_at: _Place | None = None
+        self._is_offered = False
+        """The loop's thread runs the code of the files' owner."""
+        self._joined_at: Place | None = None
         self._tasks: set[asyncio.Task[None]] = set()
 
     def manage(self, workspace: Workspace) -> None:
         """Take charge of a workspace whose app has been imported."""
-        self.reclaim()
         self._workspace, workspace.sharing = workspace, self
         submit = ThreadPoolExecutor.submit
 
@@ -141,7 +128,7 @@ class Lender(Sharing):
     def reclaim(self) -> None:
         if self._is_offered and not self.is_other_thread():
             with self.lock:
-                self._is_offered = False
+                self._is_offered, self._joined_at = False, None
                 self.wait_for_return()
 
     def wait_for_return(self, connection: BorrowingConnection | None = None) -> None:
@@ -273,7 +260,7 @@ class Lender(Sharing):
         CALLER.set(None)
         if loan.failure is None:
             return
-        for place, still_for in self._watch_loop():
+        for place, still_for in watch_main_thread():
             if wait([loan.failure], WAITING_SECONDS).done:
                 break
             patience = WAITING_SECONDS if place.is_waiting else STANDSTILL_SECONDS
@@ -292,7 +279,7 @@ class Lender(Sharing):
 
     def _wait_for_loan(self, loan: _Loan, context: contextvars.Context) -> None:
         submitter = context.get(CALLER)
-        for count, (place, still_for) in enumerate(self._watch_loop()):
+        for count, (place, still_for) in enumerate(watch_main_thread()):
             if loan.has_begun:
                 return
             if self._may_join(submitter, place, still_for):
@@ -304,14 +291,17 @@ class Lender(Sharing):
             else:
                 self._changed.wait(QUICK_POLL_SECONDS if count < QUICK_POLLS else SLOW_POLL_SECONDS)
 
-    def _may_join(self, submitter: object, place: _Place, still_for: float) -> bool:
+    def _may_join(self, submitter: object, place: Place, still_for: float) -> bool:
         """Return whether a thread may take the files from the code that the loop is running."""
         if not self._is_offered or self._loan is not None:
             return False
         is_awaited = place.is_waiting and (still_for > WAITING_SECONDS or place == self._joined_at)
         if self._is_owner(submitter):
             return is_awaited or not self._is_in_transaction()
-        if not (self._joins_any_view or self._workspace is None):
+        if self._workspace is not None and isinstance(self._workspace.owner, Reader):
+            # A start-up, whose writes have taken effect on the laptop and are undone here.
+            return still_for > STANDSTILL_SECONDS or (place.is_waiting and place == self._joined_at)
+        if not self._joins_any_view:
             return False
         has_own_request = isinstance(submitter, Route) and submitter.is_running
         return (is_awaited and not has_own_request) or (
@@ -322,18 +312,3 @@ class Lender(Sharing):
         """Return whether the owner has a transaction open, which would lock a thread out."""
         used = () if self._workspace is None else self._workspace.connections.valuerefs()
         return any((one := each()) is not None and one.ftweb_is_writing() for each in used)
-
-    def _watch_loop(self) -> Iterator[tuple[_Place, float]]:
-        """Yield where the loop's thread is now, and for how many seconds it has been seen there."""
-        before, since = None, 0.0
-        while True:
-            if (place := self._locate_loop()) != before:
-                before, since = place, time.monotonic()
-            yield place, time.monotonic() - since
-
-    def _locate_loop(self) -> _Place:
-        frame = sys._current_frames()[self._loop_thread]
-        is_at_lock = dis.opname[frame.f_code.co_code[frame.f_lasti]] == "BEFORE_WITH"
-        module = str(frame.f_globals.get("__name__"))
-        is_waiting = module == "threading" or (is_at_lock and not module.startswith("ftweb."))
-        return _Place(id(frame), frame.f_lasti, is_waiting and self._is_offered)

@@ -42,6 +42,9 @@ BOOT_SECONDS: Final = 300.0
 IDLE_SECONDS: Final = 10.0
 """How long the event loop may stand still outside a handler. Others take over long before."""
 
+MIGRATION_SECONDS: Final = 120.0
+"""How long a site waits for its first machine to migrate the data. That may have been lost."""
+
 REPEATED_CHARS: Final = 4096
 """Longer frames carry entries, and an earlier frame serves as well as a heartbeat."""
 
@@ -51,6 +54,7 @@ _FOR_NODE: Final = tuple(
     f'{{"type":"{name}"'
     for name in ("raft", "forward", "forwards", "directory", "lost", "enter", "recall")
 )
+_FOR_PAGE: Final = ('{"type":"resign"', '{"type":"error"')
 
 
 class HostProcess(Protocol):
@@ -105,7 +109,9 @@ class Supervisor(Wire):
         self._claim: dict[str, Any] = {}
         self._heartbeats: dict[str, tuple[frames.Raft, str, float]] = {}
         """By member: the last ``append_entries`` that can be repeated, and when one was sent."""
-        self._has_booted = self._is_handing_in = self._has_ended = False
+        self._has_booted = self._is_handing_in = self._is_retiring = self._has_ended = False
+        self._versions: dict[str, float] = {}
+        """The bundles that the first machine has had, and when each was first heard of."""
         self._activity = Activity(0, 0, None)
         self._checked_at = loop.time()
         self._blocked_for = self._removed_for = 0.0
@@ -128,8 +134,8 @@ class Supervisor(Wire):
 
     def retire(self) -> None:
         """Have the other members take the node's lead and its vote, since the bridge will stop."""
-        self.connection.leaving = True
-        self._relay.announce(News.NODES | News.URGENT)
+        self._is_retiring = True
+        self._follow_app()
 
     def is_awaited(self) -> bool:
         """Return whether another machine could go on without this one, but cannot yet."""
@@ -150,10 +156,11 @@ class Supervisor(Wire):
         return self._has_ended
 
     def write(self, prepared: Prepared) -> None:
-        if not prepared.text.startswith(_FOR_NODE):
+        if prepared.text.startswith(_FOR_NODE):
+            if self.node_id is not None:
+                self._process.send_frame(prepared.text)
+        elif prepared.text.startswith(_FOR_PAGE):
             self._loop.call_soon(self._obey, codec.decode(prepared.text))
-        elif self.node_id is not None:
-            self._process.send_frame(prepared.text)
 
     def close(self, code: int, reason: str = "") -> None:
         self._loop.call_soon(self._kill, f"was refused by the bridge ({reason})")
@@ -315,14 +322,24 @@ class Supervisor(Wire):
             self._announce(frames.NodeUp)
 
     def _follow_app(self) -> None:
-        """Rank the node like a tab while another machine has a later version of the app."""
-        info = self._relay.info
-        is_outdated = not info.has_app and any(
-            other.app not in ("", info.whole_bundle) for other in self._relay.links.routes.partners
-        )
-        if is_outdated == self.connection.native:
-            self.connection.native = not is_outdated
-            self._relay.announce(News.NODES | News.STATUS)
+        """Set the node's rank, and whether it may host, by the versions of the app.
+
+        While another machine has a later version, it ranks like a tab. Nor does it host until the
+        data has been migrated, since each write would make the first machine begin that again.
+        """
+        info, connection, now = self._relay.info, self.connection, self._loop.time()
+        partners = self._relay.links.routes.partners
+        newer = {other.app for other in partners if not info.has_app} - {"", info.whole_bundle}
+        for bundle in newer:
+            self._versions.setdefault(bundle, now)
+        # That machine is silent while it migrates.
+        awaited = [one for one, at in self._versions.items() if now - at < MIGRATION_SECONDS]
+        awaited += [info.bundle] * info.has_app
+        prepared = self._replica.machine.disk.prepared_for
+        stands_down = self._is_retiring or any(prepared and one not in prepared for one in awaited)
+        if (not newer, stands_down) != (connection.native, connection.leaving):
+            connection.native, connection.leaving = not newer, stands_down
+            self._relay.announce(News.NODES | News.STATUS | News.URGENT)
 
     def _has_missed_removal(self) -> bool:
         """Return whether the node takes itself for a member. It would campaign for ever."""

@@ -44,6 +44,15 @@ def hang():
     re.match("(a+)+b", "a" * 99)  # in compiled code, which lets no other thread run
 """
 
+DECLARES_LATE = """
+import ftweb, website
+
+app = website.with_worker()
+server = ftweb.init_server("notes")
+server.database("notes.db", atomic_requests=False)
+server.mount(app, kind="wsgi")
+"""
+
 
 def until(condition):
     deadline = time.monotonic() + SECONDS
@@ -125,12 +134,15 @@ def test_a_site_needs_no_tab_and_outlives_its_process(ftweb):
     assert ftweb.stop(again.process)[0] == 0
     assert has_ended(host)
     assert not list(Path(again.info["data"]).rglob("notes.db*"))
-    assert ftweb("database", "export", "copy.db", "--app", ".").returncode == 0
+    saved = ftweb("backup", "../all.zip", "--app", ".")
+    assert (saved.returncode, "Earlier data" in saved.stdout + saved.stderr) == (0, False)
+    assert ftweb("restore", "../all.zip", "--data", "../restored").stdout.endswith(" --native\n")
+    assert Site(ftweb, "run", "website:wsgi", *KEPT, "--data", "../restored")("rows")[0] == "first"
 
 
 @pytest.mark.usefixtures("project")
 def test_what_threads_write_is_replicated_or_refused(ftweb):
-    site = Site(ftweb, "run", "website:with_worker()", *KEPT)
+    site = Site(ftweb, "run", "website:wsgi", *KEPT)
     ways = ("add", "joined", "left_behind", "pooled_and_left", "locked", "locked_and_left")
     calls = [(way, f"{way}{number}") for number in range(15) for way in ways]
     with ThreadPoolExecutor(6) as visitors:
@@ -142,8 +154,8 @@ def test_what_threads_write_is_replicated_or_refused(ftweb):
     rows = sorted([text for _, text in calls] + [f"job{number}" for number in range(4)])
     files = {"a": "a", "b": "b", "c": "x"}
 
-    def has_all():  # the worker has written once for each start
-        return ([one for one in site("rows") if one != "worker"], site("files")) == (rows, files)
+    def has_all():
+        return (site("rows"), site("files")) == (rows, files)
 
     until(lambda: site("failures") or has_all())
     assert site("failures") == []
@@ -158,22 +170,72 @@ def test_what_threads_write_is_replicated_or_refused(ftweb):
     refused = site.request("program_file", "beside.txt")
     assert (refused.status_code, "--folder" in refused.text) == (500, True)
 
-    workers = site("rows").count("worker")
     site.end_host()
     assert has_all()
-    until(lambda: site("rows").count("worker") == workers + 1)
+
+
+@pytest.mark.usefixtures("project")
+def test_a_thread_of_the_import_works_only_on_the_live_data(ftweb):
+    app = ftweb.home / "app"
+    app.mkdir()
+    (ftweb.home / "website.py").rename(app / "website.py")
+    (app / "app.py").write_text(DECLARES_LATE)
+    site = Site(ftweb, "run", app, "--no-browser")
+    until(lambda: site("rows") == ["worker"])
+    site.end_host()
+    until(lambda: site("rows") == ["worker"] * 2)
+    assert (ftweb.home / ".mail").read_text().split() == ["0", "1"]
+
+
+@pytest.mark.usefixtures("project")
+def test_a_worker_outlives_a_change_of_host_and_lets_a_migration_finish(ftweb):
+    arguments = ("run", "website:with_ticker()", *KEPT)
+
+    def goes_on(site):
+        count = len(until(lambda: site.request("rows").is_success and site("rows")))
+        until(
+            lambda: (response := site.request("rows")).is_success and response.json()[count + 5 :]
+        )
+
+    first = Site(ftweb, *arguments)
+    goes_on(first)
+    host = psutil.Process(first("pid"))
+    first.process.send_signal(signal.SIGSTOP)  # the host loses its only voter
+    until(lambda: has_ended(host.pid))
+    first.process.send_signal(signal.SIGCONT)
+    goes_on(first)
+
+    second = Site(ftweb, "bridge", first.info["presenter_url"], "--data", "second")
+    until(first.has_standby)
+    ftweb.stop(first.process)
+    goes_on(second)
+    with (ftweb.home / "website.py").open("a") as source:
+        source.write('shared.execute("CREATE TABLE IF NOT EXISTS more (text)")\n')
+    first = Site(ftweb, *arguments, port=first.info["port"])
+    until(
+        lambda: first.health()["hosts_here"] and first.health()["epoch"] == second.health()["epoch"]
+    )
+    goes_on(second)
+    rows = second("rows")
+    assert rows == sorted(f"tick {number}" for number in range(len(rows)))
+    assert second("pragma", "table_info(more)") == 0  # the number of its column
+    assert ftweb.stop(first.process)[2].count("has changed its database") <= 3
 
 
 @pytest.mark.usefixtures("project")
 def test_an_async_app_writes_through_threads_and_aiosqlite(ftweb):
-    site = Site(ftweb, "run", "website:asgi", *KEPT)
+    site = Site(ftweb, "run", "website:with_background_task()", *KEPT)
+    site("later")
     ways = ("add", "with_aiosqlite", "in_two_calls")
     calls = [(way, f"{way}{number}") for number in range(15) for way in ways]
     with ThreadPoolExecutor(6) as visitors:
         list(visitors.map(lambda call: site(*call), calls))
     site("file_in_two_calls", "a")
+    site("go")
+    until(lambda: "later" in site("rows"))
     site.end_host()
-    assert (site("rows"), site("files")) == (sorted(text for _, text in calls), {"a": "a"})
+    assert site("rows") == sorted(["later", *(text for _, text in calls)])
+    assert site("files") == {"a": "a"}
 
 
 @pytest.mark.usefixtures("project")
@@ -265,7 +327,7 @@ def test_check_suggests_native_and_says_what_the_site_survives(ftweb, app):
     website = ftweb.home / "website.py"
     website.write_text(website.read_text().replace("import aiosqlite", ""))
     refused = ftweb("check", "website:with_worker()", *KEPT)
-    assert (refused.returncode, "With --native it runs" in refused.stderr) == (1, True)
+    assert (refused.returncode, "`ftweb run --native` runs it" in refused.stderr) == (1, True)
     said = ftweb("check", "website:with_worker()", *KEPT, "--native").stdout
     assert "--folder uploads --native\n" in said
     assert "Tabs cannot stand by. website.py:" in said

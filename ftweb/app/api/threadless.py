@@ -17,10 +17,10 @@ def run_pools_in_place() -> None:
     ThreadPoolExecutor.submit = submit_in_place  # type: ignore[assignment, method-assign]
 
 
-def run_anyio_in_place() -> None:
-    """Make anyio call functions itself, instead of in a thread."""
+def run_anyio_in_place(call: Callable[..., Any] | None = None) -> None:
+    """Make anyio call functions itself, or through a variant of :func:`call_in_place`."""
     backend = importlib.import_module("anyio._backends._asyncio").AsyncIOBackend
-    backend.run_sync_in_worker_thread = staticmethod(call_in_place)
+    backend.run_sync_in_worker_thread = staticmethod(call or call_in_place)
 
 
 def log_in_place() -> None:

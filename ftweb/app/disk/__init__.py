@@ -27,6 +27,7 @@ The following modules need ``sqlite3``. Most tabs do not load that, so they are 
 - ``setup``: the files that the app's import finds, and those that it leaves
 - ``connections``: what ``sqlite3.connect`` returns for the app's files
 - ``apsw_connections``: the same for the apsw library
+- ``held_threads``: keeping an import's threads away from databases, outside tabs
 - ``raw_connections``: connections that were opened in another way
 - ``schema``: reading the laptop's databases, and checking that tabs can open them
 - ``tables``: the keys and references of a database's tables

@@ -52,6 +52,9 @@ TOO_MANY_UNREAD_ERROR: Final = (
 
 _OR_LIST_IT: Final = f"\nIf the app only reads it, list it in {PART_OF_APP} instead."
 
+before_use: Final[list[Callable[[], None]]] = []
+"""Called before an app's database is opened or used (:mod:`ftweb.app.disk.held_threads`)."""
+
 
 def install() -> None:
     """Replace ``sqlite3.connect``. It behaves as before for files outside an app's directory."""
@@ -69,6 +72,8 @@ def connect(database: Any, *more: Any, **options: Any) -> Any:
     arguments = dict(zip(_PARAMETERS, more, strict=False)) | options
     if (found := locate(_path_of(database))) is None:
         return _REAL_CONNECT(database, *more, **options)
+    for wait in before_use:
+        wait()
     if not isinstance(arguments.get("factory", object), type):
         # No class can be mixed into what a function makes. The file system still sees its writes.
         return _REAL_CONNECT(database, *more, **options)
@@ -152,6 +157,8 @@ class Connection(sqlite3.Connection):
         Raises:
             sqlite3.OperationalError: it may not even read.
         """
+        for wait in before_use:
+            wait()
         if (workspace := self.__workspace) is None:  # the app's __init__ is running
             return ""
         if not (workspace.importing or workspace.has_declared_files):  # all its files are scratch

@@ -64,7 +64,7 @@ IMPORTING: Final[ContextVar[Workspace | None]] = ContextVar("ftweb_importing", d
 
 READ_ONLY_ERROR: Final = (
     "%s can be changed only by a running route, handler or job: not by a WebSocket, or by a task "
-    "that was left behind. To act later, call server.after()."
+    "that was left behind. To act later, call server.after(), or in a web app threading.Timer."
 )
 
 _ONLY_SQL_ERROR: Final = "%s is a database, which only SQL can change."

@@ -135,6 +135,12 @@ class BridgeConfig:
         )
 
     @property
+    def is_native_site(self) -> bool:
+        """Whether it runs a native host for an app that has only HTTP routes, and no pages."""
+        has_pages = self.bundle is not None and bool(self.bundle.pages)
+        return self.native and self.serves_http and not has_pages
+
+    @property
     def guid(self) -> str:
         """The server's identity on the wire."""
         return self.identity.guid

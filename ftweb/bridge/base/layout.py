@@ -355,7 +355,7 @@ LAYOUT: Final = (
         backup=InBackup.NO,
         restore=OnRestore.UNTOUCHED,  # each start fills it from the replica
         set_aside=False,
-        expiry=Expiry.BY_HAND,
+        expiry=Expiry.NEVER,
     ),
     Row(
         names=(".restoring.*/",),

@@ -11,7 +11,7 @@ REFUSALS: Final[dict[int, tuple[str, str]]] = {
     413: ("too_large", "The body of the request is too large."),
     429: ("too_many_pending", "Too many requests at once come from this address."),
     502: ("host_failed", "The tab that hosts broke off before it answered."),
-    503: ("no_host", "No tab hosts this app at the moment, or the one that did has gone."),
+    503: ("no_host", "Nothing hosts this app at the moment, or its host has gone."),
     504: ("host_silent", "The tab that hosts did not answer in time."),
 }
 """Status → code and sentence."""

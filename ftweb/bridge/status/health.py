@@ -11,6 +11,7 @@ field           meaning
 ``epoch``       and ``term``: of the present host
 ``host``        its node id, or null
 ``native``      whether that is a native host, and no tab
+``hosts_here``  whether it is at this bridge
 ``nodes``       replicas that are reachable, this bridge's own included
 ``standbys``    tabs and native hosts that could take over from the host, at all bridges
 ``clients``     that have joined, each page or script once
@@ -83,6 +84,7 @@ class Health:
             "term": hosting.term,
             "host": hosting.host,
             "native": hosting.host in relay.reach.list_native_nodes(),
+            "hosts_here": self._registry.with_node(hosting.host) is not None,
             "nodes": 1 + len(self._registry.nodes()),
             "standbys": relay.reach.standbys(),
             "clients": len(self._registry),

@@ -47,7 +47,7 @@ FAKE = "--fake="
 
 TYPESCRIPT = "--typescript"
 
-NATIVE_ADVICE = "With --native it runs in this machine's own Python, and needs no tab."
+NATIVE_ADVICE = "`ftweb run --native` runs it in this machine's own Python, without a tab."
 
 PYTHON_OPTIONS = ("-P", "-m", "ftweb.cli.checks.check")
 """With -P, files in the current directory cannot stand in for the standard library."""
@@ -303,7 +303,11 @@ def print_facts(app_dir: str, runtime: str | None = None, *, options: Sequence[s
         record = web_project.ImportRecord()
     if follows_gunicorn(folder):
         ignore_timers()
-    if runtime is not None:
+    if runtime is None:
+        from ftweb.app.disk.held_threads import hold_new_threads
+
+        hold_new_threads()
+    else:
         faked = [option.removeprefix(FAKE) for option in options if option.startswith(FAKE)]
         guard(folder, Path(runtime), faked)
     try:

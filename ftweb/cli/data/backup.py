@@ -22,6 +22,7 @@ from ftweb.bridge.replica.chunks import how_to_mend
 from ftweb.bridge.replica.inventory import describe_files, printable
 from ftweb.cli.builtin import built_in_apps, find_app
 from ftweb.cli.checks.check import check_app
+from ftweb.cli.checks.native_packages import load_native_lock
 from ftweb.cli.data.adopt import find_data_dir
 from ftweb.cli.data.dropping import describe_dropped_work
 from ftweb.cli.data.own_app import find_own_app
@@ -178,7 +179,8 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
         arguments, place = quote_for_shell(label.app), ""
         if not label.built_in and (web_app := read_web_app(Path(label.app))) is not None:
             arguments, place = format_arguments(web_app), f" in {label.app}"
-        named = quote_for_shell("--name", label.name, *where)
+        is_native = not label.built_in and load_native_lock(Path(label.app)).reason
+        named = quote_for_shell("--name", label.name, *where) + " --native" * bool(is_native)
         click.echo(f"Start it{place}: ftweb run {arguments} {named}")
 
 

@@ -31,6 +31,7 @@ class _Facts:
     quorum: bool
     storage: str
     native: bool
+    is_here: bool
 
 
 class Narrator:
@@ -60,6 +61,7 @@ class Narrator:
             quorum=bool(report.get("quorum", True)),
             storage=str(report.get("storage", "ok")),
             native=bool(report.get("native")),
+            is_here=bool(report.get("hosts_here")),
         )
         last, self._last = self._last, facts
         lines = []
@@ -121,8 +123,9 @@ class Narrator:
             return ["The host is gone; another tab takes over."]
         where = f"(tab {facts.host[:8]}, term {facts.term})"
         before, self._last_host = self._last_host, facts.host
-        if facts.native:
-            return [f"A native host runs the app now (node {facts.host[:8]}, term {facts.term})."]
+        if facts.native or (self._continue_command and not facts.is_here):
+            machine = "This machine" if facts.is_here else "Another machine"
+            return [f"{machine} runs the app now (node {facts.host[:8]}, term {facts.term})."]
         if before is None:
             return [f"A browser tab hosts the app now {where}."]
         if before == facts.host:

@@ -130,14 +130,9 @@ def _run(options: RunOptions) -> None:
             presenter_page=presenter_page(app_dir),
             as_json=options.as_json,
             # A site's presenter's page is only there to host.
-            open_browser=options.open_browser and not _is_native_site(config),
+            open_browser=options.open_browser and not config.is_native_site,
         )
     )
-
-
-def _is_native_site(config: BridgeConfig) -> bool:
-    has_pages = config.bundle is not None and bool(config.bundle.pages)
-    return config.native and config.serves_http and not has_pages
 
 
 def _print_notes(
@@ -186,7 +181,7 @@ async def serve_and_print(
 
     def for_people(started: Started) -> str:
         second = config.app_dir is None
-        if _is_native_site(config):
+        if config.is_native_site:
             return banner.for_site(started, config)
         return banner.for_people(
             started,

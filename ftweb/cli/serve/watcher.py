@@ -67,7 +67,7 @@ class Watcher:
 
     def advice(self, reached: bool, now: float) -> list[str]:
         """The lines to print about whether other devices get through."""
-        if reached:
+        if reached or self._config.is_native_site:  # nobody is waiting to join that
             advised, self._advised, self._unreached_since = self._advised, False, None
             return ["Another device has reached this laptop now."] if advised else []
         if self._unreached_since is None:

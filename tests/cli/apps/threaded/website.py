@@ -140,8 +140,44 @@ def wsgi(environ, start_response):
 
 
 def with_worker():
-    threading.Thread(target=add, args=["worker"], daemon=True).start()
+    def work():
+        count = len(rows())
+        with Path.home().joinpath(".mail").open("a") as mail:
+            print(count, file=mail)
+        add("worker")
+
+    (worker := threading.Thread(target=work, daemon=True)).start()
+    while_importing = time.monotonic() + 0.3
+    while worker.is_alive() and time.monotonic() < while_importing:
+        pass
     return wsgi
+
+
+def with_ticker():
+    def tick():
+        while not threading.Event().wait(0.05):
+            add(f"tick {len(rows())}")
+
+    threading.Thread(target=tick, daemon=True).start()
+    return wsgi
+
+
+def with_background_task():
+    from starlette.background import BackgroundTask
+    from starlette.responses import JSONResponse
+
+    go = threading.Event()
+
+    async def app(scope, receive, send):
+        if scope["path"] == "/later":
+            task = BackgroundTask(lambda: go.wait() and add("later"))
+            await JSONResponse(None, background=task)(scope, receive, send)
+        elif scope["path"] == "/go":
+            await JSONResponse(go.set())(scope, receive, send)
+        else:
+            await asgi(scope, receive, send)
+
+    return app
 
 
 async def with_aiosqlite(text):
