@@ -20,6 +20,7 @@ from typing import Final
 
 import msgspec
 
+from ftweb.app.api.loader import uses_disk
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.environment import make_import_environment
 from ftweb.bridge.http.tabs import Channel, Channels
@@ -92,6 +93,7 @@ class _HostProcess:
             store=folder,
             loop=self._loop,
             make_id=partial(secrets.token_hex, 16),
+            has_disk=uses_disk(folder.app),
         )
 
     async def run(self) -> str:

@@ -80,6 +80,7 @@ class Supervisor(Wire):
     Args:
         replica: the bridge's own.
         make_id: mints a node id.
+        has_disk: the app declares a database or a folder, so its data is migrated for each version.
     """
 
     def __init__(
@@ -91,9 +92,11 @@ class Supervisor(Wire):
         store: PositionStore,
         loop: asyncio.AbstractEventLoop,
         make_id: Callable[[], str],
+        has_disk: bool = False,
     ) -> None:
         self._process, self._relay, self._replica = process, relay, replica
         self._store, self._loop, self._make_id = store, loop, make_id
+        self._has_disk = has_disk
         self.connection = RelayConnection(
             wire=self,
             client_id=make_id(),
@@ -334,7 +337,7 @@ class Supervisor(Wire):
             self._versions.setdefault(bundle, now)
         # That machine is silent while it migrates.
         awaited = [one for one, at in self._versions.items() if now - at < MIGRATION_SECONDS]
-        awaited += [info.bundle] * info.has_app
+        awaited += [info.bundle] * (info.has_app and self._has_disk)
         prepared = self._replica.machine.disk.prepared_for
         stands_down = self._is_retiring or any(prepared and one not in prepared for one in awaited)
         if (not newer, stands_down) != (connection.native, connection.leaving):

@@ -7,8 +7,9 @@ import asyncio
 import contextlib
 import dataclasses
 
+from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import save_identity
-from ftweb.bridge.base.layout import LAYOUT, USERS_BACKUP
+from ftweb.bridge.base.layout import LAYOUT, NATIVE_FOLDER, USERS_BACKUP
 from ftweb.bridge.data import restore as restoring
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.copies import list_dated_copies
@@ -24,6 +25,7 @@ from ftweb.bridge.nats import embedded
 from ftweb.cli import commands, network, standalone
 from ftweb.cli.data import adopt
 from ftweb.cli.data.audit import note_app
+from ftweb.native.folder import HostFolder
 from tests.bridge.conftest import eventually
 from tests.bridge.data.test_classes import PICTURE, PIXELS, chunk, running, upload
 from tests.bridge.data.test_upgrade import lesson, version_of
@@ -87,6 +89,7 @@ async def join_and_share(config, census):
         remember_nats(second, "nats://127.0.0.1")
         census.take(second)
         await upload(bridge, PICTURE, PIXELS)
+        HostFolder(config.data_dir / NATIVE_FOLDER).unpack(make_bundle(config.app_dir).tab_data)
         census.take(config.data_dir)
 
 

@@ -190,6 +190,8 @@ async def test_health(hosted: tuple[Bridge, Tab]) -> None:
         "epoch": tab.replica.epoch,
         "term": tab.replica.status.term,
         "host": tab.node_id,
+        "native": False,
+        "hosts_here": True,
         "nodes": 2,
         "standbys": 0,
         "clients": 2,

@@ -58,7 +58,8 @@ def make_private(data_dir: Path) -> None:
         found = list(data_dir.iterdir())
         ours = [path for path in found if owns_top_level(path.name)]
         for path in _all_in(ours if len(ours) < len(found) else [data_dir]):
-            mode = DIRECTORY_MODE if path.is_dir() else FILE_MODE
+            is_program = NATIVE_FOLDER in path.parts and os.access(path, os.X_OK)  # of a package
+            mode = DIRECTORY_MODE if path.is_dir() or is_program else FILE_MODE
             if path.stat().st_mode & 0o777 != mode:
                 path.chmod(mode)
     except OSError as error:
@@ -71,5 +72,5 @@ def _all_in(paths: list[Path]) -> Iterator[Path]:
     for path in paths:
         if not path.is_symlink():
             yield path
-            if path.is_dir() and path.name != NATIVE_FOLDER:  # packages may bring programs
+            if path.is_dir():
                 yield from _all_in(list(path.iterdir()))

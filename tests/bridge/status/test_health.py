@@ -14,7 +14,7 @@ from ftweb.relay.identity import Hosting
 def report(host: str | None, quorum: bool, failed: bool, storage_failed: bool) -> dict:
     relay = SimpleNamespace(
         hosting=Hosting(epoch=3, term=9, host=host, quorum=quorum),
-        reach=SimpleNamespace(spare=lambda: 2, standbys=lambda: 4),
+        reach=SimpleNamespace(spare=lambda: 2, standbys=lambda: 4, list_native_nodes=set),
         early=SimpleNamespace(report=lambda: None),
     )
     replica = SimpleNamespace(status=SimpleNamespace(failed=failed))
