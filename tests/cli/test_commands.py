@@ -21,8 +21,8 @@ def test_version(ftweb: Any) -> None:
 
 
 def test_the_list_of_commands() -> None:
-    wanted = "audit backup bridge browse check database dev doctor keep new open rescue restore run"
-    assert " ".join(sorted(cli.commands)) == f"{wanted} simulate types"
+    wanted = "audit backup bridge browse check continue database dev doctor keep new open rescue"
+    assert " ".join(sorted(cli.commands)) == f"{wanted} restore run simulate types"
 
 
 def test_without_arguments_it_says_what_to_do_first(ftweb: Any) -> None:

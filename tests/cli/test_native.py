@@ -19,6 +19,8 @@ import psutil
 import pytest
 
 import ftweb as library
+from ftweb.bridge.base.layout import NATIVE_FOLDER
+from ftweb.native.activity import ActivityFile
 from ftweb.native.supervisor import IDLE_SECONDS
 from tests.cli.checks.test_packages import registry
 from tests.cli.conftest import SECONDS
@@ -97,7 +99,11 @@ class Site:
     def end_host(self, number=signal.SIGKILL):
         """Signal the hosting process, and wait for another host."""
         node = self.health()["host"]
-        os.kill(pid := self("pid"), number)
+        pid = self("pid")
+        activity = ActivityFile(Path(self.info["data"], NATIVE_FOLDER, "activity"))
+        with contextlib.closing(activity):  # a view has a longer time limit than an idle process
+            until(lambda: activity.read().handler is None)
+        os.kill(pid, number)
         until(lambda: self.health()["host"] not in (None, node))
         return pid
 

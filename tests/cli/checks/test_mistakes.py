@@ -108,7 +108,9 @@ def test_what_the_policy_allows_is_left_alone() -> None:
 )
 def test_the_examples_have_no_mistakes(app_file: Path) -> None:
     kept = ["a name"] if uses_disk(app_file.parent) else []
-    facts = SimpleNamespace(databases=kept, folders=kept, modules=None, atomic_requests=True)
+    facts = SimpleNamespace(
+        databases=kept, folders=kept, modules=None, atomic_requests=True, why_not_in_tabs=""
+    )
     bundle = make_bundle(app_file.parent)
     assert list(_mistakes(app_file.parent, facts, bundle)) == []
     assert bundle.selection.withheld == []

@@ -42,6 +42,7 @@ def test_it_describes_the_app(app: Path) -> None:
         "files": 3,
         "bytes": sum(path.stat().st_size for path in app.rglob("*") if path.is_file()),
         "simulation": False,
+        "runs_in_tabs": True,
         "notes": [],
     }
 

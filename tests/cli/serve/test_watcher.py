@@ -11,7 +11,7 @@ from tests.cli.serve.test_banner import STARTED
 
 def advised(monkeypatch, firewall, *, host="0.0.0.0", urls=STARTED.urls):
     monkeypatch.setattr(watcher, "read_firewall", lambda _: firewall)
-    made = Watcher(SimpleNamespace(host=host, proxy=None))
+    made = Watcher(SimpleNamespace(host=host, proxy=None, is_native_site=False))
     made.started = dataclasses.replace(STARTED, urls=urls)
     assert made.advice(False, 100) == made.advice(False, 99 + UNREACHED_SECONDS) == []
     (text,) = made.advice(False, 100 + UNREACHED_SECONDS)
