@@ -8,6 +8,7 @@ from collections.abc import Callable
 import pytest
 
 from ftweb.simulation.schedule import faults
+from ftweb.simulation.schedule.native import draw_native
 from ftweb.simulation.schedule.plan import (
     AIMED,
     APART,
@@ -31,7 +32,8 @@ def test_every_kind_of_fault_is_drawn_and_known() -> None:
     sleeping = {fault.kind for seed in range(100) for fault in draw_sleep(seed).faults}
     rough = {fault.kind for seed in range(100) for fault in draw_failover(seed).faults}
     whole = {fault.kind for seed in range(10) for fault in draw_whole_class(seed).faults}
-    assert set(faults.KINDS) == {*KINDS, *AIMED, *APART, *sleeping, *rough, *whole}
+    native = {fault.kind for seed in range(100) for fault in draw_native(seed).faults}
+    assert set(faults.KINDS) == {*KINDS, *AIMED, *APART, *sleeping, *rough, *whole, *native}
     drawn = Counter(fault.kind for seed in range(1_000) for fault in draw_plan(seed).faults)
     assert set(drawn) == {*KINDS, *AIMED}
     assert min(drawn[kind] for kind in KINDS) >= 40
