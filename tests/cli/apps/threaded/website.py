@@ -129,7 +129,8 @@ def pragma(setting):
 
 
 def slow(_):
-    time.sleep(4)  # longer than the election timeout
+    """Block for longer than the election timeout, which must not cost the host its place."""
+    time.sleep(4)  # the slow work under test, not a wait for a state
     add("slow")
 
 
