@@ -10,9 +10,9 @@ REFUSALS: Final[dict[int, tuple[str, str]]] = {
     408: ("upload_stalled", "The body of the request did not come in time."),
     413: ("too_large", "The body of the request is too large."),
     429: ("too_many_pending", "Too many requests at once come from this address."),
-    502: ("host_failed", "The tab that hosts broke off before it answered."),
+    502: ("host_failed", "The host broke off before it answered."),
     503: ("no_host", "Nothing hosts this app at the moment, or its host has gone."),
-    504: ("host_silent", "The tab that hosts did not answer in time."),
+    504: ("host_silent", "The host did not answer in time."),
 }
 """Status → code and sentence."""
 
@@ -22,6 +22,7 @@ RETRY_SECONDS: Final = 1
 WAITING_PAGE: Final = b"""<!doctype html>
 <html lang="en">
 <meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
 <title>Waiting for a host</title>
 <link rel="icon" href="data:,">
 <main style="max-width: 36rem; margin: auto; padding: 1rem; font: 1.1rem/1.5 system-ui, sans-serif">
