@@ -128,6 +128,39 @@ async def test_nothing_is_cut_off_and_no_tap_goes_astray(hall):
     assert await option(phone, "1").bounding_box() == pytest.approx(before, abs=16)
 
 
+async def test_what_is_not_sent_outlasts_a_quick_poll_and_a_reload(hall):
+    phone = await open_phone(hall)
+    get = phone.get_by_test_id
+
+    async def interrupt_and_send(poll_id, receipt):
+        await ask(hall, phone, "single", "Too hard?", "Yes", "No")
+        await hall.do("open_poll", poll_id=poll_id)
+        await expect(get("submit-vote")).to_be_visible()
+        await phone.reload()
+        await expect(get("my-name")).to_be_visible()
+        await expect(get("my-vote")).to_have_count(0)
+        await get("submit-vote").tap()
+        await expect(get("my-vote")).to_have_text(f"Your vote: {receipt}")
+
+    poll_id = await ask(hall, phone, "multiple", "Rocky?", *PLANETS, shuffled=True)
+    await option(phone, "2").tap()
+    await interrupt_and_send(poll_id, "Mars")
+    poll_id = await ask(hall, phone, "ranking", "Largest first", *PLANETS)
+    await option(phone, "1").tap()
+    await phone.get_by_role("button", name="Move up: Venus").tap()
+    await interrupt_and_send(poll_id, "Venus, Mercury, Mars")
+    poll_id = await ask(hall, phone, "text", "Why?")
+    await get("text-answer").fill("The clouds")
+    await interrupt_and_send(poll_id, "The clouds")
+
+    await get("text-answer").fill("Not for the next question")
+    await phone.goto("about:blank")
+    await hall.ask("text", "And why not?")
+    await phone.goto(hall.bridge.origin)
+    await expect(get("my-name")).to_be_visible()
+    await expect(get("text-answer")).to_have_value("")
+
+
 async def test_options_are_ordered_by_dragging(hall):
     phone = await open_phone(hall)
     finger = Finger(await phone.context.new_cdp_session(phone))
@@ -170,10 +203,11 @@ async def test_options_are_ordered_by_dragging(hall):
     await expect(names).to_have_text([*letters[1:], "a"])
 
     await phone.set_viewport_size({"width": 568, "height": 320})
-    await ask(hall, phone, "multiple", "Sideways", *letters)
+    await ask(hall, phone, "multiple", "Sideways", *letters, seconds=600)
     await expect(submit).to_be_in_viewport()
     await phone.locator(".more-below").tap()
-    await phone.wait_for_function("scrollY > 0")
+    await phone.wait_for_function("scrollY > 50")
+    await expect(phone.get_by_test_id("timer")).to_be_in_viewport(ratio=1)
     await expect(phone.locator(".option :checked")).to_have_count(0)
 
 

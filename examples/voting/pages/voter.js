@@ -66,7 +66,8 @@ function render() {
   if (!kept || (step !== run.id + current + run.finale && !shown?.ballot.element.querySelector("input")?.value)) aside = false;
   step = run.id + current + run.finale;
   const [before, earlier] = [shown, ballots];
-  [shown, ballots] = [undefined, new Map(current && run.paced ? earlier : [])];
+  // The latest ballots stay, since a question goes on after a quick poll.
+  [shown, ballots] = [undefined, new Map(current ? [...earlier].slice(run.paced ? 0 : -6) : [])];
   for (const id of [current, kept]) {
     const poll = id && polls[id];
     const make = poll && INPUTS[poll.kind];

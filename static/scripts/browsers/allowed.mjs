@@ -71,6 +71,8 @@ export const ALLOWED = {
       // Sizes and spacing.
       /\.status:has\(button|label:has\(>\.field|\.talk:has\(#register/,
       /dialog\.panel:has|\.connection>:has|:has\(\.unreached|#review li:has|\.steps:not\(:has/,
+      // Without it, the timer scrolls with the page.
+      /\.bar:has\(\.timer/,
       // A second focus ring.
       /quiz\/.*:has\(:focus-visible/,
       // These hide a page while it loads, and idle buttons on a projector.

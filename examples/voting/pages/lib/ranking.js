@@ -45,17 +45,21 @@ function createItem(row, move) {
 export function rank(asked, cast) {
   const list = h("ol", { class: "ranking" });
   const offered = asked.shuffled ? mixed(rows(asked)) : rows(asked);
-  let order = asked.mine ? listOf(asked.mine) : offered.map((row) => row.id);
+  const first = asked.mine ? listOf(asked.mine) : offered.map((row) => row.id);
+  // A form control holds the order, so that it is kept through a reload as other drafts are.
+  const control = h("input", { type: "hidden", value: first.join() });
+  const getOrder = () => control.value.split(",");
 
   /** @param {Row} row @param {number} place */
   function moveTo(row, place) {
     if (list.closest(":disabled")) return;
-    if (place >= 0 && place < order.length && order[place] !== row.id) {
-      order = order.filter((id) => id !== row.id);
+    if (place >= 0 && place < first.length && getOrder()[place] !== row.id) {
+      const order = getOrder().filter((id) => id !== row.id);
       order.splice(place, 0, row.id);
+      control.value = order.join();
       list.dispatchEvent(new Event("input", { bubbles: true }));
     }
-    setText(byId("aloud"), `${order.indexOf(row.id) + 1}. ${nameOf(row)}`);
+    setText(byId("aloud"), `${getOrder().indexOf(row.id) + 1}. ${nameOf(row)}`);
   }
 
   /** Not by `:focus-within`: in Safari, pressing a button takes the focus away. @param {Element | null} item */
@@ -75,7 +79,7 @@ export function rank(asked, cast) {
 
   const items = new Map(
     offered.map((row) => {
-      const item = createItem(row, (step) => moveTo(row, order.indexOf(row.id) + step));
+      const item = createItem(row, (step) => moveTo(row, getOrder().indexOf(row.id) + step));
       const { element } = item;
       element.addEventListener("focusin", () => showArrows(element));
       element.addEventListener("pointerdown", (press) => void onPress(row, element, press));
@@ -89,7 +93,7 @@ export function rank(asked, cast) {
     const isFinal = poll.shown && !isOpen;
     const results = rows(poll);
     results.sort(byVotes);
-    const ids = isFinal ? results.map((row) => row.id) : listOf((!isOpen && choice) || order);
+    const ids = isFinal ? results.map((row) => row.id) : listOf((!isOpen && choice) || getOrder());
     setChildren(
       list,
       ids.flatMap((id) => items.get(id)?.element ?? []),
@@ -105,6 +109,6 @@ export function rank(asked, cast) {
     }
   }
 
-  const send = () => void cast(order);
-  return { elements: [list], draft: () => order, send, describe: describeOrder, update };
+  const send = () => void cast(getOrder());
+  return { elements: [list, control], draft: getOrder, send, describe: describeOrder, update };
 }

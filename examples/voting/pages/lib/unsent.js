@@ -1,6 +1,7 @@
 // Knows which ballots a student has filled in but not sent, and sends them before it is too late.
 
 import { byId } from "/ftweb/kit.js";
+import { identifyDraft, restoreDraft, storeDraft, takeDraft } from "./draft-storage.js";
 import { listOf, same } from "./polls.js";
 
 /** @param {Choice | undefined} choice */
@@ -14,6 +15,10 @@ export class UnsentBallots {
   /** The poll on the screen, while its timer runs. @type {Poll | undefined} */
   #timed;
   #timeout = 0;
+  /** Whose draft the ballot on the screen is, while its poll is open. */
+  #owner = "";
+  /** The draft from before a reload, until its ballot is on the screen. */
+  #reloaded = takeDraft();
   #connection;
 
   /** @param {VotingConnection} connection */
@@ -25,8 +30,12 @@ export class UnsentBallots {
       () => this.#shown?.inputs.draft && this.#changed.add(this.#shown),
     );
     place.addEventListener("submit", () => this.#shown && this.#noteSent(this.#shown));
-    // A phone that goes to sleep runs no timer.
-    document.addEventListener("visibilitychange", () => document.hidden && this.#handInTimed());
+    document.addEventListener("visibilitychange", () => {
+      if (document.hidden) this.#prepareToLeave();
+      else takeDraft();
+    });
+    // Safari before 14.1 has no visibilitychange at a reload.
+    addEventListener("pagehide", () => this.#prepareToLeave());
   }
 
   /**
@@ -36,8 +45,15 @@ export class UnsentBallots {
   follow(shown, poll) {
     clearTimeout(this.#timeout);
     this.#shown = shown;
-    this.#timed =
-      poll?.status === "open" && poll.kind !== "questions" && poll.ends ? poll : undefined;
+    const { state } = this.#connection;
+    const open = poll?.status === "open" ? poll : undefined;
+    this.#owner = state && open ? identifyDraft(state, open) : "";
+    if (shown && this.#reloaded?.owner === this.#owner) {
+      const { values } = this.#reloaded;
+      this.#reloaded = null;
+      restoreDraft(shown, values);
+    }
+    this.#timed = open?.ends && open.kind !== "questions" ? open : undefined;
     if (!this.#timed?.ends) return;
     const seconds = this.#timed.ends - this.#connection.time();
     this.#timeout = setTimeout(() => this.#handInTimed(), 1000 * seconds);
@@ -65,6 +81,13 @@ export class UnsentBallots {
     if (!this.has(shown) || poll.status !== "open" || !isNew) return;
     this.send(shown);
     this.#changed.delete(shown);
+  }
+
+  /** A phone that goes to sleep runs no timer, and its browser may load the page again. */
+  #prepareToLeave() {
+    this.#handInTimed();
+    const isUnsent = this.#owner && this.#shown && this.has(this.#shown);
+    storeDraft(this.#owner, isUnsent ? this.#shown : undefined);
   }
 
   #handInTimed() {
