@@ -159,6 +159,7 @@ def reveal(poll_id: str, key: str = "", explanation: Explanation = "") -> Reply:
             poll["explanation"] = explanation
         if "commitment" in poll:
             poll["right"] = scores.right_options(poll, key)
+            poll.pop("_skipped", None)
             rounds.note_reveal(poll, server.accepted_at())
             scores.publish(state)
     return update(poll_id, status="closed", shown=True)
@@ -174,8 +175,9 @@ def show_finale(keys: dict[str, str] | None = None) -> None:
         lessons.present(server, state, None)
         for poll_id, key in (keys or {}).items():
             if "commitment" in (poll := find_poll(state, poll_id, presenter=False)):
-                right = scores.right_options(poll, key)
+                right, is_skipped = scores.right_options(poll, key), "right" not in poll
                 lessons.update(server, state, poll_id, status="closed", shown=True, right=right)
+                poll.update({"_skipped": True} if is_skipped else {})
         state["run"]["finale"] = True
         scores.publish(state)
 

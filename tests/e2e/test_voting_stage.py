@@ -472,3 +472,12 @@ async def no_key_unasked(hall: Hall, stage: Page, small: Page) -> None:
     await expect_question("First?", stage, revealed=True)
     await stage.get_by_test_id("cover").click()
     await expect(stage.locator("#stage").locator(SOLUTION)).to_have_count(0)
+
+    skipped = await hall.ask("single", "Skipped?", *PLANETS, key=key)
+    await hall.crowd([[vote(skipped, "1")]])
+    await hall.do("show_finale", keys={skipped: KEY})
+    await expect(stage.get_by_test_id("finale")).to_be_visible()
+    await hall.do("select_poll", poll_id=skipped)
+    await expect_question("Skipped?", stage)
+    await stage.get_by_test_id("cover").click()
+    await expect(stage.locator("#stage [data-right]")).to_be_visible()

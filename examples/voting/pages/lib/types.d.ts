@@ -69,6 +69,8 @@ interface Poll extends Question {
   _hidden?: string[];
   /** Nobody closed it: the teacher went to another question while it was open. */
   _interrupted?: true;
+  /** The finale has marked it, but the teacher has not revealed it. */
+  _skipped?: true;
   /** By device, the places in its ballot of the questions that somebody else had asked. */
   _upvoted?: Record<string, number[]>;
   /** The size of all written answers. */

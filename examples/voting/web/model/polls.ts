@@ -22,8 +22,10 @@ export const toEmptyPoll = (question: Question): Poll => ({
  * them, and a quiz hides them until its reveal. A cloud and the class's questions are meant to be
  * watched.
  */
-export const startsCovered = ({ kind, status, commitment, shown }: Poll): boolean =>
-  (status !== "closed" || !!commitment) && !shown && kind !== "cloud" && kind !== "questions";
+export function startsCovered({ kind, status, commitment, shown, _skipped }: Poll): boolean {
+  if (kind === "cloud" || kind === "questions") return false;
+  return !!_skipped || ((status !== "closed" || !!commitment) && !shown);
+}
 
 export interface WrittenAnswer {
   /** What its spellings share. */
