@@ -10,6 +10,7 @@ from tests.e2e.test_voting_stage import hall, named, vote  # noqa: F401 - a fixt
 LAPTOP = {"width": 1366, "height": 768}
 CONNECT = "async () => void (globalThis.c = await (await import('/ftweb/client.js')).connect())"
 LISTED = "c.state?.lessons[c.state.lesson].names._listed"
+PRESS = "all => all.forEach(one => document.querySelector(one).click())"
 HOLD_THE_DOOR = """() => {
     const all = Object.getPrototypeOf(c), { send } = all;
     all.send = function (message) {
@@ -57,6 +58,16 @@ async def test_a_typed_class_stays_until_a_class_starts(hall):  # noqa: F811
     await get("today-class").fill("9a")
     await hall.do("start_run", lesson_id="l0", name="10a")
     await expect(get("today-class")).to_have_value("10a")
+
+
+async def test_a_class_that_starts_while_the_sample_is_added_gets_it(hall):  # noqa: F811
+    page = await hall.open(presenter=True)
+    await page.get_by_test_id("today-class").fill("9a")
+    await page.evaluate(PRESS, [".sample-offer button", "[data-testid=start-now]"])
+    await expect(page.get_by_test_id("go-on")).to_be_visible()
+    await page.evaluate(CONNECT)
+    lesson = "[c.state.run._name, c.state.lessons[c.state.lesson]._order.length]"
+    assert await page.evaluate(lesson) == ["9a", 6]
 
 
 async def test_the_chosen_lesson_stays_when_the_class_before_is_ended(hall):  # noqa: F811

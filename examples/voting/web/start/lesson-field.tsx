@@ -4,7 +4,7 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
 import { viewLesson } from "../handover/handover";
-import { addLessons, readReports } from "../import/add-lessons";
+import { addLessons, readReports, waitForState } from "../import/add-lessons";
 import { getLessonTitle, isBlankLesson } from "../model/lessons";
 import { goTo, viewedLessonId } from "../model/place";
 import { loadReader } from "../model/question-reader";
@@ -17,12 +17,22 @@ const hasLesson = computed(() =>
   Object.keys(lessons.value).some((id) => !isBlankLesson(state.value, id)),
 );
 
+let addingSample: Promise<unknown> = Promise.resolve();
+
+/** Resolves to today's lesson. That is the sample, if it is being added. */
+export async function waitForLesson(): Promise<string> {
+  await addingSample.catch(() => undefined); // its button tells of that
+  return viewedLessonId.value;
+}
+
 async function addSampleLesson(): Promise<void> {
   const [report] = await readReports([new File([t("sampleLesson")], "sample.md")]);
   const outcome = report && (await addLessons(report, await loadReader(), () => true));
   if (outcome?.stopped) throw new Error(outcome.stopped);
-  if (!outcome?.lessons[0]) return;
-  await viewLesson(outcome.lessons[0]);
+  const id = outcome?.lessons[0];
+  if (!id) return;
+  await viewLesson(id);
+  await waitForState((now) => id in now.lessons);
   // The button has gone, and took the focus with it.
   document.getElementById("today-lesson")?.focus({ preventScroll: true });
 }
@@ -30,7 +40,7 @@ async function addSampleLesson(): Promise<void> {
 const SampleOffer = (): VNode => (
   <div class="sample-offer">
     <p>{t("sampleWhy")}</p>
-    <Button onPress={addSampleLesson}>{t("sampleTry")}</Button>
+    <Button onPress={() => (addingSample = addSampleLesson())}>{t("sampleTry")}</Button>
     <Button class="quiet" onPress={() => goTo("edit")}>
       {t("sampleOwn")}
     </Button>

@@ -26,7 +26,7 @@ import { state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
 import { Button, useAttempt } from "../ui/controls";
-import { LessonField } from "./lesson-field";
+import { LessonField, waitForLesson } from "./lesson-field";
 
 const lessons = computed(() => state.value.lessons);
 const underWay = computed(() =>
@@ -46,12 +46,14 @@ const goesOn = computed(
     isSameClass(className.value, runName.value),
 );
 
-const startToday = (): Promise<boolean> => startClassNow(viewedLessonId.value, className.value);
+const startToday = async (): Promise<boolean> =>
+  startClassNow(await waitForLesson(), className.value);
 
 const proposeClass = (): string =>
   typedClassName.value ?? (underWay.value ? runName.value : lastClassName.value);
 
-const chooseJoinCode = (): Promise<boolean> => startClass(viewedLessonId.value, proposeClass());
+const chooseJoinCode = async (): Promise<boolean> =>
+  startClass(await waitForLesson(), proposeClass());
 
 /** Browser scripts count on the dialog with the join code, so this takes no short cut. */
 async function startSelfPaced(): Promise<void> {
