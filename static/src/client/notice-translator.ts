@@ -53,9 +53,9 @@ export function createNoticeTranslator(pageLanguage: string, own: object = {}): 
   const direction = /^(ar|fa|he|ur)$/.test(language) ? "rtl" : "ltr";
   const fill = (gap: string, value: string): string => {
     if (gap === "{n}") return Number(value.replaceAll(",", "")).toLocaleString(language || "en");
-    if (gap === "{d}") return formatDate(value, language || "en");
-    // Right to left, the parts of an address or a number would otherwise change places.
-    return direction === "rtl" ? `\u2068${value}\u2069` : value;
+    const text = gap === "{d}" ? formatDate(value, language || "en") : value;
+    // Right to left, the parts of an address or a date would otherwise change places.
+    return direction === "rtl" ? `\u2068${text}\u2069` : text;
   };
   return { language, direction, translate: (english) => translateText(english, phrases, fill) };
 }

@@ -38,6 +38,7 @@ test("Arabic runs from the right, and a language without words gets the English"
   const { direction, translate } = createNoticeTranslator("ar");
   assert.equal(direction, "rtl");
   assert.match(translate("The phone 482 913 gave"), /\u2068482 913\u2069/);
+  assert.match(translate("9b, Waves, 2 January"), /^9b, Waves, \u2068[2٢] يناير\u2069$/);
   const other = createNoticeTranslator("he");
   assert.deepEqual([other.language, other.direction], ["en", "ltr"]);
   assert.equal(other.translate("4 March"), "4 March");
