@@ -1,4 +1,4 @@
-"""Finds what an app's Python does that works on a laptop, but fails in a tab.
+"""Finds what an app's Python does that works on a laptop, but fails in a class.
 
 The source cannot tell whether a line is ever reached, or whether a task only reads. So these are
 warnings. What stands in a ``try`` that catches the failure is left alone.
@@ -28,6 +28,14 @@ _OUTGOING: Final = re.compile(
     r"|smtplib\.SMTP(_SSL)?|socket\.create_connection"
 )
 
+_UNREPEATABLE: Final = {
+    "server.time()": re.compile(r"time\.time(_ns)?|datetime\.date(time)?\.(now|utcnow|today)"),
+    "server.random": re.compile(
+        r"random\.[a-z]\w+|uuid\.uuid[147]|secrets\.(token_\w+|choice|rand\w+)|os\.urandom"
+    ),
+}
+"""By what replaces them."""
+
 _SLEEPS: Final = ("time.sleep", "asyncio.sleep")
 _INSTEAD: Final = "Use server.after() or @server.every()."
 _CATCH_ALL: Final = frozenset({"Exception", "BaseException"})
@@ -36,20 +44,22 @@ type _Function = ast.FunctionDef | ast.AsyncFunctionDef
 
 
 def python_mistakes(
-    source: bytes, lacks: Callable[[str], bool], *, atomic: bool = True
+    source: bytes, lacks: Callable[[str], bool], *, atomic: bool = True, audits: bool = False
 ) -> list[tuple[int, str]]:
     """Each mistake's line and remedy.
 
     Args:
         lacks: says whether tabs lack a module.
         atomic: False for an app that follows gunicorn's rules.
+        audits: the laptop checks the app's results, so its handlers must be repeatable.
     """
     try:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(source)
     except (SyntaxError, ValueError, RecursionError):
         return []  # if the app imports this file, that reports it
-    return sorted(set(_File(tree, atomic=atomic).mistakes(lacks)))
+    file = _File(tree, atomic=atomic)
+    return sorted({*file.mistakes(lacks), *(file.find_unrepeatable_calls() if audits else ())})
 
 
 class _File:
@@ -66,6 +76,7 @@ class _File:
             if isinstance(node, ast.Import | ast.ImportFrom):
                 prefix = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
                 self._imported |= {one.asname or one.name: prefix + one.name for one in node.names}
+        self._packages = {name.partition(".")[0] for name in self._imported.values()}
 
     def mistakes(self, lacks: Callable[[str], bool]) -> Iterator[tuple[int, str]]:
         for node in self._nodes:
@@ -79,6 +90,24 @@ class _File:
                 for name in filter(lacks, _modules(node)):
                     if not self._is_caught(node, "ImportError", "ModuleNotFoundError"):
                         yield node.lineno, f"Tabs have no module {name!r}, so this import fails."
+
+    def find_unrepeatable_calls(self) -> Iterator[tuple[int, str]]:
+        """Only in a file with handlers: the others may be tests, or run on the laptop alone."""
+        if not any(self._is_handler(node) for node in self._nodes):
+            return
+        for call in (node for node in self._nodes if isinstance(node, ast.Call)):
+            name = self._name(call.func)
+            for remedy, pattern in _UNREPEATABLE.items():
+                if pattern.fullmatch(name) and name.partition(".")[0] in self._packages:
+                    text = f"{name}() gives the laptop another result when it checks a handler"
+                    yield call.lineno, f"{text}, so it blames the host. Use {remedy}."
+
+    def _is_handler(self, node: ast.AST) -> bool:
+        """Whether it is a function under one of a server's decorators."""
+        if not isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
+            return False
+        marks = (getattr(one, "func", one) for one in node.decorator_list)
+        return any(self._name(mark).startswith("server.") for mark in marks)
 
     def _of_call(self, call: ast.Call) -> str | None:
         name = self._name(call.func)
@@ -148,9 +177,7 @@ class _File:
         """A route may await for long, so that counts only under one of a server's decorators."""
         match call.args, self._function(call):
             case [ast.Constant(value=int() | float() as seconds), *_], function if function:
-                marks = (getattr(one, "func", one) for one in function.decorator_list)
-                handler = any(self._name(mark).startswith("server.") for mark in marks)
-                return seconds >= HANDLER_SECONDS and (blocks or handler)
+                return seconds >= HANDLER_SECONDS and (blocks or self._is_handler(function))
         return False
 
 

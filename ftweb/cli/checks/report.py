@@ -177,7 +177,9 @@ def _mistakes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> Iterator[str]:
                 found = page_mistakes(name, archive.read(name))
             elif _is_running_code(name, facts):
                 source, is_web_app = archive.read(name), web_app is not None
-                found = _find_code_mistakes(source, lacks, web_app, atomic=facts.atomic_requests)
+                found = _find_code_mistakes(
+                    source, lacks, web_app, atomic=facts.atomic_requests, audits=facts.audits
+                )
                 if facts.why_not_in_tabs:
                     found = [one for one in found if not _ABOUT_TABS.search(one[1])]
                 found += data_mistakes(
@@ -194,9 +196,14 @@ def _is_running_code(name: str, facts: AppFacts) -> bool:
 
 
 def _find_code_mistakes(
-    source: bytes, lacks: Callable[[str], bool], web_app: WebApp | None, *, atomic: bool
+    source: bytes,
+    lacks: Callable[[str], bool],
+    web_app: WebApp | None,
+    *,
+    atomic: bool,
+    audits: bool = False,
 ) -> list[tuple[int, str]]:
-    found = python_mistakes(source, lacks, atomic=atomic)
+    found = python_mistakes(source, lacks, atomic=atomic, audits=audits)
     given = () if web_app is None else web_app.environment
     with contextlib.suppress(SyntaxError, ValueError, RecursionError):
         with warnings.catch_warnings(action="ignore"):

@@ -18,10 +18,11 @@ from ftweb.cli.checks.report import _mistakes
 ROOT = Path(__file__).parents[3]
 
 
-def in_python(body: str) -> list[tuple[int, str]]:
+def in_python(body: str, *, audits: bool = False) -> list[tuple[int, str]]:
     source = "import asyncio, time, threading as th\nfrom threading import Timer as Later\n"
     source += "@server.on('x')\nasync def handler():\n "
-    return python_mistakes((source + body.replace("\n", "\n ")).encode(), "imaplib".__eq__)
+    source += body.replace("\n", "\n ")
+    return python_mistakes(source.encode(), "imaplib".__eq__, audits=audits)
 
 
 @pytest.mark.parametrize(
@@ -43,6 +44,24 @@ def test_work_in_the_background_is_named(body: str) -> None:
     ((line, text),) = in_python(body)
     assert line == 5
     assert "server.after() or @server.every()" in text
+
+
+@pytest.mark.parametrize(
+    "body,remedy",
+    [
+        ("time.time()", "server.time()"),
+        ("from datetime import datetime; datetime.now()", "server.time()"),
+        ("from random import choice; choice('ab')", "server.random"),
+        ("import uuid; uuid.uuid4()", "server.random"),
+        ("server.random.choice('ab'); server.time()", None),
+        ("random = server.random; random.choice('ab')", None),
+        ("import random; random.Random(7).random()", None),
+    ],
+)
+def test_what_an_audit_cannot_repeat_is_named(body: str, remedy: str | None) -> None:
+    found = [(line, text.split()[-1]) for line, text in in_python(body, audits=True)]
+    assert found == ([(5, f"{remedy}.")] if remedy else [])
+    assert in_python(body) == []
 
 
 def test_an_import_inside_a_function_is_named() -> None:
@@ -111,6 +130,7 @@ def test_the_examples_have_no_mistakes(app_file: Path) -> None:
     facts = SimpleNamespace(
         databases=kept, folders=kept, modules=None, atomic_requests=True, why_not_in_tabs=""
     )
+    facts.audits = any(b"audit=True" in one.read_bytes() for one in app_file.parent.glob("*.py"))
     bundle = make_bundle(app_file.parent)
     assert list(_mistakes(app_file.parent, facts, bundle)) == []
     assert bundle.selection.withheld == []
