@@ -30,7 +30,7 @@ async def count_a_vote(scripts, home):
         assert (await teacher.send({"type": "tally", **poll}))["counts"] == {"0": 0, "1": 1}
 
 
-async def pin_a_note(scripts, home):
+async def pin_a_note(scripts, home, *, native):
     """Make an app from the Flask template, and run it until its page shows a saved note."""
     alone = {"cwd": home, "env": {"PATH": str(scripts), "HOME": str(home)}}
     new = [scripts / "ftweb", "new", "flask", "--template", "flask"]
@@ -38,11 +38,12 @@ async def pin_a_note(scripts, home):
     app = home / "flask"
     shutil.copytree(ROOT / "examples" / "flask" / ".ftweb", app / ".ftweb")  # without a registry
     async with (
-        running(app, home / "data", [scripts / "ftweb"], **alone) as bridge,
+        running(app, home / "data", [scripts / "ftweb"], ["--native"] * native, **alone) as bridge,
         chromium() as browser,
     ):
         host, phone = await browser.new_page(), await browser.new_page()
-        await host.goto(bridge.banner["presenter_url"])
+        if not native:
+            await host.goto(bridge.banner["presenter_url"])
         await give_lesson(bridge)
         await phone.goto(bridge.origin)
         await expect(phone.get_by_text(QUESTION)).to_be_visible()

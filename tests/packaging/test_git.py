@@ -72,8 +72,9 @@ async def test_the_installed_voting_app_counts_a_vote(installed, tmp_path):
 
 @pytest.mark.browser
 @pytest.mark.release(part="install")
-async def test_the_flask_template_saves_a_note(installed, tmp_path):
-    await pin_a_note(installed / "bin", tmp_path)
+@pytest.mark.parametrize("native", [False, True])
+async def test_the_flask_template_saves_a_note(installed, tmp_path, native):
+    await pin_a_note(installed / "bin", tmp_path, native=native)
 
 
 @pytest.mark.release(part="install")

@@ -173,9 +173,10 @@ async def test_the_voting_app_counts_a_vote(installed: Path, tmp_path: Path) -> 
 @pytest.mark.browser
 @pytest.mark.release(part="install")
 @pytest.mark.parametrize("installed", [sys.executable], indirect=True)
-async def test_the_flask_template_saves_a_note(installed, tmp_path):
+@pytest.mark.parametrize("native", [False, True])
+async def test_the_flask_template_saves_a_note(installed, tmp_path, native):
     """The set-up has fetched Flask only for this Python."""
-    await pin_a_note(installed, tmp_path)
+    await pin_a_note(installed, tmp_path, native=native)
 
 
 @pytest.mark.browser

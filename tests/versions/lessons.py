@@ -51,11 +51,11 @@ class Running:
 
 
 @contextlib.asynccontextmanager
-async def running(app, data, ftweb=(sys.executable, "-m", "ftweb"), **options):
+async def running(app, data, ftweb=(sys.executable, "-m", "ftweb"), flags=(), **options):
     """Run ``ftweb run`` on this machine only."""
     process = await asyncio.create_subprocess_exec(
         *(*ftweb, "run", app, "--data", data, "--json", "--no-browser", "--no-mdns"),
-        *("--host", "127.0.0.1", "--port", "0"),
+        *("--host", "127.0.0.1", "--port", "0", *flags),
         stdout=asyncio.subprocess.PIPE,
         **options,
     )
