@@ -153,6 +153,23 @@ async def test_what_is_not_sent_outlasts_a_quick_poll_and_a_reload(hall):
     await get("text-answer").fill("The clouds")
     await interrupt_and_send(poll_id, "The clouds")
 
+    # A page that is left hands a timed draft in, but may be gone before that is sent.
+    await ask(hall, phone, "text", "Quickly?", seconds=600)
+    await get("text-answer").fill("In a hurry")
+    await phone.reload()
+    await expect(get("text-answer")).to_have_value("In a hurry")
+
+    await hall.do("start_paced")
+    await get("paced-overview").tap()
+    await get("paced-step").filter(has_text="Why?").tap()
+    await get("text-answer").fill("The air")
+    await hall.do("stop_paced")
+    await expect(get("text-answer")).to_have_count(0)
+    await hall.do("start_paced")
+    await expect(get("text-answer")).to_have_value("The air")
+    await hall.do("stop_paced")
+
+    await ask(hall, phone, "text", "And now?")
     await get("text-answer").fill("Not for the next question")
     await phone.goto("about:blank")
     await hall.ask("text", "And why not?")

@@ -66,8 +66,8 @@ function render() {
   if (!kept || (step !== run.id + current + run.finale && !shown?.ballot.element.querySelector("input")?.value)) aside = false;
   step = run.id + current + run.finale;
   const [before, earlier] = [shown, ballots];
-  // The latest ballots stay, since a question goes on after a quick poll.
-  [shown, ballots] = [undefined, new Map(current ? [...earlier].slice(run.paced ? 0 : -6) : [])];
+  // The latest ballots stay, since a question goes on after an interruption.
+  [shown, ballots] = [undefined, new Map(run.paced ? (current ? earlier : []) : [...earlier].slice(-6))];
   for (const id of [current, kept]) {
     const poll = id && polls[id];
     const make = poll && INPUTS[poll.kind];
@@ -75,6 +75,7 @@ function render() {
     // The next class reuses ids, and so does a server that was reset.
     const key = [run.id, id, poll.kind, poll.question, poll.options, poll.picture?.id, poll.named, poll.targets, poll.unit, poll.shuffled].join();
     const one = earlier.get(key) ?? open(run.id, id, poll, make);
+    ballots.delete(key);
     ballots.set(key, one);
     if (id !== (aside ? kept : current)) continue;
     const { mine, ballot } = (shown = one);

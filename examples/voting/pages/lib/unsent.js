@@ -86,8 +86,10 @@ export class UnsentBallots {
   /** A phone that goes to sleep runs no timer, and its browser may load the page again. */
   #prepareToLeave() {
     this.#handInTimed();
-    const isUnsent = this.#owner && this.#shown && this.has(this.#shown);
-    storeDraft(this.#owner, isUnsent ? this.#shown : undefined);
+    const shown = this.#owner ? this.#shown : undefined;
+    // What is sent as the page unloads may never leave it.
+    const isUnsent = shown?.inputs.draft && (this.has(shown) || shown.mine.sending);
+    storeDraft(this.#owner, isUnsent ? shown : undefined);
   }
 
   #handInTimed() {
