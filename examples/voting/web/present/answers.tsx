@@ -51,7 +51,9 @@ export function WrittenAnswers({
         <List editable={editable} id={id} poll={poll} round={round} page={page} />
       )}
       {waiting > 0 && <p class="held">{t("answersWait", waiting)}</p>}
-      {covered && !waiting && poll.status === "open" && <p class="held">{t("answersCovered")}</p>}
+      {covered && !waiting && (poll.status === "open" || page.length > 0) && (
+        <p class="held">{t("answersCovered")}</p>
+      )}
       {pager}
     </div>
   );
