@@ -29,12 +29,21 @@ _OUTGOING: Final = re.compile(
 )
 
 _UNREPEATABLE: Final = {
-    "server.time()": re.compile(r"time\.time(_ns)?|datetime\.date(time)?\.(now|utcnow|today)"),
+    "server.time()": re.compile(
+        r"time\.(time|time_ns|monotonic|localtime|gmtime|ctime|asctime)/0|time\.strftime/1"
+        r"|datetime\.date(time)?\.(now|utcnow|today)/\d+"
+    ),
     "server.random": re.compile(
-        r"random\.[a-z]\w+|uuid\.uuid[147]|secrets\.(token_\w+|choice|rand\w+)|os\.urandom"
+        r"random\.(System)?Random/0|uuid\.uuid[147]/\d+"
+        r"|(random\.[a-z]\w+|secrets\.(token_\w+|choice|rand\w+)|os\.urandom)/\d+"
     ),
 }
-"""By what replaces them."""
+"""By what replaces them. A name is followed by its number of arguments, since one may be a seed."""
+
+_DIFFERS: Final = (
+    "differs when the laptop runs a handler again (audit=True, docs/checking.md), so an honest "
+    "phone would be taken for a cheat."
+)
 
 _SLEEPS: Final = ("time.sleep", "asyncio.sleep")
 _INSTEAD: Final = "Use server.after() or @server.every()."
@@ -96,11 +105,11 @@ class _File:
         if not any(self._is_handler(node) for node in self._nodes):
             return
         for call in (node for node in self._nodes if isinstance(node, ast.Call)):
-            name = self._name(call.func)
+            name, arguments = self._name(call.func), len(call.args) + len(call.keywords)
+            is_imported = name.partition(".")[0] in self._packages
             for remedy, pattern in _UNREPEATABLE.items():
-                if pattern.fullmatch(name) and name.partition(".")[0] in self._packages:
-                    text = f"{name}() gives the laptop another result when it checks a handler"
-                    yield call.lineno, f"{text}, so it blames the host. Use {remedy}."
+                if is_imported and pattern.fullmatch(f"{name}/{arguments}"):
+                    yield call.lineno, f"{name}() {_DIFFERS} Use {remedy}."
 
     def _is_handler(self, node: ast.AST) -> bool:
         """Whether it is a function under one of a server's decorators."""
