@@ -48,7 +48,7 @@ def ask(person: Person, draw: random.Random) -> dict[str, Any] | None:
     if poll is None:
         return None
     named = "mine" in person.state["lessons"]["l0"]["names"]
-    if not named and draw.random() < 0.1:
+    if not named and draw.random() < 0.4:
         return {"type": "set_name", "name": draw.choice(string.ascii_letters)}
     if poll["status"] == "closed" and not paced:  # pages with an older state still vote
         return {"type": "reopen_poll" if person.presenter else "tally", "poll_id": poll_id}

@@ -174,8 +174,8 @@ def test_the_voting_apps_invariants_hold() -> None:
             "only_the_current_poll_is_open",
         ),
         (
-            "scores.right_options(poll, key)\n            scores.publish(state)",
-            "scores.right_options(poll, key)",
+            "server.accepted_at())\n            scores.publish(state)",
+            "server.accepted_at())",
             "points_follow_from_the_ballots",
         ),
     ],

@@ -79,7 +79,12 @@ def slow_class(plan):
     return replace(plan, tabs=24, slowness=whole_class.SLOWEST, slow_share=1.0, state_kilobytes=10)
 
 
-@bug("one election", within=5, aim=slow_class)
+def large_slow_class(plan):
+    """With slower pages or earlier seeds, a false alarm ends the schedule first."""
+    return replace(slow_class(replace(plan, seed=plan.seed + 3)), tabs=30, slowness=17.0)
+
+
+@bug("one election", within=5, aim=large_slow_class)
 def consensus_waits_behind_all_guests(patch):
     rewrite(patch, "if (!this.unread) this.postBatch();", "this.post(this.waiting.pop());")
 
