@@ -399,6 +399,10 @@ async def typed_numbers(hall: Hall, stage: Page) -> None:
     await expect(stage.get_by_test_id("not-answered")).to_have_count(0)  # it is anonymous
     await stage.get_by_test_id("close-poll").click()
     await expect(card.get_by_text("9.81")).to_be_visible()
+    await stage.get_by_test_id("cover").click()
+    await expect(stage.locator("#stage")).to_contain_text("The answers stay hidden for now.")
+    await check_page(stage, "stage-covered", PROJECTOR)
+    await stage.get_by_test_id("cover").click()
     await expect(card.locator(".votes")).to_have_text("2 votes")
     again = await hall.do("ask_again", poll_id=poll_id)
     await hall.crowd([[vote(again["poll_id"], "10")]])
