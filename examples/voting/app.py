@@ -175,9 +175,10 @@ def show_finale(keys: dict[str, str] | None = None) -> None:
         lessons.present(server, state, None)
         for poll_id, key in (keys or {}).items():
             if "commitment" in (poll := find_poll(state, poll_id, presenter=False)):
-                right, is_skipped = scores.right_options(poll, key), "right" not in poll
+                if "right" not in poll:
+                    poll["_skipped"] = True  # the projector keeps its key hidden
+                right = scores.right_options(poll, key)
                 lessons.update(server, state, poll_id, status="closed", shown=True, right=right)
-                poll.update({"_skipped": True} if is_skipped else {})
         state["run"]["finale"] = True
         scores.publish(state)
 

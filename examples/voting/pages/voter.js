@@ -75,7 +75,7 @@ function render() {
     // The next class reuses ids, and so does a server that was reset.
     const key = [run.id, id, poll.kind, poll.question, poll.options, poll.picture?.id, poll.named, poll.targets, poll.unit, poll.shuffled].join();
     const one = earlier.get(key) ?? open(run.id, id, poll, make);
-    ballots.delete(key);
+    ballots.delete(key); // makes it the latest
     ballots.set(key, one);
     if (id !== (aside ? kept : current)) continue;
     const { mine, ballot } = (shown = one);

@@ -45,15 +45,15 @@ function createItem(row, move) {
 export function rank(asked, cast) {
   const list = h("ol", { class: "ranking" });
   const offered = asked.shuffled ? mixed(rows(asked)) : rows(asked);
-  const first = asked.mine ? listOf(asked.mine) : offered.map((row) => row.id);
+  const initial = asked.mine ? listOf(asked.mine) : offered.map((row) => row.id);
   // A form control holds the order, so that it is kept through a reload as other drafts are.
-  const control = h("input", { type: "hidden", value: first.join() });
+  const control = h("input", { type: "hidden", value: initial.join() });
   const getOrder = () => control.value.split(",");
 
   /** @param {Row} row @param {number} place */
   function moveTo(row, place) {
     if (list.closest(":disabled")) return;
-    if (place >= 0 && place < first.length && getOrder()[place] !== row.id) {
+    if (place >= 0 && place < initial.length && getOrder()[place] !== row.id) {
       const order = getOrder().filter((id) => id !== row.id);
       order.splice(place, 0, row.id);
       control.value = order.join();

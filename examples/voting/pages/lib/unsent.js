@@ -32,7 +32,7 @@ export class UnsentBallots {
     place.addEventListener("submit", () => this.#shown && this.#noteSent(this.#shown));
     document.addEventListener("visibilitychange", () => {
       if (document.hidden) this.#prepareToLeave();
-      else takeDraft();
+      else takeDraft(); // the page was not reloaded, so the stored copy would go stale
     });
     // Safari before 14.1 has no visibilitychange at a reload.
     addEventListener("pagehide", () => this.#prepareToLeave());
