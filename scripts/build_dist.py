@@ -32,6 +32,7 @@ from pathlib import Path
 
 import build_pyodide
 import licenses
+import zopfli.gzip
 
 ROOT = Path(__file__).resolve().parent.parent
 DIST = ROOT / "static" / "dist"
@@ -40,6 +41,9 @@ VOTING = ROOT / "examples" / "voting"
 
 COMPRESSED_ENOUGH = 0.95
 """A ``.gz`` is kept only if it is below this fraction of the original size."""
+
+FIRST_DOWNLOAD = {"client.js", "kit.css", "kit.js", "net-worker.js"}
+"""What a phone waits for before its first vote. Zopfli saves 3 % of it, but is too slow for all."""
 
 
 def fingerprint(paths: Iterable[Path], *words: str) -> str:
@@ -174,6 +178,13 @@ def make_static() -> bool:
     return True
 
 
+def compress_file(name: str, content: bytes) -> bytes:
+    """Return a file of ``static/dist`` in gzip's format."""
+    if name in FIRST_DOWNLOAD:
+        return bytes(zopfli.gzip.compress(content))
+    return gzip.compress(content, compresslevel=9, mtime=0)
+
+
 def finish() -> None:
     """Step 3: compress the files and write the manifest."""
     sizes = {}
@@ -187,7 +198,7 @@ def finish() -> None:
         if sibling.exists() and gzip.decompress(sibling.read_bytes()) == content:
             continue
         sibling.unlink(missing_ok=True)
-        packed = gzip.compress(content, compresslevel=9, mtime=0)
+        packed = compress_file(name, content)
         if len(packed) < COMPRESSED_ENOUGH * len(content):
             sibling.write_bytes(packed)
     pyodide = json.loads((build_pyodide.NPM / "package.json").read_text(encoding="utf-8"))

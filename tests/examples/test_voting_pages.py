@@ -33,7 +33,8 @@ VOTER = ["index.html", "voter.css", "voter.js", "icon.svg"]
 VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "rich.js", "timer.js", "words.js"]
 LANGUAGES = sorted(path.stem for path in (PAGES / "words").glob("*.js"))
 ESBUILD = PAGES.parents[2] / "node_modules" / ".bin" / "esbuild"
-KIT = [PAGES.parents[2] / "static" / "dist" / name for name in ("kit.css", "kit.js")]
+DIST = PAGES.parents[2] / "static" / "dist"
+KIT = [DIST / name for name in ("kit.css", "kit.js")]
 ANSWERS = PAGES.parents[2] / "static" / "src" / "entry" / "answers.ts"
 REFERENCE = PAGES.parents[2] / "docs" / "voting-api.md"
 
@@ -210,15 +211,27 @@ def test_two_hundred_students_can_share_the_first_place(voting: Room, tmp_path: 
     assert got == [{"place": 1, "points": 1000, "names": names}]
 
 
-@pytest.mark.parametrize("language", LANGUAGES)
-def test_the_voters_page_is_light(language: str) -> None:
+def weigh_voters_page(language: str) -> dict[str, int]:
+    """The bytes of each of the app's own files, compressed as the bridge does."""
     paths = [
         PAGES / "words" / f"{language}.js",
-        *KIT,
         *(PAGES / name for name in VOTER),
         *(PAGES / "lib" / name for name in VOTER_MODULES),
     ]
-    sizes = {path.name: len(gzip.compress(path.read_bytes(), 6)) for path in paths}
+    return {path.name: len(gzip.compress(path.read_bytes(), 6)) for path in paths}
+
+
+def test_the_first_download_is_small() -> None:
+    runtime = ("client.js", "kit.css", "kit.js", "net-worker.js")
+    sizes = {name: (DIST / f"{name}.gz").stat().st_size for name in runtime}
+    sizes |= weigh_voters_page("en")
+    assert sum(sizes.values()) <= 45_000, sizes
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_the_voters_page_is_light(language: str) -> None:
+    sizes = {path.name: len(gzip.compress(path.read_bytes(), 6)) for path in KIT}
+    sizes |= weigh_voters_page(language)
     assert sum(sizes.values()) < 20_000, sizes  # the app's share of the first load
     assert len(make_bundle(PAGES.parent).tab_data) < BUNDLE_BYTES / 100  # for each standby
 
