@@ -42,8 +42,8 @@ VOTING = ROOT / "examples" / "voting"
 COMPRESSED_ENOUGH = 0.95
 """A ``.gz`` is kept only if it is below this fraction of the original size."""
 
-FIRST_DOWNLOAD = {"client.js", "kit.css", "kit.js", "net-worker.js"}
-"""What a phone waits for before its first vote. Zopfli saves 3 % of it, but is too slow for all."""
+WORTH_ZOPFLI = {"client.js", "kit.css", "kit.js", "net-worker.js", "pyodide/pyodide.asm.mjs"}
+"""What a first vote waits for, and a standby's largest script. Zopfli is too slow for all files."""
 
 
 def fingerprint(paths: Iterable[Path], *words: str) -> str:
@@ -180,7 +180,7 @@ def make_static() -> bool:
 
 def compress_file(name: str, content: bytes) -> bytes:
     """Return a file of ``static/dist`` in gzip's format."""
-    if name in FIRST_DOWNLOAD:
+    if name in WORTH_ZOPFLI:
         return bytes(zopfli.gzip.compress(content))
     return gzip.compress(content, compresslevel=9, mtime=0)
 
