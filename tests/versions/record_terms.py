@@ -34,16 +34,16 @@ def test_record(school, seed):
         for call in calls
         for one in names
     ]
+    files = {run_id: school.read(run_id) for run_id in school.room.state["_archive"]}
     with open("terms.jsonl", "a", encoding="utf-8") as out:
-        saved = {"state": school.room.state, "files": school.files, "tables": tables}
+        saved = {"state": school.room.state, "files": files, "tables": tables}
         print(json.dumps(saved, ensure_ascii=False), file=out)
 """
 
 
 def main(commit: str, target: Path, count: str = "6") -> None:
     with TemporaryDirectory() as folder:
-        paths = ["examples", "tests", "ftweb", "pyproject.toml"]
-        sources = subprocess.check_output(["git", "archive", commit, *paths], cwd=ROOT)
+        sources = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
         subprocess.run(["tar", "x"], input=sources, cwd=folder, check=True)
         Path(folder, "node_modules").symlink_to(ROOT / "node_modules")
         recorder = Path(folder, "tests/examples/term/test_record.py")

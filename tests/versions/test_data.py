@@ -20,6 +20,8 @@ from tests.versions.term import CHOICES, LISTED
 __all__ = ["runtime_dir"]
 
 SINCE_1_0 = [release for release in RELEASES if release != "0.1"]
+BEFORE_1_3 = {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final"}
+"""These checked no results, and their voting app knew classes and students by name."""
 
 
 @pytest.fixture
@@ -142,7 +144,7 @@ async def test_the_state_is_whole(opened, release, app):
     async with opened(app, hosted=False) as (running, teacher):
         saved = json.loads(running.data.with_suffix(".json").read_text())
         state = teacher.state
-        if app == "voting" and release in SINCE_1_0:
+        if app == "voting" and release in BEFORE_1_3 - {"0.1"}:
             state = without_ids(state, saved)
         assert AS_SAVED.get((release, app), dict)(state) == saved
 
@@ -161,14 +163,15 @@ async def test_polls_keep_their_votes_and_no_warning_is_given(opened, caplog):
 
 
 @pytest.mark.parametrize("release", WITH_TERM)
-async def test_a_class_list_and_an_archived_class_are_whole(opened, caplog):
+async def test_a_class_list_and_an_archived_class_are_whole(opened, release, caplog):
     with caplog.at_level(logging.WARNING):
         async with (
             opened("voting", hosted=False, folder="term/data") as (running, teacher),
             httpx.AsyncClient(verify=False, trust_env=False) as http,
         ):
             saved = json.loads(running.data.with_name("state.json").read_text())
-            assert without_ids(teacher.state, saved) == saved
+            state = without_ids(teacher.state, saved) if release in BEFORE_1_3 else teacher.state
+            assert state == saved
             (manifest,) = find_manifests(teacher.state["_archive"])
             bearer = {"authorization": f"Bearer {running.banner['presenter_token']}"}
             file = await http.get(f"{running.origin}/ftweb/files/{manifest.id}", headers=bearer)
@@ -182,14 +185,15 @@ async def test_a_class_list_and_an_archived_class_are_whole(opened, caplog):
 @pytest.mark.parametrize(
     "release, folder", [(one, None) for one in RELEASES] + [(one, "term/data") for one in WITH_TERM]
 )
-async def test_its_lessons_are_not_checked_and_the_next_one_is(opened, folder):
+async def test_its_lessons_keep_their_verdicts_and_the_next_one_is_checked(opened, release, folder):
     async with opened("voting", folder=folder, audits=True) as (running, teacher):
         earlier = set(teacher.state["_archive"])
         earlier |= {teacher.state["run"]["id"]} if teacher.state["polls"] else set()
         await teacher.send({"type": "start_run", "lesson_id": "l0", "tag": "upcoming"})
         await teacher.send(QUICK_POLL)
         verdicts = await fetch_verdicts(running.origin, running.banner["presenter_token"])
-    assert {verdicts[run_id] for run_id in earlier} == {"earlier"}
+    expected = "earlier" if release in BEFORE_1_3 else "checked"
+    assert {verdicts[run_id] for run_id in earlier} == {expected}
     assert verdicts["rupcoming"] == "checked"
 
 

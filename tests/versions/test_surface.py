@@ -13,7 +13,7 @@ KINDS = ("python ", "command ", "error ", "frame ")
 
 
 def test_all_releases_are_recorded():
-    assert {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final"} <= set(RELEASES)
+    assert {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final", "1.3"} <= set(RELEASES)
 
 
 @pytest.mark.parametrize("release", RELEASES)

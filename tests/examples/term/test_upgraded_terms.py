@@ -1,4 +1,4 @@
-"""Terms that ftweb 1.2 has taught show the tables that its own pages made of them."""
+"""Terms that a release has taught show the tables that its own pages made of them."""
 
 import gzip
 import json
@@ -8,7 +8,18 @@ import pytest
 from tests.examples.term.page import School
 from tests.versions.releases import HERE
 
-TERMS = json.loads(gzip.decompress((HERE / "1.2-final" / "terms.json.gz").read_bytes()))
+
+def read_terms(release):
+    return json.loads(gzip.decompress((HERE / release / "terms.json.gz").read_bytes()))
+
+
+TERMS = read_terms("1.2-final")
+RECORDED = [
+    pytest.param(term, version, id=f"{release}-{number}")
+    for release, version in {"1.2-final": 4, "1.3": 6}.items()
+    for number, term in enumerate(read_terms(release))
+]
+"""Each term, with the version that the voting app had in its release."""
 
 
 def check_tables(school, tables, names):
@@ -26,16 +37,17 @@ def list_codes(students):
     }
 
 
-@pytest.mark.sample(2)
-@pytest.mark.parametrize("term", TERMS, ids=map(str, range(len(TERMS))))
-def test_a_term_of_1_2_stays_the_same(script, term, monkeypatch):
+@pytest.mark.sample(4)
+@pytest.mark.parametrize("term, version", RECORDED)
+def test_a_recorded_term_stays_the_same(script, term, version, monkeypatch):
     monkeypatch.setenv("TZ", "UTC")  # the headings have dates
-    with School(script, term["state"], version=4) as school:
+    with School(script, term["state"], version=version) as school:
         school.files |= term["files"]
         check_tables(school, term["tables"], {})
         school.start("")
-        names = {"9a": "10a"}
-        school.do("rename_class", name="9a", to="10a")
+        _, first_class, _ = term["tables"][0]
+        names = {first_class: "Renamed"}
+        school.do("rename_class", name=first_class, to="Renamed")
         check_tables(school, term["tables"], names)
         for run_id in [subject for call, subject, _ in term["tables"] if call == "byStudent"]:
             school.page("reopen", run_id)
