@@ -130,12 +130,15 @@ async def test_a_saved_term_has_its_list_codes_and_marks(profile, release, pages
         assert [{key: row[key] for key in columns} for row in results["tables"][name]] == rows
 
 
-READ_QUESTIONS = """async (given) => {
+READ_QUESTIONS = """async ([given, options]) => {
   const { readQuestions } = await import("/ftweb/questions.js");
   const toFile = ([name, bytes]) => new File([Uint8Array.from(bytes)], name);
   const files = Object.entries(JSON.parse(given)).map(toFile);
-  return JSON.stringify((await readQuestions(files)).map(({ source, ...report }) => report));
+  const reports = await (options ? readQuestions(files, undefined, options) : readQuestions(files));
+  return JSON.stringify(reports.map(({ source, ...report }) => report));
 }"""
+READER_OPTIONS = {"1.1-final": None, "1.2-final": None, "1.3": {"revision": 2}}
+"""What each release's voting app passes to the reader."""
 
 
 async def import_file(bridge, page, name, content, count):
@@ -159,7 +162,8 @@ async def test_a_voting_template_imports_what_it_imported_in_its_day(profile, re
         page = await visit(profile, bridge.banner["presenter_url"])
         content = bytes(files["kinds.gift"])
         assert await import_file(bridge, page, "kinds.gift", content, len(expected)) == expected
-        assert json.loads(await page.evaluate(READ_QUESTIONS, json.dumps(files))) == recorded
+        reports = await page.evaluate(READ_QUESTIONS, [json.dumps(files), READER_OPTIONS[release]])
+        assert json.loads(reports) == recorded
         await page.close()
 
 
