@@ -170,5 +170,5 @@ async def give_lesson(running):
 def without_chance(state):
     """A state without the ids, sealed values and times, which differ between runs."""
     text = re.sub(r"[0-9a-f]{32,}", "ID", json.dumps(state))
-    text = re.sub(r'(?<="_versions": ")\w+', "ID", text)  # hashes over sealed values
+    text = re.sub(r'(?<="_versions": ")\w+', "ID", text)  # hashes over the times of edits
     return json.loads(re.sub(r"\b\d{10}(\.\d+)?\b", "0", text))
