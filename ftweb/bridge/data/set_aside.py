@@ -5,7 +5,7 @@ Each *record* of something left out has its own folder in ``set-aside`` in the d
 counts only once it is complete. There are three kinds:
 
 - ``data``: a whole history that was given up. The folder is a data directory of its own, and stays
-  until a person deletes it.
+  until a person deletes it. Only a class from phones that was merged after all may go earlier.
 - ``database``: an app's databases and folders, in ``export``, for other programs to open. They are
   saved before each replay and *held* while it lasts. Afterwards they are deleted, unless a write
   was left out.
@@ -90,6 +90,8 @@ class SetAsideRecord(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tr
     """Only for ``data``: its changes were run again after all, as far as the log had them."""
     from_phones: bool = False
     """Only for ``data``: it is a class that phones had, and not this laptop's own history."""
+    is_merged: bool = False
+    """Only with ``from_phones``: this laptop's history has since got all of that class."""
     changed: int = 0
     """How many requests got another answer."""
     unsaved: int = 0
@@ -295,6 +297,12 @@ class FolderKeeper(Keeper):
         if (record := self.records.get(folder)) is not None:
             with self._convert_os_errors():
                 self._save_record(folder, replace(record, dismissed=self._now()))
+
+    def mark_merged(self, folder: Path) -> None:
+        """End the notice of a class that is no longer lacking. May raise ``StorageError``."""
+        if (record := self.records.get(folder)) is not None:
+            with self._convert_os_errors():
+                self._save_record(folder, replace(record, is_merged=True, dismissed=self._now()))
 
     def tidy(self) -> None:
         """Delete the records that have expired, and forget those that a person has deleted."""

@@ -2,26 +2,32 @@
 
 A phone that joins gives up its replica. So it waits until the replica is on the laptop's disk.
 
-- The bridge's own data does not change, and nothing is ever deleted for a copy.
+- The bridge's own data does not change.
 - Several phones have the same class. Only the most advanced of those that come together is saved,
   and none that is in earlier data already.
 - A phone can invent copies, so there is room for only a few. Beyond that, it goes on waiting.
+- The bridge may join the phones after all, as when it had gone on alone before its restart. Their
+  class is then *merged*. Only the folder of such a class is ever deleted to make room.
 """
 
 from __future__ import annotations
 
 import asyncio
+import functools
 import logging
+import shutil
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
 from ftweb.bridge.base.layout import Expiry, find_paths
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.data.set_aside import SET_ASIDE, read_set_aside_records
+from ftweb.bridge.data.set_aside import SET_ASIDE, FolderKeeper, read_set_aside_records
 from ftweb.bridge.finding import collector
 from ftweb.bridge.finding.collector import ReplicaOffer
 from ftweb.bridge.finding.histories import has_more_work, read_history, set_aside_history
+from ftweb.epochs import Summary
 from ftweb.errors import StorageError
 from ftweb.limits import SAVED_CLASSES, SAVED_CLASSES_BYTES
 from ftweb.rejoin.set_aside import OwnWork
@@ -96,7 +102,7 @@ class ClassSaver:
     def _save_copy(self, offer: ReplicaOffer, work: OwnWork) -> None:
         if self._is_in_earlier_data(offer):
             return
-        self._check_room()
+        self._make_room()
         data_dir = self._data_dir
         folder = set_aside_history(
             offer.copy.saved, work, source=data_dir, data_dir=data_dir, from_phones=True
@@ -122,13 +128,41 @@ class ClassSaver:
             if one is not None
         )
 
-    def _check_room(self) -> None:
-        records = read_set_aside_records(self._data_dir).items()
-        files = [folder / DATABASE_FILE for folder, record in records if record.from_phones]
-        sizes = [file.stat().st_size for file in files if file.is_file()]
-        if len(sizes) >= SAVED_CLASSES or sum(sizes) >= SAVED_CLASSES_BYTES:
-            names = ", ".join(file.parent.name for file in files)
+    def _make_room(self) -> None:
+        """Delete merged classes, oldest first, until another fits. Or raise ``StorageError``."""
+        records = read_set_aside_records(self._data_dir)
+        folders = [folder for folder, record in records.items() if record.from_phones]
+        for folder in folders:
+            if records[folder].is_merged and not _has_room(folders):
+                shutil.rmtree(folder, ignore_errors=True)
+        if not _has_room(folders):
+            names = ", ".join(folder.name for folder in folders if folder.exists())
             raise StorageError(
                 f"{self._data_dir / SET_ASIDE} has no room for another class from phones. Add "
                 f"what you need from these folders, and delete them: {names}."
             )
+
+
+def _has_room(folders: list[Path]) -> bool:
+    """Return whether another class fits beside those of these folders that still exist."""
+    files = [folder / DATABASE_FILE for folder in folders]
+    sizes = [file.stat().st_size for file in files if file.is_file()]
+    return len(sizes) < SAVED_CLASSES and sum(sizes) < SAVED_CLASSES_BYTES
+
+
+async def mark_merged_classes(keeper: FolderKeeper, present: Summary) -> None:
+    """Mark each saved class that has no work which the ``present`` history lacks."""
+    for folder, record in keeper.records.items():
+        if not (present.epoch and record.from_phones) or record.is_merged:
+            continue
+        saved = await asyncio.to_thread(_read_summary, folder)
+        if saved is not None and not has_more_work(saved, present):
+            with suppress(StorageError):  # it is tried again
+                keeper.mark_merged(folder)
+                _log.warning("The present results now have all that is saved in %s.", folder)
+
+
+@functools.lru_cache(maxsize=2 * SAVED_CLASSES)
+def _read_summary(folder: Path) -> Summary | None:
+    history = read_history(folder)
+    return None if history is None else history.summary

@@ -24,6 +24,7 @@ from ftweb.bridge.data import wording
 from ftweb.bridge.data.check import quote_for_shell
 from ftweb.bridge.data.set_aside import FolderKeeper, list_exports
 from ftweb.bridge.finding.moved import Audience, MoveWatch
+from ftweb.bridge.finding.saver import mark_merged_classes
 from ftweb.bridge.member import Member
 from ftweb.bridge.status.comparing import DescriptionClient, DescriptionServer
 from ftweb.errors import StorageError
@@ -87,6 +88,8 @@ class Notices:
             if clock() - tidied >= TIDY_SECONDS:
                 tidied = clock()
                 self._keeper.tidy()
+            if self._keeper.records:
+                await mark_merged_classes(self._keeper, relay.life.summary())
             while relay.board.answers:
                 self._handle_answer(relay.board.answers.popleft())
             self._ask_for_words()

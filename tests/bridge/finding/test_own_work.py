@@ -211,6 +211,33 @@ async def test_of_several_phones_only_the_most_advanced_is_saved(config, tab_of_
     assert counts_set_aside(home) == [23]
 
 
+async def save_as_from_phones(config, tab, data_dir):
+    queue = saver.ClassSaver(data_dir)
+    async with rescuing(config) as (made, origin):
+        await offer(tab, origin)
+        queue.add(made.best, OwnWork(changes=1, after=0, last=0))
+    await queue.save_queued()
+
+
+async def test_a_class_that_the_laptop_has_got_since_ends_its_notice_and_gives_up_its_room(
+    config, tab_of_today, home, tmp_path, monkeypatch
+):
+    monkeypatch.setattr(saver, "SAVED_CLASSES", 2)
+    school = config.data_dir
+    shutil.copytree(home, tmp_path / "other")
+    await save_as_from_phones(config, await prepare(config, home, 1), school)
+    await save_as_from_phones(config, tab_of_today, school)
+    async with running(config, school) as bridge:
+        await lesson(bridge)
+        teacher = await bridge.join(bridge.prover(presenter=True))
+        await eventually(lambda: any(r.is_merged for r in read_set_aside_records(school).values()))
+        await teacher.wait(frames.Welcome, lambda frame: len(frame.notices) == 1)
+    records = read_set_aside_records(school).items()
+    assert {count_in(folder): one.is_unread for folder, one in records} == {21: False, 101: True}
+    await save_as_from_phones(config, await prepare(config, tmp_path / "other", 2), school)
+    assert counts_set_aside(school) == [101, 201]
+
+
 async def test_invented_classes_neither_replace_the_data_nor_fill_the_disk(
     config, tab_of_today, home, tmp_path, monkeypatch, caplog
 ):
