@@ -1,7 +1,7 @@
 """The releases that ``record_release.py`` has recorded: 0.1 is commit 6e7b3c5, 1.0 is 0744fcd.
 
 1.1-final is 5fa39e1 and 1.2-final is fef44afe, which were released as 1.1 and 1.2. The records 1.1
-and 1.2 are of earlier commits. 1.3 is commit 384b024c.
+and 1.2 are of earlier commits. 1.3 was recorded at 384b024c.
 """
 
 import zipfile
