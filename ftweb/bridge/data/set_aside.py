@@ -5,7 +5,8 @@ Each *record* of something left out has its own folder in ``set-aside`` in the d
 counts only once it is complete. There are three kinds:
 
 - ``data``: a whole history that was given up. The folder is a data directory of its own, and stays
-  until a person deletes it. Only a class from phones that was merged after all may go earlier.
+  until a person deletes it. The exception is a class from phones that the laptop has since got in
+  full: :mod:`ftweb.bridge.finding.saver` deletes it when it needs the room.
 - ``database``: an app's databases and folders, in ``export``, for other programs to open. They are
   saved before each replay and *held* while it lasts. Afterwards they are deleted, unless a write
   was left out.
