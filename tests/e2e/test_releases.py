@@ -2,7 +2,6 @@
 
 import json
 import shutil
-import subprocess
 
 import pytest
 import pytest_asyncio
@@ -10,6 +9,7 @@ from playwright.async_api import expect
 
 from tests.lan.diagnosis import chromium
 from tests.versions import surface, term
+from tests.versions.build_pages import build_pages, has_built_pages
 from tests.versions.lessons import (
     ACCOUNT,
     HANDOUT,
@@ -20,15 +20,17 @@ from tests.versions.lessons import (
     without_chance,
 )
 from tests.versions.releases import (
-    APPS,
     HERE,
+    PROGRAMS,
     RELEASES,
     ROOT,
     WITH_IMPORTS,
     WITH_TERM,
+    read_file,
     read_question_files,
     recorded_surface,
     unpack,
+    unpack_data,
 )
 from tests.versions.test_surface import KINDS
 
@@ -84,32 +86,35 @@ async def test_nothing_has_gone_from_routes_outputs_and_javascript(profile, tmp_
 RECORDED = pytest.mark.release(part="recorded")
 
 
-def prepared(old, name):
-    """A recorded app with its packages and built pages, for which no registry is needed."""
-    app = old / "examples" / name
+def prepare_app(release, name, folder):
+    """Unpack a recorded app, and add the packages and built pages that ``make setup`` has made."""
+    app = unpack(release, folder, f"examples/{name}/") / "examples" / name
     if (app / "requirements.txt").exists():
         shutil.copytree(ROOT / "examples" / name / ".ftweb", app / ".ftweb")
-    if (app / "web" / "build.mjs").exists() and not (app / "pages" / "built").exists():
-        (old / "node_modules").symlink_to(ROOT / "node_modules")
-        subprocess.run(["node", "build.mjs"], cwd=app / "web", check=True)
+    if has_built_pages(release, name):
+        shutil.copytree(build_pages(release, name), app / "pages" / "built")
     return app
 
 
 @pytest.mark.parametrize(
     "release, name",
-    [pytest.param(old, app, marks=[] if app == "voting" else RECORDED) for old, app in APPS],
+    [pytest.param(old, app, marks=[] if app == "voting" else RECORDED) for old, app in PROGRAMS],
 )
 async def test_an_example_gives_the_same_lesson(profile, release, name, tmp_path):
-    old = unpack(release, tmp_path)
-    async with running(prepared(old, name), tmp_path / "data") as bridge:
-        await visit(profile, bridge.banner["presenter_url"])
+    async with running(prepare_app(release, name, tmp_path), tmp_path / "data") as bridge:
+        presenter = await visit(profile, bridge.banner["presenter_url"])
         state = await give_lesson(bridge)
-        recorded = json.loads((old / "data" / f"{name}.json").read_text())
-        assert without_chance(state) == without_chance(recorded)
+        for record in PROGRAMS[release, name]:
+            recorded = json.loads(read_file(record, f"data/{name}.json"))
+            assert without_chance(state) == without_chance(recorded), record
         phone = await visit(profile, bridge.banner["join_url"].replace("localhost", "127.0.0.1"))
         await phone.wait_for_function("() => globalThis.ftweb?.status().state === 'connected'")
         if name == "voting":
             await expect(phone.get_by_text(QUESTION).first).to_be_visible()
+            await phone.close()  # or it would load Python to stand by
+            for record in PROGRAMS[release, name]:
+                if record in WITH_IMPORTS:
+                    await check_imports(bridge, presenter, record)
         for page in profile.pages:
             await page.close()  # before the bridge stops under their downloads
 
@@ -117,9 +122,11 @@ async def test_an_example_gives_the_same_lesson(profile, release, name, tmp_path
 @pytest.mark.parametrize("pages", ["today", "recorded"])
 @pytest.mark.parametrize("release", WITH_TERM)
 async def test_a_saved_term_has_its_list_codes_and_marks(profile, release, pages, tmp_path):
-    old = unpack(release, tmp_path)
+    old = unpack(release, tmp_path, "term/")
     recorded = json.loads((old / "term" / "results.json").read_text())
-    app = (ROOT if pages == "today" else old) / "examples" / "voting"
+    app = ROOT / "examples" / "voting"
+    if pages == "recorded":
+        app = prepare_app(release, "voting", tmp_path)
     async with running(app, old / "term" / "data") as bridge:
         teacher = await visit(profile, bridge.banner["presenter_url"])
         results = await term.read_results(teacher)
@@ -145,34 +152,37 @@ async def import_file(bridge, page, name, content, count):
     """Choose a file on the presenter's page. Returns the kinds and texts of the questions."""
     await page.wait_for_function("() => globalThis.ftweb?.status().hosting")
     file = {"name": name, "mimeType": "text/plain", "buffer": content}
-    await page.get_by_test_id("import").set_input_files(file)
-    await expect(page.get_by_test_id("select-poll")).to_have_count(count)
     async with bridge.teacher() as teacher:
-        state = await teacher.wait_for(lambda state: len(state["_questions"]) == count, SECONDS)
-    return [(one["kind"], one["question"]) for one in state["_questions"].values()]
+        before = set((await teacher.wait_for(bool, SECONDS))["_questions"])
+        await page.get_by_test_id("import").set_input_files(file)
+        await expect(page.get_by_test_id("select-poll")).to_have_count(count)
+        total = len(before) + count
+        state = await teacher.wait_for(lambda state: len(state["_questions"]) == total, SECONDS)
+    added = [one for key, one in state["_questions"].items() if key not in before]
+    return [(one["kind"], one["question"]) for one in added]
 
 
-@pytest.mark.parametrize("release", WITH_IMPORTS)
-async def test_a_voting_template_imports_what_it_imported_in_its_day(profile, release, tmp_path):
+async def check_imports(bridge, page, release):
+    """Check that a voting app imports what it imported in its day."""
     files = read_question_files()
     recorded = json.loads((HERE / release / "imports.json").read_text("utf-8"))
     (gift,) = [report for report in recorded if report["file"] == "kinds.gift"]
     expected = [(one["draft"]["kind"], one["draft"]["question"]) for one in gift["questions"]]
-    async with running(prepared(unpack(release, tmp_path), "voting"), tmp_path / "data") as bridge:
-        page = await visit(profile, bridge.banner["presenter_url"])
-        content = bytes(files["kinds.gift"])
-        assert await import_file(bridge, page, "kinds.gift", content, len(expected)) == expected
-        reports = await page.evaluate(READ_QUESTIONS, [json.dumps(files), READER_OPTIONS[release]])
-        assert json.loads(reports) == recorded
-        await page.close()
+    async with bridge.teacher() as teacher:
+        lesson = await teacher.send({"type": "create_lesson"})
+        await teacher.send({"type": "select_lesson", **lesson})
+    await expect(page.get_by_test_id("select-poll")).to_have_count(0)
+    content = bytes(files["kinds.gift"])
+    assert await import_file(bridge, page, "kinds.gift", content, len(expected)) == expected
+    reports = await page.evaluate(READ_QUESTIONS, [json.dumps(files), READER_OPTIONS[release]])
+    assert json.loads(reports) == recorded
 
 
 @RECORDED
 async def test_the_voting_template_of_1_0_imports_with_its_own_reader(profile, tmp_path):
     """That of 0.1 has no import."""
-    old = unpack("1.0", tmp_path)
-    content = (old / "examples" / "solar-system.md").read_bytes()
-    async with running(prepared(old, "voting"), tmp_path / "data") as bridge:
+    content = read_file("1.0", "examples/solar-system.md")
+    async with running(prepare_app("1.0", "voting", tmp_path), tmp_path / "data") as bridge:
         page = await visit(profile, bridge.banner["presenter_url"])
         imported = await import_file(bridge, page, "solar-system.md", content, 6)
         await page.close()
@@ -180,13 +190,10 @@ async def test_the_voting_template_of_1_0_imports_with_its_own_reader(profile, t
     assert [kind for kind, _ in imported] == kinds
 
 
-@pytest.mark.parametrize("release", [old for old, app in APPS if app == "flask"])
+@pytest.mark.parametrize("release", [old for old, app in PROGRAMS if app == "flask"])
 async def test_saved_accounts_rows_and_uploads_are_served(profile, release, tmp_path):
-    old = unpack(release, tmp_path)
-    async with (
-        running(prepared(old, "flask"), old / "data" / "flask") as bridge,
-        bridge.browser() as http,
-    ):
+    app, data = prepare_app(release, "flask", tmp_path), unpack_data(release, "flask", tmp_path)
+    async with running(app, data) as bridge, bridge.browser() as http:
         page = await visit(profile, bridge.banner["presenter_url"])
         await page.wait_for_function("() => globalThis.ftweb?.status().hosting")
         assert (await http.post("/login", data=ACCOUNT)).status_code == 303

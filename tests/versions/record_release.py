@@ -3,9 +3,10 @@
     CHECKOUT/.venv/bin/python tests/versions/record_release.py CHECKOUT tests/versions/NUMBER
 
 CHECKOUT is the release after ``make setup``. ``surface.txt`` gets its public surface.
-``release.zip`` gets its examples with their built pages, the Python code in its documentation, and
+``release.zip`` gets the sources of its examples, the Python code in its documentation, and
 for each app the data directory and the state after a lesson that a real tab hosted. Its ``term``
 has the voting app's data, state and results after ``term.py``. The tokens in it are made for this.
+``pages.json`` gets what it takes to build the examples' pages again (``record_pages.py``).
 """
 
 import asyncio
@@ -22,13 +23,12 @@ import surface
 import term
 from lessons import SECONDS, give_lesson, running
 from playwright.async_api import Browser, async_playwright, expect
+from record_pages import record_pages
 
 
 def copy_sources(checkout, work):
     archive = subprocess.check_output(["git", "archive", "HEAD", "examples"], cwd=checkout)
     subprocess.run(["tar", "x", "-C", work], input=archive, check=True)
-    for built in checkout.glob("examples/*/pages/built"):
-        shutil.copytree(built, work / built.relative_to(checkout))
     (work / "docs").mkdir()
     for page in (checkout / "README.md", *checkout.glob("docs/*.md")):
         blocks = re.findall(r"^```python\n(.*?)^```$", page.read_text("utf-8"), re.M | re.S)
@@ -72,6 +72,7 @@ async def use_apps(checkout, work, apps):
 def main(checkout, target):
     apps = sorted(path.parent for path in checkout.glob("examples/*/app.py"))
     target.mkdir(exist_ok=True)
+    record_pages(checkout, target)
     os.chdir(checkout)  # "python -m ftweb" looks there first
     with TemporaryDirectory() as folder:
         copy_sources(checkout, Path(folder))
