@@ -15,7 +15,7 @@ from tests.examples.test_voting_app import create, vote
 from tests.examples.test_voting_lessons import KEY, committed, do
 from tests.examples.test_voting_results import archived, tables
 from tests.examples.test_voting_runs import reopen
-from tests.versions.releases import unpack
+from tests.versions.releases import unpack_app
 
 VOTING = EXAMPLES / "voting"
 
@@ -113,7 +113,7 @@ def test_exports_and_a_reopened_class_have_all_answers(voting: Room, tmp_path: P
         do(room, "moderate", poll_id=crowded(room), answer="Answer 35", show=False)
         return tables(tmp_path, archived(room))
 
-    with play(unpack("1.1-final", tmp_path) / "examples" / "voting") as old:
+    with play(unpack_app("1.1-final", "voting")) as old:
         expected = exported(old)
     assert exported(voting) == expected
     reopen(voting, "r1")
@@ -121,8 +121,8 @@ def test_exports_and_a_reopened_class_have_all_answers(voting: Room, tmp_path: P
 
 
 @pytest.mark.parametrize("padding, public", [("", 30), ("😀" * 189, 181)], ids=["usual", "huge"])
-def test_a_poll_that_1_1_saved_goes_on(tmp_path: Path, padding: str, public: int) -> None:
-    with play(unpack("1.1-final", tmp_path) / "examples" / "voting") as old:
+def test_a_poll_that_1_1_saved_goes_on(padding: str, public: int) -> None:
+    with play(unpack_app("1.1-final", "voting")) as old:
         poll_id, state = crowded(old, students=180, padding=padding), old.state
     with play(VOTING, state=state, version=3) as room:
         vote(room, poll_id, "One more")

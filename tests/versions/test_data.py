@@ -1,64 +1,29 @@
 """What each built-in app saved with a release opens whole in today's app."""
 
-import contextlib
+import copy
 import json
 import logging
 
-import httpx
 import pytest
 
+import ftweb
 from ftweb.app import load_app
-from ftweb.bridge import BridgeConfig
+from ftweb.bridge.data.database import read_machine
 from ftweb.files import find_manifests
-from tests.bridge.conftest import PATIENCE, QUICK, Bridge, runtime_dir
+from tests.bridge.conftest import PATIENCE, runtime_dir
 from tests.bridge.laptops import QUESTION as QUICK_POLL
+from tests.bridge.laptops import VOTING
 from tests.bridge.test_auditing import fetch_verdicts
-from tests.versions.lessons import HANDOUT, KEY, QUESTION, Running
-from tests.versions.releases import APPS, RELEASES, ROOT, WITH_TERM, unpack
+from tests.disk.sides import select
+from tests.versions.bridges import make_config, run_bridge
+from tests.versions.lessons import ADA, HANDOUT, KEY, QUESTION
+from tests.versions.releases import APPS, ROOT, WITH_TERM, read_file, unpack, unpack_data
 from tests.versions.term import CHOICES, LISTED
 
 __all__ = ["runtime_dir"]
 
-SINCE_1_0 = [release for release in RELEASES if release != "0.1"]
 BEFORE_1_3 = {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final"}
 """These checked no results, and their voting app knew classes and students by name."""
-
-
-@pytest.fixture
-def opened(release, tmp_path, runtime_dir):
-    @contextlib.asynccontextmanager
-    async def open_data(app, *, hosted=True, folder=None, audits=False):
-        data = unpack(release, tmp_path) / (folder or f"data/{app}")
-        app_dir = ROOT / "examples" / app
-        server = load_app(app_dir)
-        config = BridgeConfig.create(
-            name="tests",
-            app_dir=app_dir,
-            data_dir=data,
-            initial_state=server.initial_state,
-            version=server.version,
-            host="127.0.0.1",
-            port=0,
-            mdns=False,
-            runtime_dir=runtime_dir,
-            settings=QUICK,
-            audits=audits,
-        )
-        bridge = Bridge(config)
-        await bridge.start()
-        try:
-            if hosted:
-                # The term's data has a newer join code, which a presenter does not need.
-                await (await bridge.tab(server, bridge.prover(presenter=audits))).hosts()
-            tokens = json.loads((data / "identity.json").read_text())
-            running = Running(app_dir, data, {**tokens, "port": bridge.port}, None)
-            async with running.teacher() as teacher:
-                await teacher.wait_for(lambda state: True, PATIENCE)
-                yield running, teacher
-        finally:
-            await bridge.stop()
-
-    return open_data
 
 
 def loose_polls(state):
@@ -139,102 +104,111 @@ AS_SAVED = {
 """Undoes the upgrades that change a recorded state's shape."""
 
 
-@pytest.mark.parametrize("release, app", APPS)
-async def test_the_state_is_whole(opened, release, app):
-    async with opened(app, hosted=False) as (running, teacher):
-        saved = json.loads(running.data.with_suffix(".json").read_text())
-        state = teacher.state
-        if app == "voting" and release in BEFORE_1_3 - {"0.1"}:
-            state = without_ids(state, saved)
-        assert AS_SAVED.get((release, app), dict)(state) == saved
+def connect_ada(bridge):
+    token = json.loads((bridge.config.data_dir / "identity.json").read_text())["join_token"]
+    return ftweb.connect(bridge.origin, token=token, device_key=ADA)
 
 
-@pytest.mark.parametrize("release", RELEASES)
-async def test_polls_keep_their_votes_and_no_warning_is_given(opened, caplog):
-    with caplog.at_level(logging.WARNING):
-        async with opened("voting") as (_, teacher):
-            written, single = [
-                await teacher.send({"type": "tally", "poll_id": poll}) for poll in ("p1", "p2")
-            ]
-            assert (written["counts"], single["counts"]) == ({"naïve": 1}, {"0": 0, "1": 1})
-            asked = await teacher.send({"type": "open_poll", "poll_id": "p3"})
-            assert asked["status"] == "open"
-    assert caplog.messages == []
-
-
-@pytest.mark.parametrize("release", WITH_TERM)
-async def test_a_class_list_and_an_archived_class_are_whole(opened, release, caplog):
-    with caplog.at_level(logging.WARNING):
-        async with (
-            opened("voting", hosted=False, folder="term/data") as (running, teacher),
-            httpx.AsyncClient(verify=False, trust_env=False) as http,
-        ):
-            saved = json.loads(running.data.with_name("state.json").read_text())
-            state = without_ids(teacher.state, saved) if release in BEFORE_1_3 else teacher.state
-            assert state == saved
-            (manifest,) = find_manifests(teacher.state["_archive"])
-            bearer = {"authorization": f"Bearer {running.banner['presenter_token']}"}
-            file = await http.get(f"{running.origin}/ftweb/files/{manifest.id}", headers=bearer)
-            run = teacher.open(file.raise_for_status().text)
-    (poll,), names = run["polls"].values(), run["names"]
-    assert {names["_of"][device]: choice for device, choice in poll["_of"].items()} == CHOICES
-    assert {student["name"] for student in names["_students"].values()} == {*LISTED, *CHOICES}
-    assert caplog.messages == []
-
-
-@pytest.mark.parametrize(
-    "release, folder", [(one, None) for one in RELEASES] + [(one, "term/data") for one in WITH_TERM]
-)
-async def test_its_lessons_keep_their_verdicts_and_the_next_one_is_checked(opened, release, folder):
-    async with opened("voting", folder=folder, audits=True) as (running, teacher):
-        earlier = set(teacher.state["_archive"])
-        earlier |= {teacher.state["run"]["id"]} if teacher.state["polls"] else set()
-        await teacher.send({"type": "start_run", "lesson_id": "l0", "tag": "upcoming"})
-        await teacher.send(QUICK_POLL)
-        verdicts = await fetch_verdicts(running.origin, running.banner["presenter_token"])
+async def check_verdicts(release, bridge, teacher):
+    """Check that the saved lessons keep their verdicts, and that the next one is checked."""
+    earlier = set(teacher.state["_archive"])
+    earlier |= {teacher.state["run"]["id"]} if teacher.state["polls"] else set()
+    await teacher.send({"type": "start_run", "lesson_id": "l0", "tag": "upcoming"})
+    await teacher.send(QUICK_POLL)
+    verdicts = await fetch_verdicts(bridge.origin, bridge.config.identity.presenter_token)
     expected = "earlier" if release in BEFORE_1_3 else "checked"
     assert {verdicts[run_id] for run_id in earlier} == {expected}
     assert verdicts["rupcoming"] == "checked"
 
 
-@pytest.mark.parametrize("release", SINCE_1_0)
-async def test_a_saved_quiz_can_be_revealed(opened):
-    async with opened("voting") as (_, teacher):
+async def check_polls(release, teacher):
+    """Check that polls have their votes, and that the lesson can go on."""
+    written, single = [await teacher.send({"type": "tally", "poll_id": p}) for p in ("p1", "p2")]
+    assert (written["counts"], single["counts"]) == ({"naïve": 1}, {"0": 0, "1": 1})
+    if release != "0.1":  # which had no quizzes
         key = teacher.open(teacher.state["_questions"]["p4"]["_sealed"])
         await teacher.send({"type": "reveal", "poll_id": "p4", "key": key})
         state = await teacher.wait_for(lambda state: "right" in state["polls"]["p4"], PATIENCE)
         assert "Ada" in json.dumps(state["lessons"]["l0"]["scores"]["leaders"])
+    assert (await teacher.send({"type": "open_poll", "poll_id": "p3"}))["status"] == "open"
 
 
-@pytest.mark.parametrize("release", SINCE_1_0)
-async def test_what_was_sealed_still_opens(opened):
-    async with opened("quiz", hosted=False) as (_, teacher):
-        assert teacher.open(teacher.state["quiz"]["sealed"]) == KEY
-    async with opened("queue", hosted=False) as (_, teacher):
-        assert teacher.open(teacher.state["queue"][0]["who"])["topic"] == QUESTION
-
-
-@pytest.mark.parametrize("release", RELEASES)
-async def test_a_shared_file_can_be_downloaded_and_removed(opened):
-    async with (
-        opened("files") as (running, teacher),
-        httpx.AsyncClient(verify=False, trust_env=False) as http,
-    ):
-        (manifest,), (key,) = find_manifests(teacher.state), teacher.state["files"]
-        assert (await http.get(f"{running.origin}/ftweb/files/{manifest.id}")).content == HANDOUT
-        await teacher.send({"type": "remove", "file": key})
-        await teacher.wait_for(lambda state: state["files"][key].get("removed"), PATIENCE)
-
-
-@pytest.mark.parametrize("release", SINCE_1_0)
-async def test_a_device_is_still_the_same(opened):
-    async with opened("files") as (running, teacher), running.student() as ada:
-        await ada.send({"type": "delete", "file": next(iter(teacher.state["files"]))})
+async def check_shared_file(release, bridge, teacher):
+    """Check that the file can be downloaded and removed, and still belongs to its device."""
+    (manifest,), (key,) = find_manifests(teacher.state), teacher.state["files"]
+    assert (await bridge.get(f"/ftweb/files/{manifest.id}")).content == HANDOUT
+    await teacher.send({"type": "remove", "file": key})
+    await teacher.wait_for(lambda state: state["files"][key].get("removed"), PATIENCE)
+    if release != "0.1":  # whose devices had other ids
+        async with connect_ada(bridge) as ada:
+            await ada.send({"type": "delete", "file": key})
         await teacher.wait_for(lambda state: not state["files"], PATIENCE)
 
 
-@pytest.mark.parametrize("release", [old for old, app in APPS if app == "sketch"])
-async def test_a_device_is_still_in_its_group(opened):
-    async with opened("sketch") as (running, _), running.student() as ada:
+async def check_group(bridge):
+    """Check that a device is still in its group."""
+    async with connect_ada(bridge) as ada:
         state = await ada.wait_for(bool, PATIENCE)
-        assert [one["name"] for one in state["ours"]["7"]["players"].values()] == ["Ada"]
+    assert [one["name"] for one in state["ours"]["7"]["players"].values()] == ["Ada"]
+
+
+def check_pinboard(disk):
+    """Check the Flask app's account, note and upload, which are no part of its state."""
+    notes = "SELECT name, text, file FROM note JOIN user ON name = author"
+    assert select(disk.read("board.db"), notes) == [("Ada", QUESTION, "handout.txt")]
+    assert disk.read("uploads/1") == HANDOUT
+
+
+@pytest.mark.parametrize("release, app", APPS)
+async def test_the_state_is_whole(release, app, tmp_path, runtime_dir, caplog):
+    caplog.set_level(logging.WARNING)
+    saved = json.loads(read_file(release, f"data/{app}.json"))
+    app_dir, data = ROOT / "examples" / app, unpack_data(release, app, tmp_path)
+    server = load_app(app_dir)
+    config = make_config(app_dir, server, data, runtime_dir=runtime_dir, audits=app == "voting")
+    async with run_bridge(config) as (bridge, teacher):
+        state = copy.deepcopy(teacher.state)
+        if app == "voting" and release in BEFORE_1_3 - {"0.1"}:
+            state = without_ids(state, saved)
+        assert AS_SAVED.get((release, app), dict)(state) == saved
+
+        if app in ("voting", "files", "sketch"):
+            await (await bridge.tab(server)).hosts()
+        match app:
+            case "voting":
+                await check_polls(release, teacher)
+                await check_verdicts(release, bridge, teacher)
+            case "files":
+                await check_shared_file(release, bridge, teacher)
+            case "sketch":
+                await check_group(bridge)
+            case "quiz":
+                assert teacher.open(state["quiz"]["sealed"]) == KEY
+            case "queue":
+                assert teacher.open(state["queue"][0]["who"])["topic"] == QUESTION
+    if app == "flask":
+        check_pinboard(read_machine(data).disk)
+    if app == "voting":
+        assert caplog.messages == []
+
+
+@pytest.mark.parametrize("release", WITH_TERM)
+async def test_a_class_list_and_an_archived_class_are_whole(release, tmp_path, runtime_dir, caplog):
+    caplog.set_level(logging.WARNING)
+    saved = json.loads(read_file(release, "term/state.json"))
+    server, data = load_app(VOTING), unpack(release, tmp_path, "term/") / "term" / "data"
+    config = make_config(VOTING, server, data, runtime_dir=runtime_dir, audits=True)
+    async with run_bridge(config) as (bridge, teacher):
+        state = copy.deepcopy(teacher.state)
+        assert (without_ids(state, saved) if release in BEFORE_1_3 else state) == saved
+        (manifest,) = find_manifests(state["_archive"])
+        bearer = f"Bearer {config.identity.presenter_token}"
+        file = await bridge.get(f"/ftweb/files/{manifest.id}", authorization=bearer)
+        run = teacher.open(file.raise_for_status().text)
+        # The term's data has a newer join code, which a presenter does not need.
+        await (await bridge.tab(server, bridge.prover(presenter=True))).hosts()
+        await check_verdicts(release, bridge, teacher)
+    (poll,), names = run["polls"].values(), run["names"]
+    assert {names["_of"][device]: choice for device, choice in poll["_of"].items()} == CHOICES
+    assert {student["name"] for student in names["_students"].values()} == {*LISTED, *CHOICES}
+    assert caplog.messages == []

@@ -39,9 +39,10 @@ LATE = sorted(WIRE.keys() - {EARLY})
 
 @pytest.fixture
 async def upgraded(
-    old: str, tmp_path: Path, app_dir: Path, runtime_dir: Path
+    old: str, tmp_path: Path, app_dir: Path, runtime_dir: Path, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[Bridge]:
     """A bridge of this version, on the old one's data directory."""
+    monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)  # its old tabs will not come
     config = BridgeConfig.create(
         name="tests",
         app_dir=app_dir,

@@ -13,14 +13,10 @@ from tests.examples.test_voting_app import create, vote
 from tests.examples.test_voting_lessons import do
 from tests.examples.test_voting_pages import run
 from tests.examples.test_voting_runs import reopen
-from tests.versions.releases import unpack
+from tests.versions.releases import unpack_app
 from tests.versions.test_voting_scripts import TODAY, compare
 
 DATA_VERSIONS = {"1.1-final": 3, "1.2-final": 4}
-
-
-def recorded_app(release: str, folder: Path) -> Path:
-    return unpack(release, folder) / "examples" / "voting"
 
 
 def fill_cloud(room: Room) -> str:
@@ -34,7 +30,7 @@ def read_counts(page: Any, poll_id: str) -> dict[str, int]:
     return page.state["polls"][poll_id]["counts"]
 
 
-def test_a_presenter_finds_all_counts_of_a_large_poll_as_in_1_1(tmp_path: Path) -> None:
+def test_a_presenter_finds_all_counts_of_a_large_poll_as_in_1_1() -> None:
     def script(room: Room) -> list[Any]:
         choice = create(room)
         for student in range(70):
@@ -52,10 +48,10 @@ def test_a_presenter_finds_all_counts_of_a_large_poll_as_in_1_1(tmp_path: Path) 
         reopen(room, "r1")
         return [*found, read_counts(teacher(room), cloud)]
 
-    compare("1.1-final", tmp_path, script)
+    compare("1.1-final", script)
 
 
-def test_all_counts_are_also_where_1_2_has_them(tmp_path: Path) -> None:
+def test_all_counts_are_also_where_1_2_has_them() -> None:
     def script(room: Room) -> list[Any]:
         cloud = fill_cloud(room)
         do(room, "close_poll", poll_id=cloud)
@@ -67,11 +63,11 @@ def test_all_counts_are_also_where_1_2_has_them(tmp_path: Path) -> None:
         room.wait(1)
         return [*found, read_counts(ada(room), cloud)]
 
-    compare("1.2-final", tmp_path, script)
+    compare("1.2-final", script)
 
 
-def test_large_polls_that_1_2_saved_get_all_their_counts(tmp_path: Path) -> None:
-    with play(recorded_app("1.2-final", tmp_path)) as old:
+def test_large_polls_that_1_2_saved_get_all_their_counts() -> None:
+    with play(unpack_app("1.2-final", "voting")) as old:
         archived = fill_cloud(old)
         do(old, "start_run", lesson_id="l0")
         paused = fill_cloud(old)
@@ -88,7 +84,7 @@ def test_large_polls_that_1_2_saved_get_all_their_counts(tmp_path: Path) -> None
 
 
 @pytest.mark.parametrize("kind", ["text", "cloud", "questions"])
-def test_trailing_zeros_make_another_answer_as_in_1_1(tmp_path: Path, kind: str) -> None:
+def test_trailing_zeros_make_another_answer_as_in_1_1(kind: str) -> None:
     def script(room: Room) -> list[Any]:
         poll_id = create(room, kind=kind, options=[])
         for student, texts in enumerate([["3.10", "3.1"], ["3.1"], ["2.0", "2"], ["2"]]):
@@ -98,7 +94,7 @@ def test_trailing_zeros_make_another_answer_as_in_1_1(tmp_path: Path, kind: str)
         do(room, "mark_answered", poll_id=poll_id, answer="2.0")
         return [before, do(room, "tally", poll_id=poll_id), ada(room).state["polls"][poll_id]]
 
-    compare("1.1-final", tmp_path, script)
+    compare("1.1-final", script)
 
 
 @pytest.mark.parametrize("place", ["in progress", "paused", "archived"])
@@ -107,7 +103,7 @@ def test_an_upgrade_neither_hides_nor_shows_an_answer(
     tmp_path: Path, release: str, place: str
 ) -> None:
     saved = []
-    with play(recorded_app(release, tmp_path)) as old:
+    with play(unpack_app(release, "voting")) as old:
         for approved, judged in itertools.product([False, True], ["3.10", "3.1", "3,1"]):
             do(old, "settings", moderated=approved)
             poll_id = create(old, kind="text", options=[])
@@ -136,8 +132,8 @@ def test_an_upgrade_neither_hides_nor_shows_an_answer(
             assert (f"={judged}" in read_counts(ada(room), poll_id)) != approved
 
 
-def test_a_lone_answer_that_1_2_judged_keeps_its_verdict(tmp_path: Path) -> None:
-    with play(recorded_app("1.2-final", tmp_path)) as old:
+def test_a_lone_answer_that_1_2_judged_keeps_its_verdict() -> None:
+    with play(unpack_app("1.2-final", "voting")) as old:
         do(old, "settings", moderated=True)
         poll_id = create(old, kind="questions", options=[])
         vote(old, poll_id, ["3.10", "4.20"])

@@ -20,7 +20,7 @@ from tests.examples.test_voting_lessons import KEY, committed, do, name
 from tests.examples.test_voting_pages import run
 from tests.examples.test_voting_results import archived, tables
 from tests.examples.test_voting_runs import first_class, reopen, saved_by_1_0
-from tests.versions.releases import ROOT, unpack
+from tests.versions.releases import ROOT, unpack_app
 
 TODAY = ROOT / "examples" / "voting"
 CHOICES = {
@@ -30,8 +30,8 @@ CHOICES = {
 STEPS = ("open_poll", "close_poll", "select_poll", "show_results", "hide_results", "delete_poll")
 
 
-def compare(release: str, folder: Path, script: Callable[[Room], Any], state: Any = None) -> None:
-    with play(unpack(release, folder) / "examples" / "voting", state=state) as room:
+def compare(release: str, script: Callable[[Room], Any], state: Any = None) -> None:
+    with play(unpack_app(release, "voting"), state=state) as room:
         expected = script(room)
     with play(TODAY, state=state) as room:
         assert script(room) == expected
@@ -87,16 +87,14 @@ def random_script(room: Room, seed: int, restarts: list[dict[str, str]]) -> list
 
 
 @pytest.mark.parametrize("seed", range(2))
-def test_a_script_for_1_0_gets_the_replies_of_1_0(tmp_path: Path, seed: int) -> None:
+def test_a_script_for_1_0_gets_the_replies_of_1_0(seed: int) -> None:
     restarts = [{"type": "restart_lesson"}]
-    compare("1.0", tmp_path, partial(random_script, seed=seed, restarts=restarts))
+    compare("1.0", partial(random_script, seed=seed, restarts=restarts))
 
 
-def test_a_script_for_1_1_gets_the_replies_of_1_1(tmp_path: Path) -> None:
+def test_a_script_for_1_1_gets_the_replies_of_1_1() -> None:
     restarts = [{"type": "restart_lesson", "name": "7b"}, {"type": "start_run"}]
-    compare(
-        "1.1-final", tmp_path, lambda room: (random_script(room, 0, restarts), [*room.archived])
-    )
+    compare("1.1-final", lambda room: (random_script(room, 0, restarts), [*room.archived]))
 
 
 def restart_another(room: Room) -> tuple[str, str]:
@@ -108,7 +106,7 @@ def restart_another(room: Room) -> tuple[str, str]:
     return polls
 
 
-def test_a_restart_leaves_other_lessons_their_votes_as_in_1_0(tmp_path: Path) -> None:
+def test_a_restart_leaves_other_lessons_their_votes_as_in_1_0() -> None:
     def script(room: Room) -> Any:
         quiz, written = restart_another(room)
         return [
@@ -117,7 +115,7 @@ def test_a_restart_leaves_other_lessons_their_votes_as_in_1_0(tmp_path: Path) ->
             ada(room).state["lessons"]["l0"]["scores"],
         ]
 
-    compare("1.0", tmp_path, script)
+    compare("1.0", script)
 
 
 @pytest.mark.parametrize(
@@ -131,9 +129,7 @@ def test_a_restart_leaves_other_lessons_their_votes_as_in_1_0(tmp_path: Path) ->
         lambda room: do(room, "start_run", lesson_id="l0"),
     ],
 )
-def test_a_restart_archives_all_lessons_as_in_1_1(
-    tmp_path: Path, then: Callable[[Room], Any]
-) -> None:
+def test_a_restart_archives_all_lessons_as_in_1_1(then: Callable[[Room], Any]) -> None:
     def script(room: Room) -> Any:
         restart_another(room)
         then(room)
@@ -146,7 +142,7 @@ def test_a_restart_archives_all_lessons_as_in_1_1(
             one["names"] = {"_of": one["names"]["_of"]}
         return runs, room.state["run"]["id"]
 
-    compare("1.1-final", tmp_path, script)
+    compare("1.1-final", script)
 
 
 def test_a_full_archive_stops_no_script_for_1_0_and_loses_no_class() -> None:
@@ -163,13 +159,13 @@ def test_a_full_archive_stops_no_script_for_1_0_and_loses_no_class() -> None:
         assert refused(teacher(room), restart) == "archive_full"
 
 
-def test_a_large_state_keeps_all_its_lessons_as_in_1_0(tmp_path: Path) -> None:
+def test_a_large_state_keeps_all_its_lessons_as_in_1_0() -> None:
     def script(room: Room) -> Any:
         do(room, "select_lesson", lesson_id="l1")
         do(room, "restart_lesson", lesson_id="l0")
         return [do(room, "tally", poll_id=f"p{number}-0") for number in range(1, 15)]
 
-    compare("1.0", tmp_path, script, saved_by_1_0(lessons=15, students=200))
+    compare("1.0", script, saved_by_1_0(lessons=15, students=200))
 
 
 def test_the_csv_files_begin_with_the_columns_of_1_0(tmp_path: Path) -> None:
@@ -182,7 +178,7 @@ def test_the_csv_files_begin_with_the_columns_of_1_0(tmp_path: Path) -> None:
         vote(room, quiz := create(room, key=committed()), "1")
         do(room, "reveal", poll_id=quiz, key=KEY)
 
-    app = unpack("1.0", tmp_path) / "examples" / "voting"
+    app = unpack_app("1.0", "voting")
     shutil.copytree(app / "pages", tmp_path / "old")
     script = """
         import { byOption, byStudent } from "./old/presenter/csv.js";

@@ -26,7 +26,7 @@ from tests.bridge.data.test_classes import PICTURE, PIXELS, running, teach, teac
 from tests.bridge.laptops import teacher_at
 from tests.bridge.reading.backups import BackupReader, take_backup
 from tests.bridge.reading.conftest import list_copies
-from tests.versions.releases import RELEASES, WITH_TERM, unpack
+from tests.versions.releases import RELEASES, WITH_TERM, unpack, unpack_data
 from tests.versions.term import CHOICES
 
 
@@ -104,7 +104,7 @@ async def test_what_was_sealed_for_a_replaced_token_opens(school, home, reader):
 async def test_an_earlier_releases_data_is_upgraded_as_a_start_would(
     release, install, reader, tmp_path
 ):
-    data = unpack(release, tmp_path) / "data" / "voting"
+    data = unpack_data(release, "voting", tmp_path)
     # Its own dated copy, if the release could write one.
     copies = list_dated_copies(data)
     assert bool(copies) == (release not in ("0.1", "1.0"))
@@ -119,7 +119,8 @@ async def test_an_earlier_releases_data_is_upgraded_as_a_start_would(
 
 @pytest.mark.parametrize("release", WITH_TERM)
 async def test_a_second_laptop_upgrades_with_its_own_app(release, home, tmp_path):
-    content = list_dated_copies(unpack(release, tmp_path) / "term" / "data")[0].read_bytes()
+    data = unpack(release, tmp_path, "term/") / "term" / "data"
+    content = list_dated_copies(data)[0].read_bytes()
     app, mark = io.BytesIO(), tmp_path / "imported"
     with zipfile.ZipFile(app, "w") as bundle:
         bundle.writestr("app.py", f"open({str(mark)!r}, 'w')")

@@ -24,7 +24,7 @@ from tests.bridge.laptops import teacher_at
 from tests.bridge.reading.backups import BackupReader, take_backup
 from tests.bridge.reading.conftest import list_copies
 from tests.bridge.reading.test_backups import back_up, refused, repack
-from tests.versions.releases import unpack
+from tests.versions.releases import unpack_data
 
 ACTIONS = ("begin", "list", "requests", "append", "open", "unseal", "read", "close")
 APP = """import ftweb
@@ -189,7 +189,7 @@ async def test_a_size_is_refused_before_the_file_is_sent(home, reader, monkeypat
 @pytest.mark.sample(1)
 @pytest.mark.parametrize("app", ["asgi", "chat", "files", "flask", "queue", "quiz"])
 async def test_another_apps_backup_is_refused_without_a_label_too(app, reader, tmp_path):
-    data = unpack("1.2-final", tmp_path) / "data" / app
+    data = unpack_data("1.2-final", app, tmp_path)
     (data / "ftweb-app.json").unlink()
     with refused("other_app", "another app"):
         await reader.open(back_up(data, tmp_path))

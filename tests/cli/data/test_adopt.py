@@ -11,7 +11,7 @@ from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.label import Label, save_label
 from ftweb.cli import datadir
 from ftweb.cli.data.adopt import find_data_dir
-from tests.versions.releases import RELEASES, ROOT, unpack
+from tests.versions.releases import RELEASES, ROOT, unpack_data
 
 VOTING = ROOT / "examples" / "voting"
 NAME = "classroom-vote"
@@ -28,7 +28,7 @@ def left_by(tmp_path, monkeypatch):
     def leave(release, path, app="voting", name=NAME):
         digest = hashlib.sha256(f"{path}\0{name}".encode()).hexdigest()[:8]
         target = tmp_path / "home" / "xdg" / "ftweb" / f"{name}-{digest}"
-        return shutil.copytree(unpack(release, tmp_path) / "data" / app, target)
+        return shutil.copytree(unpack_data(release, app, tmp_path), target)
 
     return leave
 

@@ -102,7 +102,7 @@ def command(capsys, monkeypatch, tmp_path):
 
 @pytest.fixture
 def data(tmp_path):
-    return unpack("1.0", tmp_path) / "data"
+    return unpack("1.0", tmp_path, "data/") / "data"
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ from ftweb.testing import play
 from tests.examples.term.page import School
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
 from tests.examples.test_voting_lessons import do, name
-from tests.versions.releases import unpack
+from tests.versions.releases import unpack_app
 
 TOTALS = ("Attended", "Marks", "Possible marks", "Percent", "Percent when present", "Points")
 
@@ -141,8 +141,8 @@ def test_corrections_outlast_the_class_a_restart_and_reopening(school):
     assert school.page("term", "9a") == corrected
 
 
-def test_a_lesson_of_1_2_can_be_corrected(script, tmp_path):
-    with play(unpack("1.2-final", tmp_path) / "examples" / "voting") as room:
+def test_a_lesson_of_1_2_can_be_corrected(script):
+    with play(unpack_app("1.2-final", "voting")) as room:
         do(room, "start_run", lesson_id="l0", name="9a")
         run = room.state["run"]["id"]
         name(room, "anna", "ben")

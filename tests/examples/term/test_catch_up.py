@@ -11,7 +11,7 @@ from tests.examples.term.page import School
 from tests.examples.test_voting_app import create, vote
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
 from tests.examples.test_voting_lessons import do, name
-from tests.versions.releases import unpack
+from tests.versions.releases import unpack_app
 
 
 def ask(school, question, right=(False, True, False), **more):
@@ -256,8 +256,8 @@ def test_a_lesson_changes_class_with_its_catch_ups(school, missed):
     assert {row["Lessons"] for row in school.table("term", "9c").values()} == {0}
 
 
-def test_a_lesson_of_an_earlier_release_can_be_caught_up_on(script, tmp_path):
-    with play(unpack("1.1-final", tmp_path) / "examples" / "voting") as room:
+def test_a_lesson_of_an_earlier_release_can_be_caught_up_on(script):
+    with play(unpack_app("1.1-final", "voting")) as room:
         do(room, "start_run", lesson_id="l0", name="9a")
         name(room, "ada")
         quiz(room, ada=WRONG)

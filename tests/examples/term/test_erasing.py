@@ -13,7 +13,7 @@ from tests.examples.conftest import refused
 from tests.examples.term.page import School
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
 from tests.examples.test_voting_lessons import do
-from tests.versions.releases import unpack
+from tests.versions.releases import unpack_app
 
 TAG = "abcdefgh"
 ADA = "Ada Lovelace"
@@ -250,9 +250,9 @@ def test_where_she_has_become_another_classes_student_the_teacher_is_told(school
 
 
 @pytest.mark.parametrize("release, version", [("1.1-final", 3), ("1.2-final", 5)])
-def test_she_leaves_the_files_of_an_earlier_release(script, tmp_path, school, release, version):
+def test_she_leaves_the_files_of_an_earlier_release(script, school, release, version):
     ada = school.page("idOf", ADA)
-    with play(unpack(release, tmp_path) / "examples" / "voting") as room:
+    with play(unpack_app(release, "voting")) as room:
         teacher, phones = room.join("laptop", presenter=True), ("ada", "ben", "prankster")
         do(room, "start_run", lesson_id="l0", name="9a")
         devices = [room.join(phone).device_id for phone in phones]

@@ -8,7 +8,7 @@ from tests.examples.term.page import School
 from tests.examples.test_voting_app import create, vote
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
 from tests.examples.test_voting_lessons import do, name
-from tests.versions.releases import unpack
+from tests.versions.releases import unpack_app
 
 CODE = "BCD234"
 
@@ -171,8 +171,8 @@ def test_the_largest_list_fits(school):
     assert len(points(school)) == 1000
 
 
-def test_classes_of_1_1_have_students_and_a_term(script, tmp_path):
-    with play(unpack("1.1-final", tmp_path) / "examples" / "voting") as room:
+def test_classes_of_1_1_have_students_and_a_term(script):
+    with play(unpack_app("1.1-final", "voting")) as room:
         for phone in ("first", "second", "third"):
             do(room, "start_run", lesson_id="l0", name="9a")
             room.join(phone).send({"type": "set_name", "name": "Anna"})
