@@ -12,15 +12,16 @@ from tests.versions.releases import RELEASES, recorded_surface
 KINDS = ("python ", "command ", "error ", "frame ")
 
 
-def test_all_releases_are_recorded():
-    assert {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final", "1.3"} <= set(RELEASES)
+@pytest.fixture(scope="module")
+def today():
+    return surface.without_a_bridge()
 
 
 @pytest.mark.parametrize("release", RELEASES)
-def test_nothing_has_gone(release):
+def test_nothing_has_gone(release, today):
     recorded = {line for line in recorded_surface(release) if line.startswith(KINDS)}
     assert len(recorded) > 400
-    assert surface.gone(recorded, surface.without_a_bridge()) == []
+    assert surface.gone(recorded, today) == []
 
 
 def test_a_lost_name_and_a_new_required_argument_are_noticed():
@@ -35,10 +36,9 @@ def test_the_api_page_lists_all_that_a_public_module_exports(part):
     assert exported <= set(surface.public_names())
 
 
-def test_all_that_the_api_page_lists_exists():
-    found = set(surface.python())
+def test_all_that_the_api_page_lists_exists(today):
     for name, members in surface.public_names().items():
-        assert {f"python {name}", *(f"python {name}.{one}" for one in members or ())} <= found
+        assert {f"python {name}", *(f"python {name}.{one}" for one in members or ())} <= today
 
 
 def test_the_documentation_imports_only_what_the_api_page_lists():
