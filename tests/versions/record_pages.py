@@ -12,7 +12,7 @@ UNUSED = "@napi-rs/canvas"
 """With this large package pdf.js draws under Node, where a build never runs it."""
 
 RUNTIME_SOURCES = ("static/src/entry/answers.ts", "static/src/answers/*.ts")
-"""The voting app's build reads these, through the paths in ``examples/tsconfig.json``."""
+"""The build of 1.3's voting app reads these, through the paths in ``examples/tsconfig.json``."""
 
 
 def hash_files(folder: Path) -> dict[str, str]:
