@@ -8,6 +8,8 @@ import { basename, dirname } from "node:path";
 import { build } from "esbuild";
 
 const BROWSERS = ["chrome91", "firefox114", "safari15"];
+// The bridge serves these, and the phone's page shares them.
+const SERVED = ["/ftweb/*", "/lib/*", "/words/*", "/icon.svg"];
 const COMMON = {
   outdir: "../pages/built",
   bundle: true,
@@ -26,14 +28,14 @@ const page = await build({
   ],
   target: BROWSERS,
   tsconfigRaw: { compilerOptions: { jsx: "react-jsx", jsxImportSource: "preact" } },
-  // The bridge serves these, and the phone's page shares them.
-  external: ["/ftweb/*", "/lib/*", "/words/*", "/icon.svg"],
+  external: SERVED,
 });
 
 const formats = await build({
   ...COMMON,
   entryPoints: [{ in: "exchange/file-formats.ts", out: "file-formats" }],
   target: BROWSERS,
+  external: SERVED,
 });
 
 const PDFJS = dirname(createRequire(import.meta.url).resolve("pdfjs-dist/package.json"));
