@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
 import { sendStepMessage } from "../model/actions";
 import { openSolution } from "../model/keys";
-import { showResults } from "../model/results-tab";
+import { endedRunId, showResults } from "../model/results-tab";
 import { send, state } from "../model/server";
 import { isUnrevealed } from "../model/steps";
 import { Button } from "../ui/controls";
@@ -48,8 +48,9 @@ async function collectAndEnd(run: string): Promise<void> {
 
 async function endCatchUp(): Promise<void> {
   const run = state.value.run.id;
-  if (await showDialog(<EndFields />, t("catchUpEnd"), () => collectAndEnd(run)))
-    showResults("lesson");
+  if (!(await showDialog(<EndFields />, t("catchUpEnd"), () => collectAndEnd(run)))) return;
+  endedRunId.value = run; // or Results would show the class that was ended before
+  showResults("lesson");
 }
 
 async function endPaced(): Promise<void> {
