@@ -8,9 +8,9 @@ from playwright.async_api import expect
 
 from tests.bridge.test_auditing import teach
 from tests.e2e.accessibility import PHONE, check_page
-from tests.e2e.test_voting_slides import file
 from tests.e2e.test_voting_term import Term, laptop
 from tests.e2e.test_voting_two_laptops import FORCES, laptops  # noqa: F401
+from tests.e2e.uploads import make_upload
 from tests.examples.liars import change_a_ballot
 from tests.examples.term.packing import encode, pack, unpack
 from tests.lan.diagnosis import chromium
@@ -39,14 +39,14 @@ async def add_instead(one, name, content):
     if await one.get("archived-run").count():
         await one.press("delete-run", "confirm-delete")
         await expect(one.get("archived-run")).to_have_count(0)
-    await one.get("add-files").set_input_files(file(name, content))
+    await one.get("add-files").set_input_files(make_upload(name, content))
     await one.add("Results: 1")
 
 
 @pytest.mark.release(part="apps")
 async def test_a_checked_lesson_stays_so_on_another_laptop(laptops):  # noqa: F811
     home, school = laptops
-    await school.import_lesson(file("forces.md", FORCES))
+    await school.import_lesson(make_upload("forces.md", FORCES))
     await school.teach("9a", Zoe="1", Ben="0")
     await expect_verdict(school, CHECKED)
     backup = await school.save("backup")
@@ -78,7 +78,7 @@ async def test_a_checked_lesson_stays_so_on_another_laptop(laptops):  # noqa: F8
 async def test_the_teacher_takes_the_results_of_the_signed_answers(tmp_path, monkeypatch):
     monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
     async with chromium() as browser:
-        term = Term(browser, laptop(tmp_path, audits=True))
+        term = Term(browser, laptop(tmp_path / "data", audits=True, has_python=False))
         try:
             await term.bridge.start()
             await teach(term.bridge, change_a_ballot)

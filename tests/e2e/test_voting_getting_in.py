@@ -27,7 +27,7 @@ ALL_TEXT = """() => [document.body.textContent, JSON.stringify(localStorage),
 async def test_a_class_gets_in_without_its_teacher(tmp_path, monkeypatch):
     monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
     async with chromium() as browser:
-        term = Term(browser, laptop(tmp_path))
+        term = Term(browser, laptop(tmp_path / "data", has_python=False))
         try:
             await teach_first_week(term)
             await term.start("9a")

@@ -11,8 +11,8 @@ from playwright.async_api import expect
 from ftweb.app.api.loader import load_app
 from tests.e2e.classroom import VOTING
 from tests.e2e.pdf import make_pdf
-from tests.e2e.test_voting_slides import file
 from tests.e2e.test_voting_stage import hall, named  # noqa: F401 - a fixture
+from tests.e2e.uploads import make_upload
 
 WEEKS = 12
 """Waiting for each file to stall would take longer than any expectation does."""
@@ -28,16 +28,16 @@ async def prepare_term(hall):  # noqa: F811
     """A lesson with a slide, a picture and a handout, and some weeks of 9a in the archive."""
     page = await hall.open(presenter=True)
     get = page.get_by_test_id
-    await get("import").set_input_files(file("Optics.pdf", make_pdf(1)))
+    await get("import").set_input_files(make_upload("Optics.pdf", make_pdf(1)))
     await expect(get("slides-ready")).to_be_visible()
     Image.new("RGB", (80, 60), "red").save(picture := io.BytesIO(), "PNG")
     await get("new-question").fill("Which colour?")
     for at, option in enumerate(["Red", "Blue"]):
         await get("new-option").nth(at).fill(option)
-    await get("picture").set_input_files(file("red.png", picture.getvalue()))
+    await get("picture").set_input_files(make_upload("red.png", picture.getvalue()))
     await get("save-poll").press("Enter")
     await expect(get("select-poll")).to_have_count(2)
-    await get("add-handout").set_input_files(file("Lenses.txt", b"Lenses"))
+    await get("add-handout").set_input_files(make_upload("Lenses.txt", b"Lenses"))
     await expect(get("handout")).to_have_count(1)
     lesson = await page.evaluate(
         "async () => (await (await import('/ftweb/client.js')).connect()).state.lesson"

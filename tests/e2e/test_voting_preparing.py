@@ -9,9 +9,9 @@ from playwright.async_api import expect
 from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import Tab
 from tests.e2e.test_voting import recorded
-from tests.e2e.test_voting_import import file
 from tests.e2e.test_voting_lesson import toggle_full_screen
 from tests.e2e.test_voting_stage import hall, write  # noqa: F401 - a fixture
+from tests.e2e.uploads import make_upload
 from tests.lan.browsers import LAUNCH_FLAGS, find_chromium
 
 LAPTOP = {"width": 1366, "height": 768}
@@ -65,7 +65,6 @@ class Desk:
             args=LAUNCH_FLAGS,
             viewport=LAPTOP,
         )
-        await self.context.add_init_script("delete globalThis.WebAssembly")  # it need not host
         bridge, (page,) = self.hall.bridge, self.context.pages
         page.on("pageerror", lambda error: self.hall.errors.append(str(error.stack)))
         token = bridge.config.identity.presenter_token
@@ -316,10 +315,10 @@ async def adding_students(made):
     await dialog.locator("input").fill("9a")
     await teacher.get("confirm-delete").click()
     await teacher.get("add-students").click()
-    await teacher.get("names-file").set_input_files(file("9a.pdf", b"%PDF-1.7"))
+    await teacher.get("names-file").set_input_files(make_upload("9a.pdf", b"%PDF-1.7"))
     await expect(dialog).to_contain_text("Save it as xlsx or CSV")
     rows = "9a\nNr;Name;Vorname\n1;Öz;Jo\n2;Öz;Jo\n3;Leutheusser-Schnarrenberger;Sabine"
-    await teacher.get("names-file").set_input_files(file("9a.csv", rows.encode("cp1252")))
+    await teacher.get("names-file").set_input_files(make_upload("9a.csv", rows.encode("cp1252")))
     await teacher.get("confirm-delete").click()
     await expect(dialog).to_contain_text("Jo Öz: Repeated")
     await check_page(teacher.page, "voting-adding-students", LAPTOP)

@@ -22,6 +22,7 @@ from ftweb.bridge import BridgeConfig
 from tests.bridge.conftest import QUICK, Bridge, Client
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
 from tests.e2e.classroom import VOTING
+from tests.e2e.light_pages import WITHOUT_CLICK_COVERS, copy_runtime_without_python
 from tests.lan.diagnosis import chromium
 
 KEY = "010:salt"
@@ -43,6 +44,8 @@ class Hall:
         context = await self.browser.new_context(
             viewport=PROJECTOR if presenter else PHONE, locale=locale
         )
+        if presenter:
+            await context.add_init_script(WITHOUT_CLICK_COVERS)
         page = await context.new_page()
         page.on("pageerror", lambda error: self.errors.append(str(error.stack)))
         identity = self.bridge.config.identity
@@ -95,6 +98,7 @@ async def hall(tmp_path: Path) -> AsyncIterator[Hall]:
         name="classroom-vote", app_dir=VOTING, data_dir=tmp_path / "data", host="127.0.0.1",
         port=0, mdns=False, settings=QUICK, initial_state=server.initial_state, standbys=1,
         version=server.version, on_quorum_loss="continue",
+        runtime_dir=copy_runtime_without_python(tmp_path / "runtime"),
     )  # fmt: skip
     bridge = Bridge(config)
     await bridge.start()

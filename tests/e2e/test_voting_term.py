@@ -14,6 +14,7 @@ from ftweb.bridge import BridgeConfig
 from tests.bridge.conftest import QUICK, Bridge
 from tests.e2e.accessibility import check_page
 from tests.e2e.classroom import VOTING
+from tests.e2e.light_pages import copy_runtime_without_python
 from tests.e2e.test_voting_stage import LAPTOP, SHORT_PHONE, option, write
 from tests.lan.diagnosis import chromium
 
@@ -28,13 +29,14 @@ JOULE, NEWTON = "01"
 LINK = "import('/ftweb/client.js').then(({ connect }) => connect()).then(one => one.joinUrl)"
 
 
-def laptop(data_dir, audits=False):
+def laptop(data_dir, audits=False, *, has_python=True):
+    runtime = None if has_python else copy_runtime_without_python(data_dir.with_suffix(".runtime"))
     server = load_app(VOTING)
     return Bridge(
         BridgeConfig.create(
             name="classroom-vote", app_dir=VOTING, data_dir=data_dir, host="127.0.0.1", port=0,
             mdns=False, settings=QUICK, initial_state=server.initial_state, standbys=1,
-            version=server.version, on_quorum_loss="continue", audits=audits,
+            version=server.version, on_quorum_loss="continue", audits=audits, runtime_dir=runtime,
         )
     )  # fmt: skip
 

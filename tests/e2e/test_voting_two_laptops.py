@@ -12,8 +12,8 @@ from ftweb.bridge.reading.source import FOLDER_PREFIX
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
 from tests.e2e.classroom import PATIENCE, until
 from tests.e2e.pdf import make_pdf
-from tests.e2e.test_voting_slides import file
 from tests.e2e.test_voting_term import Term, answer, is_called, laptop
+from tests.e2e.uploads import make_upload
 from tests.lan.diagnosis import chromium
 
 FORCES = b"# Forces\n\n## Which is the unit of force?\n- Joule\n- [x] Newton\n"
@@ -81,7 +81,8 @@ async def laptops(tmp_path, monkeypatch):
     monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
     async with chromium() as browser:
         both = [
-            Laptop(browser, laptop(tmp_path / name, audits=True)) for name in ("home", "school")
+            Laptop(browser, laptop(tmp_path / name, audits=True, has_python=False))
+            for name in ("home", "school")
         ]
         try:
             await asyncio.gather(*(one.switch_on() for one in both))
@@ -98,11 +99,13 @@ def list_open_backups(one):
 
 async def prepare_whole_lesson(home):
     Image.new("RGB", (40, 30), "red").save(picture := io.BytesIO(), "PNG")
-    await home.import_lesson(file("forces.md", PICTURED), file("spring.png", picture.getvalue()))
+    await home.import_lesson(
+        make_upload("forces.md", PICTURED), make_upload("spring.png", picture.getvalue())
+    )
     await home.get("material").locator("summary").click()
-    await home.get("add-slides").set_input_files(file("Springs.pdf", make_pdf(2)))
+    await home.get("add-slides").set_input_files(make_upload("Springs.pdf", make_pdf(2)))
     await expect(home.get("slides-ready")).to_contain_text("2 slides")
-    await home.get("add-handout").set_input_files(file("Homework.txt", HANDOUT))
+    await home.get("add-handout").set_input_files(make_upload("Homework.txt", HANDOUT))
     await expect(home.get("handout")).to_have_count(1)
     await home.get("manage").locator("summary").click()
     return await home.save("save-lesson-file")
@@ -137,7 +140,7 @@ async def test_a_lesson_from_home_is_taught_at_school(laptops):
     assert await asyncio.to_thread((await (await coming.value).path()).read_bytes) == HANDOUT
 
     # Several files, on the handouts: a lesson's right answers must not go to the class.
-    await home.import_lesson(file("optics.md", OPTICS))
+    await home.import_lesson(make_upload("optics.md", OPTICS))
     optics = await home.save("save-lesson-file")
     copies = [("Optics.ftweb-lesson", optics), ("Optics (1).ftweb-lesson", optics)]
     await school.drop(school.get("add-handout"), forces, *copies)
@@ -152,9 +155,9 @@ async def test_a_lesson_from_home_is_taught_at_school(laptops):
 @pytest.mark.release(part="apps")
 async def test_work_from_home_and_from_school_is_joined(laptops, tmp_path):
     home, school = laptops
-    await school.import_lesson(file("forces.md", FORCES))
+    await school.import_lesson(make_upload("forces.md", FORCES))
     await school.teach("9a", Zoe="1", Ben="0")
-    await home.import_lesson(file("optics.md", OPTICS))
+    await home.import_lesson(make_upload("optics.md", OPTICS))
     await home.teach("9b", Yusuf="0")
 
     await add_backup(home, school)
@@ -189,7 +192,7 @@ async def add_backup(home, school):
 
     async with home.teacher.expect_file_chooser() as choosing:
         await home.press("add-from-laptop")
-    await (await choosing.value).set_files(file(*backup))
+    await (await choosing.value).set_files(make_upload(*backup))
     await home.reach("choosing", "2 items are here already")
     await cancel_adding(home)
     await home.drop(home.dialog, backup)
@@ -221,7 +224,7 @@ async def add_changed_list(home, school):
     await school.press("confirm-delete")
     await expect(school.get("student")).to_have_count(3)
     backup = await school.save("backup")
-    await home.get("import").set_input_files(file("school.zip", backup))
+    await home.get("import").set_input_files(make_upload("school.zip", backup))
     await expect(home.get("list-changes")).to_contain_text("New students: 1")
     assert "Cleo" not in await home.teacher.content()
     await home.press("list-changes")

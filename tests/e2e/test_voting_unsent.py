@@ -1,4 +1,4 @@
-"""What a student has filled in counts when the time or a self-paced lesson ends."""
+"""What a student has filled in counts when the time ends."""
 
 import hashlib
 
@@ -6,7 +6,6 @@ import pytest
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
-from tests.e2e.test_voting_paced import confirm, press
 from tests.e2e.test_voting_stage import SEAL, hall, vote, write
 
 __all__ = ["hall"]
@@ -39,24 +38,3 @@ async def test_an_answer_is_sent_when_the_time_ends_and_near_misses_are_offered(
     await expect(stage.locator("#stage")).to_contain_text("Right: 3 of 5")
     await expect(stage.get_by_test_id("right-answer")).to_have_text("✓ São Paulo")
     await check_page(stage, "voting-near-misses", PROJECTOR)
-
-
-async def test_what_is_filled_in_counts_when_a_self_paced_lesson_ends(hall):
-    stage, phone = await hall.open(presenter=True), await hall.open()
-    pairs = {"targets": ["Lima", "Oslo"], "key": await seal(stage, '["0","1"]:salt')}
-    await hall.ask("matching", "Capitals?", "Peru", "Norway", **pairs, partial=True, open=False)
-    await hall.ask("number", "2 ÷ 6?", key=await seal(stage, f'["{1 / 3}"]:salt'), open=False)
-    await expect(stage.get_by_test_id("today-paced")).to_be_enabled()
-    await confirm(stage, "today-paced")
-    await write(phone, "name", "Ada")
-    await phone.get_by_test_id("match").first.select_option(label="Lima")
-    await press(phone, "paced-next")
-    await phone.get_by_test_id("text-answer").fill("2/6")
-
-    await confirm(stage, "end-paced")
-    await expect(phone.get_by_test_id("final-score")).to_contain_text("1,500 points")
-    await phone.get_by_test_id("paced-step").first.press("Enter")
-    await expect(phone.get_by_test_id("my-vote")).to_contain_text("Peru = Lima, Norway = -")
-    await check_page(phone, "voting-half-matched")
-    await press(phone, "paced-next")
-    await expect(phone.get_by_test_id("my-vote")).to_have_text("Your vote: 1/3")

@@ -1,0 +1,85 @@
+"""The teacher tries the sample lesson on a new laptop, and writes a lesson in the form."""
+
+from playwright.async_api import expect
+
+from tests.e2e.term.steps import Chapter
+from tests.e2e.test_voting_stage import (
+    write,
+)
+from tests.e2e.uploads import make_upload
+from tests.examples.term.packing import PNG
+
+chapter = Chapter()
+
+
+@chapter.add_step
+async def try_the_sample(school):
+    get = school.get
+    await school.press_label("Write or import your own")
+    await expect(get("to-edit")).to_have_attribute("aria-current", "page")
+    await school.press("to-start")
+    await school.press_label("Try the sample lesson")
+    await expect(get("edit-poll")).to_have_count(6)
+    await expect(get("today-lesson")).to_be_focused()
+
+
+@chapter.add_step
+async def write_a_question(school):
+    get = school.get
+    await school.press("to-edit")
+    await school.unfold("manage")
+    await school.press("new-lesson")
+    await expect(get("lesson-title")).to_have_value("")
+    await expect(get("new-lesson")).to_be_enabled()
+    await write(school.page, "lesson-title", "Ice")
+    await expect(get("lessons").locator(":checked")).to_have_text("Ice")
+    await get("new-question").fill("Ice floats.")
+    await school.press_label("True / False")
+    await get("new-right").first.check()
+    await get("picture").set_input_files(make_upload("ice.png", PNG))
+    await school.press_label("Remove the picture")
+    await school.press("save-poll")
+    await expect(get("edit-poll")).to_have_text(["Ice floats."])
+    assert b"## Ice floats.\n- [x] True\n- False" in await school.save("export-lesson")
+
+
+@chapter.add_step
+async def return_to_a_draft(school):
+    get = school.get
+    question = get("new-question")
+    await question.fill("Is steam wet?")
+    for away, back in (("discard-draft", "restore-draft"), ("add-question", "draft")):
+        await school.press(away)
+        await expect(question).to_have_value("")
+        await school.press(back)
+        await expect(question).to_have_value("Is steam wet?")
+    await school.press_label("Yes / No", school.page.locator("#composer"))
+    await school.press("create-poll")
+    await expect(get("poll-question")).to_have_text("Is steam wet?")
+    await school.join(ballots={await school.read("c.state.current"): "0"})
+    await expect(get("tally").first).to_have_attribute("data-votes", "1")
+
+
+@chapter.add_step
+async def move_and_delete_questions(school):
+    get = school.get
+    listed = get("edit-poll")
+    await school.press("to-edit")
+    await get("down-poll").first.click()
+    await expect(listed).to_have_text(["Ice floats.", "Is steam wet?"])
+    await get("up-poll").last.click()
+    await expect(listed).to_have_text(["Is steam wet?", "Ice floats."])
+    await get("delete-poll").last.click()
+    await school.confirm()
+    await expect(listed).to_have_text(["Is steam wet?"])
+    await school.press("undo-delete")
+    await expect(listed).to_have_text(["Is steam wet?", "Ice floats."])
+
+
+@chapter.add_step
+async def look_at_another_lesson(school):
+    get = school.get
+    await get("lessons").select_option(label="Sample: the solar system")
+    await expect(get("edit-poll")).to_have_count(6)
+    await school.press_label("Ice", school.page.locator("#elsewhere"))
+    await expect(get("edit-poll")).to_have_count(2)
