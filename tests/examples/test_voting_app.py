@@ -301,12 +301,12 @@ FOR_ALL = {"vote", "tally", "answers", "clock"}
 FOR_ALL |= {"set_name", "claim_name", "attend", "enter_code", "not_me"}
 
 
-@pytest.mark.parametrize("kind", sorted(set(TYPES) - FOR_ALL))
-def test_presenter_messages_are_refused_from_students(voting: Room, kind: str) -> None:
-    poll_id = create(voting)
+def test_presenter_messages_are_refused_from_students(voting: Room) -> None:
+    poll_id, student = create(voting), ada(voting)
     # This refusal comes first, whatever else is wrong with the message.
-    for message in ({**PLANETS, "type": kind, "poll_id": poll_id}, {"type": kind, "poll_id": []}):
-        assert refused(ada(voting), message) == "presenters_only"
+    for kind in sorted(set(TYPES) - FOR_ALL):
+        for members in ({**PLANETS, "poll_id": poll_id}, {"poll_id": []}):
+            assert refused(student, {**members, "type": kind}) == "presenters_only", kind
 
 
 # --- nonsense -------------------------------------------------------------------------------

@@ -265,10 +265,11 @@ def _put_before_other_apps(folder: Path) -> None:
         return
     sys.path.sort(key=lambda entry: entry in others)
     names = {path.stem for path in folder.iterdir()}
+    prefixes = tuple(one + os.sep for one in others)
     for name, module in list(sys.modules.items()):
         if name.partition(".")[0] in names:
             file = getattr(module, "__file__", None)
-            if isinstance(file, str) and any(is_own(Path(file), Path(one)) for one in others):
+            if isinstance(file, str) and file.startswith(prefixes) and SITE not in Path(file).parts:
                 del sys.modules[name]
 
 

@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum, auto
+from functools import cache
 from pathlib import Path
 from typing import Final
 
@@ -433,6 +434,7 @@ def owns_top_level(name: str) -> bool:
     return is_half_written(name) or any(re.fullmatch(_to_regex(one), name) for one in firsts)
 
 
+@cache
 def _to_regex(pattern: str) -> str:
     parts = re.split(f"({'|'.join(map(re.escape, _PLACEHOLDERS))})", pattern)
     return "".join(_PLACEHOLDERS.get(part) or re.escape(part) for part in parts)
