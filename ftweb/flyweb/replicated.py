@@ -155,6 +155,8 @@ class Replicated:
                 self._running[key] = asyncio.Event()
                 until_commit.callback(lambda: self._running.pop(key).set())
             ticket = await self._submitter.open(key)
+            if self._server.has_disk and self._submitter.disk is None:
+                raise RetryOnAnotherHostError  # hosting has just stopped, and the app has not run
             route = Route(
                 scope,
                 request,

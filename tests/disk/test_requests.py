@@ -8,12 +8,28 @@ import json
 from websockets.asyncio.client import connect
 
 from ftweb.app.state import payload
+from ftweb.flyweb.submitter import Submitter
 from ftweb.limits import DISK_BYTES, DISK_CHANGE_BYTES
 from ftweb.protocol import frames
 from tests.bridge.conftest import eventually
 from tests.disk.conftest import ALL, Room, add, rows
 
 SERVES_HTTP = True
+
+
+async def test_a_request_that_arrives_as_hosting_stops_is_run_again(room, monkeypatch):
+    """A host that leaves its epoch closes its database before its status changes."""
+    open_sessions, runners = Submitter.open, [room.host.replica.runner]
+
+    async def open_and_stop(submitter, key):
+        ticket = await open_sessions(submitter, key)
+        if runners:
+            runners.pop().stop()
+        return ticket
+
+    monkeypatch.setattr(Submitter, "open", open_and_stop)
+    await room.do(add("once"), "commit")
+    assert rows(room.host.replica.machine.disk).count(["once"]) == 1
 
 
 async def test_sql_commits_with_the_state_or_not_at_all_and_survives(room: Room) -> None:
