@@ -23,7 +23,7 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 OLDEST_NODE = 18
 
-RUNTIME_NEEDS = ["pip>=23", "pyodide-lock[wheel]>=0.2", "zopfli>=0.4"]
+RUNTIME_NEEDS = ["pip>=23", "pyodide-lock[wheel]>=0.2"]
 """pip fetches the wheels for tabs, and uv's environments have none."""
 
 

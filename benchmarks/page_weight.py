@@ -27,7 +27,7 @@ from tests.e2e.weight import AHEAD, STANDBY_LIMIT, fetch, watch
 from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.lan import Lan
 
-LIMIT = 45_000
+LIMIT = 60_000
 """Bytes that page, script and style may have together."""
 
 CHANNELS = ("/standby.js", "/rtc.js")

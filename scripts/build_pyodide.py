@@ -45,6 +45,9 @@ REQUIREMENTS = ROOT / "requirements" / "pyodide.txt"
 ZSTD = ROOT / "node_modules" / "zstddec" / "dist" / "zstddec.mjs"
 SNAPSHOT_SCRIPT = ROOT / "static" / "scripts" / "snapshot.ts"
 
+ZSTD_LEVEL = "19" if os.environ.get("FTWEB_COMPRESSION") == "best" else "12"
+"""``make release`` asks for the best. It saves a standby 0.6 MB, and takes several times longer."""
+
 PLATFORM = "pyemscripten_2026_0_wasm32"
 """PyPI's platform tag for this Pyodide's ABI. Pyodide's lock names the same platform after its
 compiler, so the build renames binary wheels."""
@@ -186,21 +189,12 @@ def build(target: Path) -> None:
     """Fills ``target``, which must not exist yet."""
     _copy_runtime(target)
     shutil.copyfile(NPM / "python_stdlib.zip", target / "python_stdlib_stock.zip")
-    sources = _sources()
-    lock = _lock(sources)
-
-    stdlib, binary = _cached("python_stdlib.zip"), _cached("pyodide.asm.wasm")
-    jobs = [_job("wheel", source, target / source.name) for source in sources]
-    if not stdlib.exists():
-        jobs.append(_job("stdlib", NPM / "python_stdlib.zip", stdlib))
-    if not binary.exists():
-        jobs.append(_job("binary", NPM / "pyodide.asm.wasm", binary))
-    jobs_file = STAGE / "jobs.json"
-    jobs_file.write_text(json.dumps(jobs), encoding="utf-8")
-    in_pyodide("scripts/compile_archives.py", _inside(jobs_file))
-    shutil.copyfile(stdlib, target / "python_stdlib.zip")
-    shutil.copyfile(binary, target / "pyodide.asm.wasm.zst")
-
+    with ThreadPoolExecutor() as pool:
+        interpreter = pool.submit(_add_interpreter, target)
+        sources = _sources()
+        _compile_archives({source: target / source.name for source in sources})
+        lock = _lock(sources)
+        interpreter.result()
     for package in lock.packages.values():
         update_package_sha256(package, target / package.file_name)
     lock.to_json(target / "ftweb-lock.json", indent=1)
@@ -208,12 +202,24 @@ def build(target: Path) -> None:
     wheels = [target / lock.packages[name].file_name for name in ("ftweb", "msgspec")]
     with ThreadPoolExecutor() as pool:
         snapshot = pool.submit(_snapshot, target, wheels)
-        for name, options in (("modules.txt", ()), ("more_modules.txt", ("--more",))):
-            script = ("scripts/list_modules.py", _inside(target / name))
-            in_pyodide("--runtime", _inside(target), *options, *script)
+        in_pyodide("--runtime", _inside(target), "scripts/list_modules.py", _inside(target))
         snapshot.result()
     for path in target.iterdir():
         path.chmod(0o644)  # Pyodide's file system has no umask, and one npm file is executable
+
+
+def _add_interpreter(target: Path) -> None:
+    """Add the compiled standard library and the compressed binary. Both are cached."""
+    stdlib, binary = _cached("python_stdlib.zip"), _cached("pyodide.asm.wasm")
+    if not (stdlib.exists() and binary.exists()):
+        _compile_archives({NPM / "python_stdlib.zip": stdlib, NPM / "pyodide.asm.wasm": binary})
+    shutil.copyfile(stdlib, target / "python_stdlib.zip")
+    shutil.copyfile(binary, target / "pyodide.asm.wasm.zst")
+
+
+def _compile_archives(targets: dict[Path, Path]) -> None:
+    paths = [_inside(path) for pair in targets.items() for path in pair]
+    in_pyodide("scripts/compile_archives.py", ZSTD_LEVEL, *paths)
 
 
 def _describe_distribution(target: Path) -> None:
@@ -254,7 +260,7 @@ def _snapshot(target: Path, wheels: list[Path]) -> None:
     subprocess.run(["node", "--input-type=commonjs", "--eval", bundle], check=True, cwd=ROOT)
     # Pyodide takes the folder both as a path and as a URL, which must not begin with a drive.
     folder = f"/{target.relative_to(target.anchor).as_posix()}"
-    subprocess.run(["node", script, folder, site], check=True, cwd=ROOT)
+    subprocess.run(["node", script, folder, site, ZSTD_LEVEL], check=True, cwd=ROOT)
     (decoder,) = re.findall(rb"AGFzbQ[\w+/=]+", ZSTD.read_bytes())  # "\0asm" in Base64
     (target / "zstd.wasm").write_bytes(base64.b64decode(decoder))
     zipfile.ZipFile(target / "empty.zip", "w").close()
@@ -289,13 +295,9 @@ def _lock(sources: list[Path]) -> PyodideLockSpec:
     return add_wheels_to_spec(empty, sources, base_path=STAGE)
 
 
-def _job(kind: str, source: Path, target: Path) -> dict[str, str]:
-    return {"kind": kind, "source": _inside(source), "target": _inside(target)}
-
-
 def _cached(name: str) -> Path:
     """The cache path of what is made from a file of Pyodide, keyed by it and the scripts."""
-    key = hashlib.sha256((NPM / name).read_bytes())
+    key = hashlib.sha256((NPM / name).read_bytes() + ZSTD_LEVEL.encode())
     for script in ("compile_archives.py", "in_pyodide.mjs", "pack.py"):
         key.update((ROOT / "scripts" / script).read_bytes())
     folder = WORK / "stdlib"

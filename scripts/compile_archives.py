@@ -1,9 +1,9 @@
 """Turns archives of Python source into archives of byte code. Runs inside Pyodide.
 
-    node scripts/in_pyodide.mjs scripts/compile_archives.py JOB.json
+    node scripts/in_pyodide.mjs scripts/compile_archives.py LEVEL [SOURCE TARGET]…
 
-``JOB.json`` is a list of ``{"source", "target", "kind": "stdlib" | "wheel" | "binary"}``. A binary
-is only compressed. In an archive:
+A source is a wheel, the standard library's zip, or Pyodide's binary. That is only compressed, with
+this level of Zstandard. In an archive:
 
 1. ``module.pyc`` replaces ``module.py`` (the sourceless layout). It has an unchecked hash instead
    of a timestamp, so imports check nothing and the build is reproducible.
@@ -23,7 +23,7 @@ from __future__ import annotations
 
 import ast
 import importlib.util
-import json
+import itertools
 import runpy
 import sys
 import zipfile
@@ -87,49 +87,31 @@ def _left_out(name: str) -> bool:
     return folder == "encodings" and module not in ENCODINGS
 
 
-def _clear_docstrings(scope: ast.Module | ast.ClassDef | Function) -> None:
+def _strip_scope(scope: ast.Module | ast.ClassDef | Function) -> None:
+    """Remove docstrings and annotations, except those that define a class's fields."""
     for statement in scope.body:
         match statement:
             case ast.Expr(value=ast.Constant(value=str()) as docstring):
                 docstring.value = ""
-            case ast.ClassDef() | ast.FunctionDef() | ast.AsyncFunctionDef():
-                _clear_docstrings(statement)
-
-
-def _clear_annotations(tree: ast.Module) -> None:
-    """Those of a function are a function of their own. Those of a class define its fields."""
-    for node in ast.walk(tree):
-        if isinstance(node, ast.arg):
-            node.annotation = None
-        elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
-            node.returns = None
-    for statement in tree.body:
-        if isinstance(statement, ast.AnnAssign):
-            statement.simple = 0  # so the module does not store it
-
-
-def _clear_columns(tree: ast.Module) -> None:
-    """Reduce each position to its line, so that the line table has one entry for the line.
-
-    Python's own option (``in_pyodide.mjs``) leaves an entry for each expression.
-    """
-    for node in ast.walk(tree):
-        if "lineno" in node._attributes:
-            position = vars(node)
-            position.update(col_offset=-1, end_col_offset=-1)
-            if not isinstance(node, ast.Attribute):  # its line is that of its name, at the end
-                position["end_lineno"] = position["lineno"]
+            case ast.AnnAssign() if isinstance(scope, ast.Module):
+                statement.simple = 0  # so the module does not store it
+            case ast.ClassDef():
+                _strip_scope(statement)
+            case ast.FunctionDef(args=taken) | ast.AsyncFunctionDef(args=taken):
+                statement.returns = None
+                named = (*taken.posonlyargs, *taken.args, *taken.kwonlyargs)
+                for argument in filter(None, (*named, taken.vararg, taken.kwarg)):
+                    argument.annotation = None
+                _strip_scope(statement)
 
 
 def _compiled(source: bytes, path: str, *, optimize: int) -> bytes:
-    tree = ast.parse(source, path)
+    module: bytes | ast.Module = source
     is_own = path.startswith(("site-packages/ftweb/", "site-packages/pyodide_app/"))
-    if is_own:
-        _clear_docstrings(tree)  # level 2 would drop the assertions too
     if is_own or path.endswith("/_pyodide/_core_docs.py"):
-        _clear_annotations(tree)
-    _clear_columns(tree)
-    code = compile(tree, path, "exec", dont_inherit=True, optimize=optimize)
+        module = ast.parse(source, path)
+        _strip_scope(module)  # level 2 would drop the assertions too
+    code = compile(module, path, "exec", dont_inherit=True, optimize=optimize)
     data: bytes = _code_to_hash_pyc(code, importlib.util.source_hash(source), False)
     return data
 
@@ -140,7 +122,7 @@ def _write(path: Path, files: dict[str, bytes], *, compression: int) -> None:
             entry = zipfile.ZipInfo(name, DATE)
             entry.compress_type = compression
             entry.external_attr = 0o644 << 16
-            archive.writestr(entry, data, compresslevel=9)
+            archive.writestr(entry, data)
 
 
 def compile_stdlib(source: Path, target: Path) -> None:
@@ -185,16 +167,16 @@ def compile_wheel(source: Path, target: Path) -> None:
     _write(target, files, compression=zipfile.ZIP_DEFLATED)
 
 
-def pack_binary(source: Path, target: Path) -> None:
-    """Compress Pyodide's binary."""
-    pack = runpy.run_path("scripts/pack.py")["pack"]
-    target.write_bytes(pack(source.read_bytes()))
-
-
 def main() -> None:
-    kinds = {"stdlib": compile_stdlib, "wheel": compile_wheel, "binary": pack_binary}
-    for job in json.loads(Path(sys.argv[1]).read_text(encoding="utf-8")):
-        kinds[job["kind"]](Path(job["source"]), Path(job["target"]))
+    level, *paths = sys.argv[1:]
+    for source, target in itertools.batched(map(Path, paths), 2):
+        if source.suffix == ".whl":
+            compile_wheel(source, target)
+        elif source.suffix == ".zip":
+            compile_stdlib(source, target)
+        else:
+            pack = runpy.run_path("scripts/pack.py")["pack"]
+            target.write_bytes(pack(source.read_bytes(), int(level)))
 
 
 if __name__ == "__main__":

@@ -1,10 +1,10 @@
 // Runs a Python script inside Pyodide under Node, with the work tree mounted at /tree:
 //
-//     node scripts/in_pyodide.mjs [--runtime FOLDER [--more]] SCRIPT.py ARGUMENTS…
+//     node scripts/in_pyodide.mjs [--runtime FOLDER] SCRIPT.py ARGUMENTS…
 //
 // Use it for work that needs Pyodide's Python version, such as compiling to .pyc. Paths are
 // relative to the work tree. --runtime loads a built runtime, with everything that an app can
-// import in a tab. --more adds the modules that an app's packages can import.
+// import in a tab.
 
 import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
@@ -14,7 +14,7 @@ import { loadPyodide } from "pyodide";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const { values, positionals } = parseArgs({
-  options: { runtime: { type: "string" }, more: { type: "boolean" } },
+  options: { runtime: { type: "string" } },
   allowPositionals: true,
 });
 const [script, ...args] = positionals;
@@ -26,7 +26,7 @@ if (script === undefined) {
 async function loadRuntime(folder) {
   const lockFileURL = resolve(root, folder, "ftweb-lock.json");
   const locked = Object.keys(JSON.parse(readFileSync(lockFileURL, "utf8")).packages);
-  const packages = locked.filter((name) => values.more || name !== "more-stdlib");
+  const packages = locked.filter((name) => name !== "more-stdlib");
   return loadPyodide({ indexURL: resolve(root, folder), lockFileURL, packages });
 }
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from compression.zstd import CompressionParameter, compress  # type: ignore[import-not-found]
 
 
-def pack(data: bytes) -> bytes:
+def pack(data: bytes, level: int) -> bytes:
     """One Zstandard frame, with its size and a checksum."""
     options = {
-        CompressionParameter.compression_level: 19,
+        CompressionParameter.compression_level: level,
         CompressionParameter.window_log: 24,  # msgspec's binary is in the memory and in a file
         CompressionParameter.checksum_flag: 1,
     }

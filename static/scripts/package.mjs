@@ -1,5 +1,5 @@
 /**
- * Makes the npm package in build/npm. scripts/build_dist.py packs it, and the wheel carries it.
+ * Makes the npm package in build/npm. scripts/build_node.py packs it, and the wheel carries it.
  *
  * It holds no copy of what bridges serve. Its modules load that from the page's own bridge, so the two
  * are always the same version. Declarations come from the same sources.

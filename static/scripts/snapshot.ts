@@ -1,6 +1,6 @@
 /**
  * Makes the memory snapshot (static/src/tab/snapshot.ts). scripts/build_pyodide.py runs it with
- * two paths: the runtime's folder, and a folder of unpacked wheels.
+ * the runtime's folder, a folder of unpacked wheels, and Zstandard's level.
  */
 
 /* oxlint-disable no-underscore-dangle -- Emscripten's names */
@@ -17,7 +17,7 @@ import { createModule, loadPyodide } from "../src/tab/python";
 import { link, PAGE_WORDS, patch, swapNear, TABLE_START, write } from "../src/tab/snapshot";
 import type { Emscripten, Header, Library } from "../src/tab/snapshot";
 
-const [folder, wheels] = process.argv.slice(2) as [string, string];
+const [folder, wheels, level] = process.argv.slice(2) as [string, string, string];
 
 // The same source must give the same bytes. Tabs have real clocks and real randomness.
 process.env["TZ"] = "UTC";
@@ -162,5 +162,6 @@ const snapshot = Buffer.concat([length, text, changes, ...files.values()]);
 
 // Node has Zstandard only from version 22 on, and this Python has done its job.
 python.runPython(readFileSync("scripts/pack.py", "utf8"));
-const pack = python.runPython("lambda data: pack(data.to_bytes())") as (data: object) => PyBuffer;
+type Pack = (data: object) => PyBuffer;
+const pack = python.runPython(`lambda data: pack(data.to_bytes(), ${level})`) as Pack;
 writeFileSync(`${folder}/snapshot.bin.zst`, pack(new Uint8Array(snapshot)).toJs() as Uint8Array);

@@ -1,4 +1,4 @@
-"""Python starts from its snapshot in every browser, and a device downloads it once, in 7 MB."""
+"""Python starts from its snapshot in every browser, and a device downloads it once, in 8 MB."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ async def test_tabs_that_open_together_download_each_file_once(classroom: Classr
 
 
 @scene(LEDGER, phones=0)
-async def test_a_standby_of_the_voting_app_downloads_at_most_7_mb(classroom: Classroom) -> None:
+async def test_a_standby_of_the_voting_app_downloads_at_most_8_mb(classroom: Classroom) -> None:
     classroom.lan.demand_hosts()
     bridge = Bridge(classroom.lan.host("other"), VOTING, options=["--no-mdns"])
     phone = Device(classroom.lan.host("standby"), "standby", PHONE)

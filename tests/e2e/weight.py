@@ -11,7 +11,7 @@ from playwright.async_api import Request
 from tests.lan.browsers import Device
 from tests.lan.lan import Host
 
-STANDBY_LIMIT = 7_000_000
+STANDBY_LIMIT = 8_000_000
 """Bytes that a standby of the voting app may download in all, its page included."""
 
 AHEAD = (

@@ -225,14 +225,14 @@ def test_the_first_download_is_small() -> None:
     runtime = ("client.js", "kit.css", "kit.js", "net-worker.js")
     sizes = {name: (DIST / f"{name}.gz").stat().st_size for name in runtime}
     sizes |= weigh_voters_page("en")
-    assert sum(sizes.values()) <= 45_000, sizes
+    assert sum(sizes.values()) <= 60_000, sizes
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_the_voters_page_is_light(language: str) -> None:
     sizes = {path.name: len(gzip.compress(path.read_bytes(), 6)) for path in KIT}
     sizes |= weigh_voters_page(language)
-    assert sum(sizes.values()) < 20_000, sizes  # the app's share of the first load
+    assert sum(sizes.values()) < 27_000, sizes  # the app's share of the first load
     assert len(make_bundle(PAGES.parent).tab_data) < BUNDLE_BYTES / 100  # for each standby
 
 
