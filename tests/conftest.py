@@ -10,10 +10,11 @@ import contextlib
 import functools
 import gc
 import gzip
+import inspect
 import itertools
 import os
 from asyncio.selector_events import BaseSelectorEventLoop
-from collections.abc import Generator
+from collections.abc import Callable, Generator
 from importlib.machinery import SourceFileLoader
 from types import SimpleNamespace
 
@@ -25,6 +26,15 @@ from tests.lan.diagnosis import describe_open
 from tests.lan.lan import MissingError, become_root, check_possible
 from tests.lan.lock import only_class
 from tests.layout_guard import check_test
+from tests.virtual_clock import use_virtual_clock
+
+pytest_plugins = ["tests.processor_time"]
+
+ON_VIRTUAL_CLOCK = tuple(
+    f"tests/{folder}/"
+    for folder in ("attacks", "bridge", "client", "disk", "files", "flyweb", "replica", "tab")
+)
+"""Their asynchronous tests get it, unless marked ``real_clock``, ``browser`` or ``lan``."""
 
 # No deadlines: tests share the processor with browsers.
 settings.register_profile("ftweb", deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -78,6 +88,19 @@ def _apps_are_compiled_and_compressed_once() -> Generator[None]:
         yield
 
 
+@pytest.fixture(autouse=True)
+def stall_machine(request: pytest.FixtureRequest) -> Generator[Callable[[float], None] | None]:
+    """Put a test on the virtual clock, if it gets one. Yield the function that makes that jump."""
+    test = request.node
+    is_virtual = (
+        test.nodeid.startswith(ON_VIRTUAL_CLOCK)
+        and inspect.iscoroutinefunction(request.function)
+        and not any(map(test.get_closest_marker, ("real_clock", "browser", "lan")))
+    )
+    with use_virtual_clock() if is_virtual else contextlib.nullcontext() as stall:
+        yield stall
+
+
 @pytest.hookimpl(tryfirst=True)  # before -m selects
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Of a test marked ``sample(n)``, leave all but n evenly spread cases to a release."""
@@ -95,6 +118,14 @@ def pytest_collection_finish() -> None:
     """Spare the collector the thousands of tests, which stay in memory anyway."""
     gc.freeze()
     gc.set_threshold(20_000)
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _freeze_leftovers() -> Generator[None]:
+    """Spare it what a file's tests leave behind too, or later handlers would pause for seconds."""
+    yield
+    gc.collect()
+    gc.freeze()
 
 
 @pytest.hookimpl(wrapper=True)

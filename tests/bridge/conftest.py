@@ -44,7 +44,7 @@ from ftweb.replica.storage import MemoryStorage
 from tests.bridge.binary import open_binary
 from tests.lan.campus import NatsServer
 
-PATIENCE = 10.0
+PATIENCE = 30.0
 """How long to wait for what must happen; far more than it takes, since machines are busy."""
 
 REPEAT_SECONDS = 3.0

@@ -1,6 +1,7 @@
 """Accounts and rows through splits, choices and restores, with two real bridges."""
 
 import asyncio
+import itertools
 import json
 import os
 import random
@@ -41,7 +42,7 @@ async def sign_up_on_each_side(laptops):
     for side, has_token in ((0, False), (0, True), (1, False), (1, True)):
         name = f"user{len(people)}"
         people.append(person := Person(name, laptops, side=side, has_token=has_token))
-        await person.enter("signup")
+        assert await person.enter("signup")
         for number in (1, 2):
             await person.write("POST", "/notes", f"{name}:{number}")
         await person.write("DELETE", f"/notes/{min(await person.list_notes())}")
@@ -177,6 +178,27 @@ async def test_logins_of_the_side_that_is_not_kept_end(laptops, monkeypatch):
     (file,) = laptops.list_told_files()
     assert select(file.read_bytes(), "SELECT name FROM user") == [("user2",), ("user3",)]
     assert str(file) in notice.text
+
+
+async def test_a_write_during_a_stall_is_saved_once_or_gets_503(laptops, stall_machine):
+    """A machine that stalls for longer than an election timeout loses its host for a moment."""
+    await laptops.split()
+    person = Person("ada", laptops)
+    assert await person.enter("signup")
+    statuses = {}
+    for turns in itertools.count(step=2):
+        write = asyncio.create_task(person.http.post("/notes", content=f"ada:{turns}"))
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        if write.done():
+            break
+        stall_machine(2)
+        statuses[f"ada:{turns}"] = (await write).status_code
+        await laptops.settle()
+    assert set(statuses.values()) == {200, 503}
+    saved = list((await person.list_notes()).values())
+    assert len(saved) == len(set(saved))
+    assert {text for text, status in statuses.items() if status == 200} <= set(saved)
 
 
 async def test_logins_that_are_newer_than_a_restored_backup_end(laptops, tmp_path):

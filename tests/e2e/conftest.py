@@ -11,9 +11,6 @@ from playwright.async_api import expect
 from tests.e2e.classroom import PATIENCE, Classroom
 from tests.e2e.scenes import SharedClassroom, in_order, scene_of
 
-README = {"voting", "takeover", "bridge_lost", "no_bridge", "asgi", "files"}
-"""``make test`` runs these files' tests, unless they are marked for another tier."""
-
 WITHOUT_BROWSERS = {"ledger", "settling", "stopping"}
 
 SHARED = SharedClassroom()
@@ -29,8 +26,6 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     if name not in WITHOUT_BROWSERS:
         item.add_marker(pytest.mark.browser)
     item.add_marker(pytest.mark.lan)
-    if name in README and not any(map(item.get_closest_marker, ("rare", "release"))):
-        item.add_marker(pytest.mark.readme)
     if scene_of(item):
         item.add_marker(pytest.mark.asyncio(loop_scope="session"), append=False)
 

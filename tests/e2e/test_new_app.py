@@ -82,7 +82,6 @@ def app(tmp_path: Path) -> Path:
     return tmp_path / "sale"
 
 
-@pytest.mark.release(part="install")
 def test_a_new_app_passes_its_tests(app: Path) -> None:
     assert "2 passed" in passed(app)
 

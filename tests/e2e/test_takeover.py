@@ -78,7 +78,6 @@ async def test_reloading_the_hosts_tab_makes_a_new_node_that_hosts_again(
     assert after["clientId"] != before["clientId"]
 
 
-@pytest.mark.rare
 async def test_a_frozen_host_is_replaced_and_acknowledges_nothing_when_it_thaws(
     classroom: Classroom,
 ) -> None:
@@ -98,7 +97,6 @@ async def test_a_frozen_host_is_replaced_and_acknowledges_nothing_when_it_thaws(
     assert (await presenter.status())["term"] > before["term"] + 1  # a takeover and a failback
 
 
-@pytest.mark.rare
 async def test_two_takeovers_in_a_row(classroom: Classroom) -> None:
     phones = classroom.phone_tabs
     async with voting(classroom, phones) as outcome:
@@ -129,7 +127,6 @@ async def test_failback_gives_the_lead_to_the_laptops_tab_without_losing_a_vote(
     outcome.assert_in_order()
 
 
-@pytest.mark.rare
 async def test_votes_sent_just_as_the_host_dies_count_once(classroom: Classroom) -> None:
     """A burst right before and right after the kill: some die with the host before their entry
     is replicated, some after it is committed but before the reply is out."""
@@ -181,7 +178,6 @@ async def test_a_killed_bridge_is_reported_and_comes_back_with_everything(
     outcome.assert_in_order()
 
 
-@pytest.mark.rare
 async def test_a_hosting_phone_that_loses_its_network_is_replaced_and_comes_back(
     classroom: Classroom,
 ) -> None:

@@ -71,7 +71,6 @@ async def upload_files(hall, page, folder):  # noqa: F811
 
 
 @pytest.mark.release(part="apps")
-@pytest.mark.rare
 async def test_the_page_says_what_is_missing_and_recovers_by_itself(hall, tmp_path):  # noqa: F811
     await prepare_term(hall)
     await restart_without_files(hall, tmp_path / "lost")

@@ -63,6 +63,7 @@ async def test_a_body_beyond_the_limit_is_refused(monkeypatch: pytest.MonkeyPatc
         assert (await http.post("/", content="1234")).status_code == 413
 
 
+@pytest.mark.real_clock  # it gives way after computing for a while
 async def test_an_endless_response_gives_way_and_ends_with_its_client() -> None:
     closed = []
 

@@ -1,0 +1,52 @@
+"""Under the virtual clock, a slow machine makes no timeout expire."""
+
+import asyncio
+import sys
+import time
+
+import pytest
+
+from tests.virtual_clock import use_virtual_clock
+
+
+def run_virtually(coroutine):
+    with use_virtual_clock():
+        return asyncio.run(coroutine)
+
+
+def test_a_stall_of_the_process_takes_no_time():
+    async def stall():
+        async with asyncio.timeout(0.02):
+            time.sleep(0.05)  # noqa: ASYNC251 - the stall
+            return await asyncio.sleep(0.01, "in time")
+
+    assert run_virtually(stall()) == "in time"
+
+
+def test_both_clocks_follow_the_timers():
+    async def measure_wait():
+        before = time.monotonic(), time.time()
+        with pytest.raises(TimeoutError):
+            await asyncio.wait_for(asyncio.Event().wait(), 2)
+        return time.monotonic() - before[0], time.time() - before[1]
+
+    assert run_virtually(measure_wait()) == pytest.approx((2, 2), abs=0.001)
+
+
+async def wait_for_thread():
+    await asyncio.to_thread(time.sleep, 0.1)
+
+
+async def wait_for_process():
+    code = "import time; time.sleep(0.1)"
+    await (await asyncio.create_subprocess_exec(sys.executable, "-c", code)).wait()
+
+
+@pytest.mark.parametrize("wait", [wait_for_thread, wait_for_process])
+def test_it_does_not_run_ahead_of_work_outside_the_loop(wait):
+    async def measure_lead():
+        before = time.monotonic() - time.perf_counter()
+        await wait()
+        return time.monotonic() - time.perf_counter() - before
+
+    assert run_virtually(measure_lead()) < 0.01
