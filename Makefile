@@ -1,29 +1,32 @@
 # Everything a newcomer needs is "make demo" and "make test"; both set up what they need.
 # The work is in scripts/, one script a job; this file only names the jobs.
 
+# The set-up leaves it to Python to compile what it imports, once.
+unexport PYTHONDONTWRITEBYTECODE
+
 .DEFAULT_GOAL := help
 .PHONY: help setup demo check test test-more test-release lint docs build standalone release bench evaluation clean distclean
 
 help: ## This list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-setup: ## Set up everything for demo and test: .venv, node_modules, static/dist, test tools
-	@sh scripts/setup test
+setup: ## Set up everything for demo, test and test-more: .venv, node_modules, static/dist, test tools
+	@sh scripts/setup more
 
 demo: ## Set up, run the voting app and open its page (BROWSER=none only prints the addresses)
 	@sh scripts/setup app
 	@exec .venv/bin/ftweb run examples/voting $(if $(filter none,$(BROWSER)),--no-browser) $(ARGS)
 
 check: ## Lint, types and unit tests: while working
-	@sh scripts/setup test
+	@sh scripts/setup tools
 	@sh scripts/test check
 
-test: ## Set up, and check all that the README promises (ARGS="…": these tests of pytest's instead)
-	@sh scripts/setup test
+test: ## Set up, and run the unit tests, the guarantees and the main scenes (ARGS="…": these tests of pytest's instead)
+	@sh scripts/setup $(if $(ARGS),more,test)
 	@sh scripts/test $(or $(ARGS),readme)
 
-test-more: ## What else any change can break: commands, attacks, further browsers, rare faults, installing, schedules
-	@sh scripts/setup test
+test-more: ## Lint, and what else any change can break: bridges, commands, schedules, further scenes
+	@sh scripts/setup more
 	@sh scripts/test more
 
 test-release: ## What rarely changes: Windows, proxies and so on (PARTS="…": only these, see CONTRIBUTING.md)
@@ -31,11 +34,11 @@ test-release: ## What rarely changes: Windows, proxies and so on (PARTS="…": o
 	@sh scripts/test release $(PARTS)
 
 lint: ## Only ruff, import-linter, mypy, tsc, oxlint, prettier
-	@sh scripts/setup test
+	@sh scripts/setup tools
 	@sh scripts/lint
 
 docs: ## The documentation as a site, at http://localhost:8000
-	@sh scripts/setup test
+	@sh scripts/setup tools
 	@exec .venv/bin/zensical serve --open
 
 build: ## A self-contained wheel in dist/, and the npm package
@@ -50,17 +53,18 @@ standalone: ## One file in dist/ that needs no Python: a double click starts the
 	@.venv/bin/python scripts/build_standalone.py dist
 	@ls -l dist/ftweb
 
+release: export FTWEB_COMPRESSION = best
 release: ## Run test-release, then put both of these, the source archive, licences and checksums in dist/
 	@$(MAKE) --no-print-directory test-release PARTS=
 	@sh scripts/setup standalone
 	@sh scripts/release
 
 bench: ## Run our own measures and redraw docs/evaluation.md (PARTS="…": only these)
-	@sh scripts/setup test
+	@sh scripts/setup more
 	@sh scripts/bench $(PARTS)
 
 evaluation: ## Repeat the papers' experiments and redraw docs/evaluation.md (PARTS="…": only these)
-	@sh scripts/setup test
+	@sh scripts/setup more
 	@.venv/bin/python benchmarks/evaluation.py $(PARTS)
 
 clean: ## Remove what was built; keeps .venv and node_modules

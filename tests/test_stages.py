@@ -1,24 +1,42 @@
-"""``scripts/test`` runs every stage, and then names those that failed."""
+"""``scripts/test`` runs every stage, names what failed or was left out, and ends with totals."""
 
 import os
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
-SCRIPT = Path(__file__).parents[1] / "scripts" / "test"
+ROOT = Path(__file__).parents[1]
+
+SAMPLE = """
+import pytest, time
+
+def test_busy():
+    end = time.process_time() + 0.2
+    while time.process_time() < end:
+        pass
+
+def test_wrong():
+    assert False
+
+def test_cable():
+    pytest.skip("No cable.")
+"""
 
 
-def run_stages(folder, arguments, *, failing):
-    """Run the script beside stand-ins for its tools, which fail if their command has that word."""
-    for name in ("scripts/lint", ".venv/bin/python", "bin/npm"):
+def run_script(folder, arguments, tool_code):
+    """Run a copy of the script, whose tools are this shell code. Return its status and lines."""
+    sum_up = f'case "$*" in *sum_up_tests*) exec "{sys.executable}" "$@"; esac'
+    for name in ("scripts/lint", ".venv/bin/python", "bin/node"):
         tool = folder / name
         tool.parent.mkdir(parents=True)
-        verdict = f'case "{tool.name} $*" in *{failing}*) exit 1; esac'
-        tool.write_text(f"#!/bin/sh\necho {tool.name} >>calls\n{verdict}\n")
+        tool.write_text(f"#!/bin/sh\n{sum_up}\n{tool_code}\n")
         tool.chmod(0o755)
-    shutil.copy(SCRIPT, folder / "scripts")
+    (folder / "tests").mkdir()
+    for name in ("scripts/test", "scripts/sum_up_tests.py", "tests/readme_tests.txt"):
+        shutil.copy(ROOT / name, folder / name)
     result = subprocess.run(
         ["sh", folder / "scripts" / "test", *arguments.split()],
         env=os.environ | {"PATH": f"{folder / 'bin'}:{os.environ['PATH']}"},
@@ -26,21 +44,33 @@ def run_stages(folder, arguments, *, failing):
         text=True,
         check=False,
     )
-    named = [line.strip() for line in result.stderr.splitlines()[1:]]
-    return result.returncode, len((folder / "calls").read_text().split()), named
+    return result.returncode, [line.strip() for line in result.stdout.splitlines()]
 
 
 @pytest.mark.parametrize(
     "arguments, failing, stages, named",
     [
-        ("readme", "nothing", 5, []),
-        ("readme", "lint", 5, ["Lint and types"]),
-        ("readme", "npm", 5, ["TypeScript: unit tests"]),
+        ("readme", "no-stage", 3, []),
+        ("readme", "test.mjs", 3, ["TypeScript: unit tests"]),
         ("check", "test", 3, ["Python: unit tests", "TypeScript: unit tests"]),
-        ("more", "worksteal", 3, ["Simulated schedules"]),
+        ("more", "scripts/lint", 4, ["Lint and types"]),
+        ("more", "worksteal", 4, ["Simulated schedules"]),
         ("release files http", "files", 2, ["Before a release: files"]),
     ],
 )
 def test_a_failed_stage_hides_no_other(tmp_path, arguments, failing, stages, named):
-    status = 1 if named else 0
-    assert run_stages(tmp_path, arguments, failing=failing) == (status, stages, named)
+    code = f'echo ran; case "$0 $*" in *{failing}*) exit 1; esac'
+    status, lines = run_script(tmp_path, arguments, code)
+    assert (status, lines.count("ran")) == (1 if named else 0, stages)
+    totals = f"ftweb: 0 passed, {len(named)} failed, 0 skipped"
+    assert lines[-len(named) - 2 :] == [*named, "", totals]
+
+
+def test_the_end_names_costly_skipped_and_failed_tests(tmp_path):
+    (tmp_path / "test_sample.py").write_text(SAMPLE)
+    shutil.copy(ROOT / "tests" / "processor_time.py", tmp_path / "conftest.py")
+    status, lines = run_script(tmp_path, "test_sample.py", f'exec "{sys.executable}" "$@"')
+    assert (status, lines[-1]) == (1, "ftweb: 1 passed, 1 failed, 1 skipped")
+    assert {"test_sample.py::test_cable: No cable.", "test_sample.py::test_wrong"} <= set(lines)
+    (cost,) = [line for line in lines if line.endswith(" s  test_sample.py")]
+    assert float(cost.split()[0]) >= 0.2

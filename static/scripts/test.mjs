@@ -3,6 +3,8 @@
  * of node_modules, from where packages are found as usual, and run by Node's own test runner.
  *
  *   npm test [-- PART_OF_A_NAME]
+ *
+ * FTWEB_REPORT names a file for a JUnit report.
  */
 
 import { spawnSync } from "node:child_process";
@@ -41,6 +43,11 @@ await build({
 const files = chosen.map((name) => join(out, name.replace(/\.ts$/, ".mjs")));
 // Node would run one file at a time on two cores, but most of these tests wait for sockets.
 const options = ["--test-concurrency=3", `--test-reporter=${wanted === "" ? "dot" : "spec"}`];
+const report = process.env["FTWEB_REPORT"];
+if (report !== undefined) {
+  options.push("--test-reporter-destination=stdout");
+  options.push("--test-reporter=junit", `--test-reporter-destination=${report}`);
+}
 const run = spawnSync(process.execPath, ["--enable-source-maps", "--test", ...options, ...files], {
   stdio: "inherit",
   cwd: root,

@@ -35,6 +35,13 @@ def test_no_schedule_shows_a_violation(schedules: int) -> None:
     assert rare == set(), "each is to happen 1,000 times in 100,000 schedules"
 
 
+def test_requests_are_linearizable_while_hosts_change() -> None:
+    """A sample for ``make test``. Each schedule ends with a check of its history."""
+    summary = run_many(range(201, 205))
+    assert [str(found.violation) for found in summary.violations] == []
+    assert summary.with_host_change > 0
+
+
 def test_a_seed_gives_the_same_trace_in_another_process() -> None:
     """Even with a different hash seed."""
     seeds = range(1, 6)
