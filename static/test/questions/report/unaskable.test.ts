@@ -201,8 +201,8 @@ test("a long text is judged quickly", () => {
     "(answer ",
     "___ a/",
   ]) {
-    const start = performance.now();
+    const start = process.cpuUsage();
     judge(`${piece.repeat(2000 / piece.length)} | ${piece.repeat(300 / piece.length)} | +b`);
-    assert.ok(performance.now() - start < 500, piece);
+    assert.ok(process.cpuUsage(start).user < 500_000, piece);
   }
 });
