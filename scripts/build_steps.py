@@ -6,6 +6,7 @@ Fingerprints are kept in ``build/``, because everything in ``static/dist`` is sh
 from __future__ import annotations
 
 import hashlib
+import signal
 import sqlite3
 import subprocess
 import sys
@@ -16,6 +17,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 DIST = ROOT / "static" / "dist"
 WORK = ROOT / "build"
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM)
 
 
 def fingerprint(paths: Iterable[Path], *words: str) -> str:
@@ -46,9 +48,21 @@ def say(text: str) -> None:
     print(f"\033[1m==>\033[0m {text}\n", end="", flush=True)
 
 
+def on_stop_signal(number: int, _frame: object) -> None:
+    """Exit by an exception, on which ``subprocess.run`` kills its command.
+
+    Left alone, npm would go on for seconds, and delete what the next build installs.
+    """
+    for further in STOP_SIGNALS:
+        signal.signal(further, lambda *_: None)  # Ctrl-C comes twice: scripts/setup passes it on
+    sys.exit(128 + number)
+
+
 @contextmanager
 def guard_build() -> Iterator[None]:
     """Keep other builds out during the block, and end with a message if a command fails."""
+    for number in STOP_SIGNALS:
+        signal.signal(number, on_stop_signal)
     WORK.mkdir(exist_ok=True)
     try:
         with closing(sqlite3.connect(WORK / "lock", timeout=3600)) as lock:

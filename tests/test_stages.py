@@ -35,7 +35,8 @@ def run_script(folder, arguments, tool_code):
         tool.write_text(f"#!/bin/sh\n{sum_up}\n{tool_code}\n")
         tool.chmod(0o755)
     (folder / "tests").mkdir()
-    for name in ("scripts/test", "scripts/sum_up_tests.py", "tests/readme_tests.txt"):
+    scripts = ("scripts/test", "scripts/beside", "scripts/sum_up_tests.py")
+    for name in (*scripts, "tests/readme_tests.txt"):
         shutil.copy(ROOT / name, folder / name)
     result = subprocess.run(
         ["sh", folder / "scripts" / "test", *arguments.split()],
