@@ -77,4 +77,4 @@ def test_a_set_up_that_stops_leaves_nothing_running(tmp_path, failing):
             os.killpg(setup.pid, signal.SIGKILL)
         said = setup.stderr.read()
     assert (setup.returncode, left) == (1 if failing else 130, [])
-    assert ("could not be installed" in said if failing else said == ""), said
+    assert "could not be installed" in said if failing else said == "", said

@@ -67,6 +67,18 @@ def test_a_failed_stage_hides_no_other(tmp_path, arguments, failing, stages, nam
     assert lines[-len(named) - 2 :] == [*named, "", totals]
 
 
+@pytest.mark.parametrize("is_set", [False, True])
+def test_a_run_deletes_its_own_temporary_folder_and_no_other(tmp_path, monkeypatch, is_set):
+    (tmp_path / "hers").mkdir()
+    monkeypatch.setenv("TMPDIR", str(tmp_path / "hers") if is_set else "")
+    code = f'touch "${{TMPDIR:-{tmp_path}}}/left"; echo "folder $TMPDIR"; exit 1'
+    status, lines = run_script(tmp_path, "test_sample.py", code)
+    (folder,) = [line[7:] for line in lines if line.startswith("folder")]
+    assert status == 1
+    assert (tmp_path / "hers" / "left").exists() == is_set
+    assert is_set or not folder or not Path(folder).exists()
+
+
 def test_the_end_names_costly_skipped_and_failed_tests(tmp_path):
     (tmp_path / "test_sample.py").write_text(SAMPLE)
     shutil.copy(ROOT / "tests" / "processor_time.py", tmp_path / "conftest.py")
