@@ -105,7 +105,7 @@ async def hall(tmp_path: Path) -> AsyncIterator[Hall]:
     try:
         await (await bridge.tab(server, bridge.prover(presenter=True))).hosts()
         teacher = await bridge.join(bridge.prover(presenter=True))
-        async with chromium() as browser:
+        async with chromium(has_windows=True) as browser:
             made = Hall(bridge, teacher, browser, [])
             yield made
         assert made.errors == []

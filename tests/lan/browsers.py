@@ -65,13 +65,22 @@ FLAGS = (
     "--hide-scrollbars",
 )
 
-QUICK_START = "--js-flags=--wasm-tiering-budget=1000000000 --wasm-lazy-validation"
-"""Optimize only the hottest WebAssembly. By default the optimizer takes half the CPU time of
-Python's start, and all devices here share the same cores. With no optimizer, hashing files is ten
-times slower. For tests only: benchmarks use the browser's defaults."""
+IS_TEST = "PYTEST_VERSION" in os.environ
+"""Benchmarks share this harness, and measure the browser as users have it."""
+
+CHEAP_FLAGS = (
+    # In each tab, the optimizer would spend two seconds on Python's interpreter loop. The mask has
+    # it compile only a module's first 32 functions, without which hashing is ten times slower.
+    "--js-flags=--no-wasm-tier-up --no-wasm-dynamic-tiering --wasm-tier-mask-for-testing=-1"
+    " --wasm-lazy-validation",
+    # Two processes fewer to start and to wake.
+    "--in-process-gpu",
+    "--enable-features=NetworkServiceInProcess2",
+)
+"""They save processor time, which all devices of a test share."""
 
 LAUNCH_FLAGS = [
-    QUICK_START,
+    *(CHEAP_FLAGS if IS_TEST else ()),
     # Chromium reads only the last such list, so this repeats what Playwright's own control needs.
     f"{NO_EXTRAS},AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,PaintHolding,"
     "HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,ThirdPartyStoragePartitioning,LensOverlay,"
@@ -98,6 +107,14 @@ def find_chromium(playwright: Playwright | sync_api.Playwright | None = None) ->
         if path := shutil.which(name):
             return path
     raise MissingError("The browser tests need Chromium (Debian and Ubuntu: apt install chromium).")
+
+
+def find_headless_shell(playwright: Playwright | sync_api.Playwright) -> str:
+    """Return the path of Chromium without its user interface if that is installed, or of Chromium.
+
+    The shell saves building a window for each context. But it hides no page, as a device must.
+    """
+    return shutil.which("chromium-headless-shell") or find_chromium(playwright)
 
 
 class PlaywrightBrowser(BrowserProcess):
@@ -152,7 +169,7 @@ class Device(PlaywrightBrowser):
             *self.wrapper,
             find_chromium(playwright),
             *FLAGS,
-            *([QUICK_START] if "PYTEST_VERSION" in os.environ else []),
+            *(CHEAP_FLAGS if IS_TEST else ()),
             f"--user-data-dir={self.profile}",
             "--remote-debugging-port=0",
             f"--window-size={width},{height}",

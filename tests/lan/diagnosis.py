@@ -15,7 +15,7 @@ from pathlib import Path
 from playwright import sync_api
 from playwright.async_api import Browser, async_playwright
 
-from tests.lan.browsers import LAUNCH_FLAGS, find_chromium
+from tests.lan.browsers import IS_TEST, LAUNCH_FLAGS, find_chromium, find_headless_shell
 from tests.lan.device import AnyPage
 
 STATUS = "globalThis.ftweb?.status?.() ?? null"
@@ -72,15 +72,19 @@ def last_lines(name: str, log: Path) -> str:
 
 
 @contextlib.asynccontextmanager
-async def chromium(*logs: Path) -> AsyncIterator[Browser]:
-    """One browser on this machine, for tests that need no LAN."""
+async def chromium(*logs: Path, has_windows: bool = False) -> AsyncIterator[Browser]:
+    """One browser on this machine, for tests that need no LAN.
+
+    It needs windows to resize a page that is in full screen.
+    """
 
     async def describe() -> str:
         pages = await statuses((frame.url, frame) for frame in frames_of(browser))
         return "\n".join([*pages, *(last_lines("this machine", log) for log in logs)])
 
     async with async_playwright() as playwright:
-        options = {"executable_path": find_chromium(playwright), "args": LAUNCH_FLAGS}
+        find = find_headless_shell if IS_TEST and not has_windows else find_chromium
+        options = {"executable_path": find(playwright), "args": LAUNCH_FLAGS}
         async with await playwright.chromium.launch(**options) as browser, diagnosed(describe):
             yield browser
 
@@ -100,7 +104,7 @@ def sync_chromium() -> Iterator[sync_api.Browser]:
         return "\n".join(map(line, frames_of(browser)))
 
     with sync_api.sync_playwright() as playwright, _listed(describe):
-        options = {"executable_path": find_chromium(playwright), "args": LAUNCH_FLAGS}
+        options = {"executable_path": find_headless_shell(playwright), "args": LAUNCH_FLAGS}
         browser = playwright.chromium.launch(**options)
         try:
             yield browser
