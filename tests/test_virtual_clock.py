@@ -23,14 +23,17 @@ def test_a_stall_of_the_process_takes_no_time():
     assert run_virtually(stall()) == "in time"
 
 
-def test_both_clocks_follow_the_timers():
+def test_each_clock_follows_the_timers():
+    def read_clocks():
+        return time.monotonic(), time.time(), time.time_ns() / 1e9
+
     async def measure_wait():
-        before = time.monotonic(), time.time()
+        before = read_clocks()
         with pytest.raises(TimeoutError):
             await asyncio.wait_for(asyncio.Event().wait(), 2)
-        return time.monotonic() - before[0], time.time() - before[1]
+        return [now - then for now, then in zip(read_clocks(), before, strict=True)]
 
-    assert run_virtually(measure_wait()) == pytest.approx((2, 2), abs=0.001)
+    assert run_virtually(measure_wait()) == pytest.approx([2, 2, 2], abs=0.001)
 
 
 async def wait_for_thread():

@@ -36,7 +36,7 @@ def has_children():
 
 @contextlib.contextmanager
 def use_virtual_clock():
-    """Replace ``time.monotonic``, which asyncio uses, and ``time.time`` during the block.
+    """Replace ``time.monotonic``, which asyncio uses, and the wall clock during the block.
 
     Yields a function that lets some seconds pass at once, as when the whole machine stalls.
     """
@@ -78,6 +78,7 @@ def use_virtual_clock():
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(time, "monotonic", lambda: now)
         patch.setattr(time, "time", lambda: now + wall_offset)
+        patch.setattr(time, "time_ns", lambda: int(time.time() * 1e9))
         patch.setattr(selectors.DefaultSelector, "select", select)
         patch.setattr(asyncio.BaseEventLoop, "run_in_executor", run_in_executor)
         yield stall
