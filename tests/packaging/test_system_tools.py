@@ -107,8 +107,8 @@ def test_system_packages_are_the_fallback(
         for line in (tmp_path / "apt.log").read_text().splitlines()
         if line.startswith("install")
     ]
-    # The stub's first install provides all browsers.
-    assert installed == ["chromium"]
+    # The stub's first install provides all browsers, but not the shell.
+    assert installed == ["chromium", "chromium-headless-shell"]
 
 
 @pytest.mark.parametrize(
