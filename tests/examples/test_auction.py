@@ -9,6 +9,7 @@ from tests.examples.conftest import EXAMPLES
 def test_its_own_tests_pass(tmp_path):
     (tmp_path / "pytest.ini").touch()  # as in a user's folder, without this project's settings
     command = [sys.executable, "-m", "pytest", "-c", tmp_path / "pytest.ini", "--rootdir", tmp_path]
-    done = subprocess.run([*command, EXAMPLES / "auction"], capture_output=True, text=True)
+    command.append(EXAMPLES / "auction")
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert "4 passed" in done.stdout, done.stdout
     assert done.returncode == 0
