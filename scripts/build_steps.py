@@ -53,6 +53,12 @@ def on_stop_signal(number: int, _frame: object) -> None:
 
     Left alone, npm would go on for seconds, and delete what the next build installs.
     """
+
+    def refuse_command(event: str, _arguments: object) -> None:
+        if event == "subprocess.Popen":
+            sys.exit(128 + number)
+
+    sys.addaudithook(refuse_command)  # other threads would go on, and the exit waits for them
     for further in STOP_SIGNALS:
         signal.signal(further, lambda *_: None)  # Ctrl-C comes twice: scripts/setup passes it on
     sys.exit(128 + number)

@@ -78,3 +78,30 @@ def test_a_set_up_that_stops_leaves_nothing_running(tmp_path, failing):
         said = setup.stderr.read()
     assert (setup.returncode, left) == (1 if failing else 130, [])
     assert "could not be installed" in said if failing else said == "", said
+
+
+BUILD = """
+import signal, subprocess, sys, threading
+from concurrent.futures import ThreadPoolExecutor
+from build_steps import guard_build
+
+def build_step():
+    interrupted.wait()
+    subprocess.run([sys.executable, "-c", "print('started')"])
+
+interrupted = threading.Event()
+with guard_build(), ThreadPoolExecutor() as pool:
+    pool.submit(build_step)
+    try:
+        signal.raise_signal(signal.SIGINT)
+    finally:
+        interrupted.set()
+"""
+
+
+def test_no_thread_of_an_interrupted_build_starts_a_command(tmp_path):
+    make_checkout(tmp_path)
+    done = subprocess.run(
+        [sys.executable, "-c", BUILD], cwd=tmp_path / "scripts", capture_output=True, check=False
+    )
+    assert (done.returncode, done.stdout, done.stderr) == (130, b"", b"")
