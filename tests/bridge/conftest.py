@@ -349,6 +349,7 @@ class Bridge:
         self._clients: list[Client] = []
 
     async def start(self) -> None:
+        await asyncio.sleep(0.002)  # or on the virtual clock, two could start in one millisecond
         ready: asyncio.Future[Started] = asyncio.get_running_loop().create_future()
         self._task = asyncio.create_task(serve(self.config, on_ready=ready.set_result))
         either: set[asyncio.Future[Any]] = {self._task, ready}
