@@ -167,7 +167,8 @@ async def load_results_again(school):
         }}, true);
     }}""")
     await school.press("to-results")
-    await school.press_label("Try again")
+    # The button may still move. Playwright would then scroll, far enough to leave Results.
+    await school.page.get_by_role("button", name="Try again", exact=True).press("Enter")
     await expect(get("results")).to_contain_text("Which is hottest?")
 
 
