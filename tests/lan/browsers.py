@@ -70,7 +70,7 @@ IS_TEST = "PYTEST_VERSION" in os.environ
 
 CHEAP_FLAGS = (
     # In each tab, the optimizer would spend two seconds on Python's interpreter loop. The mask has
-    # it compile only a module's first 32 functions, without which hashing is ten times slower.
+    # it compile only a module's first 32 functions, without which hashing is five times slower.
     "--js-flags=--no-wasm-tier-up --no-wasm-dynamic-tiering --wasm-tier-mask-for-testing=-1"
     " --wasm-lazy-validation",
     # Two processes fewer to start and to wake.
