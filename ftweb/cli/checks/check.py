@@ -24,6 +24,7 @@ from typing import TYPE_CHECKING, Any
 
 from ftweb.app.native_lock import NativeLock
 from ftweb.app.web_app import read_web_app
+from ftweb.cli.checks.notes import collect_notes
 from ftweb.cli.checks.tabs import guard
 from ftweb.errors import AppLoadError
 
@@ -145,7 +146,7 @@ def check_app(
         found, packages = _check_for_tabs(app_dir, options, timeout)
     save_native_lock(app_dir, lock)
     note_declared_data(app_dir, databases=found["databases"], folders=found["folders"])
-    found["notes"] = [*_describe_packages(packages, is_web_app=is_web_app), *found["notes"]]
+    found["notes"][:0] = collect_notes(_describe_packages, packages, is_web_app=is_web_app)
     return AppFacts(**found, packages=packages.installed, why_not_in_tabs=lock.reason)
 
 
@@ -299,9 +300,9 @@ def print_facts(app_dir: str, runtime: str | None = None, *, options: Sequence[s
     folder, record = Path(app_dir), None
     if TYPESCRIPT in options:
         from ftweb.cli.checks.declarations import declarations  # before the guard: tabs lack it
-    if read_web_app(folder) is not None:
-        from ftweb.cli.checks import web_project  # likewise
+    from ftweb.cli.checks import web_project  # likewise
 
+    if read_web_app(folder) is not None:
         record = web_project.ImportRecord()
     if follows_gunicorn(folder):
         ignore_timers()
@@ -332,12 +333,12 @@ def print_facts(app_dir: str, runtime: str | None = None, *, options: Sequence[s
             "unclear_kind": server.web is not None and not (server.web_kind or kind_of(server.web)),
             "atomic_requests": server.atomic_requests,
             "audits": server.audit,
-            "notes": [],
         }
         if record is not None:
-            facts["notes"] = web_project.inspect_django(server, folder)
+            web_project.import_django_views(server, folder)
             record.check_databases(server)
             facts["modules"] = list(record.modules)
+        facts["notes"] = web_project.describe_settings(server, is_web_app=record is not None)
         if TYPESCRIPT in options:
             facts["typescript"] = declarations(server)
         status = 0

@@ -9,7 +9,7 @@ import json
 import re
 import warnings
 import zipfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import Any, Final
 
@@ -20,6 +20,7 @@ from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.cli.checks.check import NATIVE_ADVICE, AppFacts, ObstaclesError, check_app
 from ftweb.cli.checks.data_mistakes import data_mistakes
+from ftweb.cli.checks.notes import collect_notes
 from ftweb.cli.checks.page_mistakes import page_mistakes
 from ftweb.cli.checks.python_mistakes import python_mistakes
 from ftweb.cli.checks.sent_files import (
@@ -70,7 +71,7 @@ def report_app(
         "simulation": (app_dir / "simulation.py").is_file(),
         "runs_in_tabs": not facts.why_not_in_tabs,
         "notes": notes(app_dir, facts, bundle, native=native)
-        + describe_native_cover(facts, bundle) * native,
+        + collect_notes(describe_native_cover, facts, bundle) * native,
     }
     if with_files:
         found |= {"sent": list_sent_files(bundle), "stays": list_staying_files(app_dir, bundle)}
@@ -84,16 +85,19 @@ def check_app_thoroughly(app_dir: Path, *, native: bool = False) -> AppFacts:
     try:
         return check_app(app_dir, native=native)
     except ObstaclesError as error:
-        lacks, web_app, found = lambda _: False, read_web_app(app_dir), list[str]()
-        for name in error.modules:
-            with contextlib.suppress(OSError):
-                mistakes = _find_code_mistakes(
-                    (app_dir / name).read_bytes(), lacks, web_app, atomic=False
-                )
-                found += (f"\nNote: {name}:{line}: {text}" for line, text in mistakes)
-        found += (f"\nNote: {text}" for text in _describe_env_file(app_dir, web_app))
-        text = error.message.rstrip("\n") + "".join(found[:NOTES])
+        found = collect_notes(_find_further_obstacles, app_dir, error.modules)
+        text = "\nNote: ".join([error.message.rstrip("\n"), *found[:NOTES]])
         raise AppLoadError(text + "\n" * ("\n" in text), code=error.code) from None
+
+
+def _find_further_obstacles(app_dir: Path, modules: Iterable[str]) -> Iterator[str]:
+    web_app = read_web_app(app_dir)
+    for name in modules:
+        with contextlib.suppress(OSError):
+            source = (app_dir / name).read_bytes()
+            mistakes = _find_code_mistakes(source, lambda _: False, web_app, atomic=False)
+            yield from (f"{name}:{line}: {text}" for line, text in mistakes)
+    yield from _describe_env_file(app_dir, web_app)
 
 
 def describe_native_cover(facts: AppFacts, bundle: Bundle) -> list[str]:
@@ -118,7 +122,8 @@ def hidden_names(app_dir: Path) -> list[str]:
 
 def notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, native: bool = False) -> list[str]:
     """Warnings about probable mistakes that do not keep an app from starting."""
-    found = [*_surroundings(app_dir, facts), *_mistakes(app_dir.absolute(), facts, bundle)]
+    found = collect_notes(_surroundings, app_dir, facts)
+    found += collect_notes(_mistakes, app_dir.absolute(), facts, bundle)
     if not native and any(map(_ABOUT_TABS.search, found)):
         found.append(NATIVE_ADVICE)
     if len(found) > NOTES:
@@ -128,7 +133,7 @@ def notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, native: bool = Fals
             "There is no pages/index.html, so phones that open the address get a page that only "
             "stands by as host. Put there what everybody is to see."
         )
-    return [*facts.notes, *describe_data_files(bundle, facts.databases), *found]
+    return [*facts.notes, *collect_notes(describe_data_files, bundle, facts.databases), *found]
 
 
 def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:

@@ -33,6 +33,7 @@ from ftweb.bridge.pages import host_page
 from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.checks.check import AppFacts
 from ftweb.cli.checks.native_packages import install_for_host
+from ftweb.cli.checks.notes import collect_notes
 from ftweb.cli.checks.report import check_app_thoroughly, describe_native_cover, notes
 from ftweb.cli.checks.sent_files import describe_data_files
 from ftweb.cli.data.adopt import find_data_dir
@@ -100,7 +101,7 @@ def _run(options: RunOptions) -> None:
     if is_in_use(data_dir):
         raise make_in_use_error(data_dir)
     if options.data is None:
-        for note in describe_joined_data(data_dir, facts.state):
+        for note in collect_notes(describe_joined_data, data_dir, facts.state):
             click.echo(f"Note: {note}", err=True)
     load_keys(data_dir, new_join_code=options.new_join_code)
     save_label(data_dir, label)
@@ -160,11 +161,11 @@ def _print_notes(
     app_dir: Path, facts: AppFacts, bundle: Bundle, *, is_built_in: bool, native: bool
 ) -> None:
     # Looking for mistakes would take a third of the voting app's start, and tests have done it.
-    found = describe_data_files(bundle, facts.databases)
+    found = collect_notes(describe_data_files, bundle, facts.databases)
     if not is_built_in:
         found = notes(app_dir, facts, bundle, native=native)
     if native:
-        found += describe_native_cover(facts, bundle)
+        found += collect_notes(describe_native_cover, facts, bundle)
     elif facts.serves_http and not bundle.pages:
         found.append(
             "The site runs in the presenter's tab, or in a device that you let in there. Visitors "
