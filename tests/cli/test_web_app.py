@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import sqlite3
 from contextlib import closing
 
@@ -95,6 +96,21 @@ def test_an_undeclared_database_is_named_and_data_commands_recall_the_options(ft
     with closing(sqlite3.connect(ftweb.home / "rows.db")) as db:
         assert db.execute("SELECT count(*) FROM post").fetchone() == (3,)
     assert not (ftweb.home / "data" / "blog.db").exists()
+
+
+def test_exports_and_copies_in_the_project_are_not_taken_for_its_databases(ftweb):
+    write(ftweb, {"blog.py": WITH_DATABASE, "data/note.txt": ""})
+    options = ("blog:app", "--database", "data/blog.db")
+    assert ftweb("database", "run", "--app", *options, "-c", "pass").returncode == 0
+    assert ftweb("database", "export", "today.db", "--app", ".").returncode == 0
+    shutil.copy(ftweb.home / "today.db", ftweb.home / "club.db.bak")
+    found = check(ftweb, *options, "--files")
+    assert found["databases"] == ["data/blog.db"]
+    assert not {"today.db", "club.db.bak"} & {one["path"] for one in found["sent"]}
+    write(ftweb, {"blog.py": f"{WITH_DATABASE}\nsqlite3.connect('today.db')"})
+    refusal = ftweb("check", *options).stderr
+    assert "The app opens the database today.db" in refusal
+    assert "whoever has the join code can then read its rows" in refusal
 
 
 def test_a_folder_that_was_a_web_app_can_get_an_app_py(ftweb):

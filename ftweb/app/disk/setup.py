@@ -10,7 +10,7 @@ import importlib.util
 import shutil
 import tempfile
 import weakref
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 import msgspec
@@ -58,31 +58,39 @@ def open_workspace_in_copy(
         AppLoadError: the app cannot be copied.
     """
     top = tempfile.mkdtemp(prefix="ftweb-")
-    workspace = Workspace(Path(top, directory.resolve().name))
-    weakref.finalize(workspace, shutil.rmtree, top, ignore_errors=True)
+    root = Path(top, directory.resolve().name)
     try:
-        listed = _read_part_of_app(directory)
-        for folder, folders, files in directory.walk():
-            if "identity.json" in files and "bridge-id" in files:
-                # A data directory. Even reading its database would release a bridge's lock on it.
-                files[:] = [name for name in files if not name.startswith("replica.")]
-            folders[:] = [one for one in folders if one[0] != "." and one not in TOOL_FOLDERS]
-            (target := workspace.root / folder.relative_to(directory)).mkdir()
-            for path in (folder / name for name in files if name[0] != "."):
-                has_rows_for_tabs = is_listed(path.relative_to(directory).as_posix(), listed)
-                if outlined and not has_rows_for_tabs and schema.is_database(path):
-                    schema.write_outline(target / path.name, schema.make_outline(path))
-                elif path.is_file() and not (outlined and path.name.endswith(SIDE_FILES)):
-                    shutil.copyfile(path, target / path.name)
-        if (web_app := read_web_app(directory)) is not None:
-            (workspace.root / WEB_APP_FILE).write_bytes(msgspec.json.encode(web_app))
-        _expand_outlines(workspace.root)  # the app may have come from a tab
+        with ExitStack() as on_failure:
+            on_failure.callback(shutil.rmtree, top, ignore_errors=True)
+            listed = _read_part_of_app(directory)
+            _copy_app(directory, root, listed, outlined=outlined)
+            # Only now, since whatever is opened in a workspace counts as opened by the app.
+            workspace = Workspace(root)
+            weakref.finalize(workspace, on_failure.pop_all().close)
         _allow_reading(workspace, listed)
         if saved is not None:
             _restore_saved_files(saved, workspace)
     except OSError as error:
         raise AppLoadError(f"The app cannot be copied to {top}: {error}.") from None
     return workspace
+
+
+def _copy_app(directory: Path, root: Path, listed: list[str], *, outlined: bool) -> None:
+    for folder, folders, files in directory.walk():
+        if "identity.json" in files and "bridge-id" in files:
+            # A data directory. Even reading its database would release a bridge's lock on it.
+            files[:] = [name for name in files if not name.startswith("replica.")]
+        folders[:] = [one for one in folders if one[0] != "." and one not in TOOL_FOLDERS]
+        (target := root / folder.relative_to(directory)).mkdir()
+        for path in (folder / name for name in files if name[0] != "."):
+            has_rows_for_tabs = is_listed(path.relative_to(directory).as_posix(), listed)
+            if outlined and not has_rows_for_tabs and schema.is_database(path):
+                schema.write_outline(target / path.name, schema.make_outline(path))
+            elif path.is_file() and not (outlined and path.name.endswith(SIDE_FILES)):
+                shutil.copyfile(path, target / path.name)
+    if (web_app := read_web_app(directory)) is not None:
+        (root / WEB_APP_FILE).write_bytes(msgspec.json.encode(web_app))
+    _expand_outlines(root)  # the app may have come from a tab
 
 
 def _read_part_of_app(directory: Path) -> list[str]:
