@@ -72,6 +72,8 @@ def vote(source: Source, poll_id: str, choice: Choice, run: str | None = None) -
         if "ends" in poll and "commitment" in poll:
             share = max(0, 1 - max(0, server.accepted_at() - poll["_asked"]) / poll["seconds"])
             poll.setdefault("_left", {})[source.device_id] = round(share, 3)
+        if "_opened_after_reveal" in poll:
+            scores.publish(state)  # no further reveal need follow
     return {"accepted": True}
 
 

@@ -6,16 +6,15 @@
 3. ftweb 1.2 made rounds without that member. Such a round replaces all before it as soon as it has
    a vote, so that a finished lesson keeps the marks that its students were told.
 4. If the teacher has chosen a round, only that one is marked.
-5. After a network split, a reveal may arrive after votes that were cast later. These count, since
-   their students were told so, but the teacher is warned.
+5. Votes can follow the reveal in a round that is marked: across a network split, or because a round
+   with votes was opened again. These count, since their students were told so, but the teacher is
+   warned.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from typing import Final, NotRequired, TypedDict
-
-from ftweb import Refusal
 
 NOTED_SECONDS: Final = 60.0
 """Outside a quiz the time of a vote is noted this rarely, so that it stays a small change."""
@@ -31,6 +30,7 @@ class Round(TypedDict):
     right: NotRequired[list[str]]
     commitment: NotRequired[str]
     _voted_at: NotRequired[float]
+    _opened_after_reveal: NotRequired[bool]
     _voted_after_reveal: NotRequired[bool]
 
 
@@ -83,13 +83,17 @@ def is_settled(rounds: Iterable[Round]) -> bool:
 
 
 def prepare_opening(rounds: Rounds, poll_id: str) -> None:
-    """See to it that a round earns no marks for an answer that another round has shown."""
+    """Make a round without votes one for practice, if another has shown the right answer.
+
+    One with votes stays marked, or its earlier answers would lose their marks.
+    """
     poll = rounds[poll_id]
     follows_rule = any("practice" in one for one in rounds.values())
     if follows_rule and not poll.get("practice") and is_settled(rounds.values()):
         if poll["voters"]:
-            raise Refusal("revealed", "The class has seen the right answer already.")
-        poll["practice"] = True
+            poll["_opened_after_reveal"] = True
+        else:
+            poll["practice"] = True
 
 
 def note_vote(poll: Round, at: float) -> None:
@@ -97,6 +101,8 @@ def note_vote(poll: Round, at: float) -> None:
     step = 0 if "commitment" in poll else NOTED_SECONDS
     if "_voted_at" not in poll or at > poll["_voted_at"] + step:
         poll["_voted_at"] = at
+    if "_opened_after_reveal" in poll:
+        poll["_voted_after_reveal"] = True
 
 
 def note_reveal(poll: Round, at: float) -> None:

@@ -97,6 +97,46 @@ def test_a_script_for_1_1_gets_the_replies_of_1_1() -> None:
     compare("1.1-final", lambda room: (random_script(room, 0, restarts), [*room.archived]))
 
 
+def ask_in_rounds(room: Room, seed: int) -> list[Any]:
+    """Send what opens, closes and reveals rounds of quiz questions. Returns each with its reply."""
+    draw, boss, students = random.Random(seed), teacher(room), [room.join(one) for one in "abc"]
+    steps = ("ask_again", "open_poll", "reopen_poll", "close_poll", "select_poll", "show_results")
+    log: list[Any] = []
+
+    def send(page: Page, **message: Any) -> Any:
+        try:
+            reply = page.send(message)
+        except RequestError as error:
+            reply = {"refused": error.code}
+        log.append((message, reply))
+        return reply
+
+    for _ in range(12):
+        rounds = [create(room, key=committed())]
+        for _ in range(14):
+            poll = {"poll_id": draw.choice(rounds)}
+            student, choice = draw.choice(students), draw.choice("01")
+            send(student, type="vote", poll_id=rounds[-1], choice=choice)
+            send(student, type="vote", **poll, choice=choice)
+            messages = [
+                *({"type": step, **poll} for step in (*steps, "ask_again")),
+                {"type": "reveal", **poll, "key": KEY},
+                {"type": "show_finale", "keys": {poll["poll_id"]: KEY}},
+                {"type": draw.choice(["start_paced", "start_paced", "stop_paced", "end_paced"])},
+            ]
+            reply = send(boss, **(message := draw.choice(messages)))
+            if message["type"] == "ask_again" and "poll_id" in reply:
+                rounds.append(reply["poll_id"])
+            send(boss, type="tally", **poll)
+        send(boss, type="delete_poll", poll_id=rounds[0])
+    return log
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_a_script_for_1_2_gets_the_replies_of_1_2_in_every_round(seed: int) -> None:
+    compare("1.2-final", partial(ask_in_rounds, seed=seed))
+
+
 def restart_another(room: Room) -> tuple[str, str]:
     """Give two lessons, and restart the second. Returns polls of the first."""
     polls = first_class(room)

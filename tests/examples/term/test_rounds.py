@@ -2,7 +2,6 @@
 
 import pytest
 
-from tests.examples.conftest import refused
 from tests.examples.term.page import School
 from tests.examples.test_voting_app import create
 
@@ -88,9 +87,34 @@ def test_back_does_not_forget_that_the_answer_was_shown(school, question):
     question.reveal()
     question.check(1, 0, 0)
     school.page("take", "previous")
-    assert refused(school.teacher, {"type": "reopen_poll", "poll_id": "p1"}) == "revealed"
+    school.page("take", "close")  # Reopen voting is not offered
+    state = school.room.state
+    assert (state["current"], state["polls"]["p1"]["status"]) == ("p1", "closed")
     question.ask_again(Ben=RIGHT)
     question.check(1, 0, 0)
+
+
+def test_a_round_that_a_script_opens_after_the_reveal_keeps_its_marks_and_warns(school, question):
+    question.answer(Ana=RIGHT, Ben=WRONG)
+    question.ask_again(Ben=WRONG)
+    question.reveal()
+    assert school.do("open_poll", poll_id="p1")["status"] == "open"
+    question.check(1, 0, 0)
+    assert "_voted_after_reveal" not in school.room.state["polls"]["p1"]
+    school.tap("Cleo", "vote", poll_id="p1", choice=RIGHT)
+    question.check(1, 0, 1)
+    assert "_voted_after_reveal" in school.room.state["polls"]["p1"]
+
+
+def test_next_passes_an_interrupted_round_whose_answer_was_shown(school, question):
+    question.answer(Ana=RIGHT)
+    question.ask_again(Ben=WRONG)
+    school.do("select_poll", poll_id="p1")
+    question.reveal(0)
+    school.do("create_poll", kind="rating", question="Clear?")
+    school.page("take", "previous")
+    state = school.room.state
+    assert (state["current"], state["polls"]["p2"]["status"]) == ("p2", "closed")
 
 
 def test_back_takes_an_empty_round_back_after_the_reveal(school, question):

@@ -12,7 +12,7 @@ declare global {
   }
 
   interface Poll {
-    /** Across a network split, a vote was cast when the projector showed the right answer. */
+    /** A vote that counts was cast after the projector had shown the right answer. */
     _voted_after_reveal?: true;
   }
 }

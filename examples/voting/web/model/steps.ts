@@ -35,6 +35,14 @@ export const isUnrevealed = (poll: Poll): boolean =>
 const awaitsVotes = (poll?: Poll): boolean => !poll || (!!poll._interrupted && !poll.right);
 const isUnfinished = (poll?: Poll): boolean => !poll || awaitsVotes(poll) || isUnrevealed(poll);
 
+/** Whether votes in a poll would earn marks for an answer that one of its rounds has shown. */
+function isGivenAway(polls: VotingState["polls"], id: string): boolean {
+  const poll = polls[id];
+  if (!poll?.voters || poll.practice) return false;
+  const rounds = listRounds(polls, id).map((one) => polls[one]);
+  return rounds.slice(rounds.findIndex((one) => one?.voters)).some((one) => one?.right);
+}
+
 export const isPage = (state: VotingState, id?: string | null): boolean =>
   !!state._questions[id ?? ""]?.page;
 
@@ -89,7 +97,8 @@ function planActionsForOrder(state: VotingState, all: string[]): Actions {
  */
 function planGoTo({ polls }: VotingState, label: string, id: string | undefined): Action {
   if (id === undefined) return { label, messages: [{ type: "show_finale" }] };
-  return makeAction(label, id, awaitsVotes(polls[id]) ? "open_poll" : "select_poll");
+  const opens = awaitsVotes(polls[id]) && !isGivenAway(polls, id);
+  return makeAction(label, id, opens ? "open_poll" : "select_poll");
 }
 
 function planStart(state: VotingState, id: string | undefined): Action | undefined {
@@ -169,7 +178,8 @@ function planBack(state: VotingState, asked: string | null, after: string[]): Ac
 function planToggles({ polls }: VotingState, id: string, poll: Poll): Actions {
   if (poll.kind === "slide") return {};
   const open = poll.status === "open";
-  const reopen = poll.right ? undefined : makeAction("reopen", id, "reopen_poll");
+  const isOver = poll.right ?? isGivenAway(polls, id);
+  const reopen = isOver ? undefined : makeAction("reopen", id, "reopen_poll");
   const close = open ? makeAction("closeVoting", id, "close_poll") : reopen;
   if (poll.kind === "questions") return { close };
   // A right answer cannot be unseen, so a revealed quiz question can only be asked again.

@@ -727,7 +727,7 @@ kind: rating
   remarkChosen: "Von dir gewählt",
   remarkFallback: "zählt ohne spätere Antwort",
   remarkPractice: "nach der Auflösung, zählt nicht",
-  votesAfterReveal: "Das Netz war geteilt, und jemand hat geantwortet, als die richtige Antwort schon auf deinem Bildschirm stand. Diese Antwort zählt. Unter „Korrigieren“ kannst du die Frage aus der Wertung nehmen.",
+  votesAfterReveal: "Jemand hat geantwortet, nachdem die richtige Antwort schon auf deinem Bildschirm stand, weil das Netz geteilt war oder die Abstimmung wieder geöffnet wurde. Diese Antwort zählt. Unter „Korrigieren“ kannst du die Frage aus der Wertung nehmen.",
   startWithCode: "Beitrittscode wählen …",
   startAgain: "Neu starten …",
   startNoClass: "Ohne Klasse fehlt die Stunde im Halbjahr.",

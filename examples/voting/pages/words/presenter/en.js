@@ -676,7 +676,7 @@ kind: rating
   remarkChosen: "Chosen by you",
   remarkFallback: "counts without a later answer",
   remarkPractice: "after the reveal, does not count",
-  votesAfterReveal: "The network was split, and somebody answered when the right answer was already on your screen. That answer counts. You can leave the question out in a correction.",
+  votesAfterReveal: "Somebody answered after the right answer had been on your screen, because the network was split or the voting was opened again. That answer counts. You can leave the question out in a correction.",
   startWithCode: "Choose the join code…",
   startAgain: "Start again…",
   startNoClass: "Without a class, the lesson is in no term.",

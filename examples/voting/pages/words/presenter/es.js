@@ -727,7 +727,7 @@ kind: rating
   remarkChosen: "Elegida por ti",
   remarkFallback: "cuenta si no hay respuesta posterior",
   remarkPractice: "tras revelar, no cuenta",
-  votesAfterReveal: "La red estaba dividida y alguien respondió cuando la respuesta correcta ya estaba en tu pantalla. Esa respuesta cuenta. Puedes excluir la pregunta con «Corregir».",
+  votesAfterReveal: "Alguien respondió después de que la respuesta correcta apareciera en tu pantalla, porque la red estaba dividida o se reabrió la votación. Esa respuesta cuenta. Puedes excluir la pregunta con «Corregir».",
   startWithCode: "Elegir el código de acceso…",
   startAgain: "Empezar de nuevo…",
   startNoClass: "Sin una clase, la lección no cuenta en ningún trimestre.",

@@ -726,7 +726,7 @@ kind: rating
   remarkChosen: "Choisi par vous",
   remarkFallback: "compte sans réponse ultérieure",
   remarkPractice: "après la révélation, ne compte pas",
-  votesAfterReveal: "Le réseau était coupé en deux, et quelqu’un a répondu alors que la bonne réponse était déjà sur votre écran. Cette réponse compte. Vous pouvez exclure la question avec « Corriger ».",
+  votesAfterReveal: "Quelqu’un a répondu après l’affichage de la bonne réponse sur votre écran, parce que le réseau était coupé en deux ou que le vote a été rouvert. Cette réponse compte. Vous pouvez exclure la question avec « Corriger ».",
   startWithCode: "Choisir le code d’accès…",
   startAgain: "Recommencer…",
   startNoClass: "Sans classe, la leçon ne compte dans aucun trimestre.",
