@@ -21,6 +21,7 @@ from ftweb.bridge.files.routes import Files
 from ftweb.bridge.finding.catch_up import CatchUp
 from ftweb.bridge.finding.endpoint import FindEndpoint
 from ftweb.bridge.group.links import LINK_PATH, LinkEndpoint
+from ftweb.bridge.group.outdated import refuse_outdated_bridges
 from ftweb.bridge.http.front import Front
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.page_servers import PageServers
@@ -117,7 +118,7 @@ class Web:
         app: App = Front(own=own, tab=self._tab, assets=assets, serves_http=config.serves_http)
         if playground is not None:
             app = playground.wrap(app, assets, member.replica.machine)
-        self.app = SecurityMiddleware(app, hosts)
+        self.app = SecurityMiddleware(refuse_outdated_bridges(app), hosts)
 
     def _list_socket_routes(self, links: LinkEndpoint) -> list[WebSocketRoute]:
         return [
