@@ -17,6 +17,7 @@ from ftweb.app.api.transaction import Transaction
 from ftweb.app.state import payload
 from ftweb.errors import LimitError
 from ftweb.flyweb.exchange import ASGI, Message, Scope, Send
+from ftweb.flyweb.visitors import VISITOR, describe_owner, is_owner
 from ftweb.limits import HTTP_REPLY_BYTES
 from ftweb.raft.types import Json
 
@@ -26,6 +27,11 @@ CREDENTIALS: Final = frozenset({"authorization", "cookie", "proxy-authorization"
 FAILED: Final = "failed"
 """The member that marks a request whose writes were kept although it failed. Only the replay of
 such a request may fail and keep its writes too."""
+
+OTHER_VISITOR: Final = (
+    "This Idempotency-Key was used before, perhaps by another visitor, so the request was not run "
+    "again. Make each key a random UUID, and repeat a request with the same headers and cookies."
+)
 
 type Request = dict[str, Any]
 
@@ -106,6 +112,8 @@ class Response:
         """Rebuild the response to a request with an idempotency key from its reply in the log."""
         if not is_reply_to(reply, request):
             return cls.plain(422, "This Idempotency-Key was used with another body.")
+        if not is_owner(request, reply):
+            return cls.plain(409, OTHER_VISITOR)
         response, saved = cls(), reply["response"]
         response.status, response.headers = saved["status"], saved["headers"]
         response.body += base64.b64decode(saved["body"])
@@ -148,7 +156,10 @@ class Response:
             transaction.request = request
         if not keyed:
             return None
-        return {"request": digest(request["body"].encode()), "response": self._as_json()}
+        reply = {"request": digest(request["body"].encode()), "response": self._as_json()}
+        if VISITOR in request:  # the replay of an earlier release's request must give its reply
+            reply[VISITOR] = describe_owner(request, self.headers)
+        return reply
 
     async def send(self, send: Send, *, started: bool = False) -> None:
         """Send the response. With ``started``, its status and headers have been sent already."""

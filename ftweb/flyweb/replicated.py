@@ -8,8 +8,8 @@ An ASGI middleware around the app. Rules:
   With a database or a folder, every request is a route.
 - A response of 400 or more commits no change, message or job, as if a handler had raised an error.
   That is not so in an app without atomic requests.
-- With a key the log keeps the response, and another request with the same key gets it again. If
-  its body differs, the answer is 422.
+- With a key the log keeps the response, and the same visitor's next request with that key gets it
+  again (:mod:`ftweb.flyweb.visitors`). If its body differs, the answer is 422.
 - A request that is replayed after a merge runs like a handler from its start, to keep its order.
   It had an effect the first time. If it has none now, or is cut short, its reply differs.
   With a database or a folder the host may set it aside instead (:mod:`ftweb.app.host.stamping`).
@@ -23,6 +23,7 @@ import logging
 import re
 from collections.abc import Callable
 from contextlib import ExitStack
+from itertools import chain
 from typing import Any, Final
 
 from ftweb.app import Replied, Server, Source
@@ -52,6 +53,13 @@ from ftweb.flyweb.recorded import (
 )
 from ftweb.flyweb.route import Route
 from ftweb.flyweb.submitter import KEYED_CLIENT, HostingEndedError, Submitter, TooManyKeysError
+from ftweb.flyweb.visitors import (
+    VISITOR,
+    describe_visitor,
+    is_owner,
+    make_key_suffix,
+    may_be_owner,
+)
 from ftweb.flyweb.wire import Withheld
 from ftweb.flyweb.wsgi import as_asgi
 from ftweb.limits import HANDLER_SECONDS, HTTP_WRITE_BYTES
@@ -114,18 +122,34 @@ class Replicated:
             elif request is None:
                 await Response.plain(413, "With an Idempotency-Key that is too large.").send(send)
             else:
-                key_digest = digest(
-                    b"\0".join((scope["method"].encode(), scope["path"].encode(), key))
-                )
-                while (earlier := self._running.get(key_digest)) is not None:
-                    await earlier.wait()
-                await self._serve(scope, receive, send, request, key_digest)
+                request[VISITOR] = describe_visitor(request, scope)
+                while (name := self._name_session(request, key)) in self._running:
+                    await self._running[name].wait()
+                await self._serve(scope, receive, send, request, name)
         except TooManyKeysError:
             await Response.plain(429, "Too many different keys; try again later.").send(send)
         except HostingEndedError:
             if key or not changing:
                 raise RetryOnAnotherHostError from None
             await Response.plain(503, HOST_CHANGED).send(send)
+
+    def _name_session(self, request: Request, key: bytes) -> str:
+        """Return the name under which the log has, or is to have, the reply to a keyed request."""
+        key_digest = digest(b"\0".join((request["method"].encode(), request["path"].encode(), key)))
+        own = key_digest + make_key_suffix(request)
+        replies = {} if own == key_digest else self._submitter.list_replies(key_digest)
+        if own in replies:
+            return own
+        if key_digest in replies and replies[key_digest].payload is None:
+            return key_digest  # an earlier release has run it, and its reply may have been dropped
+        stored = {
+            name: replied.payload
+            for name, replied in replies.items()
+            if replied.payload is not None and is_reply_to(replied.payload, request)
+        }
+        owned = (name for name, reply in stored.items() if is_owner(request, reply))
+        doubted = (name for name, reply in stored.items() if may_be_owner(request, reply))
+        return next(chain(owned, doubted), own)
 
     async def run_function(self, name: str, function: Callable[[], None], send: Send) -> None:
         """Call a function as if it were a request's view, so that it can write.
@@ -213,7 +237,11 @@ async def _journal_repeat(replied: Replied, request: Request, send: Send) -> Non
 
     The host that ran the first request with this key may have died before its bridge heard of it.
     """
-    if replied.payload is not None and is_reply_to(replied.payload, request):
+    reply: Any = replied.payload
+    if reply is not None and is_reply_to(reply, request) and is_owner(request, reply):
+        # The replay must give the same reply, which describes the first request's visitor.
+        request = {name: value for name, value in request.items() if name != VISITOR}
+        request |= {VISITOR: reply[VISITOR]} if VISITOR in reply else {}
         request_id = RequestId(
             client_id=replied.client_id, session=replied.session, serial=replied.serial
         )

@@ -5,8 +5,8 @@ is only one way to use the head state, the log and the replies.
 
 - Requests without a key share one session, which this node opens on first use. Their replies need
   not outlive this host.
-- A request with an ``Idempotency-Key`` has its own session, named after the key. Its reply stays
-  in the log, where any later host finds it.
+- A request with an ``Idempotency-Key`` has its own session, named after the key and its visitor
+  (:mod:`ftweb.flyweb.visitors`). Its reply stays in the log, where any later host finds it.
 - When this node stops hosting, requests that were not applied fail with
   :class:`HostingEndedError`, though they may still take effect. With a key the client can ask the
   next host; without one nobody can tell.
@@ -149,7 +149,7 @@ class Submitter:
         """Open the sessions that a request needs in order to take turns.
 
         Args:
-            key: the digest of its key, as 32 hex digits, if it has one.
+            key: the digest of its key, with its visitor's suffix, if it has one.
 
         Raises:
             HostingEndedError: this node no longer hosts.
@@ -170,6 +170,15 @@ class Submitter:
         if ticket.keyed is None or (opened := machine.session_of(ticket.keyed)) is None:
             return None
         return machine.reply_for(ticket.keyed, opened.session, 1)
+
+    def list_replies(self, key_digest: str) -> dict[str, Replied]:
+        """Return all visitors' replies for a key, each by the ``key`` that :meth:`open` takes."""
+        machine, replies = self._replica.machine, {}
+        for client_id in machine.sessions.list_clients(f"{KEYED_CLIENT}{key_digest}"):
+            session = machine.sessions.number_of(client_id)
+            if session is not None and (reply := machine.reply_for(client_id, session, 1)):
+                replies[client_id.removeprefix(KEYED_CLIENT)] = reply
+        return replies
 
     def take_turn(self, ticket: Ticket) -> tuple[RequestId, Transaction, asyncio.Future[Replied]]:
         """Begin a request at once. The host then calls the server's ``http_handler`` for it.

@@ -27,6 +27,7 @@ from ftweb.rejoin import life
 from ftweb.rejoin.history import summary_of
 from tests.bridge.conftest import PATIENCE, Bridge, Client, app_dir, config, eventually, runtime_dir
 from tests.flyweb.test_hashing import ROUNDS, Worker
+from tests.flyweb.test_visitors import RANDOM
 
 SERVES_HTTP = True
 
@@ -201,16 +202,17 @@ async def test_a_post_with_a_cookie_outlives_a_restart_and_a_merge(room):
 
 async def test_every_kind_of_write_runs_again_once_and_in_order(room):
     bridge, tab = room.bridge, await room.part()
-    keyed = {"Idempotency-Key": "one"}
+    keyed, random = {"Idempotency-Key": "one"}, {"Idempotency-Key": RANDOM}
+    ben = keyed | {"Cookie": "session=ben"}
     await post(bridge, "/plain", {})
     await post(bridge, "/basic", {"Authorization": f"Basic {SECRET}"})
     await post(bridge, "/nothing")
     await post(bridge, "/login", {}, SECRET)
     await post(bridge, "/register", {}, SECRET)
-    await post(bridge, "/theme", keyed, SECRET)
-    await post(bridge, "/keyed", keyed | COOKIE)
-    await post(bridge, "/keyed", keyed)
-    seen = ["plain", "basic!", "login", "register", "theme", "keyed!"]
+    await post(bridge, "/theme", random, SECRET)
+    for headers in (keyed | COOKIE, keyed | COOKIE, keyed, ben):
+        await post(bridge, "/keyed", headers)
+    seen = ["plain", "basic!", "login", "register", "theme", "keyed!", "keyed"]
     for path, headers, notes in [
         ("/twice", {}, ["twice", "task"]),
         ("/twice", COOKIE, ["twice!", "task"]),
@@ -222,8 +224,9 @@ async def test_every_kind_of_write_runs_again_once_and_in_order(room):
     await post(bridge, "/last")
     await room.meet(bridge)
     await eventually(lambda: not has_journal(bridge))
-    assert (await post(bridge, "/keyed", keyed)).status_code == 201
-    assert (await post(bridge, "/theme", keyed, SECRET)).cookies["theme"] == "dark"
+    for headers, status in ((keyed | COOKIE, 201), (ben, 201), (keyed, 409)):
+        assert (await post(bridge, "/keyed", headers)).status_code == status
+    assert (await post(bridge, "/theme", random, SECRET)).cookies["theme"] == "dark"
     assert room.seen == [*seen, "last!"]
     assert kept(bridge) == files_with_secret(bridge) == []
     assert {one for one in room.phones.values() if SECRET in str(one.frames)} <= room.hosts

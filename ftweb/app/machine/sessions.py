@@ -153,6 +153,10 @@ class Sessions:
         session = self._sessions.get(client_id)
         return session.numbers[0] if session else None
 
+    def list_clients(self, prefix: str) -> list[str]:
+        """Return the ids that begin with ``prefix``, of clients that have a session."""
+        return [client_id for client_id in self._sessions if client_id.startswith(prefix)]
+
     def with_requests(self) -> list[Index]:
         """The numbers of the sessions that have made a request."""
         return [one.numbers[0] for one in self._sessions.values() if one.floor or one.replies]
