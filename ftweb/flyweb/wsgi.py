@@ -14,6 +14,7 @@ import sys
 import time
 from collections.abc import Callable, Iterable
 from typing import Any, Final
+from urllib.parse import unquote_to_bytes
 
 from ftweb.flyweb.exchange import App, Message, Receive, Scope, Send
 from ftweb.flyweb.recorded import Response
@@ -154,7 +155,7 @@ def _environ(scope: Scope, body: io.BytesIO) -> dict[str, Any]:
     environ = {
         "REQUEST_METHOD": scope["method"],
         "SCRIPT_NAME": root.encode().decode("latin-1"),
-        "PATH_INFO": scope["path"].removeprefix(root).encode().decode("latin-1"),
+        "PATH_INFO": _read_path_bytes(scope).removeprefix(root.encode()).decode("latin-1"),
         "QUERY_STRING": scope["query_string"].decode("latin-1"),
         "SERVER_NAME": host,
         "SERVER_PORT": str(port),
@@ -182,6 +183,14 @@ def _environ(scope: Scope, body: io.BytesIO) -> dict[str, Any]:
         environ["CONTENT_LENGTH"] = str(size)  # a chunked request has none
     body.seek(0)
     return environ
+
+
+def _read_path_bytes(scope: Scope) -> bytes:
+    """Return the path as it was sent, since ASGI's ``path`` has lost what is not UTF-8."""
+    path: str = scope["path"]
+    sent = unquote_to_bytes(scope.get("raw_path") or b"")
+    is_unchanged = sent.decode(errors="replace") == path  # a middleware may have rewritten it
+    return sent if is_unchanged else path.encode()
 
 
 def _takes_arguments(app: Any, count: int, follow: bool) -> bool:

@@ -97,3 +97,21 @@ async def test_an_unclear_signature_needs_its_kind() -> None:
     assert list(kinds) == [None, "asgi", "wsgi", "asgi"]
     async with client(wsgi.as_asgi(unclear, "wsgi")) as http:
         assert (await http.post("/", content="1")).status_code == 201
+
+
+@pytest.mark.parametrize(
+    "address, path",
+    [("/caf%E9", b"/caf\xe9"), ("/caf%C3%A9", b"/caf\xc3\xa9"), ("/%FF%2F%25E9", b"/\xff/%E9")],
+)
+async def test_path_info_has_the_bytes_of_the_address(address: str, path: bytes) -> None:
+    async with client(echo, root_path="/old") as http:
+        response = await http.post(f"/old{address}", content="!")
+    assert response.content.split(b"|")[:2] == [b"/old", path]
+
+
+async def test_path_info_follows_a_middleware_that_has_changed_the_path() -> None:
+    async def rewrite(scope: Any, receive: Any, send: Any) -> None:
+        await wsgi.as_asgi(echo)({**scope, "path": "/zoë"}, receive, send)
+
+    async with client(rewrite) as http:
+        assert (await http.post("/other", content="!")).text.startswith("|/zoë|")
