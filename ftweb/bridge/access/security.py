@@ -4,8 +4,9 @@
   interfaces, by ``localhost``, or by one of its ``.local`` names, with the port. Otherwise the
   answer is 421 (``bad_host``).
 - **Origin** (against cross-site WebSockets and posts): on WebSockets, and on every method except
-  GET and HEAD, an ``Origin`` must be an allowed host. Browsers always send one
-  there. Python clients send none, but still need the token. WebSockets, files and the bundle also
+  GET and HEAD, an ``Origin`` must be an allowed host, or ``null`` with
+  ``Sec-Fetch-Site: same-origin``. Browsers always send one there.
+  Python clients send none, but still need the token. WebSockets, files and the bundle also
   accept the origins of this server's other bridges, learned over proven links, since pages move
   here when their own bridge is gone. So do former origins, which :mod:`.vouchers` name.
   Otherwise the answer is 403 (``bad_origin``). Under ``ftweb dev``
@@ -198,7 +199,7 @@ class SecurityMiddleware:
 
         async def send_with_headers(message: MutableMapping[str, Any]) -> None:
             if message["type"] == "http.response.start":
-                message["headers"] = [*message.get("headers", ()), *_ALWAYS]
+                message["headers"] = _add_default_headers(message.get("headers", ()), scope)
             await send(message)
 
         await self._app(scope, receive, send_with_headers)
@@ -225,6 +226,8 @@ class SecurityMiddleware:
             allows = self._hosts.allows_page if shared else self._hosts.allows_origin
             if self._hosts.fronted:
                 allows = (b"http://" + hosts[0]).__eq__
+            if origins == [b"null"] and (b"sec-fetch-site", b"same-origin") in scope["headers"]:
+                return None  # a form of a page with "no-referrer"
             if len(origins) > 1 or not all(allows(origin) for origin in origins):
                 return 403, "bad_origin", "Pages of other origins may not connect."
         return None
@@ -236,13 +239,31 @@ class SecurityMiddleware:
         return self._hosts.allows_host(host, secure=secure)
 
 
-_ALWAYS = (
+_DEFAULTS = (
     (b"x-content-type-options", b"nosniff"),
-    # With "no-referrer", browsers post even same-origin forms with ``Origin: null`` (Fetch, "append
-    # a request Origin header"), and the Origin check would refuse them.
     (b"referrer-policy", b"same-origin"),
     (b"cross-origin-resource-policy", b"same-origin"),
 )
+
+
+def _add_default_headers(
+    headers: Iterable[tuple[bytes, bytes]], scope: Scope
+) -> list[tuple[bytes, bytes]]:
+    """Return a response's headers with those security headers that it does not set itself."""
+    own = list(headers)
+    policies = b",".join(value for name, value in own if name.lower() == b"referrer-policy")
+    if policies.rpartition(b",")[2].strip().lower() == b"no-referrer" and _is_plain_page(scope):
+        # Its forms would come with ``Origin: null`` (Fetch, "append a request Origin header"), like
+        # those of any other site. With "same-origin" other sites get no referrer either.
+        own = [header for header in own if header[0].lower() != b"referrer-policy"]
+    names = {name.lower() for name, _ in own}
+    return [*own, *(header for header in _DEFAULTS if header[0] not in names)]
+
+
+def _is_plain_page(scope: Scope) -> bool:
+    """Whether a browser asks for a page without ``Sec-Fetch-Site``, as over plain HTTP."""
+    headers = dict(scope["headers"])
+    return b"text/html" in headers.get(b"accept", b"") and b"sec-fetch-site" not in headers
 
 
 def _head_bytes(scope: Scope) -> int:
@@ -263,7 +284,7 @@ async def _refuse(scope: Scope, send: Send, status: int, code: str, text: str) -
                 (b"content-length", str(len(body)).encode()),
                 (b"cache-control", b"no-store"),
                 (b"connection", b"close"),
-                *_ALWAYS,
+                *_DEFAULTS,
             ],
         }
     )

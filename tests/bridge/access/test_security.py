@@ -238,3 +238,36 @@ def test_a_hello_for_another_socket_is_refused(said: dict[str, str]) -> None:
     with pytest.raises(FrameError) as caught:
         join(Prover(device_key=KEY), IDENTITY.join_token, **said)
     assert caught.value.code == "bad_proof"
+
+
+async def ask_app(method: str, sent: dict[str, str], given: dict[str, str]) -> httpx.Response:
+    """Send a request to an app that responds with the ``given`` headers."""
+    app = SecurityMiddleware(PlainTextResponse("in", headers=given), AllowedHosts(port=PORT))
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(app)) as client:
+        return await client.request(method, f"http://localhost:{PORT}/", headers=sent)
+
+
+@pytest.mark.parametrize(
+    "name, value",
+    [
+        ("Referrer-Policy", "no-referrer"),
+        ("Cross-Origin-Resource-Policy", "cross-origin"),
+        ("X-Content-Type-Options", "nosniff"),
+    ],
+)
+async def test_a_header_that_the_app_sets_replaces_the_bridges(name: str, value: str) -> None:
+    usual = (await ask_app("GET", {}, {})).headers
+    answer = await ask_app("GET", {}, {name: value})
+    assert sorted(answer.headers.multi_items()) == sorted({**usual, name.lower(): value}.items())
+
+
+@pytest.mark.parametrize("policy", ["no-referrer", "origin, No-Referrer"])
+async def test_a_page_without_referrers_can_still_post_its_forms(policy: str) -> None:
+    given, page = {"Referrer-Policy": policy}, {"Accept": "text/html,*/*"}
+    over_plain_http = await ask_app("GET", page, given)
+    assert over_plain_http.headers["referrer-policy"] == "same-origin"
+    secure = await ask_app("GET", {**page, "Sec-Fetch-Site": "none"}, given)
+    assert secure.headers["referrer-policy"] == policy
+    for site, status in (("same-origin", 200), ("same-site", 403), ("cross-site", 403), ("", 403)):
+        answer = await ask_app("POST", {"Origin": "null", "Sec-Fetch-Site": site}, given)
+        assert answer.status_code == status
