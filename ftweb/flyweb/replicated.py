@@ -100,8 +100,8 @@ class Replicated:
         if scope["type"] == "lifespan":
             self._lifespan_state = scope["state"]
         elif self._server.has_disk:
+            send = add_companions(scope, send, self._submitter.read_ancestry)
             scope = hide_foreign_cookies(scope, self._submitter.read_ancestry())
-            send = add_companions(send, self._submitter.read_ancestry)
         key = _read_idempotency_key(scope)
         changing = self._server.replicates_http and scope.get("method") in CHANGING
         if self._server.has_disk and scope["type"] != "http":
