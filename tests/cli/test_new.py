@@ -6,11 +6,14 @@ import json
 import os
 import subprocess
 import sys
+from pathlib import Path
 from typing import Any
 
 import pytest
 
+from ftweb.bridge.base.bundle import make_bundle
 from ftweb.cli.builtin import built_in_apps
+from ftweb.cli.new import create_app
 
 
 def test_it_can_be_run_and_its_handlers_pass_their_test(ftweb: Any) -> None:
@@ -56,6 +59,20 @@ def test_the_server_is_named_in_whichever_module_makes_it(ftweb: Any) -> None:
     assert ftweb("new", "mine", "--template", "voting").returncode == 0
     source = (ftweb.home / "mine" / "initial.py").read_text("utf-8")
     assert 'init_server("mine",' in "".join(source.split())
+
+
+@pytest.mark.parametrize("template", sorted(built_in_apps()))
+def test_phones_get_the_template_and_new_modules_but_nothing_else(
+    tmp_path: Path, template: str
+) -> None:
+    create_app(app := tmp_path / "mine", template)
+    added = {"rules/cards.py": True, "pages/logo.png": True, "9a.csv": False, "old/marks": False}
+    for name in added:
+        (app / name).parent.mkdir(exist_ok=True)
+        (app / name).write_text("Ada")
+    original = set(make_bundle(built_in_apps()[template]).selection.sent) - {"README.md"}
+    wanted = original | {"part-of-app.txt"} | {name for name in added if added[name]}
+    assert set(make_bundle(app).selection.sent) == wanted
 
 
 def test_it_never_overwrites_files(ftweb: Any) -> None:

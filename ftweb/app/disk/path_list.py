@@ -7,7 +7,10 @@ from pathlib import PurePosixPath
 from typing import Final
 
 PART_OF_APP: Final = "part-of-app.txt"
-"""Lists files that look like data, but that tabs need whole."""
+"""Lists what phones get, although it may look like data."""
+
+ONLY: Final = "only:"
+"""A line in that list, which says that phones get nothing else."""
 
 
 def parse_paths(content: bytes) -> list[str]:

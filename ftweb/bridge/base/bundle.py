@@ -28,15 +28,13 @@ from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
 from ftweb.app.native_lock import NATIVE_LOCK, SAVED_NATIVE_LOCK, NativeLock
 from ftweb.app.web_app import SAVED_WEB_APP, WEB_APP_FILE, read_web_app
 from ftweb.bridge.base.selection.pages import PAGES, select_pages
-from ftweb.bridge.base.selection.rules import Selection, select_files
+from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, Selection, is_pattern, select_files
 from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.errors import AppLoadError
 from ftweb.limits import BUNDLE_BYTES
 
 PACKAGES: Final = f"{KEPT}/{TABS}/{SITE}"
 """The folder in an app's directory that holds its dependencies for tabs."""
-
-NOT_FOR_TABS: Final = "not-for-tabs.txt"
 
 DECLARED: Final = f"{KEPT}/folders.txt"
 """The file that lists what the app declares as its data, where no other rule would withhold that
@@ -180,7 +178,8 @@ def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
 def _check_list(list_name: str, files: Mapping[str, Path]) -> None:
     """Raise AppLoadError for a line that names no file, since it may be misspelt."""
     for path in parse_paths(files[list_name].read_bytes()) if list_name in files else ():
-        if not any(is_listed(name, [path]) for name in files):
+        is_exempt = list_name == PART_OF_APP and is_pattern(path)
+        if not (is_exempt or any(is_listed(name, [path]) for name in files)):
             raise AppLoadError(
                 f"{list_name} names {path!r}, which is not in the app's folder, or is only for "
                 "development."
@@ -196,7 +195,12 @@ def note_declared_data(app_dir: Path, *, databases: Sequence[str], folders: Sequ
     noted, has_list = app_dir / DECLARED, (app_dir / PART_OF_APP).exists()
     # No more than is needed, since an app's folder may be read-only.
     names = [name for name in folders if any((app_dir / name).glob("*"))]
-    names += [name for name in databases if has_list or name.startswith(PAGES)]
+    served = {path.name for path in (app_dir / PAGES).rglob("*")} if databases else set()
+    names += [
+        name
+        for name in databases
+        if has_list or name.startswith(PAGES) or Path(name).name in served
+    ]
     text = "".join(f"{name}\n" for name in names)
     try:
         if text != (noted.read_text("utf-8") if noted.exists() else ""):

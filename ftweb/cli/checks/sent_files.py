@@ -10,8 +10,10 @@ from typing import Final, TypedDict
 
 from ftweb.app.disk.path_list import PART_OF_APP
 from ftweb.app.disk.schema import OUTLINE
-from ftweb.bridge.base.bundle import NOT_FOR_TABS, Bundle
+from ftweb.bridge.base.bundle import Bundle
+from ftweb.bridge.base.selection.content import Claim
 from ftweb.bridge.base.selection.pages import PAGES
+from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, README
 from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.bridge.replica.inventory import printable
 
@@ -19,6 +21,15 @@ _MAX_NOTES: Final = 20
 """On files that stay. More would push the address to join off the screen."""
 
 _OUTLINED: Final = "a SQLite database; phones get only its empty tables"
+
+_MAX_UNLISTED: Final = 8
+
+_REASONS: Final = {
+    Claim.NAME: ("{} names it", "named in {}"),
+    Claim.PATTERN: ("{} may read it", "may be read by {}"),
+    Claim.FOLDER: ("{} reads or serves its folder", "in a folder that {} reads or serves"),
+}
+"""Why a file is sent, for a note and for the list of files."""
 
 
 class SentFile(TypedDict):
@@ -41,8 +52,8 @@ def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list
     """
     selection = bundle.selection
     sent = [
-        f"{one.name} looks like {one.description}, but phones get it, since {one.source} "
-        f"{'names' if one.is_exact else 'may read'} it. If the app needs it, list it in "
+        f"{one.name} looks like {one.description}, but phones get it, since "
+        f"{_REASONS[one.claim][0].format(one.source)}. If the app needs it, list it in "
         f"{PART_OF_APP}. If not, move it out of the folder."
         for one in selection.admitted
         if not one.is_expected
@@ -56,15 +67,17 @@ def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list
     staying += [f"{name} is {_OUTLINED}." for name in selection.outlined if name not in databases]
     if (more := len(staying) - _MAX_NOTES) > 0:
         staying[_MAX_NOTES:] = [f"And {more} more that stay. See `ftweb check --files`."]
+    if unlisted := [name for name in selection.unlisted if name != README]:
+        more = len(unlisted) - _MAX_UNLISTED
+        names = ", ".join(unlisted[:_MAX_UNLISTED]) + f" and {more} more" * (more > 0)
+        staying.append(f"Phones do not get what {PART_OF_APP} does not list: {names}.")
     return [printable(note) for note in sent + staying]
 
 
 def list_sent_files(bundle: Bundle) -> list[SentFile]:
     """Return every file that a phone can get, with the bundle or as a page."""
     remarks = {
-        one.name: f"looks like {one.description}; "
-        + ("named in" if one.is_exact else "may be read by")
-        + f" {one.source}"
+        one.name: f"looks like {one.description}; {_REASONS[one.claim][1].format(one.source)}"
         for one in bundle.selection.admitted
     }
     remarks |= {name + OUTLINE: "empty tables" for name in bundle.selection.outlined}
@@ -84,6 +97,7 @@ def list_staying_files(app_dir: Path, bundle: Bundle) -> list[StayingFile]:
     reasons = list_folder(app_dir).skipped | selection.kept_with_data
     reasons |= {one.name: one.description for one in selection.withheld}
     reasons |= dict.fromkeys(selection.outlined, _OUTLINED)
+    reasons |= dict.fromkeys(selection.unlisted, f"not in {PART_OF_APP}")
     return [StayingFile(path=name, why=why) for name, why in sorted(reasons.items())]
 
 

@@ -8,9 +8,7 @@ import hashlib
 import io
 import json
 import lzma
-import re
 import sqlite3
-import subprocess
 import tarfile
 import zipfile
 from collections.abc import Mapping
@@ -19,13 +17,14 @@ from pathlib import Path
 
 import pytest
 
-from ftweb.bridge.base.bundle import Bundle, make_bundle, read_bundle
+from ftweb.app.web_app import WEB_APP_FILE
+from ftweb.bridge.base.bundle import Bundle, make_bundle, note_declared_data, read_bundle
+from ftweb.bridge.base.selection.rules import select_files
 from ftweb.bridge.dev.playground import server_part
 from ftweb.cli.checks.sent_files import describe_data_files
 from ftweb.errors import AppLoadError
 
-ROOT = Path(__file__).parents[3]
-VERSIONS = ROOT / "tests" / "versions"
+VERSIONS = Path(__file__).parents[2] / "versions"
 
 type Files = Mapping[str, str | bytes]
 
@@ -88,7 +87,7 @@ def list_members(bundle: Bundle) -> set[str]:
         return set(archive.namelist()) - {"app.py", "pages/index.html"}
 
 
-ACCIDENTS = {
+SECRETS = {
     "backup": BACKUP,
     "backup cut short": BACKUP[:200],
     "backup zipped twice more": zipped({"a/b": zipped({"c": BACKUP})}),
@@ -96,6 +95,24 @@ ACCIDENTS = {
     "data directory in a zip": zipped({f"saved/{name}": DATA[name] for name in DATA}),
     "keys": DATA["identity.json"],
     "replica": DATA["replica.sqlite3"],
+    "results of 0.1": "\ufeffPoll,Question,Kind,Status,Option,Answer,Votes,Percent,Voters\r\n",
+    "marks saved by a spreadsheet": "Name;Points;Capital?;Right;Wrong;Not answered\r\nAda;3;Paris",
+    "terminal's output": f"Run\n  ftweb bridge 'http://a:1/#presenter={TOKEN}'\n",
+    "presenter's line": f"  Presenter    {LINK}&join=abc\n",
+    "replaced token": f"{LINK}.{TOKEN}",
+    "link late in a log": "GET /\n" * 20_000 + LINK,
+    "link in a shortcut": f"[InternetShortcut]\r\nURL={LINK}\r\n".encode("utf-16"),
+    "link appended by PowerShell": b"log\n" + LINK.encode("utf-16-le"),
+    "link in a link": f"https://a/?url=http%3A%2F%2Fb%2F%23presenter%3D{TOKEN}",
+    "batch file": f"ftweb.exe bridge 192.0.2.7:8765 ^\r\n  --token {TOKEN}\r\n",
+    "token in a variable": f'TOKEN="{TOKEN}"\nftweb bridge a:1 --token "$TOKEN"',
+    "output of --json": "Starting\n" + json.dumps({"presenter_token": TOKEN}),
+    "environment": f"$env:FTWEB_TOKEN = '{TOKEN}'",
+    "private key": f"-----BEGIN {'PRIVATE'} KEY-----\n{'A' * 64}\n",
+}
+"""These stay even in a folder that the app reads or serves."""
+
+ACCIDENTS = SECRETS | {
     "database": DATABASE,
     "database in xz": lzma.compress(DATABASE),
     "write-ahead log": b"\x37\x7f\x06\x82" + bytes(28),
@@ -113,19 +130,6 @@ ACCIDENTS = {
     "dumpdata without keys": '{"model": "auth.user", "fields": {"username": "ada"}}\n',
     "dumpdata as YAML": "- model: auth.user\n  pk: 1\n  fields:\n    username: ada\n",
     "dumpdata as XML": '<?xml version="1.0"?>\n<django-objects version="1.0"><object model="a.b">',
-    "results of 0.1": "\ufeffPoll,Question,Kind,Status,Option,Answer,Votes,Percent,Voters\r\n",
-    "marks saved by a spreadsheet": "Name;Points;Capital?\r\nAda;3;Paris\r\n",
-    "terminal's output": f"Run\n  ftweb bridge 'http://a:1/#presenter={TOKEN}'\n",
-    "presenter's line": f"  Presenter    {LINK}&join=abc\n",
-    "replaced token": f"{LINK}.{TOKEN}",
-    "link late in a log": "GET /\n" * 20_000 + LINK,
-    "link in a shortcut": f"[InternetShortcut]\r\nURL={LINK}\r\n".encode("utf-16"),
-    "link appended by PowerShell": b"log\n" + LINK.encode("utf-16-le"),
-    "link in a link": f"https://a/?url=http%3A%2F%2Fb%2F%23presenter%3D{TOKEN}",
-    "batch file": f"ftweb.exe bridge 192.0.2.7:8765 ^\r\n  --token {TOKEN}\r\n",
-    "token in a variable": f'TOKEN="{TOKEN}"\nftweb bridge a:1 --token "$TOKEN"',
-    "output of --json": "Starting\n" + json.dumps({"presenter_token": TOKEN}),
-    "environment": f"$env:FTWEB_TOKEN = '{TOKEN}'",
     "SQL Server": "USE [a]\r\nGO\r\nINSERT [dbo].[u] ([id]) VALUES (1)\r\nGO".encode("utf-16"),
     "dumpdata after printed lines": f"Loading settings\r\n[INFO] ready\r\n{ROWS}",
     "dump after a printed line": f"Connecting to board.db\n{DUMP}",
@@ -133,15 +137,20 @@ ACCIDENTS = {
     "7z": b"7z\xbc\xaf\x27\x1c" + bytes(20),
     "rar": b"Rar!\x1a\x07\x01\x00" + bytes(20),
     "zip with a password": mark_encrypted(zipped({"a": "text"})),
-    "private key": f"-----BEGIN {'PRIVATE'} KEY-----\n{'A' * 64}\n",
 }
 
 
-@pytest.mark.parametrize("name", ["notes", "pages/logo.png"])
-@pytest.mark.parametrize("what", ACCIDENTS)
+@pytest.mark.parametrize(
+    "what, name",
+    [
+        *((what, "notes") for what in ACCIDENTS),
+        *((what, name) for what in SECRETS for name in ("pages/logo.png", "lists/a")),
+    ],
+)
 def test_data_stays_whatever_it_is_called(tmp_path: Path, what: str, name: str) -> None:
-    before = make_bundle(write_app(tmp_path, {}))
-    after = make_bundle(write_app(tmp_path, {name: ACCIDENTS[what]}))
+    code = {"app.py": "LISTS = 'lists'"}
+    before = make_bundle(write_app(tmp_path, code))
+    after = make_bundle(write_app(tmp_path, {**code, name: ACCIDENTS[what]}))
     assert after == before
     assert [one.name for one in after.selection.withheld] == [name]
 
@@ -156,44 +165,6 @@ def test_every_releases_data_and_backups_stay(tmp_path: Path) -> None:
             assert data, recording
             archive.extractall(tmp_path / f"{recording.parent.name}-{recording.stem}", data)
     assert make_bundle(tmp_path) == before
-
-
-def test_the_headings_of_the_voting_apps_tables_are_recognised(tmp_path: Path) -> None:
-    results = ROOT / "examples" / "voting" / "web" / "results"
-    words = dict(re.findall(r'(col\w+): "(.*)"', (results / "headings.ts").read_text("utf-8")))
-    source = "".join((results / name).read_text("utf-8") for name in ("tables.ts", "term.ts"))
-    rows = re.findall(r"header = \[\s*\[?(w\.[^;]*;(?:\s*header\.push\([^;]*;)?)", source)
-    assert len(rows) >= 3
-    for row in rows:
-        line = ",".join(words[key] for key in re.findall(r"w\.(col\w+)", row))
-        assert not list_members(make_bundle(write_app(tmp_path, {"a": f"\ufeff{line}\r\n"})))
-
-
-WRITE_EXPORTS = """
-import { writeFileSync } from "node:fs";
-import { writeCsv } from "./static/src/questions/export/csv";
-import { writeGift } from "./static/src/questions/export/gift";
-import { writeMarkdown } from "./static/src/questions/export/markdown";
-import { toXlsx } from "./static/src/text/xlsx";
-
-const options = [{ text: "Paris", right: true }, { text: "Rome", right: false }];
-const drafts = [{ kind: "single", question: "Capital?\\nOf France", options, seconds: 20 }];
-for (const write of [writeCsv, writeGift, writeMarkdown]) {
-  writeFileSync(write.name, write("Europe", drafts));
-}
-const workbook = toXlsx([{ name: "Schüler", rows: [["Nr."], ["Ada"]] }]);
-writeFileSync("toXlsx", new Uint8Array(await workbook.arrayBuffer()));
-"""
-
-
-def test_the_voting_apps_workbooks_and_lessons_are_recognised(tmp_path: Path) -> None:
-    esbuild = [ROOT / "node_modules" / ".bin" / "esbuild", "--bundle", "--format=esm"]
-    script = subprocess.check_output(
-        [*esbuild, "--platform=node"], input=WRITE_EXPORTS.encode(), cwd=ROOT
-    )
-    subprocess.run(["node", "--input-type=module"], input=script, cwd=tmp_path, check=True)
-    bundle = make_bundle(write_app(tmp_path, {}))
-    assert (list_members(bundle), len(bundle.selection.withheld)) == (set(), 4)
 
 
 @pytest.mark.parametrize("folder", ["saved/", "pages/saved/", ""])
@@ -237,6 +208,8 @@ def test_what_is_left_in_or_taken_from_a_data_directory_stays(tmp_path: Path) ->
         f"A fixture:\n```json\n{ROWS}\n```\n",
         f"// Sample\nconst rows =\n{ROWS};",
         "Name,Capital\nFrance,Paris\n",
+        "Name,Points\nAce,11\n",
+        "# Europe\n\n## Capital?\n- [x] Paris\n- Rome\n",
         zipped({"words/": "", "words/en.txt": "one"}),
         gzip.compress(b"words", mtime=0),  # the bytes are in the test's id, so they must not vary
         b"PK\3\4 and no more",
@@ -309,10 +282,12 @@ def test_what_an_app_reads_is_sent_and_a_dump_elsewhere_is_not(
         {"pages/a.html": '<p class="a">Run sqlite3 x .dump > dump.sql</p><p class="b">'},
         {"pages/a.js": 'a.download = "dump.sql"; a.setAttribute("download", `${day}.sql`)'},
         {"pages/a.js": 'f("a"); return dump.sql; pick("*.sql"); fetch(`/rows/${id}`)'},
+        {"app.py": "@server.on('old')\ndef f(a): return {'old': a['old'] or a.get('old')}"},
+        {"app.py": "@app.route('/old/<name>')\ndef f(name): return redirect(f'/old/{name}')"},
         {"README.md": "dump.sql", "compose.yml": "- ./dump.sql:/init"},
     ],
 )
-@pytest.mark.parametrize("name", ["dump.sql", "pages/dump.sql"])
+@pytest.mark.parametrize("name", ["dump.sql", "old/dump.sql"])
 def test_a_mere_mention_does_not_send_a_dump(tmp_path: Path, files: Files, name: str) -> None:
     write_app(tmp_path, {name: DUMP, **files})
     assert name not in list_members(make_bundle(tmp_path))
@@ -333,10 +308,12 @@ def test_a_mere_mention_does_not_send_a_dump(tmp_path: Path, files: Files, name:
         ('fetch("dl/" + name)', "dl/w1.db"),
     ],
 )
-def test_a_linked_download_is_served(tmp_path: Path, markup: str, name: str) -> None:
+def test_an_app_with_a_database_serves_only_linked_ones(
+    tmp_path: Path, markup: str, name: str
+) -> None:
     files = {"pages/index.html": markup, f"pages/{name}": DATABASE, "pages/all.db": DATABASE}
-    bundle = make_bundle(write_app(tmp_path, {**files, "dl/w2.db": DATABASE}))
-    assert list_members(bundle) == {f"pages/{name}"}
+    bundle = make_bundle(write_app(tmp_path, {**files, "dl/w2.db": DATABASE, "app.py": WITH_DISK}))
+    assert list_members(bundle) == {f"pages/{name}", "dl/w2.db.ftweb-outline"}
     assert name in bundle.pages
 
 
@@ -366,10 +343,11 @@ def test_data_that_is_sent_gets_a_note(tmp_path: Path, files: Files, noted: list
 
 def test_notes_begin_with_what_is_sent_and_with_missing_pages(tmp_path: Path) -> None:
     sent = [f"words/{number:02}.db" for number in range(25)]
-    files = dict.fromkeys([*sent, "pages/week.db", *(f"a{n}" for n in range(30))], DATABASE)
+    files = dict.fromkeys([*sent, *(f"a{n}" for n in range(30))], DATABASE)
+    files["pages/week.csv"] = encoded(ACCIDENTS["results of 0.1"])
     write_app(tmp_path, {"app.py": "glob('words/*')", "pages/term": BACKUP, **files})
     notes = describe_data_files(make_bundle(tmp_path))
-    assert [note.split()[0] for note in notes[:27]] == [*sent, "pages/week.db", "pages/term"]
+    assert [note.split()[0] for note in notes[:27]] == [*sent, "pages/week.csv", "pages/term"]
     assert notes[-1].startswith("And 12 more")
 
 
@@ -379,6 +357,107 @@ def test_a_copy_with_the_same_name_is_not_what_the_app_reads(tmp_path: Path) -> 
     copies = dict.fromkeys(["old/words.db", "seed.sql", "old/map.db", "rows"], DATABASE)
     write_app(tmp_path, {"app.py": code, "pages/index.html": "<a href=map.db>", **meant, **copies})
     assert list_members(make_bundle(tmp_path)) == set(meant)
+
+
+QUIZ = "# Europe\n\n## Capital?\n- [x] Paris\n- Rome\n"
+STARTER = zipped({"main.py": "", "shop.db": DATABASE})
+CONSTANT = "class Words:\n    HOME = Path(__file__).parent / 'words'\nopen(Words.HOME / name)"
+SERVING = "Mount('/get', StaticFiles(directory=Path(__file__).parent / 'handouts'))"
+RESOURCES = "import importlib.resources, atlas\nimportlib.resources.files(atlas).joinpath(name)"
+INDEX = {"pages/index.html": "<script>fetch('index.json')</script>", "pages/index.json": "[]"}
+
+
+@pytest.mark.parametrize(
+    "files, name, content",
+    [
+        ({"app.py": CONSTANT}, "words/en.db", DATABASE),
+        (
+            {"app.py": "import settings\nsettings.QUIZZES", "settings.py": "QUIZZES = 'quizzes'"},
+            "quizzes/Europe.md",
+            QUIZ,
+        ),
+        ({"app.py": RESOURCES, "atlas/__init__.py": ""}, "atlas/world.db", DATABASE),
+        ({"app.py": SERVING}, "handouts/shop.db", DATABASE),
+        ({"app.py": SERVING}, "handouts/week 1/starter.zip", STARTER),
+        ({"app.py": SERVING}, "handouts/cards.csv", "Name,Points\nAce,11\n"),
+        (INDEX, "pages/week/shop.db", DATABASE),
+        (INDEX, "pages/exercise.sql", DUMP),
+        (INDEX, "pages/Europe.md", QUIZ),
+        ({**INDEX, "app.py": WITH_DISK, "pages/index.json": '["a.db"]'}, "pages/a.db", DATABASE),
+        ({"app.py": f"{WITH_DISK}state = {{'files': ['a.db']}}"}, "pages/dl/a.db", DATABASE),
+        ({"app.py": "read(os.environ.get('WORDS', 'words'))"}, "words/en", DATABASE),
+        ({"app.py": "def read(folder='words'): pass"}, "words/en", DATABASE),
+        ({"app.py": "os.listdir(HERE + '/words')"}, "words/en", DATABASE),
+        ({"app.py": "[n for n in os.listdir() if n.endswith('.db')]"}, "en.db", DATABASE),
+        ({"app.py": "open('a.toml')", "a.toml": "folder = 'words'"}, "words/en", DATABASE),
+        ({"app.py": "import a.b", "a/b.py": "HERE / 'words'"}, "a/words/en", DATABASE),
+        ({"app.py": "Flask(__name__)"}, "static/en.db", DATABASE),
+    ],
+)
+def test_an_app_without_a_list_gets_the_folders_that_it_reads_or_serves(
+    tmp_path: Path, files: Files, name: str, content: str | bytes
+) -> None:
+    dumps = dict.fromkeys(["all.dump", "old/all.dump"], DUMP)
+    bundle = make_bundle(write_app(tmp_path, {**files, name: content, **dumps}))
+    assert list_members(bundle) == {name, *files} - {"app.py", "pages/index.html"}
+    named = {
+        note.partition(" looks like ")[0].partition(" is ")[0]
+        for note in describe_data_files(bundle)
+    }
+    assert named == {*dumps, *[name] * (not name.endswith(".csv"))}
+
+
+def test_a_web_apps_packages_and_backups_are_no_folders_that_it_reads() -> None:
+    settings = "INSTALLED_APPS = ['polls']\nBACKUPS = BASE / 'backups'\nSEEDS = BASE / 'seeds'"
+    files = {
+        WEB_APP_FILE: '{"target": "site_:app"}',
+        "site_.py": settings,
+        "polls/__init__.py": "",
+        **dict.fromkeys(["polls/a", "polls/fixtures/a", "backups/a", "pages/a", "seeds/a"], ROWS),
+    }
+    selection = select_files(files, lambda name: io.BytesIO(encoded(files[name])))
+    assert [one.name for one in selection.admitted] == ["seeds/a"]
+
+
+@pytest.mark.parametrize("name", ["prod.env", "config/prod.env.bak", "pages/prod.env"])
+def test_environment_files_stay_unless_the_app_names_them(tmp_path: Path, name: str) -> None:
+    files = {"app.py": "HERE / 'config'", name: "SECRET_KEY=a\n", "pages/app.env.js": ""}
+    assert list_members(make_bundle(write_app(tmp_path, files))) == {"pages/app.env.js"}
+    assert name in list_members(make_bundle(write_app(tmp_path, {"app.py": f"load({name!r})"})))
+
+
+def test_a_complete_list_sends_nothing_else_and_guesses_nothing(tmp_path: Path) -> None:
+    sent = {
+        "part-of-app.txt": "only:\n*.py\npages/*\nunbuilt/*\nwords\npages/map.db\nlast.csv",
+        "rules/cards.py": "",
+        "pages/lib/main.js": "fetch('all.db')",
+        "pages/map.db": DATABASE,
+        "words/en.db": DATABASE,
+        "words/en.txt": "one",
+        "last.csv": ACCIDENTS["results of 0.1"],
+    }
+    staying = {
+        "class list.txt": "Ada",
+        "README.md": "",
+        "seed.sql": SCHEMA,
+        "pages/all.db": DATABASE,
+        "words/marks.csv": ACCIDENTS["results of 0.1"],
+    }
+    bundle = make_bundle(write_app(tmp_path, {"app.py": "open('seed.sql')", **sent, **staying}))
+    assert list_members(bundle) == set(sent)
+    notes = describe_data_files(bundle)
+    assert [note.split()[0] for note in notes[:-1]] == [
+        "pages/all.db",
+        "seed.sql",
+        "words/marks.csv",
+    ]
+    assert notes[-1] == "Phones do not get what part-of-app.txt does not list: class list.txt."
+
+
+def test_an_export_under_the_name_of_the_apps_database_stays(tmp_path: Path) -> None:
+    write_app(tmp_path, {"app.py": f"{WITH_DISK}connect('own.db')", "pages/own.db": DATABASE})
+    note_declared_data(tmp_path, databases=["own.db"], folders=[])
+    assert not list_members(make_bundle(tmp_path))
 
 
 def test_a_list_sends_data_but_never_the_keys(tmp_path: Path) -> None:

@@ -12,6 +12,7 @@ import pytest
 from playwright.async_api import Error, expect
 
 from ftweb.app.api.loader import load_app
+from ftweb.bridge.base.selection.content import Claim, DataKind, recognise
 from tests.e2e.accessibility import PHONE, check_page
 from tests.e2e.classroom import PATIENCE, VOTING
 from tests.e2e.light_pages import WITHOUT_CLICK_COVERS
@@ -204,7 +205,11 @@ class School:
     async def save(self, handle, within=None):
         async with self.page.expect_download() as download:
             await self.press(handle, within=within)
-        return await asyncio.to_thread((await (await download.value).path()).read_bytes)
+        saved = await asyncio.to_thread((await (await download.value).path()).read_bytes)
+        # The term presses every button, so a new kind of export cannot pass this unseen.
+        kind = recognise(io.BytesIO(saved)) or DataKind("an ordinary file")
+        assert kind.needs > Claim.FOLDER, f"Phones would get what {handle} saves."
+        return saved
 
     async def save_csv(self, handle, within=None):
         return list(csv.reader(io.StringIO((await self.save(handle, within)).decode("utf-8-sig"))))

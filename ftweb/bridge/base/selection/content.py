@@ -14,10 +14,23 @@ import zlib
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from enum import IntEnum
 from typing import IO, Any, Final
 
 from ftweb.app.disk.image import MAGIC
 from ftweb.limits import BUNDLE_BYTES
+
+
+class Claim(IntEnum):
+    """How plainly an app asks for a file, from the weakest way to the strongest."""
+
+    FOLDER = 1
+    """It reads or serves the file's folder."""
+    PATTERN = 2
+    """One of its patterns fits the file, or it lists the folder."""
+    NAME = 3
+    UNATTAINABLE = 4
+    """No app has a use for a part of a data directory."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,24 +38,25 @@ class DataKind:
     """A kind of data that an app's folder may hold by accident."""
 
     description: str
-    is_ftwebs: bool = False
-    """It is a part of a data directory, which no app has a use for."""
+    needs: Claim = Claim.FOLDER
+    """The weakest claim for which phones get such a file."""
 
 
-BACKUP: Final = DataKind("a backup of ftweb", is_ftwebs=True)
-KEYS: Final = DataKind("a file with ftweb's keys", is_ftwebs=True)
-REPLICA: Final = DataKind("ftweb's own database", is_ftwebs=True)
-REQUESTS: Final = DataKind("a list of requests that ftweb has set aside", is_ftwebs=True)
+BACKUP: Final = DataKind("a backup of ftweb", Claim.UNATTAINABLE)
+KEYS: Final = DataKind("a file with ftweb's keys", Claim.UNATTAINABLE)
+REPLICA: Final = DataKind("ftweb's own database", Claim.UNATTAINABLE)
+REQUESTS: Final = DataKind("a list of requests that ftweb has set aside", Claim.UNATTAINABLE)
+FOLDER_EXPORT: Final = DataKind("an export of uploads", Claim.NAME)
+RESULTS: Final = DataKind("an export of results", Claim.NAME)
+TERM: Final = DataKind("a term file", Claim.NAME)
+PRESENTER_TOKEN: Final = DataKind("a file with the presenter token", Claim.NAME)
+LESSON: Final = DataKind("an export of a lesson", Claim.PATTERN)
+PRIVATE_KEY: Final = DataKind("a private key", Claim.PATTERN)
 DATABASE: Final = DataKind("a SQLite database")
 JOURNAL: Final = DataKind("a SQLite journal")
 SQL_DUMP: Final = DataKind("an SQL dump with rows")
 SEEDED_SCHEMA: Final = DataKind("an SQL schema with rows")
 DJANGO_DUMP: Final = DataKind("a dump of Django's rows")
-FOLDER_EXPORT: Final = DataKind("an export of uploads")
-RESULTS: Final = DataKind("an export of results")
-LESSON: Final = DataKind("an export of a lesson")
-PRESENTER_TOKEN: Final = DataKind("a file with the presenter token")
-PRIVATE_KEY: Final = DataKind("a private key")
 OPAQUE_ARCHIVE: Final = DataKind("an archive that ftweb cannot look into")
 
 BACKUP_MARKER: Final = "ftweb-backup.json"
@@ -83,8 +97,20 @@ _SIGNATURES: Final = {
 _APPLICATION_ID: Final = slice(68, 72)
 """In the header of a SQLite database."""
 
-_MEMBER_NAMES: Final = {BACKUP_MARKER: BACKUP, "replica.sqlite3": REPLICA}
+_MEMBER_NAMES: Final = {
+    BACKUP_MARKER: BACKUP,
+    "replica.sqlite3": REPLICA,
+    "ftweb-term.json": TERM,
+    "ftweb-lesson.json": LESSON,
+}
 """Names can be read even if an archive is encrypted."""
+
+_FIRST_MEMBERS: Final = {
+    BACKUP_MARKER.encode(): BACKUP,
+    b"ftweb-lesson.json": LESSON,
+    **dict.fromkeys((b"ftweb-term.json", b"ftweb-files/", b"ftweb-lessons/", b"ftweb-runs/"), TERM),
+}
+"""How ftweb's zips begin, for one that is cut short and so has no list of its members."""
 
 _OWN_WORKBOOK: Final = b'<xf numFmtId="49" fontId="1" fillId="0" borderId="0" xfId="0" apply'
 """The style of headings in ``static/src/text/xlsx.ts``. The headings themselves are translated."""
@@ -92,8 +118,17 @@ _OWN_WORKBOOK: Final = b'<xf numFmtId="49" fontId="1" fillId="0" borderId="0" xf
 
 def _make_heading_pattern(*cells: str) -> str:
     """Return a pattern for the first cells of a CSV file, which a spreadsheet may have saved."""
-    return r'\A"?' + r'"?[,;\t]"?'.join(map(re.escape, cells)) + r'"?[,;\t\r\n]'
+    return r'\A"?' + r'"?[,;\t]"?'.join(cells) + r'"?[,;\t\r\n]'
 
+
+_RESULT_HEADINGS: Final = (
+    ("Poll", "Question", "Kind", "Status", "Option", "Answer", "Votes"),
+    ("Name", r"Points(?s:.*?)", "Right", "Wrong", "Not answered"),
+    ("Name", "Attended", "Lessons", "Marks", "Possible marks"),
+    ("(?:Email address|ID number|Username)", "Name", r"(?:[\d :-]{16}|Lesson).* \((?:%|max.*)\)"),
+    ("Student", "ID", "SIS User ID", "SIS Login ID", "Section"),
+)
+"""Patterns for the headings of the voting app's tables. The last two are for Moodle and Canvas."""
 
 _DJANGO_MODEL: Final = r'"model"\s*:\s*"\w+\.\w+"'
 
@@ -111,15 +146,8 @@ _TEXTS: Final = tuple(
         (DJANGO_DUMP, rf'{_DJANGO_ROW}"fields"\s*:\s*\{{[\s\S]*?\}},\s*{_DJANGO_MODEL}'),
         (DJANGO_DUMP, rf"{_PRINTED}- model: \w+\.\w+\r?\n(?:  pk: .*\n)?  fields:"),
         (DJANGO_DUMP, rf"{_PRINTED}<\?xml[^>]*>\s*<django-objects[^>]*>\s*<object\b"),
-        (
-            RESULTS,
-            _make_heading_pattern(
-                "Poll", "Question", "Kind", "Status", "Option", "Answer", "Votes"
-            ),
-        ),
-        (RESULTS, _make_heading_pattern("Name", "Points")),
-        (RESULTS, _make_heading_pattern("Name", "Attended", "Lessons")),
-        (LESSON, _make_heading_pattern("Question (Markdown)", "Kind")),
+        *((RESULTS, _make_heading_pattern(*cells)) for cells in _RESULT_HEADINGS),
+        (LESSON, _make_heading_pattern(r"Question \(Markdown\)", "Kind")),
         (LESSON, r"\A// ftweb title: "),
         (PRIVATE_KEY, r"(?m)^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n[\w+/]{40}"),
     )
@@ -154,13 +182,8 @@ _SCHEMA_START: Final = re.compile(r"(?i)CREATE|DROP|PRAGMA foreign_keys\s*=\s*ON
 _MAX_SEEDED_SCHEMA: Final = 16 * 1024
 """In characters. Hardly anybody writes more rows by hand."""
 
-_LESSON_LINE: Final = re.compile(
-    r"\r?$|##? |>|- |  ->|  >|!\[|\[picture \d|<!--|(?:answer|distractor|explanation|kind|marking"
-    r"|time|unit): "
-)
-"""The lines that ``static/src/questions/export/markdown.ts`` writes."""
-
-_LESSON_KEY: Final = re.compile(r"(?m)^(?:- \[x\] |answer: |  -> |kind: )")
+_MARKDOWN_MARK: Final = re.compile(rb"\n\[format\]: ftweb/lesson\s")
+"""The line that ``static/src/questions/export/markdown.ts`` writes after the questions."""
 
 
 def recognise(file: IO[bytes], depth: int = 0) -> DataKind | None:
@@ -184,11 +207,14 @@ def recognise(file: IO[bytes], depth: int = 0) -> DataKind | None:
 def _recognise_packed(head: bytes, file: IO[bytes], depth: int) -> DataKind | None:
     file.seek(0)
     if head.startswith(b"PK\3\4"):
-        if head[30:].startswith(BACKUP_MARKER.encode()):  # even if the file is cut short
-            return BACKUP
-        with suppress(*_UNREADABLE), zipfile.ZipFile(file) as archive:
-            return _recognise_zip(archive, depth)
-    elif head[257:].startswith(b"ustar"):
+        first = next(
+            (kind for top, kind in _FIRST_MEMBERS.items() if head.startswith(top, 30)), None
+        )
+        if first is not BACKUP:
+            with suppress(*_UNREADABLE), zipfile.ZipFile(file) as archive:
+                return _recognise_zip(archive, depth)
+        return first
+    if head[257:].startswith(b"ustar"):
         return _pick_gravest(_recognise_tar_members(file, depth))
     for signature, decompress in _DECOMPRESSORS.items():
         if head.startswith(signature):
@@ -202,8 +228,11 @@ def _recognise_zip(archive: zipfile.ZipFile, depth: int) -> DataKind | None:
     if "xl/styles.xml" in names and "docProps/app.xml" not in names:
         with archive.open("xl/styles.xml") as styles:
             return RESULTS if _OWN_WORKBOOK in styles.read(_HEAD_BYTES) else None
+    if "ftweb-term.json" in names or "ftweb-lesson.json" in names:
+        return TERM if "ftweb-term.json" in names else LESSON
     found = _pick_gravest(_recognise_zip_members(archive, depth))
-    return found or (FOLDER_EXPORT if _is_folder_export(archive.infolist()) else None)
+    is_less = found is None or found.needs < FOLDER_EXPORT.needs
+    return FOLDER_EXPORT if is_less and _is_folder_export(archive.infolist()) else found
 
 
 def _recognise_zip_members(archive: zipfile.ZipFile, depth: int) -> Iterator[DataKind | None]:
@@ -227,8 +256,8 @@ def _pick_gravest(members: Iterable[DataKind | None]) -> DataKind | None:
     """Return the kind of an archive, given those of its members."""
     found = None
     for kind in filter(None, members):
-        found = kind if found is None or kind.is_ftwebs else found
-        if found.is_ftwebs:
+        found = kind if found is None or kind.needs > found.needs else found
+        if found.needs is Claim.UNATTAINABLE:
             break
     if found is None or found.description.startswith("an archive"):
         return found
@@ -262,7 +291,7 @@ def _recognise_plain(head: bytes, rest: IO[bytes]) -> DataKind | None:
     if is_sql and _SQL_ROW.search(whole.decode(encoding, "replace")):
         is_schema = len(text) <= _MAX_SEEDED_SCHEMA and _SCHEMA_START.match(text, start)
         return SEEDED_SCHEMA if is_schema and not is_dump else SQL_DUMP
-    if _is_markdown_lesson(text):
+    if text.startswith("#") and _MARKDOWN_MARK.search(whole):
         return LESSON
     found = next((kind for kind, pattern in _TEXTS if pattern.search(text)), None)
     return found or (PRESENTER_TOKEN if _has_presenter_token(whole) else None)
@@ -285,12 +314,3 @@ def _skip_sql_comments(text: str) -> int:
     while comment := _SQL_COMMENT.match(text, position):
         position = comment.end()
     return position
-
-
-def _is_markdown_lesson(text: str) -> bool:
-    lines = text.split("\n")[:-1]  # the last may be cut off
-    return (
-        re.match(r"# .*\r?\n\r?\n## ", text) is not None
-        and _LESSON_KEY.search(text) is not None
-        and all(map(_LESSON_LINE.match, lines))
-    )

@@ -1,12 +1,13 @@
-"""Finds the paths that an app's code uses, without running it.
+"""Finds the files and folders that an app asks for, without running it.
 
 A schema, a fixture or a dictionary looks just like a dump. What tells them apart is that the app
-opens them, perhaps only in a handler. So paths are read from the source:
+opens them, perhaps only in a handler. A path can be put together in any number of ways, but its
+parts stand somewhere as strings. So only the strings count, not what the code does with them:
 
-- Python's path expressions become patterns, with ``*`` for what is known only at run time.
-  ``(HERE / "sql").glob("*.sql")`` gives ``*/sql/*.sql``.
-- Pages, scripts and the settings files that Python names give patterns too (:mod:`.links`).
-- Comments, paths that are written to, the names of downloads, code for ``__main__`` and modules
+- A string may be a file's name, a folder's name, or a pattern such as ``f"week{n}.db"``.
+- They are those of the app's Python and of the settings files that it names. Pages, scripts and
+  JSON files that are served add names and patterns (:mod:`.links`).
+- Comments, files that are written to, the names of downloads, code for ``__main__`` and modules
   that nothing refers to do not count. That is where an app names the backup that it makes.
 """
 
@@ -20,32 +21,26 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import cached_property
-from itertools import islice, product
 from typing import Final
 from urllib.parse import unquote
 
 from ftweb.app.web_app import WEB_APP_FILE
+from ftweb.bridge.base.selection.content import Claim
 from ftweb.bridge.base.selection.links import find_links, find_settings
 
 _WEB_SUFFIXES: Final = (".htm", ".html", ".js", ".mjs")
 _SETTINGS_SUFFIXES: Final = (".cfg", ".conf", ".ini", ".json", ".toml", ".txt", ".yaml", ".yml")
-_FIXTURE_SUFFIXES: Final = tuple(
-    form + packing
-    for form in (".json", ".jsonl", ".xml", ".yaml")
-    for packing in ("", ".bz2", ".gz", ".xz", ".zip")
-)
 
-_JOINING: Final = frozenset(
-    {"Path", "PurePath", "glob", "iglob", "join", "joinpath", "rglob", "safe_join"}
-)
-_OPENING: Final = frozenset({"ZipFile", "connect", "open", "open_resource", "with_name"})
+_OPENING: Final = frozenset({"Path", "ZipFile", "connect", "open", "open_resource", "with_name"})
 _LISTING: Final = frozenset({"iterdir", "listdir", "scandir", "walk"})
-_UNCHANGING: Final = frozenset({"abspath", "absolute", "fspath", "realpath", "resolve", "str"})
-_PLACEHOLDER: Final = re.compile(r"\{[^{}]*\}|%(?:\(\w+\))?\d*[sd]")
+_KEYED: Final = frozenset({"database", "get", "init_server", "on"})
+"""Their first argument is a key or a name, or else a file that is never sent."""
 
-_MAX_DEPTH: Final = 12
-_MAX_VARIANTS: Final = 32
-"""Limits on following variables, which may be defined in a circle or in many ways."""
+_PLACEHOLDER: Final = re.compile(r"\{[^{}]*\}|%(?:\(\w+\))?\d*[sd]|^(?=\.\w+$)")
+"""What is filled in later. Before a bare extension, that is the name."""
+
+_ARCHIVE_FOLDER: Final = re.compile(r"backup|dump|export")
+"""Finds the folders that an app names in order to write there."""
 
 type Parts = tuple[str, ...]
 """A path or a pattern, split at its slashes and in lower case."""
@@ -53,11 +48,10 @@ type Parts = tuple[str, ...]
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """Where the app refers to a file."""
+    """Where and how the app asks for a file."""
 
     source: str
-    is_exact: bool
-    """It spells the file's name. Otherwise a pattern fits, which may be chance."""
+    claim: Claim
 
 
 class References:
@@ -72,61 +66,107 @@ class References:
     def __init__(
         self, names: Collection[str], read: Callable[[str], bytes], data: Collection[str] = ()
     ) -> None:
-        self._names = names
+        self._files = {_split_path(name) for name in names}
         self._sources = sorted(set(names).difference(data))
         self._read = read
+        self._is_web_app = WEB_APP_FILE in names
 
-    def find(self, name: str, *, through: str = "") -> Reference | None:
-        """Return the best reference to a file. Python's paths must name the folder ``through``."""
-        if source := self._find_in_python(name, through) or self._find_in_texts(name):
-            return Reference(source, is_exact=True)
-        if not (parts := _split_path(name)):
-            return None
-        for module in self._modules:
-            if any(_fits_wildcard(pattern, parts) for pattern in module.list_patterns(through)):
-                return Reference(module.name, is_exact=False)
-        for source, links in self._links.items():
-            if any(_fits_link(link, parts, _split_path(source)) for link in links):
-                return Reference(source, is_exact=False)
-        return None
+    def find(self, name: str) -> Reference | None:
+        """Return the strongest reference to a file."""
+        file = _split_path(name)
+        found = [
+            Reference(source, Claim.PATTERN if "*" in path[-1] else Claim.NAME)
+            for source, paths in self._paths.items()
+            for path in paths
+            if file and _fits_name(path, file) and self._is_meant(file, path, source)
+        ]
+        if self._is_served(file):
+            found.append(Reference("the app", Claim.FOLDER))
+        elif reader := self._find_reader(file):
+            lists = any(one.name == reader and one.lists_folders for one in self._modules)
+            found.append(Reference(reader, Claim.PATTERN if lists else Claim.FOLDER))
+        return max(found, key=lambda one: one.claim, default=None)
 
     def imports(self, package: str) -> bool:
         """Return whether the app uses a folder at its top as a Python package."""
         return any(package in module.imports for module in self._modules)
 
-    def _find_in_python(self, name: str, through: str = "") -> str | None:
-        base = _split_path(name)[-1:]
-        for module in self._modules:
-            for pattern in module.list_patterns(through):
-                if pattern[-1:] == base and self._is_meant(name, pattern, module.name):
-                    return module.name
+    def _is_meant(self, file: Parts, path: Parts, source: str) -> bool:
+        """Return whether no file in a likelier place fits the path. A copy often keeps its name."""
+        rank = self._rank_place(file, path, source)
+        if "*" in path[-1] and not rank:
+            return False
+        others = (one for one in self._files if one and _fits_name(path, one))
+        return all(self._rank_place(one, path, source) <= rank for one in others)
+
+    def _rank_place(self, file: Parts, path: Parts, source: str) -> int:
+        """Return how likely a path leads to a file's folder, given that its start is unknown."""
+        is_python = source.endswith(".py")
+        is_beside = file[:-1] == _split_path(source)[:-1] or (is_python and len(file) == 1)
+        if folders := [part for part in path[:-1] if "*" not in part]:
+            is_within = folders[-1] in file[:-1] and (is_python or self._is_served(file))
+            return 2 * is_within + (is_beside and "*" not in path[-1])
+        is_read = is_python and self._find_reader(file) is not None
+        return 2 if is_read or (is_beside and "*" not in path[-1]) else int(is_beside)
+
+    def _find_reader(self, file: Parts) -> str | None:
+        """Return the source that names a file's folder. Packages above that need not be named."""
+        if any(map(_ARCHIVE_FOLDER.search, file[:-1])):
+            return None
+        for depth, folder in enumerate(file[:-1], 1):
+            is_package = file[:depth] in self._packages
+            # A web app names its packages for other reasons, as in Django's settings.
+            if folder in self._folders and not (is_package and self._is_web_app):
+                return self._folders[folder]
+            if not is_package:
+                break
         return None
 
-    def _find_in_texts(self, name: str) -> str | None:
-        base = _split_path(name)[-1:]
-        if "." not in name.rpartition("/")[2]:
-            return None  # it could be any word
-        for source, links in self._links.items():
-            if any(link[-1:] == base and self._is_meant(name, link, source) for link in links):
-                return source
-        return None
-
-    def _is_meant(self, name: str, pattern: Parts, source: str) -> bool:
-        """Return whether no file of the same name fits better. A copy often keeps its name."""
-        namesakes = (one for one in self._names if _split_path(one)[-1:] == pattern[-1:])
-        rank = _rank(name, pattern, source)
-        return all(_rank(one, pattern, source) <= rank for one in namesakes)
+    def _is_served(self, file: Parts) -> bool:
+        is_page = file[:1] == ("pages",) and ("pages", "__init__.py") not in self._files
+        return (is_page and not self._is_web_app) or "static" in file[:-1]
 
     @cached_property
-    def _links(self) -> dict[str, set[Parts]]:
-        """The paths in pages and scripts, and in the settings files that Python names."""
-        found = {module.name: find_links(module.markup) for module in self._modules}
+    def _packages(self) -> set[Parts]:
+        modules = (file for file in self._files if file and file[-1].endswith(".py"))
+        return {file[:depth] for file in modules for depth in range(len(file))}
+
+    @cached_property
+    def _folders(self) -> dict[str, str]:
+        """The names that may be a folder's, each with a source that has it."""
+        texts = {module.name: module.strings | module.resources for module in self._modules}
+        return {
+            part: source
+            for source, strings in (self._settings | texts).items()
+            for text in strings
+            if not re.match(r"/|https?:", text)  # an address
+            for part in _split_path(text)
+        }
+
+    @cached_property
+    def _settings(self) -> dict[str, set[str]]:
+        """The values in the settings files that Python names."""
+        named = {_split_path(text)[-1:] for module in self._modules for text in module.strings}
+        return {
+            name: find_settings(self._read(name).decode(errors="replace"))
+            for name in self._sources
+            if name.endswith(_SETTINGS_SUFFIXES) and _split_path(name)[-1:] in named
+        }
+
+    @cached_property
+    def _paths(self) -> dict[str, set[Parts]]:
+        """The names and patterns of files, by their source."""
+        found = {module.name: module.strings for module in self._modules} | self._settings
         for name in self._sources:
-            if name.endswith(_WEB_SUFFIXES):
-                found[name] = find_links(self._read(name).decode(errors="replace"))
-            elif name.endswith(_SETTINGS_SUFFIXES) and self._find_in_python(name):
-                found[name] = find_settings(self._read(name).decode(errors="replace"))
-        return {name: _split_paths(links) for name, links in found.items()}
+            is_index = name.endswith(".json") and self._is_served(_split_path(name))
+            if is_index or name.endswith(_WEB_SUFFIXES):
+                links = find_links(self._read(name).decode(errors="replace"))
+                # An extension alone is how a script names what it saves.
+                found[name] = {link for link in links if not link.startswith("*.")}
+        paths = {name: set(_split_file_paths(texts)) for name, texts in found.items()}
+        for module in self._modules:
+            paths[module.name] |= set(filter(None, map(_split_path, module.opened)))
+        return paths
 
     @cached_property
     def _modules(self) -> list[_Module]:
@@ -134,7 +174,7 @@ class References:
         waiting = [name for name in self._sources if name.endswith(".py")]
         modules: list[_Module] = []
         wanted = {"app"}
-        if WEB_APP_FILE in self._names:  # it names the module to begin with, or manage.py
+        if self._is_web_app:  # that file names the module to begin with, or manage.py
             wanted = set(re.findall(r"\w+", self._read(WEB_APP_FILE).decode(errors="replace")))
         while reached := [one for one in waiting if re.split(r"[/.]", one)[0] in wanted]:
             waiting = [one for one in waiting if one not in reached]
@@ -144,32 +184,15 @@ class References:
         return modules
 
 
-def _rank(name: str, pattern: Parts, source: str) -> tuple[int, bool]:
-    """Return how well a file fits a path that ends in its name, and whose start is unknown: how
-    many of the folders it has, and whether the rest leads to the top or to the ``source``."""
-    folders = _split_path(name)[:-1]
-    named = [part for part in folders if part in pattern[:-1]]
-    rest = tuple(part for part in folders if part not in named)
-    is_near = rest in ((), _split_path(source)[:-1])
-    return len(named), is_near or pattern.count("*") > 1
+def _fits_name(path: Parts, file: Parts) -> bool:
+    return fnmatchcase(file[-1], path[-1].replace("[", "[[]"))
 
 
-def _fits_wildcard(pattern: Parts, parts: Parts) -> bool:
-    """Return whether a file fits a pattern that names at least a folder or an extension."""
-    if "*" not in pattern[-1] or not fnmatchcase(parts[-1], pattern[-1].replace("[", "[[]")):
-        return False
-    if folders := [part for part in pattern[:-1] if "*" not in part]:
-        return folders[-1] in parts[:-1]
-    return re.search(r"\.\w+$", pattern[-1]) is not None
-
-
-def _fits_link(link: Parts, parts: Parts, source: Parts) -> bool:
-    """Return whether a file fits a link with a wildcard, and lies where a browser may load it."""
-    if not _fits_wildcard(link, parts):
-        return False
-    if all("*" in folder for folder in link[:-1]):
-        return parts[:-1] == source[:-1]
-    return parts[0] in ("pages", source[0]) or "static" in parts
+def _split_file_paths(texts: Iterable[str]) -> Iterator[Parts]:
+    """Yield the paths that have an extension or a folder. A bare word could be anything."""
+    for path in filter(None, map(_split_path, texts)):
+        if re.search(r"\.\w+$", path[-1]) or any("*" not in part for part in path[:-1]):
+            yield path
 
 
 class _Module:
@@ -178,22 +201,34 @@ class _Module:
     Attributes:
         imports: the top-level packages that it imports, or names in a dotted string.
         words: the words of its strings, any of which may name a module, as in Django's settings.
-        markup: its strings that hold a link in HTML.
+        strings: those that may be a path or a part of one, with ``*`` for what is filled in later.
+        opened: paths that it surely opens, although they may have no extension.
+        resources: the packages whose files it may read.
+        lists_folders: it asks what a folder holds, and so may read all of that.
     """
 
     def __init__(self, name: str, source: bytes) -> None:
         self.name = name
         self.imports: set[str] = set()
-        self.words: set[str] = set()
-        self.markup = ""
-        self._values: dict[str, list[ast.expr]] = {}
+        self.opened: set[str] = set()
         try:
             with warnings.catch_warnings(action="ignore"):
-                self._nodes = list(_walk_live_code(ast.parse(source)))
+                nodes = list(_walk_live_code(ast.parse(source)))
         except (SyntaxError, ValueError, RecursionError):
-            self._nodes = []  # the import reports it
-        for node in self._nodes:
+            nodes = []  # the import reports it
+        texts = {text for node in nodes for text in _spell(node)}
+        dotted = {text for text in texts if not re.search(r"\s", text)}
+        for node in nodes:
             self._note(node)
+        self.imports.update(re.findall(r"(?m)^(\w+)\.(?:urls|views|apps\.\w+)$", "\n".join(dotted)))
+        self.words = set(re.findall(r"[\w-]+", " ".join(dotted)))
+        links = find_links("\n".join(text for text in texts if "href=" in text))
+        routes = {text for text in texts if text.startswith("/") and "*" in text}
+        self.strings = texts | links | {unquote(text) for text in dotted - routes}
+        self.strings -= routes | _find_written_files(nodes)
+        self.lists_folders = any(_get_called_name(node) in _LISTING for node in nodes)
+        reads_resources = not self.imports.isdisjoint({"importlib", "pkgutil"})
+        self.resources = {name, *self.imports, *self.words} if reads_resources else set()
 
     def _note(self, node: ast.AST) -> None:
         match node:
@@ -201,79 +236,16 @@ class _Module:
                 self.imports.update(alias.name.partition(".")[0] for alias in names)
             case ast.ImportFrom(module=str(module), level=0):
                 self.imports.add(module.partition(".")[0])
-            case ast.Constant(value=str(text)) if not re.search(r"\s", text):
-                self.words.update(re.findall(r"[\w-]+", text))
-                if dotted := re.fullmatch(r"(\w+)\.(?:urls|views|apps\.\w+)", text):
-                    self.imports.add(dotted[1])
-            case ast.Constant(value=str(text)) if "href=" in text:
-                self.markup += f"{text}\n"
-            case ast.arg(arg=variable):  # it may hide a variable of the same name
-                self._values.setdefault(variable, []).append(ast.Constant(None))
-            case ast.Assign(targets=[ast.Name(id=variable)], value=value):
-                self._values.setdefault(variable, []).append(value)
-            case ast.AnnAssign(target=ast.Name(id=variable), value=ast.expr() as value):
-                self._values.setdefault(variable, []).append(value)
-            case ast.For(target=ast.Name(id=variable), iter=ast.List() | ast.Tuple() as items):
-                self._values.setdefault(variable, []).extend(items.elts)
-
-    def list_patterns(self, through: str) -> list[Parts]:
-        """Return the paths that it may read; given a folder's name, only those that have it."""
-        return [pattern for pattern in self._patterns if not through or through in pattern]
-
-    @cached_property
-    def _patterns(self) -> set[Parts]:
-        read: set[str] = set()
-        written: set[str] = set()
-        inner: set[ast.AST] = set()
-        for node in self._nodes:
-            if isinstance(node, ast.Call):
-                read.update(self._find_fixtures(node))
-                if node.args and _name_of(node) in _OPENING:
-                    read.update(self._evaluate(node.args[0]))
-                for target in _find_written_paths(node):
-                    written.update(self._evaluate(target))
-            if isinstance(node, ast.expr):
-                if node not in inner:
-                    # A bare word is a path only where it is opened.
-                    is_path = isinstance(node, ast.Call) and _name_of(node) == "Path"
-                    read.update(
-                        one for one in self._evaluate(node) if is_path or {".", "/"} & set(one)
-                    )
-                inner.update(_split_path_expression(node))
-        addresses = {text for text in read if text.startswith("/") and "*" in text}
-        paths = read - written - addresses
-        return _split_paths([*paths, *map(unquote, paths)])
-
-    def _find_fixtures(self, call: ast.Call) -> Iterator[str]:
-        """Django's ``loaddata`` takes a fixture's name without its extensions."""
-        match call.args:
-            case [ast.Constant(value="loaddata"), *labels]:
-                for text in (text for label in labels for text in self._evaluate(label)):
-                    if text == "*":
-                        yield "fixtures/*"
-                    else:
-                        yield from (text + suffix for suffix in _FIXTURE_SUFFIXES)
-
-    def _evaluate(self, node: ast.expr, depth: int = 0) -> list[str]:
-        """Return the texts that an expression may give, with ``*`` for unknown parts."""
-        if depth > _MAX_DEPTH:
-            return ["*"]
-        if isinstance(node, ast.Constant) and isinstance(node.value, str):
-            return [node.value]
-        if isinstance(node, ast.Name) and (values := self._values.pop(node.id, None)):
-            try:  # it is taken out meanwhile, in case it is defined by itself
-                texts = [text for value in values for text in self._evaluate(value, depth + 1)]
-            finally:
-                self._values[node.id] = values
-            return list(dict.fromkeys(texts))[:_MAX_VARIANTS]
-        pieces = [self._evaluate(piece, depth + 1) for piece in _split_path_expression(node)]
-        if not pieces:
-            return ["*"]
-        return [_combine(node, texts) for texts in islice(product(*pieces), _MAX_VARIANTS)]
+            case ast.Call(args=[ast.Constant(value="loaddata"), *labels]):
+                # Django finds a fixture without its folder and its extensions.
+                stems = [text for label in labels for text in _spell(label) or ["*"]]
+                self.opened.update(f"fixtures/{stem}.*" for stem in stems)
+            case ast.Call(args=[first, *_]) if _get_called_name(node) in _OPENING:
+                self.opened.update(text for text in _spell(first) if not {*"*."} & {*text})
 
 
 def _walk_live_code(tree: ast.AST) -> Iterator[ast.AST]:
-    """Yield the nodes, parents first, without docstrings, download names and script-only code."""
+    """Yield the nodes, except strings that are no paths or are part of a longer text."""
     waiting = [tree]
     while waiting:
         match node := waiting.pop():
@@ -281,77 +253,80 @@ def _walk_live_code(tree: ast.AST) -> Iterator[ast.AST]:
                 pass
             case ast.keyword(arg="download_name" | "attachment_filename"):
                 pass
-            case ast.Call() if _name_of(node) == "FileResponse":
-                yield node
+            case ast.Call() if _get_called_name(node) == "FileResponse":
                 waiting += [*node.args, *(one for one in node.keywords if one.arg != "filename")]
             case ast.If(test=ast.Compare(left=ast.Name(id="__name__"), ops=[ast.Eq()])):
                 waiting += node.orelse
+            case ast.Subscript(value=value, slice=ast.Constant()):
+                waiting.append(value)
+            case ast.Call(func=ast.Attribute(attr=called), args=[_, *rest]) if called in _KEYED:
+                waiting += [node.func, *rest, *node.keywords]
+            case ast.Dict(keys=keys, values=values):
+                waiting += [*values, *(key for key in keys if key and "." in "".join(_spell(key)))]
+            case _ if (operands := _list_operands(node)) != [node]:
+                yield node
+                waiting += (one for one in operands if not isinstance(one, ast.Constant))
             case _:
                 yield node
                 waiting += ast.iter_child_nodes(node)
 
 
-def _split_path_expression(node: ast.expr) -> list[ast.expr]:
-    """Return the operands of an expression that builds a path; none for any other."""
-    match node:
-        case ast.BinOp(op=ast.Div() | ast.Add()):
-            return [node.left, node.right]
-        case ast.BinOp(op=ast.Mod()):
-            return [node.left]
-        case ast.JoinedStr():
-            return node.values
-        case ast.FormattedValue():
-            return [node.value]
-        case ast.Call(func=ast.Attribute(attr="format", value=template)):
-            return [template]
-        case ast.Call(func=ast.Attribute(attr="with_suffix", value=path), args=[suffix]):
-            return [path, suffix]
-        case ast.Call() if _name_of(node) == "send_from_directory":
-            named = {one.arg: one.value for one in node.keywords}
-            keys = ("directory", "path", "filename")
-            return [*node.args, *(named[key] for key in keys if key in named)]
-        case ast.Call() if _name_of(node) in _JOINING | _LISTING | _UNCHANGING:
-            owner = [node.func.value] if isinstance(node.func, ast.Attribute) else []
-            return [*owner, *node.args]
-    return []
+def _list_operands(node: ast.AST) -> list[ast.AST]:
+    """Return the pieces from which an expression adds up a text or a path, in their order."""
+    pieces: list[ast.AST] = []
+    waiting = [node]
+    while waiting:
+        match piece := waiting.pop():
+            case ast.BinOp(op=ast.Div() | ast.Add() as operator):
+                waiting += [piece.right, ast.Constant("/" * isinstance(operator, ast.Div))]
+                waiting.append(piece.left)
+            case ast.Call(func=ast.Attribute(attr="glob", value=folder), args=[pattern]):
+                waiting += [pattern, ast.Constant("/"), folder]
+            case ast.JoinedStr():
+                waiting += reversed(piece.values)
+            case _:
+                pieces.append(piece)
+    return pieces
 
 
-def _combine(node: ast.expr, texts: tuple[str, ...]) -> str:
-    """Return the value of a path expression, given those of its operands."""
-    called = _name_of(node) if isinstance(node, ast.Call) else ""
-    operator = node.op if isinstance(node, ast.BinOp) else None
-    if called == "format" or isinstance(operator, ast.Mod):
-        return _PLACEHOLDER.sub("*", texts[0])
-    if called == "with_suffix":
-        return re.sub(r"\.\w+$", "", texts[0]) + texts[1]
-    if called in _LISTING:
-        return "/".join([*texts, "*"])
-    return ("/" if called or isinstance(operator, ast.Div) else "").join(texts)
+def _spell(node: ast.AST) -> list[str]:
+    """Return an expression's text, with ``*`` for what is unknown; nothing if it has no string."""
+    values = [getattr(one, "value", None) for one in _list_operands(node)]
+    text = "".join(value if isinstance(value, str) else "*" for value in values)
+    return [_PLACEHOLDER.sub("*", text)] if text.strip("*/") else []
 
 
-def _find_written_paths(call: ast.Call) -> Iterator[ast.expr]:
+def _find_written_files(nodes: list[ast.AST]) -> set[str]:
+    """Return the strings that name a file which is written, also by way of a variable."""
+    targets = [one for node in nodes if isinstance(node, ast.Call) for one in _list_targets(node)]
+    variables = {one.id for one in targets if isinstance(one, ast.Name)}
+    for node in nodes:
+        match node:
+            case ast.Assign(targets=[ast.Name(id=variable)]) if variable in variables:
+                targets.append(node.value)
+    return {text for target in targets for one in _walk_live_code(target) for text in _spell(one)}
+
+
+def _list_targets(call: ast.Call) -> Iterator[ast.expr]:
+    """Yield the arguments of a call that name a file which it writes."""
     owner = [call.func.value] if isinstance(call.func, ast.Attribute) else []
     modes = [*call.args[:2], *(one.value for one in call.keywords if one.arg == "mode")]
     is_for_writing = any(
         isinstance(mode, ast.Constant) and re.fullmatch(r"[wx][bt]?(:\w+)?", str(mode.value))
         for mode in modes
     )
-    if _name_of(call) in ("write_text", "write_bytes"):
+    if _get_called_name(call) in ("write_text", "write_bytes"):
         yield from owner
-    elif _name_of(call) in ("open", "ZipFile") and is_for_writing:
+    elif _get_called_name(call) in ("open", "ZipFile") and is_for_writing:
         yield from (*owner, *call.args[:1])
     yield from (one.value for one in call.keywords if one.arg == "output")  # Django's dumpdata
 
 
-def _name_of(call: ast.Call) -> str:
-    match call.func:
-        case ast.Name(id=name) | ast.Attribute(attr=name):
+def _get_called_name(node: ast.AST) -> str:
+    match node:
+        case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name)):
             return name
     return ""
-
-
-def _split_paths(texts: Iterable[str]) -> set[Parts]:
-    return {parts for text in texts if (parts := _split_path(text))}
 
 
 def _split_path(text: str) -> Parts:

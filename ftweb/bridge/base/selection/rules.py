@@ -3,12 +3,16 @@
 The first rule that applies to a file decides:
 
 1. What is ftweb's own always stays: a backup, the keys, the files of a data directory.
-2. What the app lists in :data:`PART_OF_APP` is sent.
-3. An app that keeps a database or a folder sends only the outlines of its SQLite files outside
+2. What the app lists in :data:`PART_OF_APP` by its path is sent. A listed folder does not send what
+   must be named, such as marks.
+3. If that list has the line :data:`ONLY`, what fits one of its patterns is sent unless it is data.
+   Nothing else is, and nothing is guessed.
+4. An app that keeps a database or a folder sends only the outlines of its SQLite files outside
    ``pages/``.
-4. Other data (:mod:`.content`) is sent only if the app refers to it (:mod:`.references`). So is a
-   stranger's file in a data directory. Modules and front pages need no reference.
-5. Everything else is sent.
+5. Other data (:mod:`.content`) is sent only if the app asks for it plainly enough
+   (:mod:`.references`). So is a stranger's file in a data directory. Modules and front pages need
+   no claim.
+6. Everything else is sent.
 
 The rules see only names and contents, so a second laptop can apply them to the bundle of an earlier
 release. Applied to their own result, they change nothing.
@@ -19,10 +23,12 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
+from fnmatch import fnmatchcase
+from pathlib import PurePosixPath
 from typing import IO, Final
 
 from ftweb.app.api.loader import APP_FILE, declares_disk
-from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
+from ftweb.app.disk.path_list import ONLY, PART_OF_APP, is_listed, parse_paths
 from ftweb.app.disk.schema import OUTLINE
 from ftweb.app.disk.workspace import SIDE_FILES
 from ftweb.app.native_lock import NATIVE_LOCK
@@ -33,13 +39,28 @@ from ftweb.bridge.base.selection.content import (
     DATABASE,
     PRESENTER_TOKEN,
     SEEDED_SCHEMA,
+    Claim,
     DataKind,
     recognise,
 )
 from ftweb.bridge.base.selection.pages import PAGES
-from ftweb.bridge.base.selection.references import References
+from ftweb.bridge.base.selection.references import Reference, References
+
+NOT_FOR_TABS: Final = "not-for-tabs.txt"
+
+README: Final = "README.md"
+"""Every template has one. It need not be listed, and nobody needs to be told that it stays."""
 
 DATA_DIRECTORY: Final = "a data directory of ftweb"
+
+_ALWAYS_LISTED: Final = (APP_FILE, WEB_APP_FILE, NATIVE_LOCK, PART_OF_APP, NOT_FOR_TABS)
+
+_SETTINGS: Final = DataKind("a file of environment variables", Claim.NAME)
+_CODE_SUFFIXES: Final = (".js", ".mjs")
+_OLD_LESSON: Final = DataKind("a lesson that may be an export")
+_STRANGER: Final = DataKind(f"a file in {DATA_DIRECTORY}", Claim.PATTERN)
+_SERVED_DATABASE: Final = DataKind(DATABASE.description, Claim.PATTERN)
+"""In the pages of an app that keeps a database, where it may well be an export of that one."""
 
 _MARKERS: Final = {
     "identity.json": re.compile(rb'"presenter_token"'),
@@ -78,8 +99,7 @@ class AdmittedFile:
     description: str
     source: str
     """The file that says so."""
-    is_exact: bool
-    """That file spells its name."""
+    claim: Claim
     is_expected: bool = False
     """Nobody needs to be told: it is listed, or a schema with seeds that Python names."""
 
@@ -91,6 +111,8 @@ class Selection:
     sent: list[str] = field(default_factory=list)
     outlined: list[str] = field(default_factory=list)
     withheld: list[WithheldFile] = field(default_factory=list)
+    unlisted: list[str] = field(default_factory=list)
+    """Ordinary files that stay because the app's list has the line :data:`ONLY`."""
     admitted: list[AdmittedFile] = field(default_factory=list)
     """Those of ``sent`` that look like data."""
     kept_with_data: dict[str, str] = field(default_factory=dict)
@@ -119,7 +141,7 @@ def select_files(
         else:
             kinds[name] = _recognise_file(name, directories, open_file)
     selection.withheld = list(dict.fromkeys(selection.withheld))
-    judge = _Judge(kinds, open_file)
+    judge = _Judge(kinds, open_file, declared)
     for name, kind in kinds.items():
         if kind is DATABASE and name in declared:
             selection.outlined.append(name)
@@ -167,13 +189,21 @@ def _find_data_entry(name: str, directories: Collection[str]) -> str | None:
 def _recognise_file(name: str, directories: list[str], open_file: Opener) -> DataKind | None:
     if name.endswith(OUTLINE) or name in (WEB_APP_FILE, NATIVE_LOCK):
         return None
+    path = PurePosixPath(name)
     with open_file(name) as file:
         kind = recognise(file)
+        file.seek(0)
+        # Exports up to 1.3 have no mark, but are saved under the title with which they begin.
+        start = f"# {re.sub(r' ?[(][0-9]+[)]$', '', path.stem)}\n\n## ".encode(errors="replace")
+        is_old_export = path.suffix == ".md" and file.read(len(start)) == start
     if name.endswith(".py"):  # source may quote anything, and is needed without being named
-        is_misnamed = kind is not None and kind.is_ftwebs and name != APP_FILE
+        is_misnamed = kind is not None and kind.needs is Claim.UNATTAINABLE and name != APP_FILE
         return kind if is_misnamed or kind is PRESENTER_TOKEN else None
-    around = [one for one in directories if one not in ("", PAGES) and name.startswith(one)]
-    return kind or (DataKind(f"a file in {DATA_DIRECTORY}") if around else None)
+    if kind is None and ".env" in path.suffixes[-2:] and path.suffix not in _CODE_SUFFIXES:
+        return _SETTINGS
+    if any(name.startswith(one) for one in directories if one not in ("", PAGES)):
+        return kind or _STRANGER
+    return kind or (_OLD_LESSON if is_old_export else None)
 
 
 def _is_code_with_token(name: str, kind: DataKind | None) -> bool:
@@ -182,10 +212,17 @@ def _is_code_with_token(name: str, kind: DataKind | None) -> bool:
     return kind is PRESENTER_TOKEN and (is_front_page or name.endswith(".py"))
 
 
+def is_pattern(line: str) -> bool:
+    """Return whether a line of :data:`PART_OF_APP` is no path, and so need not name a file."""
+    return line == ONLY or "*" in line
+
+
 class _Judge:
     """Applies the rules to the files that are not ftweb's by their place."""
 
-    def __init__(self, kinds: dict[str, DataKind | None], open_file: Opener) -> None:
+    def __init__(
+        self, kinds: dict[str, DataKind | None], open_file: Opener, declared: Collection[str]
+    ) -> None:
         def read(name: str) -> bytes:
             with open_file(name) as file:
                 return file.read()
@@ -196,6 +233,8 @@ class _Judge:
         ]
         self._references = References(kinds, read, data)
         self._listed = parse_paths(read(PART_OF_APP)) if PART_OF_APP in kinds else []
+        self._is_complete = ONLY in self._listed
+        self._declared_names = {PurePosixPath(name).name for name in declared}
         source = read(APP_FILE) if APP_FILE in kinds else b""
         self._is_web_app = WEB_APP_FILE in kinds
         self._has_disk = self._is_web_app or declares_disk(source.decode(errors="replace"))
@@ -203,7 +242,6 @@ class _Judge:
     def place(self, name: str, kind: DataKind | None, selection: Selection) -> None:
         """Add a file to the right part of the selection."""
         database = name.rpartition("-")[0] if name.endswith(SIDE_FILES) else ""
-        # Such an app names its own database, and an export in pages/ may be called the same.
         may_be_own = kind is DATABASE and self._has_disk
         if self._kinds.get(database) is not None:
             if database in selection.sent:  # it comes first in the alphabet
@@ -211,28 +249,46 @@ class _Judge:
             else:
                 selection.kept_with_data[name] = f"a working file of {database}"
         elif kind is None:
-            selection.sent.append(name)
-        elif kind.is_ftwebs:
+            (selection.sent if self._is_included(name) else selection.unlisted).append(name)
+        elif kind.needs is Claim.UNATTAINABLE:
             selection.withheld.append(WithheldFile(name, kind.description))
-        elif is_listed(name, self._listed):
+        elif use := self._find_in_list(name, kind) or self._find_in_app(name, kind):
             selection.sent.append(name)
-            selection.admitted.append(
-                AdmittedFile(name, kind.description, PART_OF_APP, is_exact=True, is_expected=True)
+            is_named_schema = kind is SEEDED_SCHEMA and use.claim is Claim.NAME
+            is_expected = use.source == PART_OF_APP or (
+                is_named_schema and use.source.endswith(".py")
             )
-        elif _is_code_with_token(name, kind):
-            selection.sent.append(name)
             selection.admitted.append(
-                AdmittedFile(name, kind.description, "the app", is_exact=False)
+                AdmittedFile(name, kind.description, use.source, use.claim, is_expected)
             )
-        elif may_be_own and (self._is_web_app or not name.startswith(PAGES)):
+        elif may_be_own and not (self._is_complete or self._is_served(name)):
             selection.outlined.append(name)
-        elif use := self._references.find(name, through="pages" if may_be_own else ""):
-            selection.sent.append(name)
-            is_schema = kind is SEEDED_SCHEMA and use.is_exact and use.source.endswith(".py")
-            selection.admitted.append(
-                AdmittedFile(
-                    name, kind.description, use.source, use.is_exact, is_expected=is_schema
-                )
-            )
         else:
             selection.withheld.append(WithheldFile(name, kind.description, may_be_listed=True))
+
+    def _is_included(self, name: str) -> bool:
+        """Return whether the app's list lets a file go that is no data."""
+        if not self._is_complete or name in _ALWAYS_LISTED or name.endswith(OUTLINE):
+            return True
+        patterns = (line.replace("[", "[[]") for line in self._listed if "*" in line)
+        return is_listed(name, self._listed) or any(fnmatchcase(name, one) for one in patterns)
+
+    def _is_served(self, name: str) -> bool:
+        return name.startswith(PAGES) and not self._is_web_app
+
+    def _find_in_list(self, name: str, kind: DataKind) -> Reference | None:
+        claim = Claim.NAME if name in self._listed else Claim.PATTERN
+        is_enough = is_listed(name, self._listed) and claim >= kind.needs
+        return Reference(PART_OF_APP, claim) if is_enough else None
+
+    def _find_in_app(self, name: str, kind: DataKind) -> Reference | None:
+        if _is_code_with_token(name, kind):
+            return Reference("the app", Claim.PATTERN) if self._is_included(name) else None
+        if self._is_complete:
+            return None
+        if kind is DATABASE and self._has_disk:
+            if not self._is_served(name) or PurePosixPath(name).name in self._declared_names:
+                return None
+            kind = _SERVED_DATABASE
+        use = self._references.find(name)
+        return use if use is not None and use.claim >= kind.needs else None

@@ -5,6 +5,12 @@ import { type Draft, inferKind } from "../model";
 import { findSamePlaceAnswers, listDoubts } from "../report/flags";
 import { AS_TYPED, readOwnFormat } from "../text/markdown";
 
+/**
+ * Tells the laptop that a file is an export, which phones must not get. It is the definition of a
+ * link, so Markdown does not show it and the readers skip it.
+ */
+const EXPORT_MARK = "[format]: ftweb/lesson";
+
 const formatField = (name: string, text: string | undefined): string[] =>
   text ? [`${name} ${text.replaceAll("\n", "\n  > ")}`] : [];
 
@@ -54,6 +60,7 @@ export function writeMarkdown(title: string, drafts: Draft[]): string {
   return [
     `# ${title}\n`,
     ...questions,
+    `${EXPORT_MARK}\n`,
     ...pictures.map((source, at) => `[picture ${at + 1}]: ${source}\n`),
   ].join("\n");
 }
