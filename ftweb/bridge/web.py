@@ -91,7 +91,7 @@ class Web:
         )
         self._hosts = AllHosts(self.channels, relay)
         forwarder = Forwarder(self._hosts, has_ended_host=relay.has_ended_host)
-        self._tokens = TokenFilter(forwarder, member.replica, relay, config.data_dir)
+        self._tokens = TokenFilter(forwarder, member.replica, relay, config.data_dir, assets)
         self._tab = Provisional(self._tokens, member.replica, relay, journal)
         self._files = Files(
             config.data_dir / "files", gate=gate, hosts=hosts, replica=member.replica

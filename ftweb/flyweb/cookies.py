@@ -54,22 +54,27 @@ type _Cookies = list[tuple[bytes, bytes]]
 """A request's cookies: each name, and its ``NAME=VALUE``."""
 
 
-def digest_token(headers: Headers) -> str | None:
-    """Return the digest of the ``Authorization`` value. None if there is none, or if it is a
+def read_token(headers: Headers) -> bytes | None:
+    """Return the ``Authorization`` value without its scheme. None if there is none, or if it is a
     password, which names its user in any history."""
     for name, value in headers:
         scheme, _, credentials = value.strip().partition(b" ")
         if name == b"authorization" and scheme and scheme.lower() not in _PASSWORD_SCHEMES:
-            return hashlib.sha256(credentials.strip() or scheme).hexdigest()[:20]
+            return credentials.strip() or scheme
     return None
+
+
+def digest_token(token: bytes) -> str:
+    """Return the digest by which a token is noted."""
+    return hashlib.sha256(token).hexdigest()[:20]
 
 
 def hide_foreign_cookies(scope: Scope, ancestry: Ancestry) -> Scope:
     """Return the scope without companions, and without the cookies of other histories."""
     cookies = _list_cookies(scope)
     hidden = {name for name, _ in cookies if name.startswith(COMPANION)}
-    token = digest_token(scope["headers"])
-    logins = [] if token is None else [ancestry.tokens.get(token, ancestry.latest)]
+    token = read_token(scope["headers"])
+    logins = [] if token is None else [ancestry.tokens.get(digest_token(token), ancestry.latest)]
     for name, write_id in _list_dates(cookies):
         if write_id is None or not ancestry.contains(write_id):
             hidden.add(name)

@@ -111,7 +111,7 @@ def damage_and_restore(data_dir, census, monkeypatch):
 
 async def write_notes(data_dir, census, monkeypatch):
     add(HttpJournal(data_dir), 1)
-    tokens = TokenFilter(None, None, None, data_dir)
+    tokens = TokenFilter(None, None, None, data_dir, None)
     tokens._is_saved = False
     tokens._save()
     MoveWatch(data_dir).update(Audience("http://127.0.0.1", devices=3, at=1))

@@ -4,6 +4,9 @@ A token may say "user 7" as a cookie does (:mod:`ftweb.flyweb.cookies`), but ftw
 issue one. So the bridge notes the database's last write when the app first accepts a token. Once
 the database does not contain that write, the app gets the token's requests without it.
 
+A key that the app looks up is spared (:mod:`.fixed_keys`). One that is in a database when the app
+first accepts it gets no note. One that is in the code or the settings passes despite its note.
+
 The notes are replicated, so that every bridge has them. They are in a file too, which outlives a
 history that is given up. The surviving host is told of those that it lacks. Until then the bridge
 counts as replaying, and the others hold back requests that have a token.
@@ -23,8 +26,10 @@ import msgspec
 from ftweb.app.machine.ancestry import Ancestry
 from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.base.private import write_private
+from ftweb.bridge.http.fixed_keys import is_in_code, is_in_database
 from ftweb.bridge.http.refusals import refuse
-from ftweb.flyweb.cookies import digest_token
+from ftweb.bridge.pages.assets import Assets
+from ftweb.flyweb.cookies import digest_token, read_token
 from ftweb.flyweb.exchange import Message
 from ftweb.limits import HTTP_HOST_SECONDS, NEW_TOKENS_PER_ADDRESS, TOKENS, TOKENS_AT_ONCE
 from ftweb.protocol import codec, frames
@@ -41,14 +46,27 @@ SYNC_SECONDS: Final = 0.25
 
 _SYNCS_PER_HOUR: Final = round(3600 / SYNC_SECONDS)
 
+ENDED: Final = (
+    "A request from %s has an Authorization token that was first used before an import or a "
+    "restore, or on a side of a split that was not kept. It may name another user now. The app "
+    "gets the request without it, so its holder has to log in again. If it is a fixed key, put it "
+    "or its SHA-256 into the app's files or settings."
+)
+
 _BRIDGE: Final = frames.Source(client_id="bridge", device_id="bridge")
 
 
 class TokenFilter:
     """ASGI middleware around the ``app`` that passes requests to the host."""
 
-    def __init__(self, app: App, replica: Replica, relay: BridgeRelay, data_dir: Path) -> None:
+    def __init__(
+        self, app: App, replica: Replica, relay: BridgeRelay, data_dir: Path, assets: Assets
+    ) -> None:
         self._app = app
+        self._assets = assets
+        self._in_code: dict[tuple[str, str], bool] = {}
+        """For the ended tokens that have come, by the bundle's hash and the token's digest."""
+        self._in_database: set[str] = set()
         self._replica = replica
         self._relay = relay
         self._path = data_dir / TOKENS_FILE
@@ -63,23 +81,24 @@ class TokenFilter:
         """The epoch and the end of the log when the other bridges had last finished replaying."""
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        if (digest := digest_token(scope["headers"])) is None:
+        if (token := read_token(scope["headers"])) is None:
             await self._app(scope, receive, send)
             return
+        digest, address = digest_token(token), str((scope["client"] or ("", 0))[0])
         if self._may_change(digest) and not await self._await_merge(digest):
             await refuse(scope, receive, send, 503)
             return
-        if self._is_foreign(digest):
+        if self._is_foreign(digest) and not self._is_spared(token, address):
             headers = [header for header in scope["headers"] if header[0] != b"authorization"]
             await self._app({**scope, "headers": headers}, receive, send)
             return
 
         async def note_acceptance(message: Message) -> None:
             if message["type"] == "websocket.accept" or message.get("status", 400) < 400:
-                self._note_token(digest, str((scope["client"] or ("", 0))[0]))
+                self._note_token(token, address)
             await send(message)
 
-        await self._app(scope, receive, send if self._list_notes(digest) else note_acceptance)
+        await self._app(scope, receive, send if self._was_accepted(digest) else note_acceptance)
 
     @property
     def _ancestry(self) -> Ancestry:
@@ -93,6 +112,18 @@ class TokenFilter:
         return [
             notes[digest] for notes in (self._ancestry.tokens, self._first_seen) if digest in notes
         ]
+
+    def _was_accepted(self, digest: str) -> bool:
+        return digest in self._in_database or bool(self._list_notes(digest))
+
+    def _is_spared(self, token: bytes, address: str) -> bool:
+        """Whether a token with a foreign note is a fixed key. If not, tell the terminal once."""
+        bundle = self._assets.bundle
+        if (asked := (bundle.sha256, digest_token(token))) not in self._in_code:
+            self._in_code[asked] = is_in_code(token, bundle)
+            if not self._in_code[asked]:
+                _log.warning(ENDED, address)
+        return self._in_code[asked]
 
     def _is_foreign(self, digest: str) -> bool:
         return not all(map(self._ancestry.contains, self._list_notes(digest)))
@@ -119,7 +150,7 @@ class TokenFilter:
             await asyncio.sleep(REVIEW_SECONDS)
             if not self._may_change(digest):
                 return True
-        return bool(self._list_notes(digest)) and not self._is_foreign(digest)
+        return self._was_accepted(digest) and not self._is_foreign(digest)
 
     def _owes_notes(self) -> bool:
         ancestry = self._ancestry
@@ -131,11 +162,17 @@ class TokenFilter:
         self._is_awaited |= owes
         return owes
 
-    def _note_token(self, digest: str, address: str) -> None:
-        has_disk = bool(self._replica.machine.disk.prepared_for)
+    def _note_token(self, token: bytes, address: str) -> None:
+        disk, digest = self._replica.machine.disk, digest_token(token)
         has_room = self._new_by_address[address] < NEW_TOKENS_PER_ADDRESS
-        if has_disk and has_room and digest not in self._first_seen:
-            self._new_by_address[address] += 1
+        if not (disk.prepared_for and has_room) or digest in self._first_seen:
+            return
+        self._new_by_address[address] += 1
+        if is_in_database(token, disk):
+            if len(self._in_database) >= TOKENS:
+                self._in_database.clear()
+            self._in_database.add(digest)
+        else:
             self._first_seen[digest] = self._ancestry.latest
             self._unreported.add(digest)
             self._is_saved = False

@@ -163,6 +163,8 @@ class Assets:
 
     def __init__(self, *, runtime_dir: Path, bundle: Bundle) -> None:
         build = _read_build(runtime_dir)
+        self.bundle = bundle
+        """The app's newest version."""
         self.runtime_url = f"/ftweb/runtime/{build}/"
         self._table: dict[str, Asset] = {}
         for name, path in _runtime_files(runtime_dir):
@@ -196,6 +198,7 @@ class Assets:
             AppLoadError: a page would hide one of the runtime's own addresses.
         """
         self._newest = _make_app_assets(bundle)
+        self.bundle = bundle
 
     def find(self, path: str) -> Asset | None:
         """The asset at exactly this URL path."""

@@ -31,6 +31,11 @@ from ftweb.cli.datadir import label_of, user_data_dir
 from ftweb.cli.web_app import format_arguments
 from ftweb.errors import StorageError
 
+LOG_IN_AGAIN = (
+    "have to log in again: the app no longer gets their cookies and tokens. API keys that are in "
+    "its files, settings or database go on working."
+)
+
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class DataOptions:
@@ -174,6 +179,7 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
         click.echo(f"Missing or damaged: {missing}. {how_to_mend(data_dir)}", err=True)
     if aside is not None:
         click.echo(f"What was there is kept in {aside}.")
+    _tell_of_ended_logins(data_dir)
     if label is not None:
         where = () if options.data is None else ("--data", data_dir)
         arguments, place = quote_for_shell(label.app), ""
@@ -203,7 +209,15 @@ def offering_copy(run: Callable[[], None]) -> None:
             raise
         aside = restore(error.copy, error.data_dir)
         click.echo(f"The damaged files are kept in {aside}.", err=True)
+        _tell_of_ended_logins(error.data_dir)
         run()
+
+
+def _tell_of_ended_logins(data_dir: Path) -> None:
+    """Say which logins a restore has ended, if the app has a database or a folder."""
+    with read_database(data_dir) as restored:
+        if restored.machine is not None and restored.machine.disk.files:
+            click.echo(f"Visitors who have logged in since then {LOG_IN_AGAIN}", err=True)
 
 
 def _confirm(question: str) -> bool:
