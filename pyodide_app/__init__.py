@@ -4,7 +4,7 @@ The worker's TypeScript loads Pyodide and calls :func:`pyodide_app.boot.start`. 
 
     boot        the app, its packages, randomness
     mailbox     posts the node's messages to JavaScript
-    one_thread  code that expects threads runs in place, or fails with a reason
+    one_thread  a sleep that would freeze the tab fails with a reason
     scheduler   runs the callbacks and timers of asyncio, and delivers messages
     snapshot    what is imported at build time, and what a restore renews
     websocket   the browser's WebSocket, for HTTP from this tab

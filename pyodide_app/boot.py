@@ -43,16 +43,16 @@ from pyodide.ffi import to_js
 
 from ftweb.app import Server, load_app
 from ftweb.app.api import hashing, threadless
-from ftweb.app.api.loader import SHARED_LIBRARIES, SITE, follows_gunicorn, use_packages
+from ftweb.app.api.loader import SHARED_LIBRARIES, SITE, use_packages
 from ftweb.app.web_app import read_web_app
 from ftweb.errors import AppLoadError
-from ftweb.flyweb.timers import run_timers_on_loop
 from ftweb.flyweb.wsgi import replace_adapters
 from ftweb.limits import HANDLER_SECONDS
 from ftweb.raft import NodeId
 from ftweb.replica.interface import Clock
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
+from ftweb.tab.patches import apply_patches
 from pyodide_app import one_thread, passwords, time_zone, writes
 from pyodide_app.mailbox import Mailbox
 from pyodide_app.output import Tee
@@ -161,8 +161,6 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
     # With "" on the path, the app's files could stand in for the standard library.
     sys.path[:] = filter(None, sys.path)
     os.chdir(APP_DIR)
-    if follows_gunicorn(APP_DIR):
-        run_timers_on_loop()
     with hasher.allow_blocking() if hasher else contextlib.nullcontext():
         server = load_app(APP_DIR, in_tab=True)
     if server.has_disk and server.workspace is not None:
@@ -184,7 +182,6 @@ async def load_packages(sources: list[str]) -> None:
         # Third-party packages need more of the standard library than apps do.
         await pyodide_js.loadPackage("more-stdlib")
         http.__path__ = pkgutil.extend_path(http.__path__, "http")
-        threadless.log_in_place()
         if (packages / SHARED_LIBRARIES).is_dir():
             shutil.copytree(packages / SHARED_LIBRARIES, "/usr/lib", dirs_exist_ok=True)
     missing = sorted(
@@ -192,8 +189,7 @@ async def load_packages(sources: list[str]) -> None:
     )
     if missing:
         await pyodide_js.loadPackage(to_js(["anyio", *missing]))
-    threadless.run_pools_in_place()
-    one_thread.refuse_waits()
+    apply_patches("tab", APP_DIR)
     if (packages or missing) and importlib.util.find_spec("anyio"):
         threadless.run_anyio_in_place()
 

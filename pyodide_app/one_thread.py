@@ -1,13 +1,10 @@
-"""Lets code that expects threads run in a tab, or fail with a reason. It never freezes the tab.
+"""Makes ``time.sleep`` raise if it would block the tab for as long as the watchdog allows.
 
-- A function for a thread runs where it is called (see also :mod:`ftweb.app.api.threadless`).
-- Waiting for another thread raises, since there is none.
-- ``time.sleep`` raises if it would block for as long as the watchdog allows.
+:mod:`ftweb.tab.patches` has the other patches for code that expects threads.
 """
 
 from __future__ import annotations
 
-import threading
 import time
 from collections.abc import Callable
 from typing import Final
@@ -17,11 +14,6 @@ from ftweb.limits import HANDLER_SECONDS
 
 SLEEP_SHARE: Final = 0.9
 """The rest of the limit is for reporting the error."""
-
-
-def refuse_waits() -> None:
-    """Make waiting for a thread fail."""
-    threading.Condition.wait = _wait  # type: ignore[assignment, method-assign]
 
 
 def limit_sleep(
@@ -49,14 +41,3 @@ def limit_sleep(
         original(seconds)
 
     time.sleep = sleep  # type: ignore[assignment]
-
-
-def _wait(_: threading.Condition, timeout: float | None = None) -> bool:
-    """Stand in for the wait on which events, queues and futures all rely."""
-    if timeout is None:
-        raise RuntimeError(
-            "Tabs have no threads, so nothing could end this wait. Use asyncio's queues and "
-            "events, and give a WSGI app to server.mount() as it is."
-        )
-    time.sleep(max(0, timeout))
-    return False

@@ -11,6 +11,7 @@ from typing import Final
 
 from ftweb.app import Changed, Effect, Ran
 from ftweb.app.machine import archive
+from ftweb.bridge.base.app_in_bridge import ConfinedChecker
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.sealed_requests import RequestOpener
 from ftweb.bridge.replica.bootstrap import log_saved_state
@@ -24,7 +25,6 @@ from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.news import News
-from ftweb.replica.checker import Checker
 from ftweb.replica.driver import drive
 from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
@@ -75,7 +75,7 @@ class Member(Listener):
             clock=_clock_of(loop),
             listener=self,
             settings=config.settings,
-            checker=None if config.checks is None else Checker(config.checks, verifier),
+            checker=None if config.checks is None else ConfinedChecker(config.checks, verifier),
         )
         self.relay = BridgeRelay(
             info=here,

@@ -2,6 +2,7 @@
 
 - A host that had run for a while is started again at once. Otherwise the pause doubles each time.
 - The host's output goes to the bridge's standard error, since scripts read its standard output.
+  It may quote visitors, so its escape codes are spelt out.
 - When the bridge stops, the host first hands over to another machine, and then gets a moment for
   the app's shutdown. If the bridge is killed, the host notices and ends by itself.
 """
@@ -15,14 +16,15 @@ import os
 import secrets
 import signal
 import sys
+import threading
 from functools import partial
 from typing import Final
 
 import msgspec
 
 from ftweb.app.api.loader import uses_disk
+from ftweb.bridge.base.app_process import make_child_command, make_child_environment, show_output
 from ftweb.bridge.base.bundle import Bundle
-from ftweb.bridge.base.environment import make_import_environment
 from ftweb.bridge.http.tabs import Channel, Channels
 from ftweb.bridge.member import Member
 from ftweb.errors import FrameError
@@ -35,8 +37,6 @@ from ftweb.tab import messages
 
 _log = logging.getLogger(__name__)
 
-PYTHON_OPTIONS: Final = ("-P", "-m", "ftweb.native.host")
-
 FIRST_PAUSE_SECONDS: Final = 0.1
 LONGEST_PAUSE_SECONDS: Final = 10.0
 
@@ -45,6 +45,9 @@ SOUND_SECONDS: Final = 10.0
 
 HAND_OVER_SECONDS: Final = 3.0
 SHUTDOWN_SECONDS: Final = 2.0
+
+LAST_OUTPUT_SECONDS: Final = 0.5
+"""How long to wait for the end of the output, which a program of the app's may keep open."""
 
 _OUTGOING: Final[msgspec.json.Decoder[messages.Outgoing]] = msgspec.json.Decoder(
     messages.Outgoing.__value__
@@ -72,6 +75,13 @@ async def run_native_host(
     finally:
         with contextlib.suppress(OSError):  # the next start tries again
             folder.clear()
+
+
+def _show_output(source: int) -> None:
+    # Not sys.stderr, whose lock this thread might hold when Python exits.
+    encoding = getattr(sys.stderr, "encoding", None)
+    with open(2, "w", encoding=encoding, errors="backslashreplace", closefd=False) as terminal:
+        show_output(source, terminal)
 
 
 class _HostProcess:
@@ -107,7 +117,14 @@ class _HostProcess:
             stack.callback(self._supervisor.end, "leaving")
             listener = await self._loop.create_server(self._accept, "127.0.0.1", 0)
             stack.callback(listener.close)
-            process = await self._spawn(listener.sockets[0].getsockname()[1])
+            source, sink = os.pipe()
+            showing = threading.Thread(target=_show_output, args=[source], daemon=True)
+            showing.start()
+            stack.push_async_callback(asyncio.to_thread, showing.join, LAST_OUTPUT_SECONDS)
+            try:
+                process = await self._spawn(listener.sockets[0].getsockname()[1], sink)
+            finally:
+                os.close(sink)
             stack.push_async_callback(self._end, process)
             exit_status = asyncio.ensure_future(process.wait())
             exit_status.add_done_callback(lambda _: self.kill(""))
@@ -131,15 +148,14 @@ class _HostProcess:
         while self._supervisor.is_awaited() and self._loop.time() < deadline:  # noqa: ASYNC110
             await asyncio.sleep(CHECK_SECONDS)
 
-    async def _spawn(self, port: int) -> asyncio.subprocess.Process:
+    async def _spawn(self, port: int, output: int) -> asyncio.subprocess.Process:
         folder, relay, replica = self._folder, self._member.relay, self._member.replica
-        environment = make_import_environment(folder.app, str(folder.scratch))
         process = await asyncio.create_subprocess_exec(
-            sys.executable,
-            *PYTHON_OPTIONS,
+            *make_child_command("ftweb.native.host", "main"),
             stdin=asyncio.subprocess.PIPE,
-            stdout=2,
-            env=environment | {"PYTHONUNBUFFERED": "1"},
+            stdout=output,
+            stderr=output,
+            env=make_child_environment(folder.scratch),
         )
         greeting = welcome(
             relay.info, self._supervisor.connection, node_id=replica.node_id, time=0, door=None

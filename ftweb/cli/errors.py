@@ -7,6 +7,7 @@ import sys
 
 import click
 
+from ftweb.bridge.base.escapes import escape_controls
 from ftweb.errors import FtwebError
 
 FAILED = 1
@@ -37,7 +38,7 @@ def report(error: BaseException) -> int:
         )
         _say(first if more else f"{first} ({found.code})")
         if more:
-            click.echo("\n".join(more) + f"({found.code})", file=sys.stderr)
+            click.echo(escape_controls("\n".join(more)) + f"({found.code})", file=sys.stderr)
         return FAILED
     _say(
         f"{type(found).__name__}: {found}. This should not happen; FTWEB_DEBUG=1 shows where it "
@@ -56,4 +57,4 @@ def _find(error: BaseException) -> BaseException:
 
 def _say(text: str) -> None:
     click.secho("error: ", fg="red", bold=True, err=True, nl=False)
-    click.echo(" ".join(text.split()), file=sys.stderr)
+    click.echo(escape_controls(" ".join(text.split())), file=sys.stderr)

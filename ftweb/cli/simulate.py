@@ -24,6 +24,7 @@ import click
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
+from ftweb.bridge.base.environment import drop_shell_variables
 from ftweb.cli.checks.packages import prepare
 from ftweb.cli.terminal import quote_path
 from ftweb.simulation.browser import engine
@@ -71,8 +72,14 @@ class SimulateOptions:
 def simulate(options: SimulateOptions) -> int:
     """Run the command; returns the exit status."""
     engine.load()
-    if options.app_dir is not None:
-        prepare(options.app_dir)
+    if options.app_dir is None:
+        return _run_schedules(options)
+    prepare(options.app_dir)
+    with drop_shell_variables():  # only now, since uv needs them
+        return _run_schedules(options)
+
+
+def _run_schedules(options: SimulateOptions) -> int:
     app = load_app(options.app_dir)  # early, so that errors show before the run
     if options.replay is not None:
         if options.terms:

@@ -22,10 +22,9 @@ from typing import Final
 
 import click
 
-from ftweb.app.api import describer
+from ftweb.bridge.base import app_child
+from ftweb.bridge.base.app_process import PYTHON_OPTIONS
 from ftweb.cli import commands, errors
-from ftweb.cli.checks import check
-from ftweb.flyweb import prepare
 
 APP: Final = "voting"
 
@@ -44,24 +43,8 @@ TERMINALS: Final = (
 def main() -> None:
     multiprocessing.freeze_support()
     arguments = sys.argv[1:]
-    if tuple(arguments[: len(check.PYTHON_OPTIONS)]) == check.PYTHON_OPTIONS:
-        check.print_facts(*arguments[len(check.PYTHON_OPTIONS) :])
-    if arguments[:3] == ["-P", "-m", prepare.__name__]:
-        prepare.main(*arguments[3:])
-    if arguments[:3] == ["-P", "-m", describer.__name__]:
-        describer.main(*arguments[3:])
-    if arguments[:3] == ["-P", "-m", "ftweb.bridge.reading.loading"]:
-        from ftweb.bridge.reading import loading  # late: checking an app must not load the bridge
-
-        loading.main(*arguments[3:])
-    if arguments[:3] == ["-P", "-m", "ftweb.bridge.auditing.process"]:
-        from ftweb.bridge.auditing import process  # likewise
-
-        process.main(*arguments[3:])
-    if arguments == ["-P", "-m", "ftweb.native.host"]:
-        from ftweb.native import host  # late: it is slow to import
-
-        host.main()
+    if tuple(arguments[: len(PYTHON_OPTIONS)]) == PYTHON_OPTIONS:
+        app_child.main(*arguments[len(PYTHON_OPTIONS) :])
     # The simulator opens no browser, and its workers need this process's unpacked files.
     if sys.platform == "linux" and arguments[:1] != ["simulate"]:
         _restore_library_path()
@@ -105,7 +88,7 @@ def _vote() -> None:
     """Run the vote on the first free port, or open its page if it is running already."""
     click.echo("Starting the vote. Keep this window open; close it to stop.")
     # Imported late: the process that checks an app must not load the bridge.
-    from ftweb.app.api.loader import load_app
+    from ftweb.bridge.base.app_in_bridge import import_app_here
     from ftweb.bridge.base.lock import try_lock
     from ftweb.bridge.data.check import load_keys
     from ftweb.cli.builtin import built_in_apps
@@ -114,7 +97,7 @@ def _vote() -> None:
     from ftweb.cli.serve import run
 
     app = built_in_apps()[APP]
-    server = load_app(app)
+    server = import_app_here(app)
     data = find_data_dir(app, server.name, server.initial_state)
     page = f"{run.presenter_page(app)}#presenter={load_keys(data).presenter_token}"
     # Whatever answers on a port may be another account's program, and must not get the token. So

@@ -14,10 +14,18 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Final, TextIO
 
+from ftweb.bridge.base.escapes import escape_controls
 from ftweb.cli.errors import is_debugging
 
 _VIRTUAL_TERMINAL: Final = 0x0004
 """ENABLE_VIRTUAL_TERMINAL_PROCESSING, a mode of Windows' console."""
+
+
+class _EscapingFormatter(logging.Formatter):
+    """A record may quote an app's error, and that a visitor."""
+
+    def format(self, record: logging.LogRecord) -> str:
+        return escape_controls(super().format(record))
 
 
 @contextlib.contextmanager
@@ -25,7 +33,7 @@ def logs_in_background() -> Iterator[None]:
     """Write logs to stderr from a thread. Writing blocks while somebody selects text in Windows'
     console or has pressed Ctrl-S, and that must not stop the class."""
     printing = logging.StreamHandler()
-    printing.setFormatter(logging.Formatter("%(asctime)s  %(message)s", datefmt="%H:%M:%S"))
+    printing.setFormatter(_EscapingFormatter("%(asctime)s  %(message)s", datefmt="%H:%M:%S"))
     records: queue.SimpleQueue[logging.LogRecord] = queue.SimpleQueue()
     queueing = logging.handlers.QueueHandler(records)
     listener = logging.handlers.QueueListener(records, printing)

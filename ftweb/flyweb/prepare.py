@@ -1,24 +1,21 @@
 """Runs an app's import and start-up against a disk, and returns the disk that they leave.
 
-A bridge runs this module in a process of its own (:mod:`ftweb.bridge.data.migrate`).
+A bridge has a child process do that (:mod:`ftweb.bridge.data.migrate`).
 """
 
 from __future__ import annotations
 
 import asyncio
-import os
-import sys
 from pathlib import Path
 from typing import Any
 
+import msgspec
+
 from ftweb.app import Server, load_app
 from ftweb.app.api.folder import working_in
-from ftweb.app.api.loader import follows_gunicorn
 from ftweb.app.disk.image import DiskImage
-from ftweb.app.state import payload
-from ftweb.errors import AppLoadError, FtwebError
+from ftweb.errors import AppLoadError
 from ftweb.flyweb.service import Lifespan
-from ftweb.flyweb.timers import ignore_timers
 from ftweb.flyweb.wsgi import as_asgi
 
 
@@ -49,29 +46,20 @@ async def prepare_disk(server: Server, saved: DiskImage | None = None) -> DiskIm
         lifespan.abandon()
 
 
-def main(app_dir: str, exchange: str) -> None:
-    """Prepare the disk in the file ``exchange``, and replace the file's content with the result.
+class DeclarationsJob(msgspec.Struct, frozen=True):
+    """Asks which databases and folders an app declares."""
 
-    If the file holds null, only find out which databases and folders the app declares.
-    """
-    given, result = payload.decode(Path(exchange).read_bytes()), dict[str, Any]()
-    from ftweb.app.disk.held_threads import hold_new_threads  # late: it imports sqlite3
-
-    hold_new_threads()
-    try:
-        if follows_gunicorn(Path(app_dir)):
-            ignore_timers()
-        saved = None if given is None else DiskImage.load(given)
-        server = load_app(app_dir, saved=saved, outlined=saved is None)
-        result = {"databases": server.databases, "folders": server.folders}
-        if saved is not None:
-            disk = asyncio.new_event_loop().run_until_complete(prepare_disk(server, saved))
-            result["disk"] = disk.to_json()
-    except FtwebError as error:
-        result = {"error": error.message}
-    Path(exchange).write_bytes(payload.encode({"result": result}))
-    os._exit(0)  # without waiting for the app's threads
+    def run(self, app_dir: Path) -> tuple[list[str], list[str]]:
+        server = load_app(app_dir, outlined=True)
+        return server.databases, server.folders
 
 
-if __name__ == "__main__":
-    main(*sys.argv[1:])
+class MigrateJob(msgspec.Struct, frozen=True):
+    """Asks for the disk that an app leaves when it is started on this one. Both are JSON."""
+
+    disk: Any
+
+    def run(self, app_dir: Path) -> Any:
+        saved = DiskImage.load(self.disk)
+        preparing = prepare_disk(load_app(app_dir, saved=saved), saved)
+        return asyncio.new_event_loop().run_until_complete(preparing).to_json()

@@ -12,13 +12,14 @@ import threading
 from functools import partial
 from typing import Any, Final
 
+from ftweb.app.api.threadless import Patch
 from ftweb.flyweb.streams import Inbox
 
 due: Final[Inbox[threading.Timer]] = Inbox()
 
 
-def run_timers_on_loop(loop: asyncio.AbstractEventLoop | None = None) -> None:
-    """Make timers wait on a loop, by default the running one. This cannot be undone."""
+def run_timers_on_loop(loop: asyncio.AbstractEventLoop | None = None) -> list[Patch]:
+    """Return the patches that make timers wait on a loop, by default the running one."""
     chosen = loop or asyncio.get_running_loop()
 
     def start(timer: threading.Timer) -> None:
@@ -26,22 +27,22 @@ def run_timers_on_loop(loop: asyncio.AbstractEventLoop | None = None) -> None:
             wait = partial(chosen.call_later, timer.interval, due.put, timer)
             chosen.call_soon_threadsafe(wait, context=contextvars.Context())
 
-    _replace_start(start)
+    return _replace_start(start)
 
 
-def ignore_timers() -> None:
-    """Make timers never fire, in a process that only imports the app."""
-    _replace_start(_mark_as_started)
+def ignore_timers() -> list[Patch]:
+    """Return the patches that make timers never fire."""
+    return _replace_start(_mark_as_started)
 
 
-def _replace_start(start: Any) -> None:
-    timer: Any = threading.Timer
-    timer.start = start
-    timer.is_alive = lambda self: (
-        not self.finished.is_set()
-        if "ftweb_started" in vars(self)
-        else threading.Thread.is_alive(self)
-    )
+def _replace_start(start: Any) -> list[Patch]:
+    return [(threading.Timer, "start", start), (threading.Timer, "is_alive", _is_alive)]
+
+
+def _is_alive(timer: threading.Timer) -> bool:
+    if "ftweb_started" in vars(timer):
+        return not timer.finished.is_set()
+    return threading.Thread.is_alive(timer)
 
 
 def _mark_as_started(timer: threading.Timer) -> bool:

@@ -1,6 +1,6 @@
 """Runs as a native host: imports the app, and drives its node until the bridge is gone.
 
-The bridge starts ``python -m ftweb.native.host`` (:mod:`ftweb.bridge.native_host`).
+The bridge has a child call :func:`main` (:mod:`ftweb.bridge.native_host`).
 
 The app keeps its threads. Two kinds of work still run in place, as in a tab, because one request
 hands its transaction from call to call there: FastAPI's ``def`` routes and dependencies, which
@@ -42,7 +42,6 @@ from ftweb.errors import AppLoadError
 from ftweb.flyweb.replicated import HOST_CHANGED
 from ftweb.flyweb.route import Route
 from ftweb.flyweb.streams import Inbox
-from ftweb.flyweb.timers import run_timers_on_loop
 from ftweb.flyweb.wsgi import WsgiApp, kind_of, replace_adapters
 from ftweb.limits import HTTP_STREAMS, VIEW_SECONDS
 from ftweb.native import connections
@@ -56,6 +55,7 @@ from ftweb.raft import NodeId
 from ftweb.replica.interface import Clock
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
+from ftweb.tab.patches import apply_patches
 
 STEP_SECONDS: Final = 1.0
 """How often an idle event loop shows that it runs."""
@@ -63,7 +63,7 @@ STEP_SECONDS: Final = 1.0
 SHUTDOWN_SECONDS: Final = 1.5
 
 
-def main() -> NoReturn:
+def main() -> None:
     """Run the host with the orders on standard input."""
     orders = msgspec.json.decode(sys.stdin.buffer.read(), type=Orders)
     signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C reaches the bridge too, which ends this
@@ -81,7 +81,6 @@ def main() -> NoReturn:
         os._exit(1)
     gc.freeze()  # or each full collection would walk through all of a framework
     loop.run_until_complete(_Host(orders, folder).run(server, lender))
-    os._exit(0)  # without waiting for the app's threads
 
 
 def _connect(orders: Orders) -> socket.socket:
@@ -102,12 +101,10 @@ def _end_with_bridge(lifeline: socket.socket) -> NoReturn:
 
 def _import_app(folder: Path, loop: asyncio.AbstractEventLoop, lender: Lender) -> Server:
     os.chdir(folder)
-    if follows_gunicorn(folder):
-        run_timers_on_loop(loop)
+    apply_patches("native host", folder, loop)
     tracker = WriteTracker()
     if uses_disk(folder):
         connections.install(lender, tracker)
-        held_threads.hold_new_threads()
     server = load_app(folder, in_tab=True)
     server.directory = None  # it is the working directory for good
     if server.has_disk and server.workspace is not None:
@@ -255,7 +252,3 @@ class _HttpSocket:
 
     def close(self) -> None:
         self.link.close()
-
-
-if __name__ == "__main__":
-    main()

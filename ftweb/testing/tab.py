@@ -19,7 +19,7 @@ import threading
 import time
 import warnings
 from collections.abc import Callable, Coroutine, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import Future
 from contextlib import ExitStack, contextmanager
 from contextvars import ContextVar
 from functools import partial
@@ -29,11 +29,11 @@ from typing import Any, Final
 from unittest import mock
 
 from ftweb.app import Server
-from ftweb.app.api.loader import follows_gunicorn, is_own, load_app
-from ftweb.app.api.threadless import submit_in_place
+from ftweb.app.api.loader import is_own, load_app
 from ftweb.app.api.transaction import CURRENT
 from ftweb.app.disk.workspace import locate
 from ftweb.errors import AppLoadError, RequestError
+from ftweb.tab.patches import list_patches
 from ftweb.testing import frameworks
 from ftweb.testing.imports import is_unfetched, make_missing_module_test
 from ftweb.testing.stopwatch import Stopwatch
@@ -51,8 +51,6 @@ TASKS: Final = (
 _INSIDE: Final[ContextVar[Tab | None]] = ContextVar("_INSIDE", default=None)
 
 _REAL_SLEEP: Final = time.sleep
-_REAL_START: Final = threading.Thread.start
-_REAL_SUBMIT: Final = ThreadPoolExecutor.submit
 
 _MAY_START_THREADS: Final = ("anyio.", "logging.handlers", "pydev", "_pydev", "debugpy")
 """Tabs make the first two do without threads. The others are debuggers."""
@@ -92,7 +90,10 @@ class Tab:
         self._folder = self._app if isinstance(self._app, Path) else None
         self._lacks = make_missing_module_test(self._folder) if self._folder else None
         self._hasher = frameworks.hasher_for(self._folder) if self._folder else None
-        self.has_timers = self._folder is not None and follows_gunicorn(self._folder)
+        self._patches = [
+            (owner, name, _use_only_inside(stand_in, getattr(owner, name)))
+            for owner, name, stand_in in list_patches("test", self._folder)
+        ]
         self._web = False
         self._sleepers: list[dict[str, Any]] = []
         self._tasks: set[asyncio.Task[Any]] = set()
@@ -205,10 +206,8 @@ class Tab:
     @contextmanager
     def _stand_ins(self) -> Iterator[None]:
         with ExitStack() as stack:
-            stack.enter_context(mock.patch.object(threading.Thread, "start", _start))
-            stack.enter_context(mock.patch.object(ThreadPoolExecutor, "submit", _submit))
             stack.enter_context(mock.patch.object(builtins, "__import__", self._checked_import()))
-            for stand_in in frameworks.stand_ins(self._hasher, web=self._web):
+            for stand_in in (*self._patches, *frameworks.stand_ins(self._hasher, web=self._web)):
                 stack.enter_context(mock.patch.object(*stand_in))
             for space in self._sleepers:
                 if space.get("sleep") is _REAL_SLEEP:  # otherwise the test has replaced it
@@ -258,18 +257,12 @@ def _sleep(seconds: float, /) -> None:
     (_REAL_SLEEP if tab is None else tab.stopwatch.sleep)(seconds)
 
 
-def _start(thread: threading.Thread) -> None:
-    caller = str(sys._getframe(1).f_globals.get("__name__"))
-    tab = _INSIDE.get()
-    if tab is not None and tab.has_timers and isinstance(thread, threading.Timer):
-        return  # it never fires here
-    if tab is not None and not caller.startswith(_MAY_START_THREADS):
-        raise RuntimeError("Tabs cannot start threads. Use server.after() or @server.every()")
-    _REAL_START(thread)
+def _use_only_inside(stand_in: Callable[..., Any], real: Callable[..., Any]) -> Callable[..., Any]:
+    """Return a method that is the stand-in for the app's code, and the real one for the test's."""
 
+    def choose(*arguments: Any, **options: Any) -> Any:
+        caller = str(sys._getframe(1).f_globals.get("__name__"))
+        is_apps = _INSIDE.get() is not None and not caller.startswith(_MAY_START_THREADS)
+        return (stand_in if is_apps else real)(*arguments, **options)
 
-def _submit(
-    pool: ThreadPoolExecutor, function: Callable[..., Any], /, *args: Any, **kwargs: Any
-) -> Future[Any]:
-    submit = _REAL_SUBMIT if _INSIDE.get() is None else submit_in_place
-    return submit(pool, function, *args, **kwargs)
+    return choose

@@ -48,3 +48,9 @@ def test_paths_are_quoted_for_the_systems_shell():
     assert quote_path(PureWindowsPath(r"C:\Schüler\app"), "win32") == r"C:\Schüler\app"
     assert quote_path(PureWindowsPath(r"C:\Q&A 1"), "win32") == r'"C:\Q&A 1"'
     assert quote_path("my app", "darwin") == "'my app'"
+
+
+def test_a_log_record_cannot_steer_the_terminal(capsys: pytest.CaptureFixture[str]) -> None:
+    with logs_in_background():
+        logging.getLogger("ftweb.app").error("It failed.", exc_info=ValueError("\x1b]0;Zoë\x07"))
+    assert capsys.readouterr().err.endswith("It failed.\nValueError: \\x1b]0;Zoë\\x07\n")

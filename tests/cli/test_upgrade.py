@@ -53,12 +53,12 @@ def test_dev_waits_until_a_failing_step_is_mended(ftweb, make_app, tmp_path):
     assert "Traceback" not in ftweb.stop(process)[2]
 
 
-SIGNALS_ITSELF = """
-import contextlib, signal
+SIGNALS_THE_BRIDGE = """
+import contextlib, os, signal
 @server.upgrade(2)
 def step(state):
     with contextlib.suppress(BaseException):
-        signal.raise_signal(signal.SIGTERM)
+        os.kill(os.getppid(), signal.SIGTERM)
     return {"people": []}
 """
 
@@ -70,7 +70,7 @@ def test_sigterm_during_the_start_cannot_be_swallowed(ftweb, make_app, tmp_path,
     process = ftweb.start(*command)
     ftweb.first_line(process)
     ftweb.stop(process)
-    (app / "app.py").write_text(APP.format(version=2, step=SIGNALS_ITSELF), encoding="utf-8")
+    (app / "app.py").write_text(APP.format(version=2, step=SIGNALS_THE_BRIDGE), encoding="utf-8")
     done = ftweb(*command)
     assert done.returncode == 0, done.stderr
     assert "Upgraded the data" in done.stderr

@@ -1,15 +1,13 @@
-"""Calls an app's functions that put its data into words: ``python -m MODULE APP_DIR EXCHANGE``.
+"""Calls an app's functions that put its data into words.
 
-:mod:`ftweb.bridge.data.contents` runs this in a process of its own, so that an app that hangs or
-fails harms no bridge. The file EXCHANGE holds a :class:`Job`, and afterwards its :class:`Outcome`.
+:mod:`ftweb.bridge.data.contents` has a child process do that, so that an app that hangs or fails
+harms no bridge.
 """
 
 from __future__ import annotations
 
 import hashlib
 import importlib
-import os
-import sys
 import traceback
 from pathlib import Path
 from types import ModuleType
@@ -30,12 +28,19 @@ class VersionedState(msgspec.Struct, frozen=True):
     version: int
 
 
-class Job(msgspec.Struct, frozen=True, kw_only=True):
+class DescribeJob(msgspec.Struct, frozen=True, kw_only=True):
     """Asks for the items of each state, or else for words for requests to the first."""
 
     states: list[VersionedState]
     requests: list[PastRequest] | None = None
     archive: dict[str, Any] = {}
+
+    def run(self, app_dir: Path) -> Outcome:
+        """Import the app and its describing module, and ask that."""
+        try:
+            return _ask_app(app_dir, self)
+        except Exception as error:
+            return Outcome(errors=[_describe_error(error, app_dir)])
 
 
 class Outcome(msgspec.Struct, frozen=True, kw_only=True):
@@ -50,8 +55,7 @@ class Outcome(msgspec.Struct, frozen=True, kw_only=True):
     errors: list[str] = []
 
 
-def run_job(app_dir: Path, job: Job) -> Outcome:
-    """Import the app and its describing module, and do the job."""
+def _ask_app(app_dir: Path, job: DescribeJob) -> Outcome:
     server = load_app(app_dir)
     if not server.hooks.describing_module:
         return Outcome(has_words=False)
@@ -101,19 +105,3 @@ def _describe_error(error: BaseException, app_dir: Path) -> str:
     own = [frame for frame in frames if is_own(Path(frame.filename), app_dir)]
     place = f"{own[-1].filename}:{own[-1].lineno}: " if own else ""
     return f"{place}{type(error).__name__}: {error}"
-
-
-def main(app_dir: str, exchange: str) -> None:
-    """Replace the job in the file with its outcome, and end the process."""
-    folder, path = Path(app_dir), Path(exchange)
-    job = msgspec.json.decode(path.read_bytes(), type=Job)
-    try:
-        outcome = msgspec.json.encode(run_job(folder, job))
-    except Exception as error:
-        outcome = msgspec.json.encode(Outcome(errors=[_describe_error(error, folder)]))
-    path.write_bytes(outcome)
-    os._exit(0)  # without waiting for threads that the app may have started
-
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])

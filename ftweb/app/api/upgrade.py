@@ -1,20 +1,35 @@
 """Brings a saved state to the app's version.
 
 The laptop does this before its bridge starts (:mod:`ftweb.bridge.data.upgrade`), and not a tab
-in a log entry. There a large state needs no pieces and no time limit, a copy can be kept first, and
+in a log entry. There a large state needs no pieces and has minutes, a copy can be kept first, and
 a failure reaches the terminal before anybody has joined.
 """
 
 from __future__ import annotations
 
 import traceback
+from pathlib import Path
+from typing import Any
+
+import msgspec
 
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.hooks import name_of
+from ftweb.app.api.loader import load_app
 from ftweb.app.api.server import Server
 from ftweb.app.state import payload
 from ftweb.errors import AppLoadError, LimitError
 from ftweb.raft.types import Json
+
+
+class UpgradeJob(msgspec.Struct, frozen=True):
+    """Asks a child process for :func:`upgrade_state`."""
+
+    state: Any
+    version: int
+
+    def run(self, app_dir: Path) -> Any:
+        return upgrade_state(load_app(app_dir), self.state, self.version)
 
 
 def upgrade_state(server: Server, state: Json, version: int) -> Json:

@@ -15,8 +15,8 @@ import dis
 import sys
 import threading
 import time
-from collections.abc import Iterator
-from typing import Final, NamedTuple
+from collections.abc import Callable, Iterator
+from typing import Any, Final, NamedTuple
 from weakref import WeakSet
 
 from ftweb.app.disk import connections
@@ -41,8 +41,8 @@ class Place(NamedTuple):
     is_waiting: bool
 
 
-def hold_new_threads() -> None:
-    """Hold the threads that the main thread starts from now on, and those that they start."""
+def hold_new_threads() -> list[tuple[Any, str, Callable[..., Any]]]:
+    """Return the patch that holds the threads which the main thread starts, and theirs in turn."""
     start = threading.Thread.start
 
     def start_held(self: threading.Thread) -> None:
@@ -54,8 +54,8 @@ def hold_new_threads() -> None:
             _held.add(self)
         start(self)
 
-    threading.Thread.start = start_held  # type: ignore[method-assign]
     connections.before_use.append(wait_if_held)
+    return [(threading.Thread, "start", start_held)]
 
 
 def release_threads() -> None:

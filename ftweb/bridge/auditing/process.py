@@ -1,4 +1,4 @@
-"""Runs the auditor in a child process: ``python -m MODULE``.
+"""Runs the auditor in a child process (:mod:`ftweb.bridge.base.app_process`).
 
 There the app's code can neither hold up a vote nor harm the bridge, and it gets only the processor
 time that the class leaves. The child reads :class:`Orders` and then jobs from its standard input,
@@ -19,7 +19,7 @@ import zipfile
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
-from typing import IO, Final, NoReturn
+from typing import IO, Final
 
 import msgspec
 
@@ -28,11 +28,11 @@ from ftweb.audit.auditor import Auditor
 from ftweb.audit.jobs import Job, Report
 from ftweb.audit.ledger import Ledger, SignedResults
 from ftweb.bridge.auditing.storage import load_ledger, save_ledger
+from ftweb.bridge.base.app_process import make_child_command, make_child_environment
 from ftweb.bridge.replica.inventory import seal_archived
 from ftweb.errors import FtwebError
 from ftweb.protocol.proof import Verifier
-
-PYTHON_OPTIONS: Final = ("-P", "-m", "ftweb.bridge.auditing.process")
+from ftweb.tab.patches import apply_patches
 
 _NICENESS: Final = 15
 """It gets 3 % of a core that others want."""
@@ -67,11 +67,11 @@ class AuditorProcess:
         self._folder = tempfile.TemporaryDirectory(prefix="ftweb-", ignore_cleanup_errors=True)
         self._thread = ThreadPoolExecutor(1, "auditor")
         self._child = subprocess.Popen(
-            [sys.executable, *PYTHON_OPTIONS, self._folder.name],
+            make_child_command(__name__, main.__name__, self._folder.name),
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,  # the app may print, and quote the data
-            env={**os.environ, "PYTHONUTF8": "1", "TMPDIR": self._folder.name},
+            env=make_child_environment(Path(self._folder.name)),
             creationflags=getattr(subprocess, "BELOW_NORMAL_PRIORITY_CLASS", 0),
         )
 
@@ -124,9 +124,10 @@ def _make_auditor(orders: Orders, folder: Path) -> Auditor:
     if orders.app_dir is None:
         with zipfile.ZipFile(io.BytesIO(orders.app)) as bundle:
             bundle.extractall(folder / "app")
-    token = orders.presenter_token
+    token, app_dir = orders.presenter_token, Path(orders.app_dir or folder / "app")
+    apply_patches("job", app_dir)
     return Auditor(
-        load_app(orders.app_dir or folder / "app", outlined=True),
+        load_app(app_dir, outlined=True),
         load_ledger(Path(orders.data_dir)) or orders.ledger,
         verifier=Verifier(guid=orders.guid, presenter_token=token),
         bundle=orders.bundle,
@@ -151,7 +152,7 @@ def _serve(source: IO[bytes], sink: IO[bytes], folder: Path) -> None:
             _write(sink, msgspec.json.encode(report))
 
 
-def main(folder: str) -> NoReturn:
+def main(folder: str) -> None:
     """Do the bridge's jobs until it ends. ``folder`` is for temporary files."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the bridge has a last job after Ctrl-C
     logging.disable()  # handlers that have failed will fail again
@@ -163,8 +164,3 @@ def main(folder: str) -> NoReturn:
     except Exception as error:
         with suppress(OSError):
             _write(sink, msgspec.json.encode(f"{type(error).__name__}: {error}"))
-    os._exit(0)  # without waiting for threads that the app may have started
-
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])

@@ -1,34 +1,44 @@
-"""Chooses the environment of a process that imports an app on the laptop.
+"""Chooses the variables that an app's code gets on the laptop.
 
-A web app gets only its own variables there, as in a tab. Otherwise a ``DATABASE_URL`` in the user's
-shell would have its migrations run on that database.
+It gets none of the shell's, as in a tab, except those that Python and a terminal need. Otherwise a
+``DATABASE_URL`` there would have its migrations run on that database. A web app's own variables are
+added when it is imported (:mod:`ftweb.app.api.mounting`).
 """
 
 from __future__ import annotations
 
 import os
-from pathlib import Path
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Final
-
-from ftweb.app.web_app import read_web_app
 
 _OF_THE_SYSTEM: Final = frozenset(
     {"APPDATA", "COMSPEC", "HOME", "LANG", "LOCALAPPDATA", "PATH", "PATHEXT", "SYSTEMDRIVE"}
-    | {"SYSTEMROOT", "TEMP", "TMP", "TZ", "USER", "USERNAME", "USERPROFILE", "WINDIR"}
+    | {"SYSTEMROOT", "TEMP", "TMP", "TMPDIR", "TZ", "USER", "USERNAME", "USERPROFILE", "WINDIR"}
+    | {"COLORTERM", "COLUMNS", "LINES", "NO_COLOR", "TERM"}
 )
 
-_PREFIXES: Final = ("DYLD_", "FTWEB_", "LC_", "LD_", "PYTHON", "_PYI", "_MEI")
+_PREFIXES: Final = ("DYLD_", "FTWEB_", "LC_", "LD_", "PYINSTALLER_", "PYTHON", "_PYI", "_MEI")
+
+_WITH_CREDENTIALS: Final = "FTWEB_NATS"
 
 
 def is_passed_on(name: str) -> bool:
-    """Return whether Python itself may need this variable."""
-    return name.upper() in _OF_THE_SYSTEM or name.startswith(_PREFIXES)
+    """Return whether an app's code gets this variable of the shell."""
+    is_needed = name.upper() in _OF_THE_SYSTEM or name.startswith(_PREFIXES)
+    return is_needed and name != _WITH_CREDENTIALS
 
 
-def make_import_environment(app_dir: Path, scratch: str) -> dict[str, str]:
-    """Return the environment, with temporary files in the folder ``scratch``."""
-    is_web_app = read_web_app(app_dir) is not None
-    kept = {
-        name: value for name, value in os.environ.items() if not is_web_app or is_passed_on(name)
-    }
-    return kept | {"PYTHONUTF8": "1", "TMPDIR": scratch}
+def make_app_environment() -> dict[str, str]:
+    """Return the variables of this process that an app's code gets."""
+    return {name: value for name, value in os.environ.items() if is_passed_on(name)}
+
+
+@contextmanager
+def drop_shell_variables() -> Iterator[None]:
+    """Remove the others for a block, in a process that does nothing but run an app meanwhile."""
+    dropped = {name: os.environ.pop(name) for name in list(os.environ) if not is_passed_on(name)}
+    try:
+        yield
+    finally:
+        os.environ.update(dropped)

@@ -5,10 +5,10 @@ from __future__ import annotations
 import logging
 import os
 import re
-import unicodedata
 from pathlib import Path
 from typing import Final
 
+from ftweb.bridge.base.escapes import escape_controls
 from ftweb.limits import PRINTED_CHARS, PRINTED_LINES, PRINTED_PER_SECOND
 from ftweb.relay.bucket import TokenBucket
 
@@ -16,9 +16,6 @@ _log = logging.getLogger(__name__)
 
 _IN_TAB: Final = re.compile(r'(?:^|(?<=File "))/app/(?!site-packages/)')
 """Where a traceback or a warning names the app's directory in a tab."""
-
-_UNSAFE: Final = ("Cc", "Cs", "Zl", "Zp")
-_REORDERING: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")
 
 
 class Printed:
@@ -40,9 +37,5 @@ class Printed:
 
     def _for_terminal(self, line: str) -> str:
         text = line[:PRINTED_CHARS].expandtabs() + ("…" if len(line) > PRINTED_CHARS else "")
-        text = "".join(ascii(one)[1:-1] if _is_unsafe(one) else one for one in text)
+        text = escape_controls(text.replace("\n", r"\n"))
         return _IN_TAB.sub(lambda _: self._folder, text)
-
-
-def _is_unsafe(character: str) -> bool:
-    return unicodedata.category(character) in _UNSAFE or bool(_REORDERING.match(character))

@@ -11,10 +11,6 @@
 from __future__ import annotations
 
 import logging
-import os
-import subprocess
-import sys
-import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, Final
@@ -22,9 +18,10 @@ from typing import Any, Final
 import msgspec
 
 from ftweb.app import Machine
-from ftweb.app.api import describer
-from ftweb.app.api.describer import Job, Outcome, VersionedState
+from ftweb.app.api.describer import DescribeJob, Outcome, VersionedState
 from ftweb.app.api.describing import Item, PastRequest
+from ftweb.bridge.base.app_process import run_app_job
+from ftweb.errors import AppLoadError
 
 _log = logging.getLogger(__name__)
 
@@ -59,7 +56,7 @@ def get_versioned_state(machine: Machine) -> VersionedState:
 
 def list_contents(app_dir: Path, states: Sequence[VersionedState]) -> Outcome:
     """Ask the app for the items of each state. ``contents`` has a member for each, in any case."""
-    outcome = _run_job(app_dir, Job(states=list(states)))
+    outcome = _run_job(app_dir, DescribeJob(states=list(states)))
     if len(outcome.contents) != len(states):
         return Outcome(has_words=outcome.has_words, contents=[None] * len(states))
     return msgspec.structs.replace(outcome, advice=clean_text(outcome.advice))
@@ -69,7 +66,9 @@ def describe_requests(
     app_dir: Path, machine: Machine, requests: Sequence[PastRequest], archive: dict[str, Any]
 ) -> list[str]:
     """Return the app's words for each request, or "" where it has none."""
-    job = Job(states=[get_versioned_state(machine)], requests=list(requests), archive=archive)
+    job = DescribeJob(
+        states=[get_versioned_state(machine)], requests=list(requests), archive=archive
+    )
     texts = _run_job(app_dir, job).requests or [None] * len(requests)
     return [clean_text(text or "") for text in texts]
 
@@ -106,29 +105,12 @@ def clean_text(text: str, most: int = SENTENCE_CHARS) -> str:
     return line if len(line) <= most else f"{line[: most - 1]}…"
 
 
-def _run_job(app_dir: Path, job: Job) -> Outcome:
+def _run_job(app_dir: Path, job: DescribeJob) -> Outcome:
     """Run a job in a child process, and log what goes wrong."""
-    command = [sys.executable, "-P", "-m", describer.__name__, str(app_dir.absolute())]
     try:
-        with tempfile.TemporaryDirectory(prefix="ftweb-", ignore_cleanup_errors=True) as folder:
-            exchange = Path(folder, "exchange")
-            exchange.write_bytes(msgspec.json.encode(job))
-            subprocess.run(
-                [*command, exchange],
-                stdin=subprocess.DEVNULL,
-                stdout=subprocess.DEVNULL,
-                stderr=subprocess.DEVNULL,
-                timeout=DESCRIBE_SECONDS,
-                env={**os.environ, "PYTHONUTF8": "1", "TMPDIR": folder},
-                check=True,
-            )
-            outcome = msgspec.json.decode(exchange.read_bytes(), type=Outcome)
-    except subprocess.TimeoutExpired:
-        outcome = Outcome(errors=[f"It took more than {DESCRIBE_SECONDS:g} s."])
-    except subprocess.CalledProcessError as error:
-        outcome = Outcome(errors=[f"Python ended with status {error.returncode}."])
-    except (OSError, ValueError) as error:
-        outcome = Outcome(errors=[str(error)])
+        outcome = run_app_job(app_dir, job, timeout=DESCRIBE_SECONDS)
+    except AppLoadError as error:
+        outcome = Outcome(errors=[error.message])
     for cause in dict.fromkeys(outcome.errors):
         _log.warning("The app could not put its data into words. %s", clean_text(cause))
     return outcome

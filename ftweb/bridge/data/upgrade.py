@@ -21,16 +21,17 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from ftweb.app import Machine, load_app
+from ftweb.app import Machine
 from ftweb.app.api.loader import uses_disk
 from ftweb.app.api.upgrade import check_not_newer, upgrade_state
+from ftweb.bridge.base.app_in_bridge import confine_app
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE
 from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.data.copies import COPIES, start_expiry
-from ftweb.bridge.data.migrate import run_migrations
+from ftweb.bridge.data.migrate import run_migrations, run_upgrades
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft.snapshot import checksum
@@ -81,7 +82,11 @@ def _upgrade(storage: SqliteStorage, config: BridgeConfig, disk_for: str, machin
     assert config.app_dir is not None
     old, disk, changes = machine.version, machine.disk, []
     if old < config.version:
-        machine.state = upgrade_state(config.checks or load_app(config.app_dir), machine.state, old)
+        if config.checks is None:
+            machine.state = run_upgrades(config.app_dir, machine.state, old)
+        else:
+            with confine_app():
+                machine.state = upgrade_state(config.checks, machine.state, old)
         machine.version = config.version
         changes.append(f"Upgraded the data from version {old} to {config.version}.")
     if not disk.prepared_for.startswith(disk_for) and old <= config.version:

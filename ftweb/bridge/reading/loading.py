@@ -11,13 +11,11 @@ and working directory.
 
 from __future__ import annotations
 
-import os
 import re
-import sys
 import zipfile
 from contextlib import closing
 from pathlib import Path
-from typing import Final, NoReturn
+from typing import Final
 
 import msgspec
 
@@ -35,15 +33,13 @@ from ftweb.bridge.data.backup import ABOUT_FILE, FORMAT, BackupInfo
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.reading.zipped import BackupZip, make_damage_error
-from ftweb.errors import AppLoadError, FtwebError, StorageError
+from ftweb.errors import AppLoadError, StorageError
 from ftweb.limits import STATE_BYTES_MOST
 from ftweb.raft.types import Json
 
-JOB_FILE: Final = "job.json"
 UPLOAD_FILE: Final = "backup.zip"
 APP_FILE: Final = "app.zip"
 """The running app's bundle, on a laptop that does not have its folder."""
-RESULT_FILE: Final = "result.json"
 
 DATABASE_BYTES: Final = 512 * 1024 * 1024
 """Largest database in a backup: many times the largest state, an app's databases and their log."""
@@ -68,9 +64,16 @@ class LoadJob(msgspec.Struct, frozen=True, kw_only=True):
     bundle: str
     version: int
 
+    def run(self, work: Path) -> LoadedData:
+        """Do the job in the private folder."""
+        try:
+            return _load(work, self)
+        except OSError as error:
+            raise make_disk_error(work, error) from error
 
-class LoadedData(msgspec.Struct, frozen=True, kw_only=True, tag=True):
-    """The result of a job that has succeeded."""
+
+class LoadedData(msgspec.Struct, frozen=True, kw_only=True):
+    """The result of a job."""
 
     state: msgspec.Raw
     """As a presenter sees it."""
@@ -79,29 +82,10 @@ class LoadedData(msgspec.Struct, frozen=True, kw_only=True, tag=True):
     verdicts: dict[str, Verdict] = {}
 
 
-class LoadFailure(msgspec.Struct, frozen=True, kw_only=True, tag=True):
-    code: str
-    message: str
-
-
 class _Format(msgspec.Struct):
     """All that a later release's description of a backup is sure to have."""
 
     format: int
-
-
-def main(folder: str) -> NoReturn:
-    """Do the job in a folder, and write its result there."""
-    result: LoadedData | LoadFailure
-    work = Path(folder)
-    try:
-        result = _load(work, msgspec.json.decode((work / JOB_FILE).read_bytes(), type=LoadJob))
-    except FtwebError as error:
-        result = LoadFailure(code=error.code, message=error.message)
-    except OSError as error:
-        result = LoadFailure(code="no_room", message=make_disk_error(work, error).message)
-    (work / RESULT_FILE).write_bytes(msgspec.json.encode(result))
-    os._exit(0)  # the app may have started a thread
 
 
 def make_disk_error(folder: Path, error: OSError) -> StorageError:
@@ -236,7 +220,3 @@ def _make_too_new_error(what: str) -> StorageError:
         f"This was saved by a later version of {what}. Upgrade {what} on this laptop first.",
         code="too_new",
     )
-
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])

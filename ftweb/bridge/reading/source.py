@@ -11,11 +11,8 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
-import os
 import secrets
 import shutil
-import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable
@@ -26,14 +23,15 @@ from typing import Final
 
 import msgspec
 
+from ftweb.bridge.base.app_process import JobProcess, UnfinishedJobError
 from ftweb.bridge.base.private import DIRECTORY_MODE
 from ftweb.bridge.reading import loading
 from ftweb.bridge.reading.earlier import EarlierData
-from ftweb.bridge.reading.loading import LoadedData, LoadFailure, LoadJob, make_disk_error
+from ftweb.bridge.reading.loading import LoadedData, LoadJob, make_disk_error
 from ftweb.bridge.reading.zipped import BackupZip, make_damage_error
 from ftweb.bridge.replica.chunks import Chunks, chunk_name
 from ftweb.client.sealing import KeyPair, derive_presenter_pairs, open_sealed
-from ftweb.errors import FileError, RequestError, StorageError
+from ftweb.errors import AppLoadError, FileError, RequestError, StorageError
 from ftweb.files import Manifest
 from ftweb.limits import FILE_CHUNK_BYTES_MOST, FILES_DISK_BYTES, FILES_FREE_BYTES
 
@@ -78,7 +76,7 @@ class BackupSource:
         self._folder_chunks = Chunks(earlier.folder) if earlier else None
         self._zip: BackupZip | None = None
         self._keys: list[KeyPair] = []
-        self._child: subprocess.Popen[bytes] | None = None
+        self._loading: JobProcess[LoadedData] | None = None
         self._lock = threading.Lock()
         self._is_closed = False
 
@@ -105,9 +103,8 @@ class BackupSource:
 
     def _delete(self) -> None:
         with self._lock:
-            if self._child is not None:
-                self._child.kill()
-                self._child.wait()
+            if self._loading is not None:
+                self._loading.close()
             if self._zip is not None:
                 self._zip.close()
             shutil.rmtree(self._work, ignore_errors=True)
@@ -146,41 +143,31 @@ class BackupSource:
         """
         if self._awaited:
             raise make_damage_error("only a part of it has arrived")
-        child = await self._run(partial(self._start_child, job, bundle))
+        process = await self._run(partial(self._start_child, job, bundle))
         try:
             async with asyncio.timeout(LOAD_SECONDS):
                 # Waiting in a thread would take one from the class's downloads.
-                while child.poll() is None:  # noqa: ASYNC110
+                while process.child.poll() is None:  # noqa: ASYNC110
                     await asyncio.sleep(_POLL_SECONDS)
         except TimeoutError:
             raise make_damage_error(f"it was not read within {LOAD_SECONDS:g} seconds") from None
-        return await self._run(self._take_result)
+        return await self._run(partial(self._take_result, process))
 
-    def _start_child(self, job: LoadJob, bundle: bytes | None) -> subprocess.Popen[bytes]:
-        if self._child is not None:
+    def _start_child(self, job: LoadJob, bundle: bytes | None) -> JobProcess[LoadedData]:
+        if self._loading is not None:
             raise make_closed_error()
-        (self._work / loading.JOB_FILE).write_bytes(msgspec.json.encode(job))
         if bundle is not None:
             (self._work / loading.APP_FILE).write_bytes(bundle)
-        self._child = subprocess.Popen(
-            [sys.executable, "-P", "-m", loading.__name__, self._work],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,  # it might quote the data
-            env={**os.environ, "PYTHONUTF8": "1", "TMPDIR": str(self._work)},
-        )
-        return self._child
+        self._loading = JobProcess(self._work, job, scratch=self._work)
+        return self._loading
 
-    def _take_result(self) -> LoadedData:
+    def _take_result(self, process: JobProcess[LoadedData]) -> LoadedData:
         try:
-            text = (self._work / loading.RESULT_FILE).read_bytes()
-            result: LoadedData | LoadFailure = msgspec.json.decode(
-                text, type=LoadedData | LoadFailure
-            )
-        except (FileNotFoundError, ValueError):
+            result = process.take_result()
+        except UnfinishedJobError:  # its last words might quote the data
             raise make_damage_error("its content makes no sense") from None
-        if isinstance(result, LoadFailure):
-            raise StorageError(result.message, code=result.code)
+        except AppLoadError as error:
+            raise StorageError(error.message, code=error.code) from None
         self._keys = derive_presenter_pairs(result.presenter_token)
         if self.earlier is None:
             self._zip = BackupZip(self._work / loading.UPLOAD_FILE)

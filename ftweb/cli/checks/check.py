@@ -1,32 +1,33 @@
-"""Imports an app and describes it as JSON: ``python -m ftweb.cli.checks.check APP_DIR [RUNTIME]``.
+"""Imports an app in a child process (:mod:`ftweb.bridge.base.app_process`), and describes it.
 
-Given the directory of the browser runtime, the app can import only what tabs have (:mod:`.tabs`).
-
-It runs as a separate process for three reasons: importing the app cannot harm the bridge, an import
-that hangs can be stopped, and the app's own output does not mix with the bridge's. It prints the
-fields of :class:`AppFacts` except ``packages``, or those of :class:`_Failure` with exit status 1.
+Unless it is checked for a native host, the app can import only what tabs have (:mod:`.tabs`).
 """
 
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import re
-import subprocess
 import sys
-import tempfile
 import traceback
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import msgspec
+
+from ftweb.app import Server, load_app
 from ftweb.app.native_lock import NativeLock
 from ftweb.app.web_app import read_web_app
+from ftweb.bridge.base.app_process import UnfinishedJobError, run_app_job
+from ftweb.bridge.base.escapes import escape_controls
+from ftweb.cli.checks import web_project
 from ftweb.cli.checks.notes import collect_notes
 from ftweb.cli.checks.tabs import guard
 from ftweb.errors import AppLoadError
+from ftweb.flyweb.wsgi import kind_of
+from ftweb.tab.patches import Place
 
 if TYPE_CHECKING:
     from ftweb.cli.checks.packages import Packages
@@ -40,18 +41,9 @@ WEB_APP_PATIENCE = 3
 IMPORTS = 8
 """How often a web app is imported at most, to find all the modules that it lacks."""
 
-SHOWN_CHARS = 300
 SHOWN_FRAMES = 4
 
-FAKE = "--fake="
-"""Followed by a missing module, for which the subprocess is to have a stand-in."""
-
-TYPESCRIPT = "--typescript"
-
 NATIVE_ADVICE = "`ftweb run --native` runs it in this machine's own Python, without a tab."
-
-PYTHON_OPTIONS = ("-P", "-m", "ftweb.cli.checks.check")
-"""With -P, files in the current directory cannot stand in for the standard library."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -136,14 +128,14 @@ def check_app(
             "Django's manage.py, or MODULE:APP as for gunicorn.",
             code="app_missing",
         )
-    from ftweb.bridge.base.bundle import note_declared_data  # late: the subprocess must not load it
+    from ftweb.bridge.base.bundle import note_declared_data  # late: the child must not load it
     from ftweb.cli.checks.native_packages import load_native_lock, save_native_lock
 
-    options, lock = [TYPESCRIPT] * typescript, NativeLock()
+    job, lock = _CheckJob(typescript=typescript), NativeLock()
     if load_native_lock(app_dir).reason if native is None else native:
-        found, packages, lock = _check_for_native_host(app_dir, options, timeout)
+        found, packages, lock = _check_for_native_host(app_dir, job, timeout)
     else:
-        found, packages = _check_for_tabs(app_dir, options, timeout)
+        found, packages = _check_for_tabs(app_dir, job, timeout)
     save_native_lock(app_dir, lock)
     note_declared_data(app_dir, databases=found["databases"], folders=found["folders"])
     found["notes"][:0] = collect_notes(_describe_packages, packages, is_web_app=is_web_app)
@@ -151,39 +143,40 @@ def check_app(
 
 
 def _check_for_native_host(
-    app_dir: Path, options: list[str], timeout: float
+    app_dir: Path, job: _CheckJob, timeout: float
 ) -> tuple[dict[str, Any], Packages, NativeLock]:
     """Import an app as a tab would, or else as a native host would."""
     from ftweb.cli.checks.native_packages import prepare_for_native_host  # late, as above
 
     packages, lock = prepare_for_native_host(app_dir)
     if not lock.reason:
-        if not isinstance(found := _import_app(app_dir, options, timeout), _Failure):
+        if not isinstance(found := _import_app(app_dir, job, timeout), _Failure):
             return found, packages, lock
         # The rest is advice, and the path would make bundles differ.
         reason = re.split(
             r"\. (?=[A-Z])", found.message.replace(f"{app_dir.absolute()}{os.sep}", "")
         )
         lock = NativeLock(f"{reason[0].rstrip('.')}.")
-    if isinstance(found := _import_app(app_dir, options, timeout, as_tab=False), _Failure):
+    as_native = msgspec.structs.replace(job, place="job")
+    if isinstance(found := _import_app(app_dir, as_native, timeout), _Failure):
         raise AppLoadError(f"{found.message}\n{found.traceback}".strip(), code=found.code)
     return found, packages, lock
 
 
 def _check_for_tabs(
-    app_dir: Path, options: list[str], timeout: float
+    app_dir: Path, job: _CheckJob, timeout: float
 ) -> tuple[dict[str, Any], Packages]:
     """Import an app as a tab would, and fetch the packages that the import turns out to need."""
     from ftweb.cli.checks.packages import prepare  # late, as above
 
     is_web_app = read_web_app(app_dir) is not None
     packages, tried = prepare(app_dir), set[str]()
-    while isinstance(found := _import_app(app_dir, options, timeout), _Failure):
+    while isinstance(found := _import_app(app_dir, job, timeout), _Failure):
         failures = [found]
         while is_web_app and failures[-1].missing and len(failures) < IMPORTS:
             # With stand-ins for what is missing, the import gets to the next obstacle.
-            faked = [FAKE + name for failure in failures for name in failure.missing]
-            further = _import_app(app_dir, faked, timeout)
+            faked = [name for failure in failures for name in failure.missing]
+            further = _import_app(app_dir, _CheckJob(faked=faked), timeout)
             if not (isinstance(further, _Failure) and further.missing):
                 break  # a stand-in may have caused any other error
             failures.append(further)
@@ -246,114 +239,86 @@ def _is_only_in_tabs(failure: _Failure) -> bool:
     )
 
 
-def _import_app(
-    app_dir: Path, options: list[str], timeout: float, *, as_tab: bool = True
-) -> dict[str, Any] | _Failure:
-    """Run :func:`print_facts`, and return what it prints."""
-    from ftweb.bridge.base.environment import make_import_environment  # late, as above
-    from ftweb.bridge.pages.assets import find_runtime
+def _import_app(app_dir: Path, job: _CheckJob, timeout: float) -> dict[str, Any] | _Failure:
+    """Have a child import the app, and return its facts or why that has failed."""
+    from ftweb.bridge.pages.assets import find_runtime  # late, as above
 
-    command = [sys.executable, *PYTHON_OPTIONS, str(app_dir.absolute())]
     with contextlib.suppress(AppLoadError):  # a missing runtime is reported when serving
-        command += [str(find_runtime())] if as_tab else []
+        job = msgspec.structs.replace(job, runtime=os.fsencode(find_runtime()))
     web_app = read_web_app(app_dir)
     name = app_dir / "app.py" if web_app is None else web_app.target
-    # The subprocess ends without tidying up, and may have copied the app.
-    with tempfile.TemporaryDirectory(prefix="ftweb-", ignore_cleanup_errors=True) as scratch:
-        try:
-            done = subprocess.run(
-                [*command, *options],
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                text=True,
-                encoding="utf-8",
-                errors="replace",
-                timeout=timeout if web_app is None else WEB_APP_PATIENCE * timeout,
-                env=make_import_environment(app_dir, scratch) | {"PYTHONDONTWRITEBYTECODE": "1"},
-                check=False,
-            )
-        except subprocess.TimeoutExpired as error:
+    seconds = timeout if web_app is None else WEB_APP_PATIENCE * timeout
+    try:
+        facts, failure = run_app_job(app_dir, job, timeout=seconds)
+    except UnfinishedJobError as error:
+        if error.status is None:
             raise AppLoadError(
-                f"{name} was not imported within {error.timeout:g} s. Does it wait for "
+                f"{name} was not imported within {seconds:g} s. Does it wait for "
                 "something, or loop, at its top level?"
             ) from None
-    try:
-        told = json.loads(done.stdout)
-        return dict(told) if done.returncode == 0 else _Failure(**told)
-    except (ValueError, TypeError):
-        stderr = " ".join(done.stderr.split())[-SHOWN_CHARS:]
         raise AppLoadError(
             f"{name} ended Python while it was imported (status "
-            f"{done.returncode}){f': {stderr}' if stderr else '.'}"
+            f"{error.status}){f': {error.last_words}' if error.last_words else '.'}"
         ) from None
+    return failure or facts
 
 
-def print_facts(app_dir: str, runtime: str | None = None, *, options: Sequence[str] = ()) -> int:
-    """Run in the subprocess: import the app, print the result and exit."""
-    # Redirect the app's output to stderr, including output from C code.
-    told = os.fdopen(os.dup(1), "w", encoding="utf-8")
-    os.dup2(2, 1)
-    from ftweb.app.api.loader import follows_gunicorn, load_app
-    from ftweb.flyweb.timers import ignore_timers
-    from ftweb.flyweb.wsgi import kind_of
+class _CheckJob(msgspec.Struct, frozen=True, kw_only=True):
+    """Asks for the fields of :class:`AppFacts` that an import shows."""
 
-    folder, record = Path(app_dir), None
-    if TYPESCRIPT in options:
-        from ftweb.cli.checks.declarations import declarations  # before the guard: tabs lack it
-    from ftweb.cli.checks import web_project  # likewise
+    place: Place = "check"
+    """For a native host it is "job", and the app can import anything."""
+    runtime: bytes = b""
+    """The directory of the browser runtime."""
+    faked: list[str] = []
+    """Missing modules, for which the child is to have stand-ins."""
+    typescript: bool = False
 
-    if read_web_app(folder) is not None:
-        record = web_project.ImportRecord()
-    if follows_gunicorn(folder):
-        ignore_timers()
-    if runtime is None:
-        from ftweb.app.disk.held_threads import hold_new_threads
-
-        hold_new_threads()
-    else:
-        faked = [option.removeprefix(FAKE) for option in options if option.startswith(FAKE)]
-        guard(folder, Path(runtime), faked)
-    try:
-        server = load_app(folder, outlined=True)
-        facts: dict[str, Any] = {
-            "name": server.name,
-            "state": server.initial_state,
-            "version": server.version,
-            "standbys": server.standbys,
-            "options": {
-                "on_quorum_loss": server.on_quorum_loss,
-                "hosting": server.hosting,
-                "replication": server.replication,
-                "ack": server.ack,
-            },
-            "messages": ", ".join(server.handler_names) or None,
-            "serves_http": server.web is not None,
-            "databases": server.databases,
-            "folders": server.folders,
-            "unclear_kind": server.web is not None and not (server.web_kind or kind_of(server.web)),
-            "atomic_requests": server.atomic_requests,
-            "audits": server.audit,
-        }
-        if record is not None:
-            web_project.import_django_views(server, folder)
-            record.check_databases(server)
-            facts["modules"] = list(record.modules)
-        facts["notes"] = web_project.describe_settings(server, is_web_app=record is not None)
-        if TYPESCRIPT in options:
-            facts["typescript"] = declarations(server)
-        status = 0
-    except AppLoadError as error:
-        facts, status = _describe_failure(error, folder), 1
-        facts["modules"] = list(record.modules if record else ())
-    json.dump(facts, told)
-    told.close()
-    sys.stdout.flush()
-    # Do not wait for threads that the app may have started.
-    os._exit(status)
+    def run(self, folder: Path) -> tuple[dict[str, Any], _Failure | None]:
+        sys.dont_write_bytecode = True  # also for what is imported after the app
+        if self.typescript:
+            from ftweb.cli.checks.declarations import declarations  # before the guard: tabs lack it
+        record = None if read_web_app(folder) is None else web_project.ImportRecord()
+        if self.place == "check" and self.runtime:
+            guard(folder, Path(os.fsdecode(self.runtime)), self.faked)
+        try:
+            server = load_app(folder, outlined=True)
+            facts = _list_facts(server)
+            if record is not None:
+                web_project.import_django_views(server, folder)
+                record.check_databases(server)
+                facts["modules"] = list(record.modules)
+            facts["notes"] = web_project.describe_settings(server, is_web_app=record is not None)
+            if self.typescript:
+                facts["typescript"] = declarations(server)
+        except AppLoadError as error:
+            return {}, _describe_failure(error, folder, list(record.modules if record else ()))
+        return facts, None
 
 
-def _describe_failure(error: AppLoadError, folder: Path) -> dict[str, Any]:
-    """Return the fields of :class:`_Failure`, except ``modules``."""
+def _list_facts(server: Server) -> dict[str, Any]:
+    return {
+        "name": server.name,
+        "state": server.initial_state,
+        "version": server.version,
+        "standbys": server.standbys,
+        "options": {
+            "on_quorum_loss": server.on_quorum_loss,
+            "hosting": server.hosting,
+            "replication": server.replication,
+            "ack": server.ack,
+        },
+        "messages": ", ".join(server.handler_names) or None,
+        "serves_http": server.web is not None,
+        "databases": server.databases,
+        "folders": server.folders,
+        "unclear_kind": server.web is not None and not (server.web_kind or kind_of(server.web)),
+        "atomic_requests": server.atomic_requests,
+        "audits": server.audit,
+    }
+
+
+def _describe_failure(error: AppLoadError, folder: Path, modules: list[str]) -> _Failure:
     missing: list[str] = []
     cause = link = error.__cause__
     while link is not None and not missing:  # a framework may have wrapped it
@@ -369,9 +334,10 @@ def _describe_failure(error: AppLoadError, folder: Path) -> dict[str, Any]:
         lambda _: str(folder),
         text,
     )
-    return {"code": error.code, "message": error.message, "missing": missing, "traceback": text}
-
-
-if __name__ == "__main__":
-    given = [argument for argument in sys.argv[1:] if argument.startswith("--")]
-    print_facts(*(argument for argument in sys.argv[1:] if argument not in given), options=given)
+    return _Failure(
+        code=error.code,
+        message=escape_controls(error.message),
+        missing=missing,
+        modules=modules,
+        traceback=escape_controls(text),
+    )

@@ -9,6 +9,8 @@ from __future__ import annotations
 import logging
 from collections.abc import Callable, Iterable
 
+from ftweb.bridge.base.escapes import escape_controls
+
 _log = logging.getLogger(__name__)
 
 
@@ -23,4 +25,4 @@ def collect_notes[**P](
         _log.debug("A search for notes has failed.", exc_info=True)
         cause = f"{type(error).__name__}: {error}".rstrip(":. ")
         found.append(f"ftweb could not look for every mistake: {cause}. That stops nothing.")
-    return found
+    return [escape_controls(note) for note in found]

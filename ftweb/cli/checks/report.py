@@ -18,6 +18,7 @@ import click
 from ftweb.app.api.loader import SITE
 from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.bridge.base.bundle import Bundle, make_bundle
+from ftweb.bridge.base.escapes import escape_controls
 from ftweb.cli.checks.check import NATIVE_ADVICE, AppFacts, ObstaclesError, check_app
 from ftweb.cli.checks.data_mistakes import data_mistakes
 from ftweb.cli.checks.notes import collect_notes
@@ -75,7 +76,8 @@ def report_app(
     }
     if with_files:
         found |= {"sent": list_sent_files(bundle), "stays": list_staying_files(app_dir, bundle)}
-    click.echo(json.dumps(found) if as_json else _for_people(found, app_dir, native=native))
+    text = json.dumps(found) if as_json else _for_people(found, app_dir, native=native)
+    click.echo(escape_controls(text))
     if with_files and not as_json:
         click.echo("\n".join(format_file_lists(found["sent"], found["stays"])))
 
@@ -214,8 +216,7 @@ def _find_code_mistakes(
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(source)
         found += find_secret_key_mistakes(tree, given)
-        if web_app is not None:
-            found += dict.fromkeys(find_variable_mistakes(tree, given))
+        found += dict.fromkeys(find_variable_mistakes(tree, given, is_web_app=web_app is not None))
     return found
 
 

@@ -9,7 +9,6 @@ library. An import that works here but in no tab would leave the class without a
 - Pyodide itself has listed the modules at build time (``scripts/list_modules.py``).
 - A module that tabs lack is looked up in the app's packages and its directory before this
   machine's own copy.
-- Threads cannot be started, as in a tab, and what a tab does without one is done so here too.
 """
 
 from __future__ import annotations
@@ -19,14 +18,12 @@ import builtins
 import importlib
 import importlib.util
 import sys
-import threading
 from collections.abc import Callable, Mapping, Sequence
 from importlib.machinery import ModuleSpec, PathFinder
 from pathlib import Path
 from typing import Any, Final
 
-from ftweb.app.api import threadless
-from ftweb.app.api.loader import follows_gunicorn, is_own, use_packages
+from ftweb.app.api.loader import is_own, use_packages
 from ftweb.app.disk.workspace import IMPORTING, locate
 from ftweb.app.web_app import read_web_app
 
@@ -87,10 +84,6 @@ def guard(folder: Path, runtime: Path, faked: Sequence[str] = ()) -> None:
     for name in list(sys.modules):
         if tabs.find_spec(name.partition(".")[0]):
             del sys.modules[name]  # drop this machine's copy, since the app brings its own
-    threadless.run_pools_in_place()
-    if packages:
-        threadless.log_in_place()
-    setattr(threading.Thread, "start", _no_threads)  # noqa: B010 - mypy forbids assigning it
 
 
 def _hide_modules_asked_by_name(tabs: _TabModules, folder: Path, packages: Path | None) -> None:
@@ -201,9 +194,3 @@ def _make_import_error(
     error = ModuleNotFoundError(text, name=names[0])
     vars(error)["names"] = list(names)
     return error
-
-
-def _no_threads(thread: threading.Thread) -> None:
-    if (copy := IMPORTING.get()) is not None and follows_gunicorn(copy.root):
-        raise RuntimeError("Tabs cannot start threads. Do the work in a view or a threading.Timer")
-    raise RuntimeError("Tabs cannot start threads. Let the handler do it, or an async function")

@@ -17,6 +17,10 @@ _RANDOM_KEY: Final = (
     "Use a fixed one."
 )
 
+_WITHOUT_ENV_OPTION: Final = (
+    "Tabs get no variables, and on this machine the app gets those whose names begin with FTWEB_."
+)
+
 
 def find_secret_key_mistakes(tree: ast.AST, given: Collection[str]) -> Iterator[tuple[int, str]]:
     """Yield each line that makes up a secret key, unless a ``given`` variable comes first."""
@@ -34,8 +38,10 @@ def find_secret_key_mistakes(tree: ast.AST, given: Collection[str]) -> Iterator[
                 yield node.lineno, _RANDOM_KEY
 
 
-def find_variable_mistakes(tree: ast.AST, given: Collection[str]) -> Iterator[tuple[int, str]]:
-    """Yield each line that reads a variable which is set here, but not for tabs."""
+def find_variable_mistakes(
+    tree: ast.AST, given: Collection[str], *, is_web_app: bool
+) -> Iterator[tuple[int, str]]:
+    """Yield each line that reads a variable which is set here, but not for the app."""
     for node in ast.walk(tree):
         match node:
             case ast.Call(func=reader, args=[ast.Constant(str(name)), *_]):
@@ -46,4 +52,5 @@ def find_variable_mistakes(tree: ast.AST, given: Collection[str]) -> Iterator[tu
                 continue
         is_lacking = name in os.environ and name not in given and not is_passed_on(name)
         if is_lacking and re.search(r"env|^config$", ast.unparse(reader), re.IGNORECASE):
-            yield node.lineno, f"{name} is set here, but the app does not get it. Add: --env {name}"
+            advice = f"Add: --env {name}" if is_web_app else _WITHOUT_ENV_OPTION
+            yield node.lineno, f"{name} is set here, but the app does not get it. {advice}"

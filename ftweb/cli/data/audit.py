@@ -8,11 +8,9 @@ so. The data directory is only read.
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import json
 import logging
 import os
-import sys
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from itertools import chain, pairwise
@@ -20,12 +18,15 @@ from pathlib import Path
 from typing import Final
 
 import click
+import msgspec
 
 from ftweb.app import Machine, Server, commands, load_app
 from ftweb.app.host.rerun import Rerun
 from ftweb.app.state import payload
+from ftweb.bridge.base.app_process import run_app_job
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
+from ftweb.bridge.base.escapes import escape_controls
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, write_private
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.replica.audit_log import AUDIT_FOLDER, read_audit_log
@@ -50,6 +51,19 @@ class AuditReport:
     """Part of the log was written by another version of the app."""
 
 
+class AuditJob(msgspec.Struct, frozen=True):
+    """Asks a child process for :func:`audit`."""
+
+    data_dir: bytes
+    """Not text, since a path need not be valid Unicode."""
+    bundle: str
+
+    def run(self, app_dir: Path) -> AuditReport:
+        logging.disable()  # handlers that failed originally will fail again
+        data_dir = Path(os.fsdecode(self.data_dir))
+        return asyncio.run(audit(data_dir, load_app(app_dir), self.bundle))
+
+
 def note_app(data_dir: Path, app_dir: Path) -> None:
     """Let a later audit find the app."""
     (data_dir / AUDIT_FOLDER).mkdir(DIRECTORY_MODE, exist_ok=True)
@@ -69,10 +83,10 @@ def run_audit(data_dir: Path, app_dir: Path | None, *, as_json: bool) -> int:
             raise AppLoadError("Say which app wrote this log: --app APP_DIR.", code="app_missing")
         app_dir = Path(os.fsdecode((data_dir / APP_FILE).read_bytes()))
     check_app(app_dir)
-    logging.disable()  # handlers that failed originally will fail again
-    with contextlib.redirect_stdout(sys.stderr):  # and they may print
-        report = asyncio.run(audit(data_dir, load_app(app_dir), make_bundle(app_dir).tab_sha256))
-    click.echo(json.dumps(asdict(report)) if as_json else "\n".join(_for_people(report, app_dir)))
+    job = AuditJob(os.fsencode(data_dir.absolute()), make_bundle(app_dir).tab_sha256)
+    report = run_app_job(app_dir, job, timeout=None, shows_output=True)  # a log may be long
+    text = json.dumps(asdict(report)) if as_json else "\n".join(_for_people(report, app_dir))
+    click.echo(escape_controls(text))
     return 1 if report.wrong else 3 if report.not_covered else 0
 
 

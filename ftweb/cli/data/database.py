@@ -17,6 +17,7 @@ from ftweb.app.disk.image import DiskImage
 from ftweb.app.disk.workspace import SIDE_FILES
 from ftweb.app.web_app import MANAGE, read_web_app
 from ftweb.bridge import BridgeConfig
+from ftweb.bridge.base.environment import make_app_environment
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import writing_private
 from ftweb.bridge.data.check import load_keys, make_data_lost_error
@@ -29,9 +30,18 @@ from ftweb.bridge.replica.inventory import printable
 from ftweb.cli.builtin import find_app
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.data.adopt import find_data_dir
-from ftweb.cli.data.backup import DataOptions, app_here, check_replaceable, only_data_dir
+from ftweb.cli.data.backup import (
+    LOG_IN_AGAIN,
+    DataOptions,
+    app_here,
+    check_replaceable,
+    only_data_dir,
+)
 from ftweb.cli.datadir import label_of
 from ftweb.errors import AppLoadError, StorageError
+
+_FOR_COMMANDS = ("DJANGO_SUPERUSER_", "FLASK_APP")
+"""Variables that stand for the arguments of a framework's command, and are no app's settings."""
 
 
 def export_database(file: Path, options: DataOptions, *, of: str | None, force: bool) -> None:
@@ -121,7 +131,8 @@ def _python(arguments: Sequence[str], app_dir: Path, copy: Path) -> int:
     given = {} if (web_app := read_web_app(app_dir)) is None else web_app.environment
     own = (copy / name for name in re.split("[:;]", given.get("PYTHONPATH", "")))
     paths = os.pathsep.join(str(path) for path in (copy, *own, packages_of(app_dir)) if path)
-    environment = {**os.environ, **given, "PYTHONPATH": paths}
+    answers = {name: text for name, text in os.environ.items() if name.startswith(_FOR_COMMANDS)}
+    environment = make_app_environment() | answers | given | {"PYTHONPATH": paths}
     if web_app is not None and web_app.target == MANAGE == arguments[0]:
         arguments = ["-m", "ftweb.flyweb.manage", *arguments[1:]]
     return subprocess.call([sys.executable, *arguments], cwd=copy, env=environment)
@@ -171,5 +182,7 @@ class _StoppedApp:
         changed, copy = edit_disk(config, change, ends_logins=ends_logins)
         # Not on stdout, which belongs to the program.
         click.echo(f"Saved in {self._data}." if changed else "The data is unchanged.", err=True)
+        if copy is not None and ends_logins:
+            click.echo(f"All visitors {LOG_IN_AGAIN}", err=True)
         if copy is not None:
             click.echo(f"For {COPY_EXPIRY_DAYS} days the old data is kept in {copy}.", err=True)

@@ -11,7 +11,6 @@ import contextlib
 import dataclasses
 import logging
 import os
-import sys
 import threading
 import webbrowser
 from dataclasses import dataclass
@@ -19,10 +18,11 @@ from pathlib import Path
 
 import click
 
-from ftweb.app import Server, load_app
+from ftweb.app import Server
 from ftweb.app.api.server import check_name
 from ftweb.app.web_app import read_web_app
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.base.app_in_bridge import import_app_here
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.database import is_in_use
@@ -183,10 +183,7 @@ def _print_notes(
 
 def app_to_check(app_dir: Path, facts: AppFacts) -> Server | None:
     """The app, if the bridge has to run its handlers. No other app is imported in this process."""
-    if facts.options["replication"] != "active":
-        return None
-    with contextlib.redirect_stdout(sys.stderr):  # scripts read the first line of stdout
-        return load_app(app_dir)
+    return import_app_here(app_dir) if facts.options["replication"] == "active" else None
 
 
 async def serve_and_print(

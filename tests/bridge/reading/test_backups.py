@@ -66,6 +66,26 @@ async def test_another_installations_classes_and_pictures_are_read(school, term,
     assert await backup.read(PICTURE.to_dict()) == PIXELS
 
 
+async def test_the_app_that_upgrades_a_backup_gets_none_of_the_shells_variables(
+    install, tmp_path, monkeypatch
+):
+    source = """
+import os, ftweb
+server = ftweb.init_server("notes", state={{"seen": ""}}, version={})
+server.on_receive(lambda message: None)
+if server.version > 1:
+    server.upgrade(2)(lambda state: {{"seen": os.environ.get("DATABASE_URL", "nothing")}})
+"""
+    (app_dir := tmp_path / "notes").mkdir()
+    (app_dir / "app.py").write_text(source.format(1))
+    async with running(install("school", app_dir)) as bridge:
+        old = await take_backup(bridge)
+    (app_dir / "app.py").write_text(source.format(2))
+    monkeypatch.setenv("DATABASE_URL", "sqlite:///outside.db")
+    async with running(install("home", app_dir)) as bridge, BackupReader(bridge) as reader:
+        assert (await reader.open(old)).state == {"seen": "nothing"}
+
+
 async def test_the_state_is_what_a_presenter_sees(install, home, reader):
     tally = {"counts": {}, "_all": {"a": 1}, "_ftweb_alias": ["counts", "_all"]}
     config = install("school", initial_state=home.config.initial_state | {"tally": tally})
