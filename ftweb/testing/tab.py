@@ -2,7 +2,7 @@
 
 - A handler that takes too long is ended (:mod:`.stopwatch`).
 - Threads cannot be started, and what is given to a thread pool runs in place.
-- The app's own files can import only what tabs have.
+- The app's own files can import only what tabs have, and it finds only the files that tabs get.
 - A task that a handler leaves behind goes on until the host changes. It causes a warning, and
   its error is reported.
 
@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import asyncio
 import builtins
+import logging
 import os
 import sys
 import threading
@@ -29,9 +30,10 @@ from typing import Any, Final
 from unittest import mock
 
 from ftweb.app import Server
-from ftweb.app.api.loader import is_own, load_app
+from ftweb.app.api.loader import describe_absence, is_own, load_app, uses_disk
 from ftweb.app.api.transaction import CURRENT
 from ftweb.app.disk.workspace import locate
+from ftweb.bridge.base.absent import find_absent_files
 from ftweb.errors import AppLoadError, RequestError
 from ftweb.tab.patches import list_patches
 from ftweb.testing import frameworks
@@ -89,6 +91,9 @@ class Tab:
         self._app = app if isinstance(app, Server) else Path(app).absolute()
         self._folder = self._app if isinstance(self._app, Path) else None
         self._lacks = make_missing_module_test(self._folder) if self._folder else None
+        self._absent = find_absent_files(self._folder) if self._folder else ()
+        if self._absent:  # pytest shows it beside a failure
+            logging.getLogger(__name__).warning(describe_absence(self._absent))
         self._hasher = frameworks.hasher_for(self._folder) if self._folder else None
         self._patches = [
             (owner, name, _use_only_inside(stand_in, getattr(owner, name)))
@@ -140,7 +145,9 @@ class Tab:
         token = _INSIDE.set(self)
         try:
             with self._stand_ins():
-                server = load_app(self._app, outlined=outlined)
+                # The laptop reads the first content, which tabs lack.
+                absent = self._absent if outlined or not uses_disk(self._app) else ()
+                server = load_app(self._app, outlined=outlined, absent=absent)
         except AppLoadError as error:
             if isinstance(error.__cause__, ModuleNotFoundError) and is_unfetched(self._app):
                 hint = "Run `ftweb check` on the app once, to fetch what requirements.txt lists."

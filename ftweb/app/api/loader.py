@@ -14,7 +14,7 @@ import re
 import sys
 import sysconfig
 import traceback
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from types import ModuleType
@@ -23,6 +23,7 @@ from typing import Final
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.server import Server
 from ftweb.app.disk.image import DiskImage
+from ftweb.app.disk.path_list import PART_OF_APP
 from ftweb.app.disk.workspace import IMPORTING, Workspace, watch_files
 from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.errors import AppLoadError
@@ -44,6 +45,8 @@ TABS: Final = "tabs"
 HERE: Final = f"{sys.implementation.cache_tag}-{sysconfig.get_platform()}"
 """Subfolders of :data:`KEPT`: packages for tabs, and packages for this machine."""
 
+_NAMED_FILES: Final = 5
+
 _added: Final[set[str]] = set()
 """The apps' directories that were put on the module search path."""
 
@@ -54,6 +57,7 @@ def load_app(
     saved: DiskImage | None = None,
     outlined: bool = False,
     in_tab: bool = False,
+    absent: Collection[str] = (),
 ) -> Server:
     """Import an app and return its server.
 
@@ -65,6 +69,7 @@ def load_app(
         saved: files that take the place of the first content in that copy.
         outlined: its databases have no rows, as in a tab.
         in_tab: the directory is a copy already.
+        absent: files and folders that a tab lacks. If there are any, a copy is made without them.
 
     Raises:
         AppLoadError: ``app_missing``, ``app_broken`` (with file and line), or ``no_handler``.
@@ -75,35 +80,62 @@ def load_app(
     if web_app is None and not path.is_file():
         what = f"no {APP_FILE} in it" if folder.is_dir() else "no such directory"
         raise AppLoadError(f"There is no app at {folder}: {what}.", code="app_missing")
+    has_disk = uses_disk(folder)
     # A tab gets that module together with sqlite3, if its app needs them.
-    if uses_disk(folder) or (in_tab and importlib.util.find_spec("ftweb.app.disk.setup")):
+    if has_disk or absent or (in_tab and importlib.util.find_spec("ftweb.app.disk.setup")):
         from ftweb.app.disk import setup  # late: it imports sqlite3
 
         _use_own_packages(folder)
         setup.manage_connections()
-        if uses_disk(folder):
+        if has_disk:
             watch_files()  # to see which files the import opens as logs
         workspace = (
             setup.open_workspace_in_place(folder)
             if in_tab
-            else setup.open_workspace_in_copy(folder, saved, outlined=outlined)
+            else setup.open_workspace_in_copy(
+                folder, saved, outlined=outlined and has_disk, absent=absent
+            )
         )
-        server = _load_in(workspace, folder, web_app, migrates=not (outlined or in_tab))
+        with _explaining_absence(absent):
+            server = _load_in(workspace, folder, web_app, migrates=not (outlined or in_tab))
         setup.commit_open_transactions(workspace)
     else:
         server = _load(folder)
-        if server.has_disk:
-            raise AppLoadError(
-                f"{path}: call server.database() and server.folder() in this file, and by these "
-                "names. ftweb looks for them before it imports the app."
-            )
         if in_tab:
             server.workspace = Workspace(folder)
+    if server.has_disk and not has_disk:
+        raise AppLoadError(
+            f"{path}: call server.database() and server.folder() in this file, and by these "
+            "names. ftweb looks for them before it imports the app."
+        )
     if server.workspace is not None:
         server.workspace.importing = False
     if server.has_disk or (in_tab and server.web is not None):
         watch_files()
     return server
+
+
+def describe_absence(absent: Collection[str]) -> str:
+    """Return a hint for an error that may come from files which a tab lacks."""
+    names = ", ".join([*absent][:_NAMED_FILES]) + " and others" * (len(absent) > _NAMED_FILES)
+    return (
+        f"Tabs do not get {names}. If the app needs a file, list it in {PART_OF_APP}, and see "
+        "that it is not hidden, in tests/ or web/, or in not-for-tabs.txt."
+    )
+
+
+@contextmanager
+def _explaining_absence(absent: Collection[str]) -> Iterator[None]:
+    try:
+        yield
+    except AppLoadError as error:
+        named = [name for name in absent if Path(name).name in error.message]
+        if "OperationalError" in error.message:  # SQLite does not say which file it has missed
+            named = named or list(absent)
+        if not named:
+            raise
+        message = f"{error.message.rstrip('.')}. {describe_absence(named)}"
+        raise AppLoadError(message, code=error.code) from error.__cause__
 
 
 def uses_disk(directory: Path) -> bool:

@@ -24,3 +24,8 @@ def parse_paths(content: bytes) -> list[str]:
 def is_listed(name: str, paths: Iterable[str]) -> bool:
     """Return whether a file is one of these paths, or is in one of these folders."""
     return any(f"{name}/".startswith(f"{path}/") for path in paths)
+
+
+def is_path(line: str) -> bool:
+    """Return whether a line of :data:`PART_OF_APP` is neither a pattern nor :data:`ONLY`."""
+    return line != ONLY and "*" not in line

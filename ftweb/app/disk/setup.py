@@ -10,6 +10,7 @@ import importlib.util
 import shutil
 import tempfile
 import weakref
+from collections.abc import Collection
 from contextlib import ExitStack, suppress
 from pathlib import Path
 
@@ -17,7 +18,7 @@ import msgspec
 
 from ftweb.app.disk import connections, schema
 from ftweb.app.disk.image import DiskImage
-from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
+from ftweb.app.disk.path_list import PART_OF_APP, is_listed, is_path, parse_paths
 from ftweb.app.disk.workspace import Workspace, write_file
 from ftweb.app.disk.writes import SIDE_FILES, TOOL_FOLDERS
 from ftweb.app.web_app import WEB_APP_FILE, read_web_app
@@ -43,7 +44,7 @@ def open_workspace_in_place(directory: Path) -> Workspace:
 
 
 def open_workspace_in_copy(
-    directory: Path, saved: DiskImage | None, *, outlined: bool
+    directory: Path, saved: DiskImage | None, *, outlined: bool, absent: Collection[str] = ()
 ) -> Workspace:
     """Copy an app's directory to a temporary one, and return a workspace there.
 
@@ -53,6 +54,7 @@ def open_workspace_in_copy(
         directory: the app's directory.
         saved: files from earlier runs, which replace those that come with the app.
         outlined: leave out the databases' rows, as in a tab (:mod:`ftweb.app.disk.schema`).
+        absent: files to leave out, and folders with a slash at the end.
 
     Raises:
         AppLoadError: the app cannot be copied.
@@ -63,7 +65,7 @@ def open_workspace_in_copy(
         with ExitStack() as on_failure:
             on_failure.callback(shutil.rmtree, top, ignore_errors=True)
             listed = _read_part_of_app(directory)
-            _copy_app(directory, root, listed, outlined=outlined)
+            _copy_app(directory, root, listed, absent, outlined=outlined)
             # Only now, since whatever is opened in a workspace counts as opened by the app.
             workspace = Workspace(root)
             weakref.finalize(workspace, on_failure.pop_all().close)
@@ -75,12 +77,17 @@ def open_workspace_in_copy(
     return workspace
 
 
-def _copy_app(directory: Path, root: Path, listed: list[str], *, outlined: bool) -> None:
+def _copy_app(
+    directory: Path, root: Path, listed: list[str], absent: Collection[str], *, outlined: bool
+) -> None:
     for folder, folders, files in directory.walk():
         if "identity.json" in files and "bridge-id" in files:
             # A data directory. Even reading its database would release a bridge's lock on it.
             files[:] = [name for name in files if not name.startswith("replica.")]
         folders[:] = [one for one in folders if one[0] != "." and one not in TOOL_FOLDERS]
+        place = f"{folder.relative_to(directory).as_posix()}/".removeprefix("./")
+        folders[:] = [one for one in folders if f"{place}{one}/" not in absent]
+        files[:] = [one for one in files if place + one not in absent]
         (target := root / folder.relative_to(directory)).mkdir()
         for path in (folder / name for name in files if name[0] != "."):
             has_rows_for_tabs = is_listed(path.relative_to(directory).as_posix(), listed)
@@ -95,7 +102,8 @@ def _copy_app(directory: Path, root: Path, listed: list[str], *, outlined: bool)
 
 def _read_part_of_app(directory: Path) -> list[str]:
     listing = directory / PART_OF_APP
-    return parse_paths(listing.read_bytes()) if listing.is_file() else []
+    lines = parse_paths(listing.read_bytes()) if listing.is_file() else []
+    return [line for line in lines if is_path(line)]
 
 
 def _allow_reading(workspace: Workspace, listed: list[str]) -> None:

@@ -24,11 +24,11 @@ from typing import Final
 
 from ftweb.app.api.loader import KEPT, SITE, TABS, uses_disk
 from ftweb.app.disk import schema
-from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
+from ftweb.app.disk.path_list import PART_OF_APP, is_listed, is_path, parse_paths
 from ftweb.app.native_lock import NATIVE_LOCK, SAVED_NATIVE_LOCK, NativeLock
 from ftweb.app.web_app import SAVED_WEB_APP, WEB_APP_FILE, read_web_app
 from ftweb.bridge.base.selection.pages import PAGES, select_pages
-from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, Selection, is_pattern, select_files
+from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, Selection, select_files
 from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.errors import AppLoadError
 from ftweb.limits import BUNDLE_BYTES
@@ -80,7 +80,7 @@ def make_bundle(app_dir: Path) -> Bundle:
     folded: dict[str, str] = {}
     size = 0
     try:
-        members, selection = _select(app_dir)
+        members, selection = select_members(app_dir)
         for name, path in sorted(members.items()):
             key = unicodedata.normalize("NFC", name).casefold()
             if key in folded:
@@ -154,7 +154,7 @@ def _not_for_tabs(contents: Mapping[str, bytes]) -> set[str]:
     return {name for name in contents if name not in _ENTRIES and is_listed(name, paths)}
 
 
-def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
+def select_members(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     """Return the source of each member of the bundle, and what became of the app's own files."""
     files = list_folder(app_dir).files
     if (app_dir / SAVED_WEB_APP).is_file():
@@ -178,7 +178,7 @@ def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
 def _check_list(list_name: str, files: Mapping[str, Path]) -> None:
     """Raise AppLoadError for a line that names no file, since it may be misspelt."""
     for path in parse_paths(files[list_name].read_bytes()) if list_name in files else ():
-        is_exempt = list_name == PART_OF_APP and is_pattern(path)
+        is_exempt = list_name == PART_OF_APP and not is_path(path)
         if not (is_exempt or any(is_listed(name, [path]) for name in files)):
             raise AppLoadError(
                 f"{list_name} names {path!r}, which is not in the app's folder, or is only for "

@@ -241,8 +241,11 @@ def _is_only_in_tabs(failure: _Failure) -> bool:
 
 def _import_app(app_dir: Path, job: _CheckJob, timeout: float) -> dict[str, Any] | _Failure:
     """Have a child import the app, and return its facts or why that has failed."""
-    from ftweb.bridge.pages.assets import find_runtime  # late, as above
+    from ftweb.bridge.base.absent import find_absent_files  # late, as above
+    from ftweb.bridge.pages.assets import find_runtime
 
+    absent = map(os.fsencode, find_absent_files(app_dir.absolute()))
+    job = msgspec.structs.replace(job, absent=list(absent))
     with contextlib.suppress(AppLoadError):  # a missing runtime is reported when serving
         job = msgspec.structs.replace(job, runtime=os.fsencode(find_runtime()))
     web_app = read_web_app(app_dir)
@@ -272,17 +275,20 @@ class _CheckJob(msgspec.Struct, frozen=True, kw_only=True):
     """The directory of the browser runtime."""
     faked: list[str] = []
     """Missing modules, for which the child is to have stand-ins."""
+    absent: list[bytes] = []
+    """Files and folders that tabs lack."""
     typescript: bool = False
 
     def run(self, folder: Path) -> tuple[dict[str, Any], _Failure | None]:
         sys.dont_write_bytecode = True  # also for what is imported after the app
         if self.typescript:
             from ftweb.cli.checks.declarations import declarations  # before the guard: tabs lack it
+        absent = [os.fsdecode(name) for name in self.absent]
         record = None if read_web_app(folder) is None else web_project.ImportRecord()
         if self.place == "check" and self.runtime:
             guard(folder, Path(os.fsdecode(self.runtime)), self.faked)
         try:
-            server = load_app(folder, outlined=True)
+            server = load_app(folder, outlined=True, absent=absent)
             facts = _list_facts(server)
             if record is not None:
                 web_project.import_django_views(server, folder)

@@ -212,11 +212,6 @@ def _is_code_with_token(name: str, kind: DataKind | None) -> bool:
     return kind is PRESENTER_TOKEN and (is_front_page or name.endswith(".py"))
 
 
-def is_pattern(line: str) -> bool:
-    """Return whether a line of :data:`PART_OF_APP` is no path, and so need not name a file."""
-    return line == ONLY or "*" in line
-
-
 class _Judge:
     """Applies the rules to the files that are not ftweb's by their place."""
 
