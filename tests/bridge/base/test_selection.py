@@ -391,6 +391,7 @@ INDEX = {"pages/index.html": "<script>fetch('index.json')</script>", "pages/inde
         ({"app.py": "[n for n in os.listdir() if n.endswith('.db')]"}, "en.db", DATABASE),
         ({"app.py": "open('a.toml')", "a.toml": "folder = 'words'"}, "words/en", DATABASE),
         ({"app.py": "import a.b", "a/b.py": "HERE / 'words'"}, "a/words/en", DATABASE),
+        ({"app.py": "StaticFiles(directory='dumps')"}, "dumps/shop.sql", DUMP),
         ({"app.py": "Flask(__name__)"}, "static/en.db", DATABASE),
     ],
 )

@@ -32,7 +32,7 @@ _WEB_SUFFIXES: Final = (".htm", ".html", ".js", ".mjs")
 _SETTINGS_SUFFIXES: Final = (".cfg", ".conf", ".ini", ".json", ".toml", ".txt", ".yaml", ".yml")
 
 _OPENING: Final = frozenset({"Path", "ZipFile", "connect", "open", "open_resource", "with_name"})
-_LISTING: Final = frozenset({"iterdir", "listdir", "scandir", "walk"})
+_LISTING: Final = frozenset({"iterdir", "listdir", "scandir", "send_from_directory", "walk"})
 _KEYED: Final = frozenset({"database", "get", "init_server", "on"})
 """Their first argument is a key or a name, or else a file that is never sent."""
 
@@ -40,7 +40,7 @@ _PLACEHOLDER: Final = re.compile(r"\{[^{}]*\}|%(?:\(\w+\))?\d*[sd]|^(?=\.\w+$)")
 """What is filled in later. Before a bare extension, that is the name."""
 
 _ARCHIVE_FOLDER: Final = re.compile(r"backup|dump|export")
-"""Finds the folders that an app names in order to write there."""
+"""Finds the folders that a web app names in order to write there when it runs without ftweb."""
 
 type Parts = tuple[str, ...]
 """A path or a pattern, split at its slashes and in lower case."""
@@ -84,7 +84,8 @@ class References:
             found.append(Reference("the app", Claim.FOLDER))
         elif reader := self._find_reader(file):
             lists = any(one.name == reader and one.lists_folders for one in self._modules)
-            found.append(Reference(reader, Claim.PATTERN if lists else Claim.FOLDER))
+            if lists or not (self._is_web_app and _ARCHIVE_FOLDER.search("/".join(file[:-1]))):
+                found.append(Reference(reader, Claim.PATTERN if lists else Claim.FOLDER))
         return max(found, key=lambda one: one.claim, default=None)
 
     def imports(self, package: str) -> bool:
@@ -111,8 +112,6 @@ class References:
 
     def _find_reader(self, file: Parts) -> str | None:
         """Return the source that names a file's folder. Packages above that need not be named."""
-        if any(map(_ARCHIVE_FOLDER.search, file[:-1])):
-            return None
         for depth, folder in enumerate(file[:-1], 1):
             is_package = file[:depth] in self._packages
             # A web app names its packages for other reasons, as in Django's settings.
@@ -204,7 +203,7 @@ class _Module:
         strings: those that may be a path or a part of one, with ``*`` for what is filled in later.
         opened: paths that it surely opens, although they may have no extension.
         resources: the packages whose files it may read.
-        lists_folders: it asks what a folder holds, and so may read all of that.
+        lists_folders: it lists or serves a folder, and so may read all that is there.
     """
 
     def __init__(self, name: str, source: bytes) -> None:
