@@ -48,9 +48,19 @@ def terminal(ftweb: Ftweb):
 
 def add_packages(project, app):
     """Give a project the packages that the set-up has fetched for an app, to need no registry."""
-    shutil.copytree(app / KEPT / TABS, project / KEPT / TABS)
-    (project / KEPT / HERE).symlink_to(app / KEPT / HERE)
-    shutil.copy(app / "requirements.lock", project / KEPT)
+
+    def list_unused(folder, names):
+        """Translations and GeoDjango are most of Django's files, which each command reads."""
+        if folder.endswith("locale"):
+            return set(names) - {"__init__.py", "en"}
+        return {"gis"}
+
+    shutil.copytree(app / KEPT / TABS, project / KEPT / TABS, ignore=list_unused)
+    # With a link to the folder above, a new installation would replace what other tests use.
+    (project / KEPT / HERE).mkdir()
+    (project / KEPT / HERE / SITE).symlink_to(app / KEPT / HERE / SITE)
+    for place in (project / KEPT, project / KEPT / HERE):
+        shutil.copy(app / "requirements.lock", place)
 
 
 def start(terminal, *arguments):
