@@ -87,7 +87,8 @@ SQLITE = ("sqlite3/__init__", "sqlite3/dbapi2", "sqlite3/dump")
 WITH_SQLITE = tuple(
     f"ftweb/app/{name}"
     for name in (
-        *("api/django_site", "api/mounting", "disk/apsw_connections", "disk/btree"),
+        *("api/django_files", "api/django_site", "api/mounting"),
+        *("disk/apsw_connections", "disk/btree"),
         *("disk/connections", "disk/raw_connections", "disk/rows", "disk/schema"),
         *("disk/setup", "disk/tables"),
     )

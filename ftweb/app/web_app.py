@@ -38,6 +38,11 @@ class WebApp(msgspec.Struct, frozen=True, kw_only=True):
     """The file that lists its packages; empty for the usual ones."""
 
 
+def is_in_memory(address: str) -> bool:
+    """Return whether the name or address of a SQLite database means one without a file."""
+    return any(mark in address for mark in (":memory:", "mode=memory", "vfs=memdb"))
+
+
 def read_web_app(folder: Path) -> WebApp | None:
     """Return the description of the web app in a folder; None for an app with an ``app.py``.
 

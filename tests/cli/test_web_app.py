@@ -155,3 +155,22 @@ def view():
         "blog.py:6: This database is lost with the host. Add this option to ftweb's command: "
         "--database PATH"
     ]
+
+
+WITH_ENGINES = """
+from contextlib import nullcontext
+from types import SimpleNamespace as Has
+
+# What ftweb reads of a Flask app with Flask-SQLAlchemy.
+QUERIES = {"memory.db": {}, ":memory:": {}, "file:shared": {"mode": "memory", "uri": "true"}}
+engines = {
+    name: Has(url=Has(database=name, query=query, get_backend_name=lambda: "sqlite"))
+    for name, query in QUERIES.items()
+}
+app.extensions, app.app_context = {"sqlalchemy": Has(engines=engines)}, nullcontext
+"""
+
+
+def test_an_engines_database_is_kept_unless_it_is_in_memory(ftweb):
+    write(ftweb, {"blog.py": SITE + WITH_ENGINES})
+    assert check(ftweb, "blog:app")["databases"] == ["memory.db"]

@@ -9,14 +9,13 @@ import inspect
 import logging
 import runpy
 import sys
-from collections.abc import Callable
 from importlib import import_module
 from pathlib import Path
 from typing import Any, Final
-from urllib.parse import urlsplit
 
+from ftweb.app.api import django_files
 from ftweb.app.api.server import Server
-from ftweb.app.web_app import MANAGE
+from ftweb.app.web_app import MANAGE, is_in_memory
 from ftweb.errors import AppLoadError
 
 _SQLITE: Final = "django.db.backends.sqlite3"
@@ -40,6 +39,8 @@ def adapt_at_setup(server: Server, root: Path) -> None:
             settings.STORAGES["staticfiles"] = {"BACKEND": _PLAIN_STORAGE}
         if hasattr(settings._wrapped, "STATICFILES_STORAGE"):
             settings._wrapped.STATICFILES_STORAGE = _PLAIN_STORAGE
+        if django_files.MIDDLEWARE not in settings.MIDDLEWARE:
+            settings.MIDDLEWARE = [*settings.MIDDLEWARE, django_files.MIDDLEWARE]
         setup(*arguments, **options)
         if settings.DEBUG and not settings.LOGGING:
             logging.getLogger("django").propagate = False  # it prints for itself then
@@ -60,7 +61,7 @@ def _declare_databases(settings: Any, server: Server, root: Path) -> None:
     given = list(server.databases)
     for alias, database in settings.DATABASES.items():
         engine, name = database.get("ENGINE") or "dummy", str(database.get("NAME") or "")
-        if engine.endswith("dummy") or "memory" in name:
+        if engine.endswith("dummy") or is_in_memory(name):
             continue
         if "sqlite" in engine and _is_inside(name, root):
             server.database(name)
@@ -105,44 +106,4 @@ def finish(app: Any, *, migrates: bool) -> Any:
                 call_command("migrate", database=alias, interactive=False, verbosity=0)
     if len(inspect.signature(app).parameters) != 2:  # ASGI
         return app
-
-    def serve(environ: dict[str, Any], start_response: Callable[..., Any]) -> Any:
-        path = environ["PATH_INFO"].encode("latin-1").decode(errors="replace")
-        file = _find_file(path) if environ["REQUEST_METHOD"] in ("GET", "HEAD") else None
-        if file is None:
-            return app(environ, start_response)
-        request = import_module("django.core.handlers.wsgi").WSGIRequest(environ)
-        response = import_module("django.views.static").serve(request, file.name, file.parent)
-        start_response(f"{response.status_code} {response.reason_phrase}", list(response.items()))
-        return response
-
-    return serve
-
-
-def _find_file(path: str) -> Path | None:
-    """Return the file that a web server in front of Django would answer a path with."""
-    settings = _get_settings()
-    found = []
-    try:
-        if name := _find_name_below(settings.STATIC_URL, path):
-            found.append(import_module("django.contrib.staticfiles.finders").find(name))
-            found.append(_join_safely(settings.STATIC_ROOT, name))
-        # The project may have a view there, which decides who may see an upload.
-        name = _find_name_below(settings.MEDIA_URL, path)
-        if name and not import_module("django.urls").is_valid_path(path):
-            found.append(_join_safely(settings.MEDIA_ROOT, name))
-        return next((Path(one) for one in found if one and Path(one).is_file()), None)
-    except (OSError, ValueError, import_module("django.core.exceptions").SuspiciousOperation):
-        return None
-
-
-def _find_name_below(url: str | None, path: str) -> str:
-    prefix = urlsplit(url or "").path
-    return path.removeprefix(prefix) if prefix.strip("/") and path.startswith(prefix) else ""
-
-
-def _join_safely(folder: Any, name: str) -> str:
-    """Return a path that stays inside a folder. Empty if there is none, or it holds the code."""
-    if not folder or Path(MANAGE).resolve().is_relative_to(Path(folder).resolve()):
-        return ""
-    return str(import_module("django.utils._os").safe_join(folder, name))
+    return django_files.add_files(app)

@@ -14,10 +14,11 @@ import sys
 import time
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlencode
 
 from ftweb.app.api import django_site
 from ftweb.app.api.server import Server
-from ftweb.app.web_app import MANAGE, WebApp
+from ftweb.app.web_app import MANAGE, WebApp, is_in_memory
 from ftweb.errors import AppLoadError
 
 
@@ -109,7 +110,7 @@ def _adapt_flask(app: Any, server: Server, root: Path, *, migrates: bool) -> Non
                     f"The app's database is {url.get_backend_name()}, and tabs have only SQLite. "
                     "Give it a sqlite:/// address, with --env if it reads that from a variable."
                 )
-            if url.database and "memory" not in url.database:
+            if url.database and not is_in_memory(f"{url.database}?{urlencode(url.query)}"):
                 server.database(url.database.removeprefix("file:"))
         migration = extensions.get("migrate")
         if migrates and engines and migration and (root / migration.directory).is_dir():

@@ -13,7 +13,7 @@ from pathlib import PurePosixPath
 from typing import Final
 
 from ftweb.app.disk.schema import TABS_SQLITE, find_newer_date_format
-from ftweb.app.web_app import advise_declaring
+from ftweb.app.web_app import advise_declaring, is_in_memory
 
 _WRITING_MODE: Final = re.compile(r"[bt]?([wax][bt+]*|r[bt]?\+[bt]?)")
 _SCRATCH: Final = re.compile(r"te?mp(?!l)|/dev/|devnull", re.IGNORECASE)
@@ -73,12 +73,15 @@ def _databases(tree: ast.AST) -> Iterator[tuple[int, str, str]]:
     for node in ast.walk(tree):
         match node:
             case ast.Call(func=ast.Attribute(ast.Name("sqlite3"), "connect"), args=[path, *_]):
-                if not re.search("memory|mode=ro|^''$", ast.unparse(path)):
+                code = ast.unparse(path)
+                if not (is_in_memory(code) or re.search("mode=ro|^''$", code)):
                     whole = isinstance(path, ast.Constant)
                     yield node.lineno, _start(path) if whole else "", _start(path)
             case ast.Constant("django.db.backends.sqlite3"):
                 yield node.lineno, "", ""
-            case ast.Constant(str(text)) if text.startswith("sqlite:///") and "memory" not in text:
+            case ast.Constant(str(text)) if text.startswith("sqlite:///") and not is_in_memory(
+                text
+            ):
                 name = text.removeprefix("sqlite:///").partition("?")[0]
                 yield node.lineno, name, name
 

@@ -137,6 +137,7 @@ def test_check_names_what_is_kept_and_none_of_it_travels_with_the_app(ftweb, app
     [
         ("sqlite3.connect('a.db')", 'server.database("a.db")'),
         ("sqlite3.connect(config['DATABASE'])", "server.database(PATH)"),
+        ("sqlite3.connect(config['memory'])", "server.database(PATH)"),
         ("create_engine('sqlite:///./a.db')", 'server.database("./a.db")'),
         ("create_engine(f'sqlite:///{name}')", "server.database(PATH)"),
         ("{'ENGINE': 'django.db.backends.sqlite3'}", "server.database(PATH)"),
