@@ -91,6 +91,23 @@ async def test_after_a_split_nobody_has_anothers_account(laptops, caplog):
             assert json.loads(await socket.recv()) is None
 
 
+async def test_each_visitor_keeps_their_key_at_both_laptops_and_after_a_restart(laptops):
+    people = [Person(f"user{n}", laptops, has_token=n > 1) for n in range(4)]
+    for person in people:
+        await person.enter("signup")
+    order = {"content": "tea", "headers": {"Idempotency-Key": "order-1"}}
+    for side in (0, 1):
+        for person in people:
+            person.side = side
+            answer = (await person.http.post("/notes", **order)).json()
+            assert (answer["name"], len(answer["notes"])) == (person.name, 1)
+        stranger = Person("stranger", laptops, side=side)
+        assert (await stranger.http.post("/notes", **order)).status_code == 401
+        if side == 0:
+            await laptops.restart(0)
+    assert select(await laptops.read_database(), "SELECT count(*) FROM note") == [(4,)]
+
+
 async def test_a_restart_in_the_middle_of_a_merge_loses_nothing(laptops, monkeypatch):
     await laptops.split()
     people = await sign_up_on_each_side(laptops)
