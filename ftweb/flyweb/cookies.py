@@ -176,7 +176,7 @@ def _make_shared(dates: dict[bytes, str]) -> bytes:
 
 def _read_shared(cookies: _Cookies) -> dict[bytes, str]:
     """Return the writes that the shared companion names, by tag."""
-    dates = {}
+    dates: dict[bytes, str] = {}
     for group in dict(cookies).get(_SHARED, b"").partition(b"=")[2].split(b"|"):
         named, _, tags = group.partition(b":")
         if tags and (write_id := _read_write_id(named)) is not None:
