@@ -50,7 +50,9 @@ def make_project(folder):
     """Copy the project with Django, and give each file a content that names it."""
     shutil.copytree(Path(__file__).with_name("apps") / "reports", folder)
     shutil.copytree(WITH_DJANGO / KEPT, folder / KEPT, ignore=shutil.ignore_patterns(HERE))
-    (folder / KEPT / HERE).symlink_to(WITH_DJANGO / KEPT / HERE)
+    (folder / KEPT / HERE).mkdir()  # no link, or a new installation would replace the shared one
+    (folder / KEPT / HERE / SITE).symlink_to(WITH_DJANGO / KEPT / HERE / SITE)
+    shutil.copy(WITH_DJANGO / "requirements.lock", folder / KEPT / HERE)
     shutil.copy(WITH_DJANGO / "requirements.txt", folder)
     shutil.copy(WITH_DJANGO / "requirements.lock", folder / KEPT)
     for name in GUARDED + PUBLIC:

@@ -82,6 +82,18 @@ def make_upload_middleware(get_response: Callable[[Any], Any]) -> Callable[[Any]
 vars(make_upload_middleware)["async_capable"] = True
 
 
+def find_bypassed_view() -> str:
+    """Return the start of the address of a view that sends files, if uploads are public too."""
+    settings = _get_settings()
+    if not (settings.MEDIA_ROOT and (prefix := _read_prefix(settings.MEDIA_URL))):
+        return ""
+    if _has_guard(f"{prefix}a", prefix):
+        return ""
+    starts = _list_fixed_starts(import_module("django.urls").get_resolver(), "/")
+    others = (one for one in starts if not (one[0].startswith(prefix) or _is_plain_server(one[1])))
+    return next((start for start, view in others if _may_send_files(view)), "")
+
+
 def _get_settings() -> Any:
     return import_module("django.conf").settings
 

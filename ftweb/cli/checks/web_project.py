@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ftweb.app import Server
-from ftweb.app.api import django_site
+from ftweb.app.api import django_files, django_site
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.loader import explain_error
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed
@@ -93,7 +93,7 @@ def describe_settings(server: Server, *, is_web_app: bool) -> list[str]:
     """Return notes on the settings of the application that a server has mounted."""
     finders: list[Callable[[], Iterable[str]]] = [partial(_describe_debug_pages, server.web)]
     if is_web_app and django_site.is_set_up():
-        finders += (_run_django_checks, _describe_https, _describe_mail)
+        finders += (_run_django_checks, _describe_https, _describe_mail, _describe_uploads)
     with working_in(server.directory), warnings.catch_warnings(action="ignore"):
         return [note for find in finders for note in collect_notes(find)]
 
@@ -128,6 +128,14 @@ def _describe_https() -> Iterator[str]:
         yield (
             f"With {' and '.join(secure)} nobody can log in over plain HTTP. Switch that off, or "
             "give ftweb run --certfile."
+        )
+
+
+def _describe_uploads() -> Iterator[str]:
+    if start := django_files.find_bypassed_view():
+        yield (
+            f"The view at {start} may send uploads, but anybody can also fetch them at "
+            f'{_get_django_settings().MEDIA_URL}. If they are private, set MEDIA_URL = "".'
         )
 
 

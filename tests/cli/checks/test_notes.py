@@ -38,8 +38,9 @@ def new_project(tmp_path_factory):
     )
     shutil.copy(WITH_DJANGO / "requirements.txt", folder)
     (folder / KEPT / TABS / SITE).mkdir(parents=True)  # empty, since no tab runs here
-    (folder / KEPT / HERE).symlink_to(fetched / HERE)
-    for place in (KEPT, f"{KEPT}/{TABS}"):
+    (folder / KEPT / HERE).mkdir()  # no link, or a new installation would replace the shared one
+    (folder / KEPT / HERE / SITE).symlink_to(fetched / HERE / SITE)
+    for place in (KEPT, f"{KEPT}/{TABS}", f"{KEPT}/{HERE}"):
         shutil.copy(WITH_DJANGO / "requirements.lock", folder / place)
     return folder
 
@@ -75,6 +76,27 @@ def test_a_note_that_fails_leaves_the_others(ftweb, project, mail):
     assert "could not look for every mistake: ZeroDivisionError" in done.stdout
     assert "Note: Tabs cannot send mail" in done.stdout
     assert "DEBUG" not in done.stdout
+
+
+@pytest.mark.parametrize(
+    "address, view, is_noted",
+    [
+        ("download/<int:id>", "FileResponse(id)", True),
+        ("media/<path:id>", "FileResponse(id)", False),
+        ("posts/<int:id>", "HttpResponse(id)", False),
+    ],
+)
+def test_a_guard_at_another_address_than_the_uploads_is_warned_of(
+    ftweb, project, address, view, is_noted
+):
+    with (project / "club" / "settings.py").open("a") as settings:
+        settings.write("\nMEDIA_URL, MEDIA_ROOT = '/media/', BASE_DIR / 'media'\n")
+    with (project / "club" / "urls.py").open("a") as urls:
+        urls.write(f"\ndef show(request, id):\n    return {view}\n")
+        urls.write(f"urlpatterns.append(path({address!r}, show))\n")
+    done = ftweb("check", project)
+    assert done.returncode == 0, done.stderr
+    assert ("anybody can also fetch them at /media/" in done.stdout) == is_noted
 
 
 @pytest.mark.parametrize("debug", [True, False])
