@@ -188,11 +188,13 @@ from django.conf import settings
 from django.conf.urls.i18n import i18n_patterns
 from django.conf.urls.static import static
 from django.core.wsgi import get_wsgi_application
-from django.http import Http404
+from django.http import Http404, HttpResponseRedirect
 from django.test import RequestFactory
-from django.urls import path, re_path
+from django.urls import path, re_path, reverse
 from ftweb.app import init_server
 from ftweb.app.api import django_site
+
+OUTCOMES = {"200": True, "301": False, "302": False, "404": False}
 
 def missing(request, *_, **__):
     raise Http404
@@ -201,24 +203,41 @@ def guard(request, name):
     assert settings.MEDIA_ROOT
     raise Http404
 
+def send(name):
+    assert settings.MEDIA_ROOT
+    raise Http404
+
+def page(request, name):
+    return send(name)
+
+class Login:
+    is_required = False
+    def __init__(self, get_response):
+        self.get_response = get_response
+    def __call__(self, request):
+        return self.get_response(request)
+    def process_view(self, *_):
+        return HttpResponseRedirect(reverse("login")) if Login.is_required else None
+
 sys.modules["urls"] = urls = types.ModuleType("urls")
 settings.configure(
     ROOT_URLCONF="urls", DEBUG=True, SECRET_KEY="k", MEDIA_ROOT="static/up", MEDIA_URL="/media/",
     STATIC_URL="/static/", STATICFILES_DIRS=["static"], LANGUAGE_CODE="en",
     INSTALLED_APPS=["django.contrib.staticfiles"],
-    MIDDLEWARE=["django.middleware.common.CommonMiddleware"],
+    MIDDLEWARE=["django.middleware.common.CommonMiddleware", "__main__.Login"],
 )
 django_site.adapt_at_setup(init_server("files"), Path.cwd())
 app, found = django_site.finish(get_wsgi_application(), migrates=False), {}
 for patterns in sys.argv[1:]:
     settings.FORCE_SCRIPT_NAME, settings.MEDIA_URL = None, "/media/"
+    Login.is_required = False
     exec(patterns, vars(urls), globals())
     urls.urlpatterns = urlpatterns
     django.urls.clear_url_caches()
     found[patterns] = statuses = []
     for address in (f"{settings.MEDIA_URL}a/b.txt", "/static/up/a/b.txt", "/static/site.css"):
         environ = RequestFactory().get(address).environ
-        app(environ, lambda status, _: statuses.append(status.startswith("200"))).close()
+        app(environ, lambda status, _: statuses.append(OUTCOMES[status[:3]])).close()
 print(json.dumps(found))
 """
 
@@ -236,6 +255,13 @@ PATTERNS = {
     "[re_path('media/a/', missing)]": SHUT,
     "[re_path('(?i)^MEDIA/(.*)', missing)]": SHUT,
     "[path('<path:name>', guard)]": SHUT,
+    "[path('<path:name>', page)]": SHUT,
+    "[path('login', missing, name='login')]; Login.is_required = True": SHUT,
+    "[path('media/<slug:user>/private/<name>', missing)]": OPEN,
+    "[re_path('^media/(?:tax|pay)/(?P<name>.+)$', missing)]": OPEN,
+    "[re_path('^media/(?:tax|A)/(?P<name>[0-9]+)$', missing)]": SHUT,
+    "[path('media/<int:user>/<slug:name>', missing)]": SHUT,
+    "[path('media/<uuid:user>/<slug:name>/get', missing)]": SHUT,
     "i18n_patterns(path('media/<path:name>', missing))": SHUT,
     "[path('media/<path:name>', missing)]; "
     "settings.FORCE_SCRIPT_NAME, settings.MEDIA_URL = '/app', '/app/media/'": SHUT,

@@ -4,8 +4,8 @@ Such a server passes by the project's own guards. This one must not:
 
 - An address below a URL pattern of the project's is left to its view, however it is spelt.
 - An upload has one address, with the very name that it has on disk, and is served only after all
-  middleware has let the request through. If a static folder holds it too, that address stands for
-  the other.
+  middleware has let the request through, also in ``process_view``. If a static folder holds it too,
+  that address stands for the other.
 - A pattern that fits everything, as in a CMS, is asked first. The upload is served if it finds no
   page.
 - The project's code and databases are never served.
@@ -17,9 +17,12 @@ import inspect
 import os
 import posixpath
 import re
+import sys
 from collections.abc import Callable, Iterable, Iterator
+from functools import cache
 from importlib import import_module
 from pathlib import Path
+from types import FunctionType
 from typing import Any, Final
 from urllib.parse import urlsplit
 
@@ -30,8 +33,13 @@ MIDDLEWARE: Final = f"{__name__}.make_upload_middleware"
 _SERVES_UPLOADS: Final = "ftweb.serves_uploads"
 """Marks the environ of a request that has come through :func:`add_files`."""
 
+_UPLOAD: Final = "ftweb.upload"
+
 _FIXED_START: Final = re.compile(r"\^?((?:(?:\\\W|[^\\.^$*+?{}\[\]|()])(?![?*{]))*)(.*)", re.DOTALL)
 """Splits ``^media/reports/(?P<name>.+)`` into the text that it begins with, and the rest."""
+
+_VARIABLE: Final = re.compile(r"\?P<\w+>|\[[^\]]*\]|\\.")
+"""Finds the letters of a regular expression that do not stand for themselves."""
 
 _SENDS_FILES: Final = re.compile(r"MEDIA_|FileResponse|default_storage|document_root|sendfile")
 """In a view for every address, a sign that its 404 may be a guard's: ``settings.MEDIA_ROOT``."""
@@ -73,7 +81,10 @@ def make_upload_middleware(get_response: Callable[[Any], Any]) -> Callable[[Any]
             is_cms = _fits_everything(view, address, prefix, urlconf) and not _may_send_files(view)
             if response.status_code != 404 or not is_cms:
                 return response
-        return _send_file(request, file)
+        # Django calls each middleware's process_view only on its way to a view.
+        request.META[_UPLOAD] = file
+        request.urlconf = _make_upload_urls(urlconf or _get_settings().ROOT_URLCONF)
+        return get_response(request)
 
     return serve
 
@@ -82,16 +93,40 @@ def make_upload_middleware(get_response: Callable[[Any], Any]) -> Callable[[Any]
 vars(make_upload_middleware)["async_capable"] = True
 
 
+class _UploadUrls:
+    """A URLconf that leads every address to the upload, and has the project's names and pages."""
+
+    def __init__(self, urlconf: Any) -> None:
+        self._own = import_module(urlconf) if isinstance(urlconf, str) else urlconf
+
+    @property
+    def urlpatterns(self) -> list[Any]:
+        own = getattr(self._own, "urlpatterns", self._own)
+        return [import_module("django.urls").re_path("", _serve_upload), *own]
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._own, name)  # such as handler403
+
+
+_make_upload_urls = cache(_UploadUrls)
+"""Django keeps a resolver for each URLconf that it has seen."""
+
+
+def _serve_upload(request: Any) -> Any:
+    return _send_file(request, request.META[_UPLOAD])
+
+
 def find_bypassed_view() -> str:
-    """Return the start of the address of a view that sends files, if uploads are public too."""
+    """Return the name of a view that sends files, if uploads are public too."""
     settings = _get_settings()
     if not (settings.MEDIA_ROOT and (prefix := _read_prefix(settings.MEDIA_URL))):
         return ""
     if _has_guard(f"{prefix}a", prefix):
         return ""
     starts = _list_fixed_starts(import_module("django.urls").get_resolver(), "/")
-    others = (one for one in starts if not (one[0].startswith(prefix) or _is_plain_server(one[1])))
-    return next((start for start, view in others if _may_send_files(view)), "")
+    views = (view for start, _, view in starts if view and not start.startswith(prefix))
+    senders = (view for view in views if not _is_plain_server(view) and _may_send_files(view))
+    return next((getattr(_unwrap_view(view), "__name__", "?") for view in senders), "")
 
 
 def _get_settings() -> Any:
@@ -199,9 +234,10 @@ def _has_guard(address: str, prefix: str, urlconf: Any = None) -> bool:
     """
     script = (_get_settings().FORCE_SCRIPT_NAME or "").rstrip("/")
     address, prefix = address.removeprefix(script), prefix.removeprefix(script)
-    for start, view in _list_fixed_starts(import_module("django.urls").get_resolver(urlconf), "/"):
+    resolver = import_module("django.urls").get_resolver(urlconf)
+    for start, rest, view in _list_fixed_starts(resolver, "/"):
         is_below = start.startswith(prefix) and address.casefold().startswith(start.casefold())
-        if is_below and not _is_plain_server(view):
+        if is_below and not _is_plain_server(view) and _fits_folder(rest, address[len(start) :]):
             return True
     return any(
         not (_is_plain_server(view) or _fits_everything(view, spelling, prefix, urlconf))
@@ -210,8 +246,8 @@ def _has_guard(address: str, prefix: str, urlconf: Any = None) -> bool:
     )
 
 
-def _list_fixed_starts(resolver: Any, head: str) -> Iterator[tuple[str, Any]]:
-    """Yield how the addresses of each pattern begin, with its view. Skip those with one address."""
+def _list_fixed_starts(resolver: Any, head: str) -> Iterator[tuple[str, str, Any]]:
+    """Yield each pattern's fixed start, its rest and its view. Skip those with one address."""
     for entry in resolver.url_patterns:
         is_language = hasattr(entry.pattern, "language_prefix")
         found = _FIXED_START.match("" if is_language else entry.pattern.regex.pattern)
@@ -220,7 +256,20 @@ def _list_fixed_starts(resolver: Any, head: str) -> Iterator[tuple[str, Any]]:
         if hasattr(entry, "url_patterns") and not rest:
             yield from _list_fixed_starts(entry, start)
         elif rest not in ("$", r"\Z"):
-            yield start, entry.callback
+            yield start, rest, entry.callback
+
+
+def _fits_folder(pattern: str, name: str) -> bool:
+    """Return whether a file may be in the folders of a pattern such as ``<user>/private/<name>``.
+
+    That is so for any file, unless the pattern spells out a folder.
+    """
+    folder = pattern[: pattern.rfind("/(?P<") + 1]
+    try:
+        is_spelt_out = re.search(r"[^\W\d]", _VARIABLE.sub("", folder))
+        return not is_spelt_out or re.match(folder, name, re.IGNORECASE) is not None
+    except re.error:  # it was cut within a group
+        return True
 
 
 def _find_view(address: str, urlconf: Any) -> Any:
@@ -239,8 +288,44 @@ def _is_plain_server(view: Any) -> bool:
     return any(view is import_module(name).serve for name in modules)
 
 
+def _unwrap_view(view: Any) -> Any:
+    return getattr(view, "view_class", None) or inspect.unwrap(view)
+
+
+@cache
 def _may_send_files(view: Any) -> bool:
-    try:
-        return bool(_SENDS_FILES.search(inspect.getsource(getattr(view, "view_class", view))))
-    except (OSError, TypeError):
-        return True
+    """Return whether a view, or any of the project's code that it names, deals with files."""
+    # A function may import its helper itself, so every module of the project is looked at.
+    modules, seen = _list_own_modules(), {_unwrap_view(view)}
+    waiting = list(seen)
+    while waiting:
+        try:
+            source = inspect.getsource(waiting.pop())
+        except (OSError, TypeError):
+            return True
+        if _SENDS_FILES.search(source):
+            return True
+        words = set(re.findall(r"\w+", source))
+        for module in modules:
+            named = (value for name, value in vars(module).items() if name in words)
+            found = {one for one in named if _is_defined_in(one, module)} - seen
+            seen |= found
+            waiting += found
+    return False
+
+
+def _list_own_modules() -> list[Any]:
+    root = Path(MANAGE).resolve().parent
+    return [
+        module
+        for module in list(sys.modules.values())
+        if isinstance(file := getattr(module, "__dict__", {}).get("__file__"), str)
+        and "site-packages" not in file
+        and root in Path(file).resolve().parents
+    ]
+
+
+def _is_defined_in(value: object, module: Any) -> bool:
+    # With type(), since isinstance() would evaluate one of Django's lazy objects.
+    is_code = issubclass(type(value), FunctionType | type)
+    return is_code and value.__module__ == module.__name__

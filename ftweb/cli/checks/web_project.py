@@ -132,9 +132,9 @@ def _describe_https() -> Iterator[str]:
 
 
 def _describe_uploads() -> Iterator[str]:
-    if start := django_files.find_bypassed_view():
+    if view := django_files.find_bypassed_view():
         yield (
-            f"The view at {start} may send uploads, but anybody can also fetch them at "
+            f"The view {view} may send uploads, but anybody can also fetch them at "
             f'{_get_django_settings().MEDIA_URL}. If they are private, set MEDIA_URL = "".'
         )
 
