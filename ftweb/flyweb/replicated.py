@@ -71,7 +71,12 @@ _log = logging.getLogger(__name__)
 CHANGING: Final = frozenset({"POST", "PUT", "PATCH", "DELETE"})
 """Methods whose requests may change something (RFC 9110, section 9.2.1)."""
 
-FAILURES: Final = {"too_large": 413, "state_too_large": 507, SET_ASIDE: 409}
+FAILURES: Final = {
+    "too_large": 413,
+    "state_too_large": 507,
+    SET_ASIDE: 409,
+    "serial_acknowledged": 409,
+}
 """Error code of the host → status; 500 for others."""
 
 HOST_CHANGED: Final = "The host has changed; nobody can tell whether this was done."

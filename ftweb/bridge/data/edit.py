@@ -63,6 +63,7 @@ def edit_disk(
             machine.disk = disk
             if ends_logins:
                 machine.ancestry = Ancestry(exact={}, tokens=machine.ancestry.tokens)
+                machine.sessions.forget_replies()  # a repeated request would get its login back
             writer = name_writer(time.time_ns() // 1_000_000, machine.applied_index)
             machine.ancestry.add_stamp(Stamp(id=f"{writer}.0"))
 

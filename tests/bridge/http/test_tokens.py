@@ -5,7 +5,8 @@ import dataclasses
 import hashlib
 import json
 import sqlite3
-from contextlib import closing
+import uuid
+from contextlib import asynccontextmanager, closing
 
 import httpx
 import pytest
@@ -30,7 +31,7 @@ def app(environ, start_response):
     token = environ.get("HTTP_AUTHORIZATION", "")
     if token:
         db.execute("INSERT INTO note VALUES (?)", [environ["QUERY_STRING"]])
-    start_response("200 OK" if token else "401 Unauthorized", [])
+    start_response("200 OK" if token else "401 Unauthorized", [("set-cookie", "user=1")])
     return []
 
 server = ftweb.init_server("tests", state={"count": 0})
@@ -60,21 +61,44 @@ def app_dir(tmp_path):
     return folder
 
 
-async def list_accepted(config, tokens, note=""):
-    """Start the site, and return the tokens that reach the app."""
+@asynccontextmanager
+async def visit_site(config):
+    """Start the site, and yield a client for it."""
     await (bridge := Bridge(config)).start()
     try:
         await (await bridge.tab(load_app(config.app_dir, outlined=True))).hosts()
-        async with httpx.AsyncClient(verify=False, trust_env=False, timeout=PATIENCE) as http:
-            url = f"{bridge.origin}/?{note}"
-            await http.post(url, headers={"authorization": "Basic YTpi"})  # a first write
-            return [
-                token
-                for token in tokens
-                if (await http.post(url, headers={"authorization": f"Bearer {token}"})).is_success
-            ]
+        async with httpx.AsyncClient(
+            base_url=bridge.origin, verify=False, trust_env=False, timeout=PATIENCE
+        ) as http:
+            yield http
     finally:
         await bridge.stop()
+
+
+async def list_accepted(config, tokens, note=""):
+    """Return the tokens that reach the app."""
+    async with visit_site(config) as http:
+        url = f"/?{note}"
+        await http.post(url, headers={"authorization": "Basic YTpi"})  # a first write
+        return [
+            token
+            for token in tokens
+            if (await http.post(url, headers={"authorization": f"Bearer {token}"})).is_success
+        ]
+
+
+async def test_a_repeated_request_does_not_get_its_login_back_after_an_import(config, tmp_path):
+    options = DataOptions(data=config.data_dir, app=config.app_dir, name=None)
+    headers = {"authorization": "Basic YTpi", "idempotency-key": str(uuid.uuid4())}
+    await list_accepted(config, [])
+    await asyncio.to_thread(export_database, tmp_path / "before", options, of=None, force=False)
+    async with visit_site(config) as http:
+        assert (await http.post("/", headers=headers)).cookies["user"] == "1"
+    await asyncio.to_thread(import_database, tmp_path / "before", options, of=None)
+    async with visit_site(config) as http:
+        again = await http.post("/", headers=headers)
+    assert (again.status_code, dict(again.cookies)) == (409, {})
+    assert "not run again" in again.text
 
 
 @pytest.mark.parametrize("command", ["import", "restore"])
