@@ -23,11 +23,11 @@ from typing import IO, Final
 
 import msgspec
 
-from ftweb.app import load_app
 from ftweb.audit.auditor import Auditor
 from ftweb.audit.jobs import Job, Report
 from ftweb.audit.ledger import Ledger, SignedResults
 from ftweb.bridge.auditing.storage import load_ledger, save_ledger
+from ftweb.bridge.base.absent import load_app_as_in_tab
 from ftweb.bridge.base.app_process import make_child_command, make_child_environment
 from ftweb.bridge.replica.inventory import seal_archived
 from ftweb.errors import FtwebError
@@ -127,7 +127,7 @@ def _make_auditor(orders: Orders, folder: Path) -> Auditor:
     token, app_dir = orders.presenter_token, Path(orders.app_dir or folder / "app")
     apply_patches("job", app_dir)
     return Auditor(
-        load_app(app_dir, outlined=True),
+        load_app_as_in_tab(app_dir),
         load_ledger(Path(orders.data_dir)) or orders.ledger,
         verifier=Verifier(guid=orders.guid, presenter_token=token),
         bundle=orders.bundle,

@@ -6,13 +6,19 @@ import re
 from functools import lru_cache
 from pathlib import Path, PurePosixPath
 
-from ftweb.app.api.loader import KEPT, uses_disk
+from ftweb.app.api.loader import KEPT, load_app, uses_disk
+from ftweb.app.api.server import Server
 from ftweb.app.disk.path_list import is_listed, parse_paths
 from ftweb.app.disk.schema import is_database
 from ftweb.bridge.base.bundle import select_members
 from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, README
 from ftweb.bridge.base.selection.walk import Listing, list_folder
 from ftweb.errors import AppLoadError
+
+
+def load_app_as_in_tab(app_dir: Path) -> Server:
+    """Import an app with the files of a tab, so that its handlers give the same results here."""
+    return load_app(app_dir, outlined=True, absent=find_absent_files(app_dir.absolute()))
 
 
 def find_absent_files(app_dir: Path) -> tuple[str, ...]:

@@ -14,7 +14,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any, TextIO
 
-from ftweb.app import Machine, Server, load_app
+from ftweb.app import Machine, Server
+from ftweb.bridge.base.absent import load_app_as_in_tab
 from ftweb.bridge.base.environment import make_app_environment
 from ftweb.bridge.base.escapes import escape_controls
 from ftweb.raft import Entry, Node
@@ -54,7 +55,7 @@ def confine_app() -> Iterator[None]:
 def import_app_here(app_dir: Path) -> Server:
     """Import an app into this process, or raise ``AppLoadError``."""
     with confine_app():
-        return load_app(app_dir)
+        return load_app_as_in_tab(app_dir)
 
 
 class ConfinedChecker(Checker):

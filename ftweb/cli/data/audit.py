@@ -20,9 +20,10 @@ from typing import Final
 import click
 import msgspec
 
-from ftweb.app import Machine, Server, commands, load_app
+from ftweb.app import Machine, Server, commands
 from ftweb.app.host.rerun import Rerun
 from ftweb.app.state import payload
+from ftweb.bridge.base.absent import load_app_as_in_tab
 from ftweb.bridge.base.app_process import run_app_job
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
@@ -61,7 +62,7 @@ class AuditJob(msgspec.Struct, frozen=True):
     def run(self, app_dir: Path) -> AuditReport:
         logging.disable()  # handlers that failed originally will fail again
         data_dir = Path(os.fsdecode(self.data_dir))
-        return asyncio.run(audit(data_dir, load_app(app_dir), self.bundle))
+        return asyncio.run(audit(data_dir, load_app_as_in_tab(app_dir), self.bundle))
 
 
 def note_app(data_dir: Path, app_dir: Path) -> None:

@@ -40,6 +40,7 @@ from typing import Any, Final
 from ftweb.app import Server
 from ftweb.app.api.loader import load_app
 from ftweb.app.disk.image import DiskImage
+from ftweb.bridge.base.absent import load_app_as_in_tab
 from ftweb.errors import AppLoadError
 from ftweb.flyweb.prepare import prepare_disk
 from ftweb.simulation.checks.history import History, Request
@@ -123,7 +124,7 @@ class AuthorsApp:
 
     def server(self) -> Server:
         # Import it again, as each tab does, to expose data kept outside the state.
-        server = load_app(self._directory, outlined=True)
+        server = load_app_as_in_tab(self._directory)
         if server.has_disk:
             server.hosting = "anyone"  # no simulated presenter lets phones in
         server.shows_errors = True

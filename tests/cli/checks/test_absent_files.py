@@ -2,7 +2,8 @@
 
 import pytest
 
-from ftweb.bridge.base.absent import find_absent_files
+from ftweb.bridge.base.absent import find_absent_files, load_app_as_in_tab
+from ftweb.bridge.base.app_in_bridge import import_app_here
 from ftweb.cli.builtin import built_in_apps
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.new import create_app
@@ -65,6 +66,12 @@ def test_an_import_that_would_fail_in_a_tab_fails_and_says_why(tmp_path, path, f
     assert error.value.message.startswith(str(app))
     with pytest.raises(AppLoadError, match=reason), play(app):
         pass
+
+
+def test_the_laptop_checks_results_with_the_files_of_a_tab(tmp_path):
+    app = write_app(tmp_path, "", {**LIST, "quiz.md": "Why?"})
+    for load in (import_app_here, load_app_as_in_tab):
+        assert load(app).initial_state["seen"] == ["app.py", "part-of-app.txt"]
 
 
 @pytest.mark.parametrize("template", sorted(built_in_apps()))
