@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import unicodedata
 from collections.abc import Iterable
 from pathlib import PurePosixPath
 from typing import Final
@@ -17,12 +18,13 @@ def parse_paths(content: bytes) -> list[str]:
     """Return the paths with forward slashes. A line that begins with ``#`` is a comment."""
     is_wide = content.startswith((b"\xff\xfe", b"\xfe\xff"))  # from Windows PowerShell
     lines = content.decode("utf-16" if is_wide else "utf-8-sig", "replace").splitlines()
-    paths = (line.strip().replace("\\", "/") for line in lines)
+    paths = (unicodedata.normalize("NFC", line.strip()).replace("\\", "/") for line in lines)
     return [str(PurePosixPath(path)) for path in paths if path and not path.startswith("#")]
 
 
 def is_listed(name: str, paths: Iterable[str]) -> bool:
     """Return whether a file is one of these paths, or is in one of these folders."""
+    name = unicodedata.normalize("NFC", name)  # macOS may store an accent apart from its letter
     return any(f"{name}/".startswith(f"{path}/") for path in paths)
 
 

@@ -182,7 +182,7 @@ def _check_list(list_name: str, files: Mapping[str, Path]) -> None:
         if not (is_exempt or any(is_listed(name, [path]) for name in files)):
             raise AppLoadError(
                 f"{list_name} names {path!r}, which is not in the app's folder, or is only for "
-                "development."
+                "development. Each line has one path from that folder, or a comment after #."
             )
 
 

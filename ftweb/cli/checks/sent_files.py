@@ -22,12 +22,14 @@ _MAX_NOTES: Final = 20
 
 _OUTLINED: Final = "a SQLite database; phones get only its empty tables"
 
+_REMEDY: Final = f" If the app needs it, list it in {PART_OF_APP}, by its whole name."
+
 _MAX_UNLISTED: Final = 8
 
 _REASONS: Final = {
     Claim.NAME: ("{} names it", "named in {}"),
     Claim.PATTERN: ("{} may read it", "may be read by {}"),
-    Claim.FOLDER: ("{} reads or serves its folder", "in a folder that {} reads or serves"),
+    Claim.FOLDER: ("{} may read or serve its folder", "in a folder that {} may read or serve"),
 }
 """Why a file is sent, for a note and for the list of files."""
 
@@ -52,7 +54,9 @@ def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list
     """
     selection = bundle.selection
     sent = [
-        f"{one.name} looks like {one.description}, but phones get it, since "
+        f"{one.name} is {one.description}, and phones get it, since {PART_OF_APP} lists its folder."
+        if one.source == PART_OF_APP
+        else f"{one.name} looks like {one.description}, but phones get it, since "
         f"{_REASONS[one.claim][0].format(one.source)}. If the app needs it, list it in "
         f"{PART_OF_APP}. If not, move it out of the folder."
         for one in selection.admitted
@@ -62,9 +66,11 @@ def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list
     for one in sorted(
         selection.withheld, key=lambda one: (not one.name.startswith(PAGES), not one.may_be_listed)
     ):
-        remedy = f" If the app needs it, list it in {PART_OF_APP}." if one.may_be_listed else ""
+        remedy = _REMEDY if one.may_be_listed else ""
         staying.append(f"{one.name} is {one.description}, so it stays on this laptop.{remedy}")
-    staying += [f"{name} is {_OUTLINED}." for name in selection.outlined if name not in databases]
+    staying += [
+        f"{name} is {_OUTLINED}.{_REMEDY}" for name in selection.outlined if name not in databases
+    ]
     if (more := len(staying) - _MAX_NOTES) > 0:
         staying[_MAX_NOTES:] = [f"And {more} more that stay. See `ftweb check --files`."]
     if unlisted := [name for name in selection.unlisted if name != README]:

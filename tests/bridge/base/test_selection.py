@@ -284,6 +284,7 @@ def test_what_an_app_reads_is_sent_and_a_dump_elsewhere_is_not(
         {"pages/a.js": 'f("a"); return dump.sql; pick("*.sql"); fetch(`/rows/${id}`)'},
         {"app.py": "@server.on('old')\ndef f(a): return {'old': a['old'] or a.get('old')}"},
         {"app.py": "@app.route('/old/<name>')\ndef f(name): return redirect(f'/old/{name}')"},
+        {"app.py": "send({'type': 'old'}), f'{count}d', name.endswith('.sql')"},
         {"README.md": "dump.sql", "compose.yml": "- ./dump.sql:/init"},
     ],
 )
@@ -392,6 +393,19 @@ INDEX = {"pages/index.html": "<script>fetch('index.json')</script>", "pages/inde
         ({"app.py": "open('a.toml')", "a.toml": "folder = 'words'"}, "words/en", DATABASE),
         ({"app.py": "import a.b", "a/b.py": "HERE / 'words'"}, "a/words/en", DATABASE),
         ({"app.py": "StaticFiles(directory='dumps')"}, "dumps/shop.sql", DUMP),
+        ({"app.py": "os.listdir('part' + str(n))"}, "part1/a.sql", DUMP),
+        ({"app.py": "open(f'unit{n}/{n}.sql')"}, "unit1/a.sql", DUMP),
+        ({"app.py": "[one.iterdir() for one in HERE.glob('unit*')]"}, "unit2/a", DUMP),
+        ({"app.py": "open('sets' + os.sep + name)"}, "sets/a", DUMP),
+        ({"app.py": "HERE.glob('*/*.sql')", "b.sql": ""}, "x/a.sql", DUMP),
+        ({"app.py": "HERE.rglob('*.sql')", "b.sql": ""}, "x/y/a.sql", DUMP),
+        ({"app.py": "glob('**/*.sql', recursive=True)", "b.sql": ""}, "x/a.sql", DUMP),
+        ({"app.py": "os.walk(HERE), name.endswith('.sql')", "b.sql": ""}, "x/a.sql", DUMP),
+        ({"app.py": "HERE.glob('chap[0-9].db')"}, "chap1.db", DATABASE),
+        ({"app.py": "HERE.glob('chap?.db')"}, "chap1.db", DATABASE),
+        ({"app.py": "(HERE / 'a').with_suffix('.db'), 'x'", "x/b.db": ""}, "a.db", DATABASE),
+        ({"app.py": "open('index.csv')", "index.csv": "old;a.db"}, "a.db", DATABASE),
+        ({"app.py": "open('quiz.md')", "quiz.md": "The old [shop](a.zip)"}, "a.zip", STARTER),
         ({"app.py": "Flask(__name__)"}, "static/en.db", DATABASE),
     ],
 )
@@ -453,6 +467,18 @@ def test_a_complete_list_sends_nothing_else_and_guesses_nothing(tmp_path: Path) 
         "words/marks.csv",
     ]
     assert notes[-1] == "Phones do not get what part-of-app.txt does not list: class list.txt."
+
+
+def test_a_listed_name_fits_however_its_accents_are_stored(tmp_path: Path) -> None:
+    files = {"U\u0308bung.db": DATABASE, "U\u0308bung/a": "", "U\u0308bung.txt": ""}
+    listing = {"part-of-app.txt": "only:\npages/*\nÜbung.db\nÜbung\nÜ*.txt"}
+    assert list_members(make_bundle(write_app(tmp_path, files | listing))) == {*files, *listing}
+
+
+def test_an_exported_lesson_in_a_listed_folder_gets_a_note(tmp_path: Path) -> None:
+    files = {"part-of-app.txt": "quiz", "quiz/a": "// ftweb title: A", "quiz/b": DATABASE}
+    (note,) = describe_data_files(make_bundle(write_app(tmp_path, files)))
+    assert note.startswith("quiz/a is an export of a lesson, and phones get it")
 
 
 def test_an_export_under_the_name_of_the_apps_database_stays(tmp_path: Path) -> None:

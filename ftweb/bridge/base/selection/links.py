@@ -41,5 +41,5 @@ def find_links(text: str) -> set[str]:
 
 def find_settings(text: str) -> set[str]:
     """Return what may be a path in a settings file, where quotes are optional."""
-    values = re.findall(r"[^\s=,\[\]\"']+", text) + re.split(r"[=\n]|[:-] ", text)
+    values = re.findall(r"[^\s=,;()\[\]\"']+", text) + re.split(r"[=\n]|[:-] ", text)
     return find_links(text) | {value.strip() for value in values}

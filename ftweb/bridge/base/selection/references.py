@@ -30,14 +30,16 @@ from ftweb.bridge.base.selection.links import find_links, find_settings
 
 _WEB_SUFFIXES: Final = (".htm", ".html", ".js", ".mjs")
 _SETTINGS_SUFFIXES: Final = (".cfg", ".conf", ".ini", ".json", ".toml", ".txt", ".yaml", ".yml")
+_INDEX_SUFFIXES: Final = (".csv", ".md")
+"""Such files may name others, but their words are no folders."""
 
 _OPENING: Final = frozenset({"Path", "ZipFile", "connect", "open", "open_resource", "with_name"})
 _LISTING: Final = frozenset({"iterdir", "listdir", "scandir", "send_from_directory", "walk"})
 _KEYED: Final = frozenset({"database", "get", "init_server", "on"})
 """Their first argument is a key or a name, or else a file that is never sent."""
 
-_PLACEHOLDER: Final = re.compile(r"\{[^{}]*\}|%(?:\(\w+\))?\d*[sd]|^(?=\.\w+$)")
-"""What is filled in later. Before a bare extension, that is the name."""
+_PLACEHOLDER: Final = re.compile(r"\{[^{}]*\}|%(?:\(\w+\))?\d*[sd]|\[.-.\]|\?(?=[\w?]*\.\w+$)")
+"""What is filled in later, by formatting or by a glob."""
 
 _ARCHIVE_FOLDER: Final = re.compile(r"backup|dump|export")
 """Finds the folders that a web app names in order to write there when it runs without ftweb."""
@@ -78,7 +80,7 @@ class References:
             Reference(source, Claim.PATTERN if "*" in path[-1] else Claim.NAME)
             for source, paths in self._paths.items()
             for path in paths
-            if file and _fits_name(path, file) and self._is_meant(file, path, source)
+            if file and _fits_name(path[-1], file[-1]) and self._is_meant(file, path, source)
         ]
         if self._is_served(file):
             found.append(Reference("the app", Claim.FOLDER))
@@ -95,28 +97,30 @@ class References:
     def _is_meant(self, file: Parts, path: Parts, source: str) -> bool:
         """Return whether no file in a likelier place fits the path. A copy often keeps its name."""
         rank = self._rank_place(file, path, source)
-        if "*" in path[-1] and not rank:
-            return False
-        others = (one for one in self._files if one and _fits_name(path, one))
-        return all(self._rank_place(one, path, source) <= rank for one in others)
+        others = (one for one in self._files if one and _fits_name(path[-1], one[-1]))
+        return rank > 0 and all(self._rank_place(one, path, source) <= rank for one in others)
 
     def _rank_place(self, file: Parts, path: Parts, source: str) -> int:
         """Return how likely a path leads to a file's folder, given that its start is unknown."""
-        is_python = source.endswith(".py")
+        is_python, is_exact = source.endswith(".py"), "*" not in path[-1]
         is_beside = file[:-1] == _split_path(source)[:-1] or (is_python and len(file) == 1)
-        if folders := [part for part in path[:-1] if "*" not in part]:
-            is_within = folders[-1] in file[:-1] and (is_python or self._is_served(file))
-            return 2 * is_within + (is_beside and "*" not in path[-1])
-        is_read = is_python and self._find_reader(file) is not None
-        return 2 if is_read or (is_beside and "*" not in path[-1]) else int(is_beside)
+        if folders := [part for part in path[:-1] if part.strip("*")]:
+            is_within = any(_fits_name(folders[-1], one) for one in file[:-1])
+            is_within &= is_python or self._is_served(file)
+            return 3 * is_within + is_exact * (1 + is_beside)
+        if (is_beside and is_exact) or (is_python and self._find_reader(file)):
+            return 3
+        is_recursive = "**" in path or path.count("*") > 1
+        return 2 if is_beside and not is_recursive else int(is_python or is_exact)
 
     def _find_reader(self, file: Parts) -> str | None:
         """Return the source that names a file's folder. Packages above that need not be named."""
         for depth, folder in enumerate(file[:-1], 1):
             is_package = file[:depth] in self._packages
             # A web app names its packages for other reasons, as in Django's settings.
-            if folder in self._folders and not (is_package and self._is_web_app):
-                return self._folders[folder]
+            named = (source for one, source in self._folders.items() if _fits_name(one, folder))
+            if not (is_package and self._is_web_app) and (source := next(named, None)):
+                return source
             if not is_package:
                 break
         return None
@@ -138,8 +142,9 @@ class References:
             part: source
             for source, strings in (self._settings | texts).items()
             for text in strings
-            if not re.match(r"/|https?:", text)  # an address
+            if not (source.endswith(_INDEX_SUFFIXES) or re.match(r"/|https?:", text))
             for part in _split_path(text)
+            if re.fullmatch(r"[^*]{3,}\*.*|[^*]+", part)  # "unit*" is a pattern, "*s" is prose
         }
 
     @cached_property
@@ -149,7 +154,8 @@ class References:
         return {
             name: find_settings(self._read(name).decode(errors="replace"))
             for name in self._sources
-            if name.endswith(_SETTINGS_SUFFIXES) and _split_path(name)[-1:] in named
+            if name.endswith(_SETTINGS_SUFFIXES + _INDEX_SUFFIXES)
+            and _split_path(name)[-1:] in named
         }
 
     @cached_property
@@ -183,8 +189,8 @@ class References:
         return modules
 
 
-def _fits_name(path: Parts, file: Parts) -> bool:
-    return fnmatchcase(file[-1], path[-1].replace("[", "[[]"))
+def _fits_name(pattern: str, name: str) -> bool:
+    return fnmatchcase(name, pattern.replace("[", "[[]"))
 
 
 def _split_file_paths(texts: Iterable[str]) -> Iterator[Parts]:
@@ -225,7 +231,12 @@ class _Module:
         routes = {text for text in texts if text.startswith("/") and "*" in text}
         self.strings = texts | links | {unquote(text) for text in dotted - routes}
         self.strings -= routes | _find_written_files(nodes)
-        self.lists_folders = any(_get_called_name(node) in _LISTING for node in nodes)
+        called = set(map(_get_called_name, nodes))
+        self.lists_folders = bool(called & _LISTING)
+        stems = [name, *dotted] * ("with_suffix" in called) + ["*"] * self.lists_folders
+        for extension in filter(re.compile(r"\.\w+").fullmatch, dotted):
+            self.strings |= {re.sub(r"\.\w+$", "", stem) + extension for stem in stems}
+            self.strings |= {f"**/*{extension}"} if "walk" in called else set()
         reads_resources = not self.imports.isdisjoint({"importlib", "pkgutil"})
         self.resources = {name, *self.imports, *self.words} if reads_resources else set()
 
@@ -261,7 +272,9 @@ def _walk_live_code(tree: ast.AST) -> Iterator[ast.AST]:
             case ast.Call(func=ast.Attribute(attr=called), args=[_, *rest]) if called in _KEYED:
                 waiting += [node.func, *rest, *node.keywords]
             case ast.Dict(keys=keys, values=values):
-                waiting += [*values, *(key for key in keys if key and "." in "".join(_spell(key)))]
+                for key, value in zip(keys, values, strict=True):
+                    text = "".join(_spell(key or value))
+                    waiting += [value] * (text != "type") + [key or value] * ("." in text)
             case _ if (operands := _list_operands(node)) != [node]:
                 yield node
                 waiting += (one for one in operands if not isinstance(one, ast.Constant))
@@ -279,8 +292,8 @@ def _list_operands(node: ast.AST) -> list[ast.AST]:
             case ast.BinOp(op=ast.Div() | ast.Add() as operator):
                 waiting += [piece.right, ast.Constant("/" * isinstance(operator, ast.Div))]
                 waiting.append(piece.left)
-            case ast.Call(func=ast.Attribute(attr="glob", value=folder), args=[pattern]):
-                waiting += [pattern, ast.Constant("/"), folder]
+            case ast.Call(func=ast.Attribute(top, "glob" | "rglob" as how), args=[pattern]):
+                waiting += [pattern, ast.Constant("/" if how == "glob" else "/**/"), top]
             case ast.JoinedStr():
                 waiting += reversed(piece.values)
             case _:

@@ -21,6 +21,7 @@ release. Applied to their own result, they change nothing.
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
@@ -250,7 +251,8 @@ class _Judge:
         elif use := self._find_in_list(name, kind) or self._find_in_app(name, kind):
             selection.sent.append(name)
             is_named_schema = kind is SEEDED_SCHEMA and use.claim is Claim.NAME
-            is_expected = use.source == PART_OF_APP or (
+            is_deliberate = use.claim > kind.needs or use.claim is Claim.NAME
+            is_expected = (is_deliberate and use.source == PART_OF_APP) or (
                 is_named_schema and use.source.endswith(".py")
             )
             selection.admitted.append(
@@ -266,13 +268,14 @@ class _Judge:
         if not self._is_complete or name in _ALWAYS_LISTED or name.endswith(OUTLINE):
             return True
         patterns = (line.replace("[", "[[]") for line in self._listed if "*" in line)
+        name = unicodedata.normalize("NFC", name)
         return is_listed(name, self._listed) or any(fnmatchcase(name, one) for one in patterns)
 
     def _is_served(self, name: str) -> bool:
         return name.startswith(PAGES) and not self._is_web_app
 
     def _find_in_list(self, name: str, kind: DataKind) -> Reference | None:
-        claim = Claim.NAME if name in self._listed else Claim.PATTERN
+        claim = Claim.NAME if unicodedata.normalize("NFC", name) in self._listed else Claim.PATTERN
         is_enough = is_listed(name, self._listed) and claim >= kind.needs
         return Reference(PART_OF_APP, claim) if is_enough else None
 
