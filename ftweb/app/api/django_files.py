@@ -41,7 +41,9 @@ _FIXED_START: Final = re.compile(r"\^?((?:(?:\\\W|[^\\.^$*+?{}\[\]|()])(?![?*{])
 _VARIABLE: Final = re.compile(r"\?P<\w+>|\[[^\]]*\]|\\.")
 """Finds the letters of a regular expression that do not stand for themselves."""
 
-_SENDS_FILES: Final = re.compile(r"MEDIA_|FileResponse|default_storage|document_root|sendfile")
+_SENDS_FILES: Final = re.compile(
+    r"MEDIA_|FileResponse|default_storage|document_root|(?i:sendfile|x-accel|content-disposition)"
+)
 """In a view for every address, a sign that its 404 may be a guard's: ``settings.MEDIA_ROOT``."""
 
 
@@ -116,17 +118,11 @@ def _serve_upload(request: Any) -> Any:
     return _send_file(request, request.META[_UPLOAD])
 
 
-def find_bypassed_view() -> str:
-    """Return the name of a view that sends files, if uploads are public too."""
+def has_public_uploads() -> bool:
+    """Return whether there are addresses of uploads on which no view of the project decides."""
     settings = _get_settings()
-    if not (settings.MEDIA_ROOT and (prefix := _read_prefix(settings.MEDIA_URL))):
-        return ""
-    if _has_guard(f"{prefix}a", prefix):
-        return ""
-    starts = _list_fixed_starts(import_module("django.urls").get_resolver(), "/")
-    views = (view for start, _, view in starts if view and not start.startswith(prefix))
-    senders = (view for view in views if not _is_plain_server(view) and _may_send_files(view))
-    return next((getattr(_unwrap_view(view), "__name__", "?") for view in senders), "")
+    prefix = _read_prefix(settings.MEDIA_URL)
+    return bool(settings.MEDIA_ROOT and prefix) and not _has_guard(f"{prefix}a", prefix)
 
 
 def _get_settings() -> Any:
@@ -264,11 +260,13 @@ def _fits_folder(pattern: str, name: str) -> bool:
 
     That is so for any file, unless the pattern spells out a folder.
     """
-    folder = pattern[: pattern.rfind("/(?P<") + 1]
+    found = re.match(r".*/(?=\(\?P<|\.|\[)", pattern)
+    folder = found[0] if found else ""
+    folder += ")" * (folder.count("(") - folder.count(")"))  # as in (?P<path>private/.*)
     try:
         is_spelt_out = re.search(r"[^\W\d]", _VARIABLE.sub("", folder))
         return not is_spelt_out or re.match(folder, name, re.IGNORECASE) is not None
-    except re.error:  # it was cut within a group
+    except re.error:  # it was cut within brackets
         return True
 
 

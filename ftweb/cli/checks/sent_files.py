@@ -83,7 +83,8 @@ def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list
 def list_sent_files(bundle: Bundle) -> list[SentFile]:
     """Return every file that a phone can get, with the bundle or as a page."""
     remarks = {
-        one.name: f"looks like {one.description}; {_REASONS[one.claim][1].format(one.source)}"
+        one.name: f"looks like {one.description}; "
+        + _REASONS[Claim.NAME if one.source == PART_OF_APP else one.claim][1].format(one.source)
         for one in bundle.selection.admitted
     }
     remarks |= {name + OUTLINE: "empty tables" for name in bundle.selection.outlined}

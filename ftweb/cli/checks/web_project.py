@@ -132,10 +132,11 @@ def _describe_https() -> Iterator[str]:
 
 
 def _describe_uploads() -> Iterator[str]:
-    if view := django_files.find_bypassed_view():
+    if django_files.has_public_uploads():
         yield (
-            f"The view {view} may send uploads, but anybody can also fetch them at "
-            f'{_get_django_settings().MEDIA_URL}. If they are private, set MEDIA_URL = "".'
+            f"Anybody can fetch the uploads at {_get_django_settings().MEDIA_URL}, unless a "
+            "middleware or a view at that very address refuses. A view elsewhere, such as at "
+            'download/<id>, does not protect them. To serve none, set MEDIA_URL = "".'
         )
 
 

@@ -284,7 +284,7 @@ def test_what_an_app_reads_is_sent_and_a_dump_elsewhere_is_not(
         {"pages/a.js": 'f("a"); return dump.sql; pick("*.sql"); fetch(`/rows/${id}`)'},
         {"app.py": "@server.on('old')\ndef f(a): return {'old': a['old'] or a.get('old')}"},
         {"app.py": "@app.route('/old/<name>')\ndef f(name): return redirect(f'/old/{name}')"},
-        {"app.py": "send({'type': 'old'}), f'{count}d', name.endswith('.sql')"},
+        {"app.py": "send({'type': 'old'}), mode == 'old', f'{count}d', name.endswith('.sql')"},
         {"README.md": "dump.sql", "compose.yml": "- ./dump.sql:/init"},
     ],
 )

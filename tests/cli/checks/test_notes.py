@@ -81,9 +81,8 @@ def test_a_note_that_fails_leaves_the_others(ftweb, project, mail):
 @pytest.mark.parametrize(
     "address, view, is_noted",
     [
-        ("download/<int:id>", "FileResponse(id)", True),
+        ("download/<int:id>", "HttpResponse(id.file.read())", True),
         ("media/<path:id>", "FileResponse(id)", False),
-        ("posts/<int:id>", "HttpResponse(id)", False),
     ],
 )
 def test_a_guard_at_another_address_than_the_uploads_is_warned_of(
@@ -96,7 +95,7 @@ def test_a_guard_at_another_address_than_the_uploads_is_warned_of(
         urls.write(f"urlpatterns.append(path({address!r}, show))\n")
     done = ftweb("check", project)
     assert done.returncode == 0, done.stderr
-    assert ("anybody can also fetch them at /media/" in done.stdout) == is_noted
+    assert ("Anybody can fetch the uploads at /media/" in done.stdout) == is_noted
 
 
 @pytest.mark.parametrize("debug", [True, False])

@@ -267,6 +267,8 @@ def _walk_live_code(tree: ast.AST) -> Iterator[ast.AST]:
                 waiting += [*node.args, *(one for one in node.keywords if one.arg != "filename")]
             case ast.If(test=ast.Compare(left=ast.Name(id="__name__"), ops=[ast.Eq()])):
                 waiting += node.orelse
+            case ast.Compare(left=value, comparators=[ast.Constant(str(word))]) if "." not in word:
+                waiting.append(value)
             case ast.Subscript(value=value, slice=ast.Constant()):
                 waiting.append(value)
             case ast.Call(func=ast.Attribute(attr=called), args=[_, *rest]) if called in _KEYED:
