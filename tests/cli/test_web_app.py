@@ -152,7 +152,8 @@ def view():
     write(ftweb, {"blog.py": source + SITE, "seed.py": "import sqlite3; sqlite3.connect('a.db')"})
     assert check(ftweb, "blog:app", "--database", "blog.db", "--env", "KEY=1")["notes"] == []
     assert check(ftweb, "blog:app", "--env", "KEY=1")["notes"] == [
-        "blog.py:6: This database is lost with the host. Add this option to ftweb's command: "
+        "blog.py:6: What the app writes to this database is lost with the host. Add this option "
+        "to ftweb's command: "
         "--database PATH"
     ]
 

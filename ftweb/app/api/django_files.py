@@ -118,11 +118,17 @@ def _serve_upload(request: Any) -> Any:
     return _send_file(request, request.META[_UPLOAD])
 
 
-def has_public_uploads() -> bool:
-    """Return whether there are addresses of uploads on which no view of the project decides."""
+def find_public_uploads() -> str:
+    """Return the address below which uploads are served with no view to decide; empty if none."""
     settings = _get_settings()
-    prefix = _read_prefix(settings.MEDIA_URL)
-    return bool(settings.MEDIA_ROOT and prefix) and not _has_guard(f"{prefix}a", prefix)
+    if not settings.MEDIA_ROOT:
+        return ""
+    media, prefix = Path(settings.MEDIA_ROOT).resolve(), _read_prefix(settings.MEDIA_URL)
+    if not prefix and (folder := _find_folder(media / "a", _list_static_folders())):
+        inner = "".join(f"{part}/" for part in media.relative_to(folder).parts)
+        prefix = _read_prefix(settings.STATIC_URL)
+        return prefix + inner if prefix and not _has_guard(f"{prefix}{inner}a", prefix) else ""
+    return prefix if prefix and not _has_guard(f"{prefix}a", prefix) else ""
 
 
 def _get_settings() -> Any:
@@ -206,7 +212,9 @@ def _find_upload(name: str) -> Path | None:
 def _find_folder(file: Path, folders: Iterable[Any]) -> Path | None:
     """Return the innermost of the folders that holds a file, in whichever way they are spelt."""
     found = [one for one in folders if one and Path(one).is_dir()]
-    return next((parent for parent in file.parents if any(map(parent.samefile, found))), None)
+    return next(
+        (one for one in file.parents if one.is_dir() and any(map(one.samefile, found))), None
+    )
 
 
 def _holds_code(folder: Path) -> bool:

@@ -47,7 +47,7 @@ def data_mistakes(
         name = "" if _COMPUTED.search(path) else path
         if (PurePosixPath(name).name not in kept) if name else not kept:
             advice = advise_declaring("database", name, is_web_app=is_web_app)
-            found.setdefault(f"This database {_LOST} {advice}", line)
+            found.setdefault(f"What the app writes to this database {_LOST} {advice}", line)
     for line, path in _files(tree, uploads=b"request.files" in source):
         folder = path.removeprefix("./").rpartition("/")[0]
         is_known = path and not _COMPUTED.search(folder)

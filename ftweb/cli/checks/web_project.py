@@ -132,11 +132,11 @@ def _describe_https() -> Iterator[str]:
 
 
 def _describe_uploads() -> Iterator[str]:
-    if django_files.has_public_uploads():
+    if address := django_files.find_public_uploads():
         yield (
-            f"Anybody can fetch the uploads at {_get_django_settings().MEDIA_URL}, unless a "
-            "middleware or a view at that very address refuses. A view elsewhere, such as at "
-            'download/<id>, does not protect them. To serve none, set MEDIA_URL = "".'
+            f"Anybody can fetch the uploads at {address}, unless the project guards that very "
+            "address. A view elsewhere, such as at download/<id>, does not protect them. To serve "
+            'none, set MEDIA_URL = "" and keep MEDIA_ROOT out of static folders.'
         )
 
 

@@ -98,6 +98,15 @@ def test_a_guard_at_another_address_than_the_uploads_is_warned_of(
     assert ("Anybody can fetch the uploads at /media/" in done.stdout) == is_noted
 
 
+def test_uploads_in_a_static_folder_are_warned_of(ftweb, project):
+    (project / "assets").mkdir()
+    (project / "assets" / "site.css").touch()
+    with (project / "club" / "settings.py").open("a") as settings:
+        settings.write("\nSTATICFILES_DIRS = [BASE_DIR / 'assets']\n")
+        settings.write("MEDIA_ROOT = BASE_DIR / 'assets' / 'up'\n")
+    assert "Anybody can fetch the uploads at /static/up/" in ftweb("check", project).stdout
+
+
 @pytest.mark.parametrize("debug", [True, False])
 def test_a_mounted_app_that_shows_its_tracebacks_is_warned_of(ftweb, make_app, debug):
     mounting = f"from starlette.applications import Starlette\nserver.mount(Starlette({debug}))"
