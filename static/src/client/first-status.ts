@@ -35,5 +35,7 @@ export const FIRST_STATUS: FtwebStatus = {
   locked: false,
   notices: [],
   channels: 0,
+  waysBack: 0,
+  searching: false,
   error: null,
 };

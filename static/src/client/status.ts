@@ -45,6 +45,10 @@ export interface Facts {
   pending: number;
   /** Open data channels. */
   channels: number;
+  /** The listeners to which this page has a way back. */
+  waysBack: number;
+  /** No relay answers, and the page tries its channels and its ways back. */
+  searching: boolean;
   /** Why the connection ended; cleared on reconnect. */
   error: Failure | undefined;
   /** Why there is no node; cleared when one is up. */
@@ -68,6 +72,8 @@ export const NOTHING_KNOWN: Facts = {
   bootMilliseconds: undefined,
   pending: 0,
   channels: 0,
+  waysBack: 0,
+  searching: false,
   error: undefined,
   nodeError: undefined,
   ended: false,
@@ -95,6 +101,7 @@ const SENTENCES: Readonly<Record<Condition, string>> = {
 };
 
 const NOT_JOINED = "Connecting…";
+const SEARCHING = "Looking for your class. Keep this page open; what you send is kept.";
 
 /** Build the status that a page sees. `StatusTracker` chooses `state` and `text`. */
 export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): FtwebStatus {
@@ -121,6 +128,8 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
     locked: welcome?.door?.locked ?? false,
     notices: noticesOf(facts),
     channels: facts.channels,
+    waysBack: facts.waysBack,
+    searching: facts.searching && !facts.ended,
     error: facts.error ?? storageError(facts) ?? facts.nodeError ?? null,
   };
 }
@@ -176,6 +185,7 @@ function describe(facts: Facts, state: Condition): string {
   const storage = storageError(facts);
   if (storage !== undefined) return storage.message;
   if (state === "offline" && facts.welcome === undefined) return NOT_JOINED;
+  if (state === "offline" && facts.searching) return SEARCHING;
   if (state === "taking-over" && !facts.hostSeen) return "Getting ready: no device hosts yet.";
   if (state === "taking-over" && facts.merging) return "The class is coming together again.";
   // Only presenters are told; see shownState.

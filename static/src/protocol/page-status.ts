@@ -82,5 +82,9 @@ export interface FtwebStatus {
   readonly notices: readonly Notice[];
   /** Open data channels to other tabs. */
   readonly channels: number;
+  /** The listeners to which this page has a way back. */
+  readonly waysBack: number;
+  /** It has joined once, has no relay that answers, and is looking for its class. */
+  readonly searching: boolean;
   readonly error: { readonly code: string; readonly message: string } | null;
 }

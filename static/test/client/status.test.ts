@@ -67,6 +67,17 @@ test("before the first welcome: offline, and connecting", () => {
   assert.equal(status.ready, false);
 });
 
+test("a page that looks for its class says so in place of offline", () => {
+  const { clock, tracker, last } = connected();
+  tracker.update({ connected: false, waysBack: 2, searching: true });
+  assert.equal(last().text, "Connected.", "a short interruption is not shown");
+  clock.advance(OFFLINE_MS);
+  assert.deepEqual([last().state, last().waysBack, last().searching], ["offline", 2, true]);
+  assert.match(last().text, /^Looking for your class/);
+  tracker.update({ ended: true });
+  assert.deepEqual([last().text, last().searching], ["Disconnected.", false]);
+});
+
 test("a bridge whose id changes with the epoch is listed once", () => {
   const { tracker, last } = connected();
   const bridges = ["b2", "c1"].map((node_id) => ({ node_id, urls: [], clients: 1 }));
@@ -122,6 +133,8 @@ test("joining a healthy group goes straight to connected", () => {
     locked: false,
     notices: [],
     channels: 0,
+    waysBack: 0,
+    searching: false,
     error: null,
   });
 });
