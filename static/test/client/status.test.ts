@@ -71,7 +71,7 @@ test("a page that looks for its class says so in place of offline", () => {
   const { clock, tracker, last } = connected();
   tracker.update({ connected: false, waysBack: 2, searching: true });
   assert.equal(last().text, "Connected.", "a short interruption is not shown");
-  clock.advance(OFFLINE_MS);
+  clock.pass(OFFLINE_MS);
   assert.deepEqual([last().state, last().waysBack, last().searching], ["offline", 2, true]);
   assert.match(last().text, /^Looking for your class/);
   tracker.update({ ended: true });
