@@ -490,6 +490,8 @@ class NodeUp(_Frame, frozen=True, tag="node_up"):
     """The other members to which it has an open data channel."""
     channels: Channels | None = None
     """All clients to which it has one. Members tell a bridge so, except up to ftweb 1.2."""
+    ways: Channels | None = None
+    """The clients, asleep or not, that have a way back to it. Likewise, except up to ftweb 1.3."""
 
 
 class NodeUpdate(_Frame, frozen=True, tag="node_update"):
@@ -500,6 +502,7 @@ class NodeUpdate(_Frame, frozen=True, tag="node_update"):
     left: FinalPositions = []
     reaches: Reached = []
     channels: Channels | None = None
+    ways: Channels | None = None
 
 
 class RequestId(msgspec.Struct, frozen=True, kw_only=True):

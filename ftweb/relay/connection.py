@@ -87,6 +87,8 @@ class LocalNode:
     """The members to which it has a data channel."""
     channels: list[str] | None = None
     """All clients to which it has one, if it names them."""
+    ways: list[str] | None = None
+    """The clients that have a way back to it, asleep or not; None in a page of an older ftweb."""
     alone_since: float | None = None
     """Since when it has been a member without a channel beyond this laptop."""
     isolated: bool = False

@@ -124,6 +124,7 @@ class Nodes:
             leads=frame.leads,
             reaches=frame.reaches,
             channels=frame.channels,
+            ways=frame.ways,
             left=frame.left,
         )
         taken = frame.node_id == self._replica.node_id
@@ -153,6 +154,7 @@ class Nodes:
             self.news |= News.CLAIMS
         node.visible, node.leads, node.reaches = frame.visible, frame.leads, frame.reaches
         node.epoch, node.left, node.channels = frame.epoch, frame.left, frame.channels
+        node.ways = frame.ways
 
     def down(self, connection: RelayConnection, frame: frames.NodeDown) -> bool:
         """Handle a client's report that its node has ended, or an earlier node of its tab.
