@@ -136,6 +136,11 @@ class Bridge:
         return f"http://{self.host.address}:{self.port}/{home}#join={self.info['join_token']}"
 
     @property
+    def remote_url(self) -> str:
+        """The URL that makes a phone the presenter's remote."""
+        return self.presenter_url.replace("localhost", self.host.address, 1)
+
+    @property
     def presenter_url(self) -> str:
         """The URL that the laptop opens."""
         url = str(self.info["presenter_url"])

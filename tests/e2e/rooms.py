@@ -17,6 +17,7 @@ import random
 from collections.abc import Callable, Sequence
 
 import psutil  # type: ignore[import-untyped]  # it ships no type hints
+from playwright.async_api import CDPSession, Page
 
 from tests.e2e.classroom import Classroom, Tab, until
 from tests.lan.browsers import PHONE, Device
@@ -38,13 +39,16 @@ class Room:
     async def start(self) -> None:
         await self.device.start(self.made.playwright)
 
-    async def open(self) -> Tab:
-        """Open another tab, and wait until it has booted."""
+    async def _create_tab(self) -> Tab:
         context = await self.device.browser.new_context(no_viewport=True)
         context.on("page", self.device.watch)
-        page = await context.new_page()
+        return Tab(self.device, await context.new_page())
+
+    async def open(self) -> Tab:
+        """Open another tab, and wait until it has booted."""
+        tab = await self._create_tab()
+        page = tab.page
         await page.goto(self.made.bridge.join_url, wait_until="domcontentloaded")
-        tab = Tab(self.device, page)
 
         async def there() -> bool:
             status = await tab.status()
@@ -60,6 +64,32 @@ class Room:
         self.tabs.append(tab)
         self.made.tabs[f"{self.device.name} {len(self.tabs)}"] = tab
         return tab
+
+
+class WindowTab(Tab):
+    """A tab in a window of its own, which hides it when minimized."""
+
+    def __init__(self, device: Device, page: Page, session: CDPSession, window: int) -> None:
+        super().__init__(device, page)
+        self._session = session
+        self._window = window
+
+    async def set_minimized(self, is_minimized: bool) -> None:
+        bounds = {"windowState": "minimized" if is_minimized else "normal"}
+        window = {"windowId": self._window, "bounds": bounds}
+        await self._session.send("Browser.setWindowBounds", window)
+
+
+class LockableRoom(Room):
+    """A room whose tabs ``sleep.py`` can hide. Playwright keeps its own contexts' pages visible."""
+
+    async def _create_tab(self) -> Tab:
+        session = await self.device.browser.new_browser_cdp_session()
+        context = await session.send("Target.createBrowserContext")
+        async with self.device.context.expect_page() as opened:
+            target = await session.send("Target.createTarget", {"url": "about:blank", **context})
+        window = await session.send("Browser.getWindowForTarget", target)
+        return WindowTab(self.device, await opened.value, session, window["windowId"])
 
 
 async def fill(

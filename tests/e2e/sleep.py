@@ -2,22 +2,34 @@
 
 A stopped browser keeps its sockets, and its kernel still acknowledges packets. It does not answer
 Playwright, so call :func:`resume` before anything else that uses its page.
+
+In a *deep* sleep the phone is also cut off, and no socket or data channel outlasts it. Closing its
+sockets achieves that at once. If it keeps them, the sleep lasts until the browsers have given up.
 """
 
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import os
 import signal
 import time
-from collections.abc import Iterable
+from collections.abc import AsyncIterator, Iterable, Sequence
+from dataclasses import dataclass
 
 from playwright.async_api import Page
 
 from tests.e2e.classroom import PATIENCE, Tab
+from tests.e2e.rooms import WindowTab
 
 LAST_FRAME_SECONDS = 0.03
 """How long :func:`hide_and_stop` lets a hidden page run: enough for its worker to send a frame."""
+
+SHORTEST_SECONDS = 4.0
+"""The shortest deep sleep. A page takes a gap of 3 s in its clock for one."""
+
+TIMEOUT_SECONDS = 35.0
+"""The shortest one that keeps the sockets. Chromium's connections fail within 30 s."""
 
 EXPECT = """state => {
     globalThis.visibilityReached = new Promise(resolve => {
@@ -26,6 +38,55 @@ EXPECT = """state => {
         else addEventListener("visibilitychange", () => resolve(Date.now()), { once: true });
     });
 }"""
+
+
+@dataclass
+class Sleep:
+    woken: float = 0.0
+    """When the browsers ran again, in ms since 1970. It is set at the end of the block."""
+
+
+@contextlib.asynccontextmanager
+async def sleep_deeply(
+    tabs: Sequence[Tab], *, moving: Sequence[Tab] = (), keeps_sockets: bool = False
+) -> AsyncIterator[Sleep]:
+    """Hide the pages and :func:`cut_off` their phones during the block. Then show them again."""
+    await hide(tabs)
+    await asyncio.sleep(LAST_FRAME_SECONDS)
+    async with cut_off(tabs, moving=moving, keeps_sockets=keeps_sockets) as sleep:
+        yield sleep
+    await show(tabs)
+
+
+@contextlib.asynccontextmanager
+async def cut_off(
+    tabs: Sequence[Tab], *, moving: Sequence[Tab] = (), keeps_sockets: bool = False
+) -> AsyncIterator[Sleep]:
+    """Stop and unplug the phones during the block, and at least until their connections are dead.
+
+    Args:
+        moving: those that wake at a new address.
+        keeps_sockets: their systems close no socket.
+    """
+    hosts, sleep = {tab.device.host for tab in tabs}, Sleep()
+    stop(tabs)
+    try:
+        for host in hosts:
+            host.unplug()
+            if not keeps_sockets:
+                host.close_sockets()
+        end = time.monotonic() + (TIMEOUT_SECONDS if keeps_sockets else SHORTEST_SECONDS)
+        for host in {tab.device.host for tab in moving}:
+            host.take_new_address()
+        yield sleep
+        await asyncio.sleep(end - time.monotonic())
+    finally:
+        try:
+            for host in hosts:
+                host.plug()
+        finally:
+            sleep.woken = time.time() * 1000
+            resume(tabs)
 
 
 async def hide(tabs: Iterable[Tab]) -> list[Tab]:
@@ -91,6 +152,10 @@ async def _prepare(tabs: Iterable[Tab]) -> dict[Tab, Page]:
 
 async def _switch(tab: Tab, front: Page) -> float:
     """Bring a page to the front. Return when the tab saw the change, in seconds since 1970."""
+    if isinstance(tab, WindowTab):  # it is alone in its window
+        switching = tab.set_minimized(front is not tab.page)
+    else:
+        switching = front.bring_to_front()
     async with asyncio.timeout(PATIENCE):
-        seen, _ = await asyncio.gather(tab.evaluate("visibilityReached"), front.bring_to_front())
+        seen, _ = await asyncio.gather(tab.evaluate("visibilityReached"), switching)
     return float(seen) / 1000

@@ -124,6 +124,7 @@ class Host:
         """The switch's end of this host's cable."""
         self.plugged = self.port
         """The interface attached to the switch's bridge: ``port``, or the Wi-Fi's far end."""
+        self._blocks_multicast = False
 
     # --- processes --------------------------------------------------------------------
 
@@ -198,6 +199,8 @@ class Host:
     def plug(self, into: str = "") -> None:
         """Put the cable (back) into a bridge device of the switch."""
         self._cable("-n", self.lan.switch, "link", "set", self.plugged, "master", into or self.home)
+        if self._blocks_multicast:  # the switch forgets the settings of a port that leaves it
+            self.block_multicast()
 
     def link_down(self) -> None:
         """Take the switch's port down. This host loses its carrier; the others get no signal."""
@@ -216,11 +219,28 @@ class Host:
         self._cable(*here, "route", "replace", "default", "via", gateway)
         self.address = address
 
+    def take_new_address(self) -> None:
+        """Take an address of the same subnet that no host of this LAN has had."""
+        self.change_address(f"{self.address.rpartition('.')[0]}.{next(self.lan.leases)}")
+
+    def close_sockets(self) -> None:
+        """Abort this host's TCP and UDP sockets, as a phone's system does to a suspended app.
+
+        Those on the loopback stay, since they drive the browser. So do those of mDNS, which is the
+        system's job on a phone. If the host is unplugged, the other ends learn nothing.
+        """
+        self.lan.demand_hosts()  # otherwise these would be the sockets of this whole machine
+        chosen = ("not", "src", "127.0.0.0/8", "and", "not", "src", "[::1]", "and", "sport", "!=")
+        self.run("ss", "--kill", "--tcp", "--udp", "--all", *chosen, ":5353")
+        if self.run("ss", "--no-header", "--tcp", "state", "established", "src", self.address):
+            raise MissingError("It closes sockets, which needs CONFIG_INET_DIAG_DESTROY in Linux.")
+
     def block_multicast(self) -> None:
         """Block multicast (and so mDNS) to this host, as many access points do.
 
-        This lasts until the cable is moved. Broadcasts (ARP) still arrive.
+        Broadcasts (ARP) still arrive.
         """
+        self._blocks_multicast = True
         words = ("type", "bridge_slave", "mcast_flood", "off")
         self._cable("-n", self.lan.switch, "link", "set", self.plugged, *words)
 
@@ -325,6 +345,8 @@ class Lan:
         self.prefix = f"ft{secrets.token_hex(3)}"
         self.switch = f"{self.prefix}-switch"
         self.hosts: dict[str, Host] = {}
+        self.leases = iter(range(NOBODY - 1, 160, -1))
+        """The last bytes of new addresses. Hosts get their first ones from the other end."""
         self._bridges: list[str] = []
         self._closed = False
         self._wifi: Wifi | None = None

@@ -143,6 +143,39 @@ def test_avahi_on_another_host_sees_what_zeroconf_publishes(lan: Lan) -> None:
     avahi.close()
 
 
+def test_a_host_loses_its_sockets_unnoticed_and_returns_at_a_new_address(lan: Lan) -> None:
+    phone, laptop = lan.host("sleeper"), lan.host("laptop")
+    with contextlib.ExitStack() as stack:
+
+        def connect_to(host: Host, address: str) -> tuple[socket.socket, socket.socket]:
+            server = stack.enter_context(host.new_socket())
+            server.bind((address, 0))
+            server.listen()
+            near = stack.enter_context(phone.connect(*server.getsockname()))
+            return near, stack.enter_context(server.accept()[0])
+
+        (stream, far), (driver, driven) = (
+            connect_to(laptop, laptop.address),
+            connect_to(phone, "127.0.0.1"),
+        )
+        datagrams = stack.enter_context(phone.new_socket(socket.SOCK_DGRAM))
+        datagrams.bind(("", 0))
+        datagrams.settimeout(5)
+        before = phone.address
+        phone.unplug()
+        phone.close_sockets()
+        phone.take_new_address()
+        phone.plug()
+        for closed in (stream, datagrams):
+            with pytest.raises(ConnectionAbortedError):
+                closed.recv(1)
+        with pytest.raises(BlockingIOError):
+            far.recv(1, socket.MSG_DONTWAIT)
+        driver.sendall(b"x")
+        assert driven.recv(1) == b"x"
+        assert connect_to(laptop, laptop.address)[1].getpeername()[0] == phone.address != before
+
+
 def test_a_host_without_multicast_finds_nobody_by_name_and_is_reached_by_address(
     lan: Lan,
 ) -> None:
@@ -150,6 +183,8 @@ def test_a_host_without_multicast_finds_nobody_by_name_and_is_reached_by_address
     hearing, silent = Avahi(lan.host("phone1")), Avahi(deaf)
     assert silent.resolve("phone1.local") == lan.host("phone1").address
     deaf.block_multicast()
+    deaf.unplug()
+    deaf.plug()
     with _serving(lan, "deaf"):
         assert _ask(lan, "phone1", "deaf")
     laptop = lan.host("laptop")
