@@ -68,7 +68,7 @@ async def cut_off(
         moving: those that wake at a new address.
         keeps_sockets: their systems close no socket.
     """
-    hosts, sleep = {tab.device.host for tab in tabs}, Sleep()
+    hosts, sleep = {tab.holder.host for tab in tabs}, Sleep()
     stop(tabs)
     try:
         for host in hosts:
@@ -76,7 +76,7 @@ async def cut_off(
             if not keeps_sockets:
                 host.close_sockets()
         end = time.monotonic() + (TIMEOUT_SECONDS if keeps_sockets else SHORTEST_SECONDS)
-        for host in {tab.device.host for tab in moving}:
+        for host in {tab.holder.host for tab in moving}:
             host.take_new_address()
         yield sleep
         await asyncio.sleep(end - time.monotonic())
@@ -134,8 +134,8 @@ def resume(tabs: Iterable[Tab]) -> None:
 
 def _signal(tabs: Iterable[Tab], number: signal.Signals) -> None:
     for tab in tabs:
-        assert tab.device.process is not None
-        os.killpg(tab.device.process.pid, number)
+        assert tab.holder.process is not None
+        os.killpg(tab.holder.process.pid, number)
 
 
 async def _prepare(tabs: Iterable[Tab]) -> dict[Tab, Page]:
