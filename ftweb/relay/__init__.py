@@ -22,6 +22,7 @@ In dependency order::
     reach        which nodes can be reached, and which of them hosts
     redundancy   who could take over now, from the host and from the laptop
     survivors    how many pages would go on without the laptop
+    ways_back    which sleeping phones could return to a member
     isolation    finds the tabs that reach no other device
     requests     passes requests from clients to the host
     early        answers them before they are replicated, if the app wants that

@@ -50,6 +50,7 @@ from ftweb.relay.relay import Relay
 from ftweb.relay.requests import HeldRequests
 from ftweb.relay.silence import CHECK_SECONDS
 from ftweb.relay.survivors import COUNT_SECONDS, SurvivorCount
+from ftweb.relay.ways_back import WaysBack
 from ftweb.replica.checker import OBJECTION
 from ftweb.replica.replica import Replica
 
@@ -88,7 +89,8 @@ class BridgeRelay(Relay, LinkListener):
         self.on_verdicts: Callable[[frames.LinkVerdicts], None] = lambda frame: None
         self.open_kept: Callable[[frames.Kept], frames.Kept] = lambda frame: frame
         """Decrypts the requests that a browser has stored."""
-        self._survivors = SurvivorCount(registry)
+        self._ways = WaysBack(registry)
+        self._survivors = SurvivorCount(registry, self._ways)
         self._survivors_due = 0.0
         self._epoch_at_start = startup.before.epoch if startup.before else 0
         self._missed_nobody = self._covered = False
@@ -292,18 +294,19 @@ class BridgeRelay(Relay, LinkListener):
         if self._directory.end_bans():
             self.announce(News.NODES)
         if self._loop.time() >= self._survivors_due:
-            before = self._survivors.reported
-            self._count_survivors()
-            if self._survivors.reported != before:
+            before, fallback = (self._covered, self._survivors.reported), self._find_fallback()
+            self._ways.record_channels(self._replica.status.members)
+            self._count_survivors(fallback)
+            if (fallback is not None, self._survivors.reported) != before:
                 self.announce(News.STATUS)
             if mark_isolated_nodes(self._registry, self._loop.time()):
                 self.announce(News.NODES)
 
-    def _count_survivors(self) -> None:
+    def _count_survivors(self, fallback: cover.Fallback | None) -> None:
         now, survivors = self._loop.time(), self._survivors
         self._survivors_due = now + COUNT_SECONDS
         # A new count is sent at once, and a takeover needs the bandwidth.
-        if self.hosting.host is None or (fallback := self._find_fallback()) is None:
+        if self.hosting.host is None or fallback is None:
             survivors.pause()
         elif fallback.hosts:
             survivors.count_by_channels(fallback.hosts, now)
@@ -313,8 +316,13 @@ class BridgeRelay(Relay, LinkListener):
             survivors.count_by_bridges([one for one in others if self.is_nearby(one.bridge)], now)
 
     def _find_fallback(self) -> cover.Fallback | None:
-        status, continues = self._replica.status, self.info.continues
-        return cover.find_fallback(status, self.reach, self._registry, continues=continues)
+        return cover.find_fallback(
+            self._replica.status,
+            self.reach,
+            self._registry,
+            self._ways,
+            continues=self.info.continues,
+        )
 
     def _list_bridges(self) -> list[frames.BridgeAddress]:
         return bridges(self.info, self._replica.node_id, self._registry, self.links.routes.partners)
@@ -374,9 +382,10 @@ class BridgeRelay(Relay, LinkListener):
 
     def _describe_status(self) -> frames.Status:
         self._missed_nobody = self._misses_nobody()
-        was_covered, self._covered = self._covered, self._find_fallback() is not None
+        fallback = self._find_fallback()
+        was_covered, self._covered = self._covered, fallback is not None
         if self._covered and not was_covered:
-            self._count_survivors()  # or this status would promise that all pages go on
+            self._count_survivors(fallback)  # or this status would promise that all pages go on
         return msgspec.structs.replace(
             super()._describe_status(),
             bridges=self._list_bridges(),

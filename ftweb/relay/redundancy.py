@@ -1,7 +1,13 @@
 """Works out whether the class could go on if the hosting tab or this bridge's laptop failed now.
 
-A hidden phone counts for neither, since it may stop at any moment. How many pages would then go
-on is counted in :mod:`ftweb.relay.survivors`.
+A hidden phone cannot be the next host, since it may stop at any moment. How many pages would then
+go on is counted in :mod:`ftweb.relay.survivors`.
+
+- With ``"wait"``, awake members that reach each other must be a majority of the voters.
+- With ``"continue"``, two of them are enough. So is one whose page names its ways back, if another
+  device has a channel or a way back to it (:mod:`ftweb.relay.ways_back`). It would begin an epoch
+  by itself, so it counts even while this bridge has no quorum.
+- Between two awake members only a channel counts, and only if both report it.
 """
 
 from __future__ import annotations
@@ -11,6 +17,7 @@ from dataclasses import dataclass
 from ftweb.raft import quorum
 from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.reach import Reach
+from ftweb.relay.ways_back import WaysBack
 from ftweb.replica.interface import NodeStatus
 
 
@@ -28,34 +35,39 @@ def awake_standbys(status: NodeStatus, reach: Reach) -> int:
 
 
 def find_fallback(
-    status: NodeStatus, reach: Reach, registry: Registry, *, continues: bool
+    status: NodeStatus, reach: Reach, registry: Registry, ways: WaysBack, *, continues: bool
 ) -> Fallback | None:
     """Return who would answer requests if this bridge and the tabs on its laptop ended, if anybody.
 
-    A channel between two members counts only if both report it.
-
     Args:
-        continues: the app goes on without a quorum, so any two phones or another bridge will do.
+        continues: the app goes on without a quorum.
     """
-    if not reach.has_quorum():
+    has_quorum = reach.has_quorum()
+    if status.failed or not (has_quorum or continues):
         return None
     awake = reach.awake_tabs()
     phones = {
-        page.node.node_id: (page, page.node.reaches)
+        page.node.node_id: (page, page.node)
         for page in registry.nodes()
         if page.node is not None and page.node.node_id in awake and not page.local
     }
     elsewhere = {info.node_id: info for info in reach.elsewhere()}
     bridges = [node for node in status.members if node in elsewhere and elsewhere[node].bridge]
-    if bridges and (phones or awake.keys() & elsewhere.keys()):
+    if has_quorum and bridges and (phones or awake.keys() & elsewhere.keys()):
         goes_on = continues or quorum.holds(status.voters, {*phones, *elsewhere})
         return Fallback() if goes_on else None
     members = {node: phone for node, phone in phones.items() if node in status.members}
+    reporting = {page.client_id for page, _ in members.values()}
     hosts = []
-    for member, (page, reaches) in members.items():
-        others = (node for node, (_, back) in members.items() if node in reaches and member in back)
-        group = {member, *others}
-        has_partner = len({awake[node] for node in group}) > 1
+    for member, (page, node) in members.items():
+        if not has_quorum and node.ways is None:
+            continue
+        named = (one for one in node.reaches if one in members)
+        group = {member, *(one for one in named if member in members[one][1].reaches)}
+        has_partner = len({awake[one] for one in group}) > 1 or (
+            node.ways is not None
+            and not reporting.issuperset(ways.list_ways(page) | ways.list_channels(page))
+        )
         if quorum.holds(status.voters, group) or (continues and has_partner):
             hosts.append(page)
     return Fallback(hosts=tuple(hosts)) if hosts else None

@@ -1,12 +1,15 @@
 """Counts the pages at this bridge that would go on without its laptop.
 
 Every client on another machine counts as a page, also a script or a hidden tab. The laptop's own
-tabs go with it, and are left out. So is a locked phone whose socket has closed.
+tabs go with it, and are left out. A locked phone whose socket has closed counts if it has a way
+back to an awake member (:mod:`ftweb.relay.ways_back`). Otherwise it may as well have left.
 
 - If other bridges would carry the class, a page goes on if it can move to one that has room.
 - Otherwise it needs a data channel to the next host. Any of several members may win that election,
   so the one with the fewest channels counts. Members name the clients that they reach. Other pages
   have no say, and a member that lies cannot add to what an honest one reports.
+- A way back to that member is as good as a channel. So is one to a presenter's device, which would
+  pass the page on to the host. A student's phone is not believed on behalf of another.
 - Channels take time to open. A page is *cut off* only once it has lacked one for OPENING_SECONDS,
   and has been heard since then. Until that it counts as before, and a newcomer not at all. So
   neither an arrival, nor a new member, nor a phone that falls asleep raises a false alarm.
@@ -26,6 +29,7 @@ from typing import Final
 from ftweb.limits import CONNECTIONS_PER_ADDRESS, HEAD_COUNT_SECONDS
 from ftweb.protocol import frames
 from ftweb.relay.connection import Registry, RelayConnection
+from ftweb.relay.ways_back import WaysBack
 
 COUNT_SECONDS: Final = 1.0
 """The time between two counts."""
@@ -33,8 +37,8 @@ COUNT_SECONDS: Final = 1.0
 OPENING_SECONDS: Final = 15.0
 """A page calls five members in turn, and may have to repeat a call that was lost."""
 
-UNNAMED_CHANNELS: Final = 96
-"""How many channels a page of ftweb 1.1 or 1.2 accepts. It does not name them."""
+HOST_CHANNELS: Final = 96
+"""How many channels a page accepts. One of ftweb 1.1 or 1.2 does not name them."""
 
 
 class SurvivorCount:
@@ -44,8 +48,9 @@ class SurvivorCount:
         reported: what the status says; None while all would go on.
     """
 
-    def __init__(self, registry: Registry) -> None:
+    def __init__(self, registry: Registry, ways: WaysBack) -> None:
         self._registry = registry
+        self._ways = ways
         self.reported: frames.Survivors | None = None
         self._reported_at = -math.inf
         self._began_at = math.inf
@@ -75,15 +80,20 @@ class SurvivorCount:
 
     def count_by_channels(self, hosts: Sequence[RelayConnection], now: float) -> None:
         """Count the pages that would reach whichever of these members hosts next."""
-        channels = [(host, host.node.channels) for host in hosts if host.node is not None]
-        reached = [{host.client_id, *named} for host, named in channels if named is not None]
+        ways = {host: self._ways.list_ways(host) for host in hosts}
+        passed_on = [client for host in hosts if host.presenter for client in ways[host]]
+        reached = [
+            {host.client_id, *host.node.channels, *ways[host], *passed_on}
+            for host in hosts
+            if host.node is not None and host.node.channels is not None
+        ]
         self._judge_pages(hosts, reached, now)
-        total = len(self._cut_off)
+        # A device that is here again has reloaded its page, or counts for another one.
+        returning = {device for known in ways.values() for device in known.values()}
+        total = len(self._cut_off) + len(returning.difference(self._registry.devices))
         cut_off = {client for client, is_cut_off in self._cut_off.items() if is_cut_off}
         count = total - max((len(cut_off - clients) for clients in reached), default=0)
-        if len(reached) < len(channels):
-            count = min(count, 1 + UNNAMED_CHANNELS)
-        self._report(count, total, now)
+        self._report(min(count, 1 + HOST_CHANNELS), total, now)
 
     def _list_pages(self) -> list[RelayConnection]:
         return [page for page in self._registry if not page.local and not page.out]

@@ -12,6 +12,7 @@ from ftweb.limits import HEAD_COUNT_SECONDS
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.relay.survivors import OPENING_SECONDS, SurvivorCount
+from ftweb.relay.ways_back import WaysBack
 from ftweb.simulation.checks.workload import Votes
 from ftweb.simulation.schedule.plan import Plan
 from ftweb.simulation.schedule.room import SimulatedRoom
@@ -27,7 +28,8 @@ class Hall:
 
     def __init__(self, phones: int) -> None:
         self.registry = Registry()
-        self.survivors = SurvivorCount(self.registry)
+        self.ways = WaysBack(self.registry)
+        self.survivors = SurvivorCount(self.registry, self.ways)
         self.now = 0.0
         tab(self.registry, "laptop", local=True)
         self.pages: list[RelayConnection] = []
@@ -53,6 +55,7 @@ class Hall:
             self.now += 1
             for page in {*self.pages} - {*self.asleep}:
                 page.last_heard = self.now
+            self.ways.record_channels(host.node.node_id for host in self.hosts)
             self.survivors.count_by_channels(self.hosts, self.now)
             shown.append(self.shown)
         return [count for count, _ in groupby(shown)]

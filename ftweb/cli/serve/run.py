@@ -174,7 +174,7 @@ def _print_notes(
         )
     elif facts.options["hosting"] == "trusted":
         found.append(
-            "The class can continue without this laptop only if you let two phones host, on the "
+            "The class can continue without this laptop only if you let phones host, on the "
             "presenter's page." + " Its web routes need a laptop in any case." * facts.serves_http
         )
     for note in found:
