@@ -31,6 +31,15 @@ listen((news) => {
 
 sendPrinted(() => statusOfPage()?.hosting === true);
 
+// A page without a bridge would ask before the reload that follows a restart.
+addEventListener(
+  "beforeunload",
+  (event) => {
+    if (statusOfPage()?.bridge === null) event.stopImmediatePropagation();
+  },
+  { capture: true },
+);
+
 function statusOfPage(): FtwebStatus | undefined {
   return (globalThis as { ftweb?: { status(): FtwebStatus } }).ftweb?.status();
 }

@@ -1,6 +1,7 @@
 /**
  * What a page shows while it has no bridge: that it should stay open, a field for the laptop's new
- * address, and for presenters the command that brings the class to another laptop.
+ * address, and for presenters the command that brings the class to another laptop. For as long,
+ * it is guarded against a reload, even if it has no place for the panel.
  *
  * client.js loads this in advance. Nothing can be fetched when it is shown, so it has no style sheet.
  */
@@ -11,6 +12,7 @@ import type { Connect } from "../client/status-line";
 import type { RequestError } from "../protocol/errors";
 import { h, setChildren, setText } from "./dom";
 import { NO_BRIDGE_WORDS, type NoBridgeWords } from "./no-bridge-words";
+import { guardAgainstReload } from "./reload-guard";
 
 type Words = NoBridgeWords & typeof NO_BRIDGE_WORDS.en;
 
@@ -47,7 +49,14 @@ export function helpWithoutBridge(
 ): void {
   if (signal.aborted) return;
   let panel: HTMLElement | undefined;
+  let endGuard: (() => void) | undefined;
   let link = "";
+
+  function endHelp(): void {
+    panel?.remove();
+    endGuard?.();
+    panel = endGuard = undefined;
+  }
 
   /** The link ends up in a terminal, so no part of it may come from a phone that relays. */
   async function keepLink(): Promise<void> {
@@ -58,10 +67,10 @@ export function helpWithoutBridge(
 
   const unsubscribe = watch(({ state, bridge, presenter }) => {
     if (bridge !== null) {
-      panel?.remove();
-      panel = undefined;
+      endHelp();
       if (presenter) void keepLink();
     } else if (state === "no-bridge" || state === "offline") {
+      endGuard ??= guardAgainstReload();
       // It stays during a takeover, since somebody may be typing.
       panel ??= createPanel(connect, link, { ...inPageLanguage(NO_BRIDGE_WORDS), ...own });
       if (!panel.isConnected) place(panel);
@@ -69,7 +78,7 @@ export function helpWithoutBridge(
   });
   signal.addEventListener("abort", () => {
     unsubscribe();
-    panel?.remove();
+    endHelp();
   });
 }
 
