@@ -18,6 +18,8 @@ FORMULA_FITS = """() => {
     const [math, tile] = [".option math", ".option"].map(one => document.querySelector(one));
     return math?.getBoundingClientRect().right < tile.getBoundingClientRect().right;
 }"""
+OVERSCROLL = """[document.documentElement, document.body].map(
+    one => getComputedStyle(one).overscrollBehaviorY)"""
 MOVING = "verdict => verdict.getAnimations({ subtree: true }).length"
 
 
@@ -123,9 +125,44 @@ async def test_nothing_is_cut_off_and_no_tap_goes_astray(hall):
     await option(phone, "1").tap()
     await expect(phone.get_by_test_id("my-vote")).to_have_text("Your vote: None")
     before = await option(phone, "1").bounding_box()
+    assert await phone.evaluate(OVERSCROLL) == ["auto", "auto"]
     await hall.bridge.stop()
     await expect(phone.get_by_test_id("no-bridge")).to_be_visible()
     assert await option(phone, "1").bounding_box() == pytest.approx(before, abs=16)
+
+    assert await phone.evaluate(OVERSCROLL) == ["none", "none"]
+    async with phone.expect_event("dialog") as asked:
+        await phone.evaluate("void setTimeout(() => location.reload())")
+    assert (await asked.value).type == "beforeunload"
+    await (await asked.value).dismiss()
+    await expect(phone.get_by_test_id("my-vote")).to_have_text("Your vote: None")
+
+
+async def test_a_remote_keeps_its_screen_on_without_wake_lock(hall):
+    context = await hall.browser.new_context(viewport=LARGE, has_touch=True, is_mobile=True)
+    await context.add_init_script("delete Navigator.prototype.wakeLock")
+    remote = await context.new_page()
+    remote.on("pageerror", lambda error: hall.errors.append(str(error.stack)))
+    token = hall.bridge.config.identity.presenter_token
+    await remote.goto(f"{hall.bridge.origin}/presenter.html#presenter={token}")
+    note, video = remote.get_by_test_id("screen-note"), remote.locator("video")
+    await expect(note).to_contain_text("Tap here")
+    await check_page(remote, "remote-screen-tap")
+    await remote.get_by_test_id("to-present").tap()
+    await expect(video).not_to_have_js_property("currentTime", 0)
+    await expect(note).to_have_count(0)
+
+    await video.evaluate("video => video.pause()")  # as a phone does when music starts
+    await expect(note).to_contain_text("Tap here")
+    await remote.evaluate("void (HTMLMediaElement.prototype.play = () => Promise.reject())")
+    await note.get_by_role("status").tap()
+    await expect(note).to_contain_text("may lock itself")
+    await check_page(remote, "remote-screen-refused")
+
+    await remote.get_by_test_id("screen-off").tap()
+    await remote.get_by_test_id("to-start").tap()
+    await expect(remote.get_by_test_id("start-now")).to_be_in_viewport()
+    await expect(note).to_have_count(0)
 
 
 async def test_what_is_not_sent_outlasts_a_quick_poll_and_a_reload(hall):

@@ -24,10 +24,9 @@ export function accompany(
   let awake: Promise<void> | undefined;
   const unsubscribe = watch(({ notices, presenter }) => {
     showNotices(notices);
-    // Only secure pages have Wake Lock, such as those at localhost.
-    if (presenter && "wakeLock" in navigator) {
+    if (presenter) {
       awake ??= loadModule<typeof Awake>("awake.js", import.meta.url).then(
-        ({ keepScreenOn }) => keepScreenOn(signal),
+        ({ keepScreenOn }) => keepScreenOn(signal, words),
         () => undefined,
       );
     }

@@ -1,4 +1,5 @@
 /** Loaded once a page presents or stands by, so that phones need not load it before they vote. */
 
-export { createStayAwake, keepScreenOn } from "../kit/awake";
+export { createStayAwake } from "../kit/awake";
+export { keepScreenOn } from "../kit/presenter-screen";
 export { coverInWords } from "../kit/words";

@@ -22,13 +22,14 @@ export function showStatus(status: FtwebStatus, own: OwnWords = {}): void {
     status: (element) => {
       setText(element, stateInWords(status, own));
       element.toggleAttribute("data-alone", isAlone(status));
+      element.toggleAttribute("data-searching", status.searching);
     },
     advice: (element) => {
       const advice = adviceInWords(status, own);
       showLine(element, advice, mayContinue(status), connect, own.continueWithout);
     },
     hosting: (element) => showHosting(element, status, own),
-    "stay-awake": (element) => void offerToStayAwake(element, status.ready, own),
+    "stay-awake": (element) => void offerToStayAwake(element, status, own),
   };
   for (const [name, show] of Object.entries(parts)) {
     for (const element of Array.from(document.getElementsByClassName(name))) {
@@ -65,8 +66,8 @@ async function showCover(place: Element, status: FtwebStatus, own: OwnWords): Pr
 
 let offer: Promise<StayAwake> | undefined;
 
-async function offerToStayAwake(place: Element, ready: boolean, own: OwnWords): Promise<void> {
-  if (ready) {
+async function offerToStayAwake(place: Element, status: FtwebStatus, own: OwnWords): Promise<void> {
+  if (status.ready) {
     offer ??= loadPart<typeof Awake>("awake.js").then((awake) => awake.createStayAwake(own));
   }
   const loaded = await offer?.catch(() => {
@@ -74,5 +75,5 @@ async function offerToStayAwake(place: Element, ready: boolean, own: OwnWords): 
   });
   if (loaded === undefined) return;
   setChildren(place, [loaded.element]);
-  loaded.update(ready);
+  loaded.update(status.ready, status.presenter);
 }

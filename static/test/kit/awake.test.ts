@@ -1,9 +1,10 @@
-/** The stay-awake checkbox where there is Wake Lock. tests/e2e/test_voting.py has the video. */
+/** Keeping the screen on where there is Wake Lock. The browser tests have the video. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { createStayAwake } from "../../src/kit/awake";
+import { keepScreenOn } from "../../src/kit/presenter-screen";
 import { FakeElement } from "../support/elements";
 import { until } from "../support/until";
 
@@ -19,6 +20,9 @@ class Lock extends EventTarget {
 class Phone extends EventTarget {
   visibilityState = "visible";
   refuses = false;
+  hasTouchScreen = true;
+  readonly documentElement = { lang: "de" };
+  readonly body = new FakeElement("body");
   readonly locks: Lock[] = [];
   readonly offer: ReturnType<typeof createStayAwake>;
   readonly box = Object.assign(new FakeElement("input"), { checked: false });
@@ -28,7 +32,12 @@ class Phone extends EventTarget {
     Object.defineProperty(globalThis, "document", { value: this, configurable: true });
     const value = { wakeLock: { request: () => this.request() } };
     Object.defineProperty(globalThis, "navigator", { value, configurable: true });
+    const matchMedia = (): object => ({ matches: this.hasTouchScreen });
+    Object.assign(globalThis, { matchMedia });
     this.offer = createStayAwake();
+  }
+  querySelector(): null {
+    return null;
   }
   get held(): number {
     return this.locks.filter((lock) => !lock.released).length;
@@ -83,4 +92,44 @@ test("it is offered while the page stands by, and for as long as it is on", () =
   assert.deepEqual([hidden(true), hidden(false)], [false, true]);
   box.checked = true;
   assert.equal(hidden(false), false);
+});
+
+test("a presenter's phone is not offered a second way to stay on", () => {
+  const { offer } = new Phone();
+  offer.update(true, true);
+  assert.equal(offer.element.hasAttribute("hidden"), true);
+});
+
+test("a presenter's screen is held whenever the page is in view, until it leaves", async () => {
+  const phone = new Phone();
+  const lifetime = new AbortController();
+  keepScreenOn(lifetime.signal);
+  await until(() => phone.held === 1, "the lock");
+  phone.become("hidden");
+  phone.become("visible");
+  await until(() => phone.locks.length === 2, "the next lock");
+  assert.equal(phone.body.textContent, "");
+  lifetime.abort();
+  await until(() => phone.held === 0, "the release");
+});
+
+test("a presenter's phone asks for a tap, and then says that it refuses", async () => {
+  const phone = new Phone();
+  phone.refuses = true;
+  keepScreenOn(new AbortController().signal, { screenRefused: "Nein." });
+  await until(() => phone.body.textContent.startsWith("Tippe hier"), "the request");
+  phone.dispatchEvent(new Event("click"));
+  await until(() => phone.body.textContent.startsWith("Nein."), "the refusal");
+});
+
+test("a laptop that refuses puts no note on the projector", async () => {
+  const laptop = new Phone();
+  laptop.hasTouchScreen = false;
+  laptop.refuses = true;
+  keepScreenOn(new AbortController().signal);
+  await new Promise((resolve) => setImmediate(resolve));
+  assert.equal(laptop.body.textContent, "");
+  laptop.refuses = false;
+  laptop.become("visible");
+  await until(() => laptop.held === 1, "the lock");
 });
