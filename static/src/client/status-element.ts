@@ -22,6 +22,7 @@ export function defineStatusElement(watch: Watch, connect: Connect): void {
       this.dataset["testid"] ??= "status";
       this.unsubscribe = watch((status) => {
         this.dataset["state"] = shownState(status);
+        this.toggleAttribute("data-searching", status.searching);
         showLine(this, status.text, mayContinue(status), connect);
       });
     }

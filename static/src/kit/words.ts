@@ -10,6 +10,7 @@ export type OwnWords = Partial<
   Record<
     | Condition
     | "starting"
+    | "searching"
     | "alone"
     | "advice"
     | "cannotSave"
@@ -75,7 +76,9 @@ export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
   const joins = status.state === "offline" && status.bridge !== null;
   if ((joins || status.state === "taking-over") && !status.hostSeen)
     return own.starting ?? "Getting ready…";
-  // An app that translates only `provisional` must not get English here.
+  // An app that translates only the states must not get English here.
+  if (status.state === "offline" && status.searching)
+    return own.searching ?? own.offline ?? "Looking for your class…";
   if (isAlone(status)) return own.alone ?? own.provisional ?? "No student’s phone is connected";
   const state = shownState(status);
   return own[state] ?? STATES[state];
@@ -121,7 +124,7 @@ export function coverInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (status.survivesLaptop) return own.laptopCovered ?? "The class can go on without the laptop";
   return (
     own.laptopNeeded ??
-    "The class needs the laptop. Backup: two phones kept awake, or a second laptop with “ftweb bridge”"
+    "The class needs the laptop. Backup: phones that stay awake, such as yours, or a second laptop with “ftweb bridge”"
   );
 }
 

@@ -73,6 +73,14 @@ test("a page that waits for its bridge's first status is not told that it cannot
   assert.match(stateInWords(status("offline", { ...joining, bridge: null })), /^Can’t reach/);
 });
 
+test("a page that looks for its class says so, in the app's language", () => {
+  const searching = status("offline", { searching: true });
+  assert.equal(stateInWords(searching), "Looking for your class…");
+  assert.equal(stateInWords(searching, { offline: "Getrennt" }), "Getrennt");
+  assert.equal(stateInWords(searching, { offline: "Getrennt", searching: "Suche" }), "Suche");
+  assert.equal(stateInWords(status("connected", { searching: true })), "Connected");
+});
+
 test("a tab may be closed only if another one is awake", () => {
   const hosting = { hosting: true, successors: ["n1", "n2", "n3"], standbys: 5 };
   const words = (awakeStandbys: number, own = {}): string =>
@@ -88,7 +96,7 @@ test("a tab may be closed only if another one is awake", () => {
 
 test("a presenter is told whether the laptop is needed, and what helps", () => {
   const presenter = true;
-  assert.match(coverInWords(status("connected", { presenter })), /two phones.*ftweb bridge/);
+  assert.match(coverInWords(status("connected", { presenter })), /stay awake.*ftweb bridge/);
   const covered = status("provisional", { presenter, survivesLaptop: true });
   assert.match(coverInWords(covered), /can go on without the laptop/);
   const hall = { ...covered, survivingPages: { count: 96, total: 140 } };

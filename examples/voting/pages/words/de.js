@@ -8,6 +8,7 @@ export default {
   starting: "Gleich geht es los …",
   "taking-over": "Host wechselt – Stimmen bleiben",
   offline: "Klasse nicht erreichbar. Neuer Versuch …",
+  searching: "Klasse wird gesucht …",
   provisional: "Einige Handys fehlen; es geht weiter",
   alone: "Kein Handy der Klasse ist verbunden",
   "no-quorum": "Warten auf Handys",

@@ -8,6 +8,7 @@ export default {
   starting: "Preparando…",
   "taking-over": "Cambio de anfitrión: los votos se conservan",
   offline: "Sin conexión. Reintentando…",
+  searching: "Buscando tu clase…",
   provisional: "Faltan algunos móviles; la clase sigue",
   alone: "Ningún móvil de la clase está conectado",
   "no-quorum": "Esperando a los móviles",

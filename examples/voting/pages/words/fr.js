@@ -8,6 +8,7 @@ export default {
   starting: "Préparation…",
   "taking-over": "Changement d’hôte : votes conservés",
   offline: "Classe injoignable. Nouvel essai…",
+  searching: "Recherche de la classe…",
   provisional: "Des téléphones manquent ; le cours continue",
   alone: "Aucun téléphone d’élève n’est connecté",
   "no-quorum": "En attente des téléphones",
