@@ -181,6 +181,28 @@ def test_a_student_is_never_told_to_delete_anything(tmp_path: Path) -> None:
         assert not re.search("delete|lösch|elimin|borr|supprim|حذف", " ".join(full).lower()), name
 
 
+def test_start_suggests_the_remote_only_where_it_would_help(tmp_path: Path) -> None:
+    alone = {
+        "bridge": "http://localhost:8765",
+        "bridges": ["b1"],
+        "addresses": ["http://192.0.2.1:8765"],
+        "presenters": 1,
+    }
+    changes = [
+        {},
+        {"presenters": 2},
+        {"bridges": ["b1", "b2"]},
+        {"bridge": None},
+        {"bridge": "https://localhost.example"},
+        {"addresses": ["http://127.0.0.1:8765"]},
+    ]
+    script = """
+        import { wouldRemoteHelp } from "./web/model/failover-hint";
+        console.log(JSON.stringify(given.map(wouldRemoteHelp)));
+    """
+    assert run(tmp_path, script, [alone | one for one in changes]) == [True] + [False] * 5
+
+
 def test_pages_of_a_list_leave_nothing_out(tmp_path: Path) -> None:
     script = """
         import { paginate } from "./web/present/layout";

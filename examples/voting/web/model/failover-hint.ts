@@ -16,3 +16,15 @@ export function chooseFailoverHint(status: Status): string | undefined {
   if (needsTab) return "coverTab";
   return status.survivingPages ? "laptopPartly" : "laptopCovered";
 }
+
+const isLoopback = (origin: string): boolean =>
+  /\/\/(localhost|127\.[\d.]+|\[::1])(:|$)/.test(origin);
+
+/**
+ * Returns whether a remote would help the class to outlive the laptop. It would not if this page is
+ * elsewhere or another presenter's is open, beside a second laptop, or if no phone can connect.
+ */
+export function wouldRemoteHelp({ bridge, bridges, addresses, presenters }: Status): boolean {
+  const isOnLaptop = bridge !== null && isLoopback(bridge);
+  return isOnLaptop && presenters <= 1 && bridges.length <= 1 && !addresses.every(isLoopback);
+}

@@ -1,13 +1,10 @@
-// The panel with the room's settings, and the link that makes a phone the remote.
+// The panel with the room's settings.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
-import { qrSvg } from "/ftweb/client.js";
 import { t } from "/lib/words.js";
-import { buildPlaceUrl } from "../model/place";
-import { connection, send, state } from "../model/server";
-import { Button, Switch } from "../ui/controls";
-import { showDialog } from "../ui/dialog";
+import { send, state } from "../model/server";
+import { Switch } from "../ui/controls";
 import { OwnDevices } from "./own-devices";
 
 /** Each setting with the key of its label. Scripts may count on the order of the first three. */
@@ -20,15 +17,6 @@ const LABELS = [
 ] as const;
 
 const settings = computed(() => state.value.settings);
-
-async function offerRemote(): Promise<void> {
-  if (!(await showDialog(t("remoteWarning"), t("show")))) return;
-  const url = buildPlaceUrl("present", connection.presenterUrl);
-  const picture = await qrSvg(url, t("remote"));
-  await showDialog(
-    <a class="qr" href={url} data-testid="remote-link" ref={(link) => link?.append(picture)} />,
-  );
-}
 
 export function Settings(): VNode {
   const now = { points: true, at_end: false, ...settings.value };
@@ -48,9 +36,6 @@ export function Settings(): VNode {
         ))}
       </div>
       <OwnDevices />
-      <Button id="remote" data-testid="remote" onPress={offerRemote}>
-        {t("remote")}
-      </Button>
     </section>
   );
 }

@@ -6,6 +6,7 @@ import { stageOnly } from "../model/place";
 import { JoinPanel } from "../present/join-panel";
 import { QuickPolls } from "../present/quick-polls";
 import { CurrentClass } from "./current-class";
+import { Remote } from "./remote";
 import { Settings } from "./settings";
 import { TodayForm } from "./today";
 
@@ -13,6 +14,7 @@ export const Start = (): VNode => (
   <div class="start">
     <div class="rail">
       <TodayForm />
+      <Remote />
       <section class="panel">
         <h2>{t("quick")}</h2>
         <p class="soft small">{t("quickHow")}</p>
