@@ -119,7 +119,9 @@ async def laptop_dies_in_a_lull(made: Classroom, *, hidden: int) -> float:
     returns, and all is merged."""
     phones = made.phone_tabs
     asleep = await sleep.hide(phones[:hidden])
-    await made.presenter.until("!s.survivesLaptop")
+    await made.presenter.until(
+        "s.awakeStandbys === x && (x > 0 || !s.survivesLaptop)", argument=len(phones) - hidden
+    )
     for tab in phones:
         await tab.until("s.successors.includes(s.nodeId) && s.channels === x", 30, len(phones))
     await until(lambda: _voters_are(made, 1 if hidden == len(phones) else 3))
