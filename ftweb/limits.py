@@ -278,8 +278,8 @@ PENDING_CHARS: Final = 4 * JOURNAL_CHARS
 """Size of a bridge's replay backlog: its own journal, plus requests recalled from tabs."""
 
 REMEMBERED_CHARS: Final = JOURNAL_CHARS
-"""Size of the compacted entries that a node retains, for each of the current and the previous
-epoch. A bridge may lack them (:mod:`ftweb.replica.retained_log`)."""
+"""Size of the compacted entries that a node retains, for each of the current epoch, the previous
+one, and all before it. A bridge may lack them (:mod:`ftweb.replica.retained_log`)."""
 
 RECALL_CHARS: Final = 64 * 1024
 """Size at which a frame of recalled requests is cut. The last request may overshoot it, but never

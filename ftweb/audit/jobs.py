@@ -34,7 +34,7 @@ class Jump(msgspec.Struct, frozen=True, kw_only=True, tag=True):
     own: Logs
     """The entries that the bridge has, and that the auditor has not been given."""
     fetched: Logs = {}
-    """The entries that a tab has."""
+    """The entries that one tab has, or several together."""
     is_final: bool = False
     """No further tab can be asked."""
 

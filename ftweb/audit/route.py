@@ -86,6 +86,17 @@ def count_changes(machine: Machine) -> tuple[int, int]:
     return machine.lineage.work.last.count, machine.lineage.work.runs
 
 
+def combine_answers(*answers: Logs) -> Logs:
+    """Join the logs of several tabs. Where they differ at an index, the later term counts."""
+    joined: Logs = {}
+    for logs in answers:
+        for epoch, entries in logs.items():
+            joined.setdefault(epoch, []).extend(entries)
+    for entries in joined.values():
+        entries.sort(key=lambda entry: entry.term)
+    return merge_logs(joined)
+
+
 def merge_logs(*sources: Logs) -> Logs:
     """Join logs. Where several have an index, the last one counts."""
     merged: dict[int, dict[int, Entry]] = {}

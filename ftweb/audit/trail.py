@@ -3,8 +3,11 @@
 - On the way of a vote this only appends the entry to a list.
 - While the bridge joins another epoch, its replica is not saved and may yet be dropped. So the
   auditor hears of it only afterwards, as one jump.
-- If the auditor lacks the entries for a jump, the tabs here are asked for them, one at a time. The
-  leader comes last, since it has made the snapshot. Later events wait meanwhile.
+- If the auditor lacks the entries for a jump, the tabs here are asked for them, one at a time.
+  Later events wait meanwhile. A presenter's tabs come first, since they sleep least. Of the others
+  the leader comes last, since it has made the snapshot.
+- Each answer is tried alone, so that no other tab can spoil it. Then it is tried together with the
+  earlier ones, since each tab may have slept through another part.
 """
 
 from __future__ import annotations
@@ -17,11 +20,12 @@ from typing import Final
 import msgspec
 
 from ftweb.audit.jobs import Applied, Event, Job, Jump, Logs, Report, Resume, Term
-from ftweb.audit.route import merge_logs
+from ftweb.audit.route import combine_answers, merge_logs
 from ftweb.errors import FrameError
 from ftweb.limits import REMEMBERED_CHARS
 from ftweb.protocol import frames
 from ftweb.raft import Entry, EntryKind
+from ftweb.raft.log import data_size
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Registry, RelayConnection
 from ftweb.replica.interface import Witness
@@ -40,8 +44,8 @@ ANSWER_SECONDS: Final = 5.0
 FETCH_SECONDS: Final = 20.0
 """How long tabs are asked. They take some seconds to find a bridge that has returned."""
 
-FETCHED_BYTES: Final = 4 * REMEMBERED_CHARS
-"""More than an honest tab has: the retained entries and the logs of two epochs."""
+FETCHED_BYTES: Final = 5 * REMEMBERED_CHARS
+"""More than an honest tab has: the retained entries, and the logs of two epochs."""
 
 _TERMS: Final = 64
 
@@ -57,7 +61,21 @@ class _Fetch:
     answer_by: float = 0.0
     size: int = 0
     logs: Logs = field(default_factory=dict)
-    is_answered: bool = False
+    combined: Logs = field(default_factory=dict)
+    """All answers so far."""
+    untried: deque[Logs] = field(default_factory=deque)
+    """What the auditor gets next."""
+
+    def finish_answer(self) -> None:
+        """Queue the source's answer, and then all answers together if those have more."""
+        before, self.source = self.combined, None
+        self.untried.append(self.logs)
+        combined = combine_answers(before, self.logs)
+        size = sum(data_size(entry.data) for entries in combined.values() for entry in entries)
+        if size <= FETCHED_BYTES:
+            self.combined = combined
+            if combined not in (before, self.logs):
+                self.untried.append(combined)
 
 
 class Trail(Witness):
@@ -218,9 +236,8 @@ class Trail(Witness):
     def _continue_fetch(self, fetch: _Fetch) -> list[Event]:
         jump, now = self._events[0], self._loop.time()
         assert type(jump) is Jump
-        if fetch.is_answered:
-            fetch.is_answered, fetch.source = False, None
-            return [msgspec.structs.replace(jump, fetched=fetch.logs)]
+        if fetch.untried:
+            return [msgspec.structs.replace(jump, fetched=fetch.untried.popleft())]
         if now >= fetch.until:
             return [msgspec.structs.replace(jump, is_final=True)]
         if fetch.source is None or fetch.source.wire.closing or now >= fetch.answer_by:
@@ -233,7 +250,12 @@ class Trail(Witness):
         untried = [node_id for node_id in nodes if node_id not in fetch.tried]
         if untried:
             chosen = min(
-                untried, key=lambda one: (one not in status.members, one == status.leader_id)
+                untried,
+                key=lambda one: (
+                    not nodes[one].presenter,
+                    one not in status.members,
+                    one == status.leader_id,
+                ),
             )
             fetch.tried.add(chosen)
             fetch.source, fetch.logs, fetch.size = nodes[chosen], {}, 0
@@ -247,7 +269,7 @@ class Trail(Witness):
         Raises:
             FrameError: it is malformed.
         """
-        if (fetch := self._fetch) is None or connection is not fetch.source or fetch.is_answered:
+        if (fetch := self._fetch) is None or connection is not fetch.source:
             return
         try:
             entries = msgspec.convert(piece.items, list[Entry])
@@ -258,4 +280,6 @@ class Trail(Witness):
             fetch.source = None
             return
         fetch.logs.setdefault(piece.epoch, []).extend(entries)
-        fetch.answer_by, fetch.is_answered = self._loop.time() + ANSWER_SECONDS, piece.last
+        fetch.answer_by = self._loop.time() + ANSWER_SECONDS
+        if piece.last:
+            fetch.finish_answer()

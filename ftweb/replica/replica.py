@@ -230,7 +230,7 @@ class Replica:
         """
         self._failed = False
         if self.node.last_index or not any(left.index for left in self.retained.positions):
-            self.retained = RetainedLog()
+            self.retained = self.retained.make_successor(self.epoch, self.node.entries_after(0))
         self.epoch = 0
         self.begin(Saved(epoch=0), node_id=node_id)
 

@@ -11,7 +11,9 @@ the branch in, since nobody could ask it afterwards. If it has only just come to
 the branch of the last one.
 
 A bridge that has got a state whole asks for the entries themselves, to check them
-(:mod:`ftweb.audit.trail`).
+(:mod:`ftweb.audit.trail`). A lesson without a bridge has an epoch for each time that its phones
+sleep. So for this alone a node also keeps the entries of earlier epochs, up to REMEMBERED_CHARS in
+all, and even if it starts again as a new node.
 """
 
 from __future__ import annotations
@@ -19,7 +21,7 @@ from __future__ import annotations
 import zlib
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import accumulate, batched, chain
+from itertools import accumulate, batched, chain, groupby
 from typing import Final
 
 import msgspec
@@ -58,6 +60,8 @@ class RetainedLog:
         self.positions: list[frames.FinalPosition] = []
         """Where the node left its earlier epochs, oldest first."""
         self._past: tuple[int, Sequence[Entry], Branch] = (0, (), NO_BRANCH)
+        self._earlier: deque[tuple[int, bytes, int]] = deque()
+        """Compressed batches of the epochs before the last, with their epochs and sizes."""
 
     def leave(
         self, position: frames.FinalPosition, node: Node, lineage: Lineage, *, retain: bool
@@ -95,11 +99,34 @@ class RetainedLog:
         self._encoded.clear()
         self._chars = 0
         if epoch:
+            self._add_earlier(*self._past[:2])
             self._past = epoch, [*before, *entries], own
+
+    def make_successor(self, epoch: int, log: Sequence[Entry]) -> RetainedLog:
+        """Return the retained log of a new node, which can list these entries but recalls none."""
+        successor = RetainedLog()
+        successor._earlier = self._earlier.copy()
+        successor._add_earlier(*self._past[:2])
+        successor._add_earlier(epoch, [*self._entries(), *log])
+        return successor
+
+    def _add_earlier(self, epoch: int, entries: Sequence[Entry]) -> None:
+        for batch in batched(entries, _BATCH_ENTRIES):
+            text = msgspec.json.encode(batch)
+            self._earlier.append((epoch, zlib.compress(text, 1), len(text)))
+        chars = sum(size for _, _, size in self._earlier)
+        while chars > REMEMBERED_CHARS:
+            chars -= self._earlier.popleft()[2]
 
     def _entries(self) -> list[Entry]:
         texts = chain((zlib.decompress(batch) for batch, _ in self._compressed), self._encoded)
-        return [entry for text in texts for entry in msgspec.json.decode(text, type=list[Entry])]
+        return list(_decode_batches(texts))
+
+    def _list_logs(self, epoch: int, log: Sequence[Entry]) -> Iterator[tuple[int, Iterable[Entry]]]:
+        for one, batches in groupby(self._earlier, key=lambda batch: batch[0]):
+            yield one, _decode_batches(zlib.decompress(batch) for _, batch, _ in batches)
+        yield self._past[:2]
+        yield epoch, [*self._entries(), *log]
 
     def requests(self, log: Sequence[Entry], *, after: int, upto: int) -> list[Replayable]:
         """Return the requests between two indexes, from the retained entries and ``log``.
@@ -115,12 +142,15 @@ class RetainedLog:
     def list_entries(
         self, epoch: int, log: Sequence[Entry], *, after: int
     ) -> Iterator[frames.Recalled]:
-        """Yield the commands after an index, of the last epoch and this one, in pieces."""
-        for one, entries in (self._past[:2], (epoch, [*self._entries(), *log])):
+        """Yield the entries after an index, of all epochs, in pieces.
+
+        Those that are no commands show that another tab's command at their index was overwritten.
+        """
+        for one, entries in self._list_logs(epoch, log):
             items: list[Entry] = []
             size = 0
             for entry in entries:
-                if entry.index > after and entry.kind is EntryKind.COMMAND:
+                if entry.index > after:
                     if (size := size + (more := data_size(entry.data))) > RECALL_CHARS and items:
                         yield frames.Recalled(epoch=one, items=items, last=False, entries=True)
                         items, size = [], more
@@ -145,6 +175,10 @@ class RetainedLog:
             return
         beyond = [entry for entry in entries if _is_beyond(entry, asked)]
         yield from in_pieces(epoch, requests_in(beyond), whole=_is_whole(entries, asked))
+
+
+def _decode_batches(texts: Iterable[bytes]) -> Iterator[Entry]:
+    return (entry for text in texts for entry in msgspec.json.decode(text, type=list[Entry]))
 
 
 def branch(lineage: Lineage, unapplied: Iterable[Entry]) -> Branch:

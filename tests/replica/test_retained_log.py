@@ -175,3 +175,27 @@ def test_no_more_is_handed_in_than_a_bridge_takes(
     items, whole = branch(lineage(3, 4), [vote(8), vote(9)])
     assert [item.serial for item in items] == [3, 4, 8]
     assert not whole
+
+
+def list_indexes(memory: RetainedLog, *, after: int = 0) -> list[tuple[int, int]]:
+    pieces = memory.list_entries(20, [], after=after)
+    return [(piece.epoch, entry.index) for piece in pieces for entry in piece.items]
+
+
+def test_the_entries_of_all_epochs_are_listed_even_by_a_new_node() -> None:
+    memory = RetainedLog()
+    for epoch in (7, 8, 9):
+        memory.close_epoch(epoch, [vote(10 * epoch), noop(10 * epoch + 1, term=4)])
+    memory.add_compacted([vote(100)])
+    successor = memory.make_successor(10, [vote(101)])
+    expected = [(7, 71), (8, 80), (8, 81), (9, 90), (9, 91), (10, 100), (10, 101)]
+    assert list_indexes(successor, after=70) == expected
+    assert list(successor.answer(asked(epoch=9))) == []
+
+
+def test_the_earlier_epochs_share_one_bound(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(retained_log, "REMEMBERED_CHARS", 2_000)
+    memory = RetainedLog()
+    for epoch in range(1, 20):
+        memory.close_epoch(epoch, [vote(epoch, request="x" * 300)])
+    assert list_indexes(memory) == [(epoch, epoch) for epoch in range(15, 20)]
