@@ -16,6 +16,7 @@ from __future__ import annotations
 from typing import Annotated, Any
 
 import adding  # noqa: F401
+import ahead  # noqa: F401
 import attending
 import awaiting  # noqa: F401
 import ballots

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import io
 from urllib.parse import urlsplit
 
+from PIL import Image
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
@@ -12,6 +14,7 @@ from tests.e2e.classroom import VOTING, Bridge, Classroom, Tab
 from tests.e2e.scenes import scene
 from tests.e2e.test_voting import recorded
 from tests.e2e.test_voting_lesson import write
+from tests.e2e.uploads import make_upload
 from tests.e2e.weight import AHEAD
 
 CONNECT = "import('/ftweb/client.js').then(async m => { connection = await m.connect() })"
@@ -21,6 +24,19 @@ CATCH_DOWNLOAD = """() => {
 LOADED = """x.every(end =>
     performance.getEntriesByType('resource').some(({ name }) => name.endsWith(end)))"""
 HAS_FONT = "[...document.fonts].some(f => f.family.includes('ftweb math') && f.status === 'loaded')"
+HAS_COPY = """connection.state.run.locked?.length === 1 && performance.getEntriesByType('resource')
+    .some(({ name }) => name.endsWith(connection.state.run.locked[0]))"""
+IS_COPY_READABLE = """async () => {
+    const response = await fetch(`/ftweb/files/${connection.state.run.locked[0]}`);
+    return createImageBitmap(await response.blob()).then(() => true, () => false);
+}"""
+PICTURE_ID = "Object.values(connection.state._questions).find(one => one.picture).picture.id"
+ARCHIVED_VOTERS = """async () => {
+    const { download } = await import("/ftweb/files.js");
+    const [{ file }] = Object.values(connection.state._archive);
+    const { order, polls } = await connection.open(await (await download(file).done).text());
+    return order.map(id => polls[id].voters);
+}"""
 
 
 @scene(VOTING, fresh=True, spoils=True)
@@ -30,15 +46,23 @@ async def test_a_lesson_without_the_laptop(classroom: Classroom) -> None:
     await vote_before_the_rest_has_loaded(classroom, bob)
     token = classroom.bridge.presenter_url.partition("#")[2].partition("&")[0]
     origin = classroom.bridge.join_url.partition("#")[0]
+    await expect(classroom.presenter.get("remote-hint")).to_have_count(1)
     await remote.page.goto(f"{origin}presenter.html#{token}")
+    await expect(classroom.presenter.get("remote-hint")).to_have_count(0)
     await ada.until(LOADED, argument=AHEAD)
     assert not await ada.evaluate(f"x => {LOADED}", ["/math.js"])
-    await save_quiz_question(classroom.presenter, r"What is $\sqrt{9}$?")
-    for kind, options in (("ranking", ["Io", "Mars"]), ("questions", [])):
-        question = {"kind": kind, "question": f"**{kind}**", "options": options, "open": False}
-        await classroom.presenter.send({"type": "create_poll", **question})
+    await add_picture_and_explanation(classroom.presenter)
+    await save_quiz_question(classroom.presenter, "What is the root of 9?")
     for tab in classroom.phone_tabs:
         await tab.until(HAS_FONT)
+        await tab.evaluate(CONNECT)
+        await tab.until(HAS_COPY)
+    assert not await ada.evaluate(IS_COPY_READABLE)
+    assert await remote.evaluate(PICTURE_ID) not in str(await ada.evaluate("connection.state"))
+    for kind, options in (("ranking", ["Io", "Mars"]), ("questions", [])):
+        text = rf"**{kind}** $\sqrt{{9}}$"
+        question = {"kind": kind, "question": text, "options": options, "open": False}
+        await classroom.presenter.send({"type": "create_poll", **question})
     await classroom.settled()
 
     classroom.bridge.kill()
@@ -63,6 +87,12 @@ async def test_a_lesson_without_the_laptop(classroom: Classroom) -> None:
     await classroom.bridge.start()
     for tab in classroom.phone_tabs:
         await expect(tab.get("no-bridge")).to_have_count(0)
+    await remote.until("Object.values(connection.state._archive)[0].file")
+    assert await remote.evaluate(ARCHIVED_VOTERS) == [2, 1, 2]
+    await remote.get("archive").click()
+    await expect(remote.get("archived-run").get_by_test_id("check")).to_have_attribute(
+        "data-verdict", "checked"
+    )
 
 
 async def vote_before_the_rest_has_loaded(made: Classroom, tab: Tab) -> None:
@@ -80,6 +110,14 @@ async def vote_before_the_rest_has_loaded(made: Classroom, tab: Tab) -> None:
     await recorded(tab, "Yes")
     voted.set()
     await made.presenter.send({"type": "delete_poll", **poll})
+
+
+async def add_picture_and_explanation(teacher: Tab) -> None:
+    """The explanation is sealed, so the server cannot see the lesson's first formula."""
+    Image.new("RGB", (80, 60), "red").save(picture := io.BytesIO(), "PNG")
+    await teacher.get("picture").set_input_files(make_upload("red.png", picture.getvalue()))
+    await teacher.get("alt").fill("A red field")
+    await teacher.get("new-explanation").fill(r"Since $\sqrt{9} = 3$.")
 
 
 async def save_quiz_question(teacher: Tab, question: str) -> None:
@@ -122,8 +160,8 @@ async def step(remote: Tab, *labels: str) -> None:
 async def give_lesson(remote: Tab, ada: Tab, bob: Tab) -> None:
     await write(ada, "name", "Ada")
     await remote.get("next").click()
-    for tab in (remote, ada):
-        await expect(tab.get("poll-question").locator("msqrt")).to_be_visible()
+    for place in (remote.page.locator("#stage"), ada.page, bob.page):
+        await expect(place.get_by_alt_text("A red field")).to_have_js_property("naturalWidth", 80)
     await ada.option("0").click()
     await bob.option("1").click()
     await recorded(ada, "three")
@@ -137,8 +175,11 @@ async def give_lesson(remote: Tab, ada: Tab, bob: Tab) -> None:
     await step(remote, "Reveal")
     await expect(ada.get("verdict")).to_contain_text("Correct")
     await expect(bob.get("verdict")).to_contain_text("Wrong")
+    await expect(bob.get("explanation").locator("msqrt")).to_be_visible()
     await step(remote, "Next")
     await expect(bob.get("poll-question").locator("strong")).to_have_text("ranking")
+    for tab in (remote, ada):
+        await expect(tab.get("poll-question").locator("msqrt")).to_be_visible()
     await bob.get("submit-vote").click()
     await recorded(bob, "Io")
     await step(remote, "Reveal", "Next")

@@ -29,7 +29,7 @@ AHEAD = (
     *(f"/lib/{name}.js" for name in ("later", "lists", "more", "quiz", "keys")),
     *(f"/lib/{name}.js" for name in ("kinds", "numbers", "handouts", "slide-page")),
     *(f"/lib/{name}.js" for name in ("ranking", "drag", "matching", "overflow")),
-    "/lib/draft-storage.js",
+    *(f"/lib/{name}.js" for name in ("draft-storage", "pictures")),
 )
 """What every phone loads after joining, in case the laptop goes. No first vote waits for it."""
 

@@ -33,7 +33,10 @@ const page = await build({
 
 const formats = await build({
   ...COMMON,
-  entryPoints: [{ in: "exchange/file-formats.ts", out: "file-formats" }],
+  entryPoints: [
+    { in: "exchange/file-formats.ts", out: "file-formats" },
+    { in: "slides/cipher.ts", out: "cipher" },
+  ],
   target: BROWSERS,
   external: SERVED,
 });

@@ -25,6 +25,7 @@ import { watchFlags } from "./model/flags";
 import { attachConnection } from "./model/server";
 import { watchMissingFiles } from "./model/stored-files";
 import { Places } from "./places";
+import { watchAhead } from "./slides/ahead";
 import { Dialogs } from "./ui/dialog";
 import { Notice, showNotice } from "./ui/notice";
 
@@ -89,6 +90,7 @@ async function startPage(connection: VotingConnection): Promise<void> {
   watchFlags();
   watchMissingFiles();
   watchSetAside();
+  watchAhead();
   ready.value = true;
 }
 

@@ -1,6 +1,7 @@
 // A question on a phone, with the receipt for its vote.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { LATE } from "./inputs.js";
 import { describe, isWritten, listOf, same } from "./polls.js";
 import { rich } from "./rich.js";
 import { t } from "./words.js";
@@ -15,7 +16,7 @@ export function heading({ question }) {
 }
 
 /** @param {Question} poll @param {string} [source] */
-export const image = ({ picture }, source) => (picture || source ? h("img", { src: source ?? `/ftweb/files/${picture?.id}`, alt: picture?.alt ?? "" }) : undefined);
+export const image = ({ picture }, source) => (picture || source ? h("img", { src: source ?? LATE.findPicture?.(picture?.id ?? "") ?? `/ftweb/files/${picture?.id}`, alt: picture?.alt ?? "" }) : undefined);
 
 /** Whether this device's answer to a revealed quiz question is right. @param {Poll} poll */
 const isRight = ({ mine, right }) => (typeof mine === "string" ? !!right?.includes(mine) : same(mine, right));

@@ -9,7 +9,7 @@ import { t } from "./words.js";
 /** @type {Partial<Record<Kind, MakeInputs>>} */
 export const INPUTS = { single: choose, multiple: choose, rating: choose, text: write, cloud: write, slide: () => ({ elements: [], update() {} }) };
 
-/** later.js adds the list of the class's answers. @type {{listAnswers?: typeof import("./lists.js").listAnswers}} */
+/** later.js adds the list of the class's answers. @type {LateParts} */
 export const LATE = {};
 
 /** Okabe and Ito's palette, which colour-blind people can tell apart. With six shapes, no two options look alike. */

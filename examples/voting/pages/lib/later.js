@@ -51,6 +51,10 @@ export function completePhone(connection, render, hooks) {
     return render();
   });
   void worded.then(async () => (await load("/lib/handouts.js")).createHandouts(connection));
+  void load("/lib/pictures.js").then(({ findPicture, watchPictures }) => {
+    LATE.findPicture = findPicture;
+    return watchPictures(connection);
+  });
   void load("/lib/keys.js").then(({ createKeys }) => byId("settings").append(createKeys()));
   void loadText(connection);
   watchOverflow();

@@ -25,6 +25,13 @@ interface Lesson {
 
 interface LateModules {
   "/lib/handouts.js": typeof import("./handouts.js");
+  "/lib/pictures.js": typeof import("./pictures.js");
+  "/built/cipher.js": {
+    cipher(
+      this: void,
+      key: number[],
+    ): Record<"encrypt" | "decrypt", (bytes: Uint8Array) => Uint8Array<ArrayBuffer>>;
+  };
 }
 
 interface HTMLElementTagNameMap {

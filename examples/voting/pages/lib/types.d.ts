@@ -127,9 +127,9 @@ interface ArchiveItem {
 interface VotingState {
   /**
    * `kept_open` is the poll that takes questions from the class during the whole lesson. `review` has
-   * the steps of a self-paced lesson that has ended.
+   * the steps of a self-paced lesson that has ended. ahead.py describes `locked`.
    */
-  run: { id: string; finale?: true; paced?: Paced; review?: string[]; pages?: Record<string, SharedPage>; kept_open?: string; _name: string; _class: string; _date: number | null; _active?: number };
+  run: { id: string; finale?: true; paced?: Paced; review?: string[]; pages?: Record<string, SharedPage>; locked?: string[]; _locked?: Record<string, import("/ftweb/files.js").Manifest>; kept_open?: string; _name: string; _class: string; _date: number | null; _active?: number };
   _classes: Record<string, SchoolClass>;
   /** By lesson. */
   _paused: Record<string, Run>;
@@ -140,6 +140,12 @@ interface VotingState {
   lessons: Record<string, Lesson>;
   settings: { names: boolean; board: boolean; moderated: boolean; points?: boolean; at_end?: boolean };
   _questions: Record<string, Question>;
+}
+
+/** What later.js adds to the modules of the first download. */
+interface LateParts {
+  listAnswers?: typeof import("./lists.js").listAnswers;
+  findPicture?: typeof import("./pictures.js").findPicture;
 }
 
 type VotingConnection = import("/ftweb/client.js").Connection<VotingState>;

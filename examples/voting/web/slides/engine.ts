@@ -1,9 +1,10 @@
 // Reads and draws PDFs with pdf.js. This is a bundle of its own, which holds all that pdf.js would
 // fetch later: once it is loaded, the laptop may go. The part that runs a PDF's scripts is left out.
 
-import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { getDocument, PDFWorker } from "pdfjs-dist/legacy/build/pdf.mjs";
 import type { PDFPageProxy } from "pdfjs-dist/legacy/build/pdf.mjs";
+
+export { cipher } from "./cipher";
 
 /** From build.mjs: worker-prelude.ts with its files, and then pdf.js's worker. */
 declare const PDF_WORKER: string;
@@ -17,13 +18,6 @@ const WORKER = URL.createObjectURL(new Blob([PDF_WORKER], { type: "text/javascri
 
 /** The prelude finds files by their names, but pdf.js uses none of a kind that has no folder. */
 const FOLDERS = { cMapUrl: "/", standardFontDataUrl: "/", wasmUrl: "/", iccUrl: "/" };
-
-/**
- * Returns the cipher for a PDF. Each key encrypts one file, so the nonce can be fixed. Plain HTTP
- * has no Web Crypto.
- */
-export const cipher = (key: number[]): ReturnType<typeof chacha20poly1305> =>
-  chacha20poly1305(Uint8Array.from(key), new Uint8Array(12));
 
 export type Size = readonly [width: number, height: number];
 

@@ -1,7 +1,8 @@
 // Shows a question's picture, or says that its file is missing until that has come.
 
 import type { VNode } from "preact";
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { findPicture } from "/lib/pictures.js";
 import { explain } from "/lib/words.js";
 import { status } from "../model/server";
 import { fileArrivals, readStoredFile } from "../model/stored-files";
@@ -15,6 +16,9 @@ interface Props {
 export function Picture({ picture, source }: Props): VNode {
   const [{ copy, problem }, setShown] = useState<{ copy?: string; problem?: string }>({});
   useLayoutEffect(() => () => URL.revokeObjectURL(copy ?? ""), [copy]);
+  const { bridge } = status.value;
+  // The laptop has every picture, and opening a copy takes time.
+  const ahead = useMemo(() => (bridge || !picture ? "" : findPicture(picture.id)), [bridge]);
   /**
    * Fetches the picture from the browser's store or another bridge, since this page's bridge may be
    * gone.
@@ -26,9 +30,9 @@ export function Picture({ picture, source }: Props): VNode {
       (error: unknown) => setShown({ problem: explain(error) }),
     );
   }
-  useLayoutEffect(() => void (problem && fetchCopy()), [fileArrivals.value, status.value.bridge]);
+  useLayoutEffect(() => void (problem && fetchCopy()), [fileArrivals.value, bridge]);
 
-  if (problem && !source)
+  if (problem && !source && !ahead)
     return (
       <p class="missing-picture" data-testid="missing-picture">
         <bdi>{picture?.alt}</bdi> <span class="problem">{problem}</span>
@@ -36,7 +40,7 @@ export function Picture({ picture, source }: Props): VNode {
     );
   return (
     <img
-      src={source || copy || `/ftweb/files/${picture?.id}`}
+      src={source || copy || ahead || `/ftweb/files/${picture?.id}`}
       alt={picture?.alt ?? ""}
       onError={fetchCopy}
     />
