@@ -32,6 +32,9 @@ from ftweb.simulation.world.world import Process
 HOME: Final = "class.local"
 """The host name of every page. It leads to the bridge that has served the page."""
 
+REMOTE: Final = "teachers-phone"
+"""A device that opens the presenter's page."""
+
 STORED: Final = ("bridges", "unanswered", "positions")
 
 
@@ -88,7 +91,7 @@ class SimulatedPage:
         self.device = device
         self.link = link
         self.local = link.local
-        self.presenter = device.startswith(LAPTOP) or setting.trusted
+        self.presenter = device.startswith(LAPTOP) or device == REMOTE or setting.trusted
         self.visible = visible
         self.has_replica = replica
         self.connected = False
@@ -337,6 +340,20 @@ class SimulatedPage:
             self.net.post(kind="leave")
         if stops:
             self.process.freeze()
+
+    def leave_network(self, loses_sockets: bool) -> None:
+        """Switch the Wi-Fi off. Its sockets may be lost with that, as at a new address."""
+        self.link.up.cut = self.link.down.cut = True
+        for found in self.net.handles.values():
+            if type(found) is PeerConnection:
+                found.fall_silent(loses_socket=loses_sockets)
+        if loses_sockets:
+            self.process.do(self.drop_socket)
+
+    def rejoin_network(self) -> None:
+        """Undo :meth:`leave_network`."""
+        for way in (self.link.up, self.link.down):
+            self.link.network.release(way)
 
     def wake(self) -> None:
         """Unlock the phone."""

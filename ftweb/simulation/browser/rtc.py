@@ -33,7 +33,7 @@ class PeerConnection:
         self._ends = ends
         self._description = f"o={len(ends)}\r\n{_CANDIDATE}\r\n"
         self._other: PeerConnection | None = None
-        self._open = self._closed = False
+        self._open = self._closed = self._lost_socket = False
         self._unsent: deque[tuple[float, str]] = deque()
         ends.append(self)
         net.process.call_soon(net.event, "channel", handle)
@@ -64,7 +64,20 @@ class PeerConnection:
             end._net.event("open", end._handle)
 
     def _reaches(self, other: PeerConnection) -> bool:
-        return other._net.process.alive and not other._closed and self._link.reaches(other._link)
+        if self._lost_socket or other._lost_socket or other._closed:
+            return False
+        return other._net.process.alive and self._link.reaches(other._link)
+
+    def fall_silent(self, *, loses_socket: bool) -> None:
+        """Follow its phone off the network. Browsers end even an idle channel after that."""
+        self._lost_socket |= loses_socket
+        if self._open:
+            self._world.after(GIVES_UP, self._fail_unless_reached)
+
+    def _fail_unless_reached(self) -> None:
+        if self._other is not None and not self._reaches(self._other):
+            self._fail()
+            self._other._fail()
 
     def send(self, text: str) -> None:
         assert self._other is not None

@@ -12,7 +12,15 @@ from typing import Final
 from ftweb.protocol import frames
 from ftweb.raft import quorum
 from ftweb.simulation.actors.page import SimulatedPage
-from ftweb.simulation.schedule import finding, leader_faults, native, rough, sleep, whole_class
+from ftweb.simulation.schedule import (
+    finding,
+    leader_faults,
+    long_sleep,
+    native,
+    rough,
+    sleep,
+    whole_class,
+)
 from ftweb.simulation.schedule.plan import (
     BRIDGE_POINTS,
     HOST_POINTS,
@@ -422,6 +430,9 @@ KINDS: Final[dict[str, Happens]] = {
     "all tap": whole_class.tap_all,
     "laptop is killed": whole_class.lose_laptop,
     "laptop is unplugged": whole_class.lose_laptop,
+    "remote opens": long_sleep.open_remote,
+    "laptop is lost": long_sleep.lose_laptop,
+    **dict.fromkeys(long_sleep.SLEEPS, long_sleep.let_class_sleep),
     **dict.fromkeys(native.KINDS, native.strike_native_host),
     "storm": _storm,
     "burst of joins": _burst_of_joins,

@@ -24,6 +24,7 @@ from typing import Any, Final
 
 from ftweb.simulation.checks.authors_app import AuthorsApp
 from ftweb.simulation.checks.workload import App, Workload
+from ftweb.simulation.schedule.long_sleep import draw_long_sleep
 from ftweb.simulation.schedule.native import draw_native
 from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_plan, with_rest
 from ftweb.simulation.schedule.rough import draw_failover
@@ -168,7 +169,7 @@ def plan_for(
     the state without appearing in the history. One schedule in ten is a sleeping class. If the app
     continues without a quorum, two more in ten split the class and merge it again. The
     built-in app has the same mix if it is ``timed``; otherwise two in ten are about ``failover``,
-    and one in twenty has ``native`` hosts.
+    and one in twenty has ``native`` hosts. A quarter of its ``sleeping`` classes sleep long.
     """
     built_in = isinstance(app, Workload)
     if built_in and whole_class:
@@ -177,6 +178,8 @@ def plan_for(
         return replace(with_rest(draw_native(seed)), timed=timed)
     if built_in and (failover or (seed % 5 == 3 and not (sleeping or timed))):
         return replace(with_rest(draw_failover(seed)), timed=timed)
+    if built_in and sleeping and not timed and seed % 4 == 1:
+        return draw_long_sleep(seed)
     if built_in and not timed:
         return with_rest(draw_sleep(seed) if sleeping else draw_plan(seed))
     continues = built_in or app.server().on_quorum_loss == "continue"
