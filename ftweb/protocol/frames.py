@@ -461,7 +461,7 @@ class Volunteer(_Frame, frozen=True, tag="volunteer"):
 
 
 class Invite(_Frame, frozen=True, tag="invite"):
-    """Load Python and start a node. Holds until the page is closed or frozen."""
+    """Load Python and start a node. Holds until the page is closed."""
 
 
 class Leads(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):

@@ -6,10 +6,12 @@ with ``on_quorum_loss="continue"`` then goes on like this:
 1. A member without a leader tells the other members where its log ends (``stranded``). These frames
    travel over data channels only, which are used only while the bridge is silent.
 2. The one with the longest log begins an epoch from it, if those that it hears could not elect a
-   leader. It must hear another device: a phone that is alone has usually left the room.
-3. It tells the others where it left the old epoch (``begun``). They follow unless their log is
-   longer. Such a node hands its entries in to the new host (:mod:`ftweb.tab.merge`). So do the
-   nodes of the lesser epoch, if two have begun at once.
+   leader. A phone that is alone has usually left the room. So it must hear another device's report,
+   or be *sought*: its page says that somebody needs a host (``static/src/failover/seeker.ts``).
+   If all members have resigned, a former one that is sought begins from the log that it has kept.
+3. The others' pages join the new host. Their nodes follow unless their log is longer. Such a node
+   hands its entries in (:mod:`ftweb.tab.merge`). So do the nodes of the lesser epoch, if two have
+   begun at once.
 4. The epoch misses every bridge, so it is provisional and keeps a journal. That reaches back to
    before the bridge was lost, since the tabs may have gone on without it. When a bridge returns,
    one of them joins the other (:mod:`ftweb.rejoin.verdict`).
@@ -19,7 +21,8 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Callable
+import math
+from collections.abc import Callable, Iterable
 from typing import Final
 
 import msgspec
@@ -36,9 +39,9 @@ from ftweb.replica.storage import Saved, Storage
 _log = logging.getLogger(__name__)
 
 STRANDED: Final = "stranded"
-BEGUN: Final = "begun"
-KINDS: Final = (STRANDED, BEGUN)
-"""The kinds of ``raft`` frames that are meant for this module. Relays drop them."""
+KINDS: Final = (STRANDED, "begun")
+"""The kinds of ``raft`` frames that are not for consensus, and that relays drop. Only pages up to
+ftweb 1.3 send the second."""
 
 REPORT_SECONDS: Final = 0.25
 """How often a node sends its report to the other members."""
@@ -49,19 +52,20 @@ HEAR_SECONDS: Final = 3 * REPORT_SECONDS
 LEADERLESS_SECONDS: Final = 1.0
 """How long a node waits if the loss of any voter leaves no majority."""
 
+SOUGHT_SECONDS: Final = 2.5
+"""How long it counts that a node was sought: long enough for it to miss its leader."""
+
 UNNOTICED_ENTRIES: Final = 1_000
 """How many entries the tabs may commit in the five seconds before they notice a silent bridge."""
 
 
 class LogEnd(msgspec.Struct, frozen=True, kw_only=True):
-    """A node's report of where its log ends: the body of ``stranded`` and ``begun`` frames."""
+    """A node's report of where its log ends: the body of a ``stranded`` frame."""
 
     term: frames.Count
     index: frames.Count
     """The sender's last entry of the frame's epoch."""
     device_id: frames.Id
-    next_epoch: frames.Count = 0
-    """In a ``begun`` frame, the epoch that the sender has begun."""
 
 
 class TabEpochs:
@@ -91,8 +95,7 @@ class TabEpochs:
         self._first_report_at = 0.0
         self._unlinked_at: int | None = None
         """The commit index when the bridge was lost."""
-        self._begun: tuple[int, tuple[str, ...], LogEnd] | None = None
-        """The epoch that this node has left for its own, its members, and the report for them."""
+        self._sought_at = -math.inf
 
     def set_linked(self, bridge: bool) -> None:
         """Record that the page has found or lost its bridge."""
@@ -111,47 +114,48 @@ class TabEpochs:
             self._leaderless_since = self._loop.time()
             self._alarm.set_if_idle(REPORT_SECONDS)
 
+    def on_sought(self) -> None:
+        """Begin an epoch for a page that needs a host, now or as soon as that is due."""
+        status = self._replica.status
+        self._sought_at = self._loop.time()
+        if status.role is Role.OBSERVER and not status.failed:
+            self._begin_epoch()
+        elif self._leaderless_since is not None:
+            self._alarm.set(0.0)
+
+    def follow(self, epoch: int, forks: Iterable[tuple[int, int, int]]) -> None:
+        """Enter a later epoch, if its ``forks`` (epoch, term, index) include this node's log."""
+        replica = self._replica
+        own = replica.node.last_term, replica.node.last_index
+        has_it_all = any(fork[0] == replica.epoch and fork[1:] >= own for fork in forks)
+        if has_it_all and generation_of(epoch) <= generation_of(replica.epoch) + LEAP:
+            replica.receive(frames.Enter(epoch=epoch))
+
     def receive_report(self, frame: frames.Raft) -> None:
         """Handle a frame of one of the :data:`KINDS`."""
         replica, now = self._replica, self._loop.time()
         if self._leaderless_since is None or frame.epoch != replica.epoch:
             return
-        if frame.sender not in replica.status.members:
+        if frame.kind != STRANDED or frame.sender not in replica.status.members:
             return
         try:
             report = msgspec.json.decode(frame.body, type=LogEnd)
         except msgspec.MsgspecError as error:
             _log.warning("Dropped a frame: %s", error)
             return
-        if frame.kind == STRANDED:
-            if not self._recent_reports(now):
-                self._first_report_at = now
-            self._reports[frame.sender] = report, now
-            return
-        has_it_all = (report.term, report.index) >= (
-            replica.node.last_term,
-            replica.node.last_index,
-        )
-        if has_it_all and generation_of(report.next_epoch) <= generation_of(replica.epoch) + LEAP:
-            replica.receive(frames.Enter(epoch=report.next_epoch))
+        if not self._recent_reports(now):
+            self._first_report_at = now
+        self._reports[frame.sender] = report, now
 
     def _tick(self) -> None:
-        replica, now = self._replica, self._loop.time()
-        if self._leaderless_since is not None:
-            if self._should_begin_epoch(now - self._leaderless_since, now):
-                self._begin_epoch()
-            else:
-                self._send_report(
-                    STRANDED, replica.epoch, replica.status.members, self._build_report()
-                )
-        if self._begun is not None:
-            epoch, members, report = self._begun
-            if report.next_epoch == replica.epoch and replica.machine.lineage.unheard:
-                self._send_report(BEGUN, epoch, members, report)
-            else:
-                self._begun = None
-        if self._leaderless_since is not None or self._begun is not None:
-            self._alarm.set_if_idle(REPORT_SECONDS)
+        if self._leaderless_since is None:
+            return
+        now = self._loop.time()
+        self._alarm.set_if_idle(REPORT_SECONDS)
+        if self._should_begin_epoch(now - self._leaderless_since, now):
+            self._begin_epoch()
+        else:
+            self._send_report()
 
     @property
     def _answer_seconds(self) -> float:
@@ -165,7 +169,8 @@ class TabEpochs:
     def _should_begin_epoch(self, leaderless: float, now: float) -> bool:
         """Whether this node should begin an epoch now, after so many seconds without a leader."""
         present, node = self._recent_reports(now), self._replica.node
-        if all(report.device_id == self._device_id for report in present.values()):
+        is_alone = all(report.device_id == self._device_id for report in present.values())
+        if is_alone and now - self._sought_at > SOUGHT_SECONDS:
             return False
         voters = node.configuration.voters
         lately = (one for one, (_, at) in self._reports.items() if now - at <= self._answer_seconds)
@@ -175,6 +180,8 @@ class TabEpochs:
         patience = self._answer_seconds if tabs > 2 else LEADERLESS_SECONDS
         if leaderless < (max(QUORUM_LOSS_SECONDS, patience) if could_elect else patience):
             return False
+        if not present:
+            return True
         best = max((report.term, report.index, other) for other, report in present.items())
         gathered = now - self._first_report_at >= HEAR_SECONDS
         return gathered and (node.last_term, node.last_index, node.id) > best
@@ -185,7 +192,6 @@ class TabEpochs:
             return
         _log.warning("No bridge is left, and most voters have gone; continuing in a new epoch.")
         epoch = next_epoch(replica.epoch, int(replica.clock.jitter() * SALTS))
-        self._begun = replica.epoch, replica.status.members, self._build_report(epoch)
         genesis = AppIdentity(
             guid=machine.guid, name=machine.name, bundle=machine.bundle, initial_state=None
         )
@@ -201,21 +207,18 @@ class TabEpochs:
             earlier=replica.compacted_requests(after=lost_at - UNNOTICED_ENTRIES),
         )
         self._leaderless_since = None
+        self._sought_at = -math.inf
         self._reports.clear()
         replica.begin(first, retain=True)
 
-    def _build_report(self, following: int = 0) -> LogEnd:
-        node = self._replica.node
-        return LogEnd(
-            term=node.last_term,
-            index=node.last_index,
-            device_id=self._device_id,
-            next_epoch=following,
-        )
-
-    def _send_report(self, kind: str, epoch: int, members: tuple[str, ...], report: LogEnd) -> None:
-        own, body = self._replica.node_id, msgspec.Raw(msgspec.json.encode(report))
-        for member in dict.fromkeys(members):
+    def _send_report(self) -> None:
+        replica, node = self._replica, self._replica.node
+        report = LogEnd(term=node.last_term, index=node.last_index, device_id=self._device_id)
+        own, body = replica.node_id, msgspec.Raw(msgspec.json.encode(report))
+        for member in dict.fromkeys(replica.status.members):
             if member != own:
-                frame = frames.Raft(epoch=epoch, sender=own, to=member, kind=kind, body=body)
-                self._replica.listener.send(frame)
+                replica.listener.send(
+                    frames.Raft(
+                        epoch=replica.epoch, sender=own, to=member, kind=STRANDED, body=body
+                    )
+                )

@@ -20,6 +20,14 @@ class _WorkerMessage(
     """Base of all messages: tagged by ``kind``."""
 
 
+class Branch(msgspec.Struct, frozen=True):
+    """Where an epoch comes from, as in :class:`ftweb.epochs.Summary`."""
+
+    since: int
+    forks: list[tuple[int, int, int]]
+    """Epoch, term and index."""
+
+
 # --- from the net worker --------------------------------------------------------------------
 
 
@@ -71,6 +79,17 @@ class WakeNode(_WorkerMessage, frozen=True, tag="wake"):
     """A page waits for its bridge in vain, so this node must not rest."""
 
 
+class Sought(_WorkerMessage, frozen=True, tag="sought"):
+    """A page needs a host, and this tab knows neither one nor a bridge."""
+
+
+class Follow(_WorkerMessage, frozen=True, tag="follow"):
+    """The tab that relays for this one hosts in a later epoch."""
+
+    epoch: int
+    branch: Branch
+
+
 class ClockOffset(_WorkerMessage, frozen=True, tag="clock"):
     """How many milliseconds the shared clock is ahead of this device's."""
 
@@ -84,6 +103,8 @@ class WireOpen(_WorkerMessage, frozen=True, tag="wire_open"):
     client_id: frames.Id
     device_id: frames.Id
     presenter: bool
+    addresses: tuple[str, ...] = ()
+    """Where a bridge saw it. Browsers do not tell a tab."""
 
 
 class WireIn(_WorkerMessage, frozen=True, tag="wire_in"):
@@ -120,6 +141,8 @@ type Incoming = (
     | Access
     | Linked
     | WakeNode
+    | Sought
+    | Follow
     | ClockOffset
     | WireOpen
     | WireIn
@@ -154,14 +177,6 @@ class FrameOut(_WorkerMessage, frozen=True, tag="frame"):
     """A frame of the wire protocol, for the socket."""
 
     text: str
-
-
-class Branch(msgspec.Struct, frozen=True):
-    """Where an epoch comes from, as in :class:`ftweb.epochs.Summary`."""
-
-    since: int
-    forks: list[tuple[int, int, int]]
-    """Epoch, term and index."""
 
 
 class NodeReport(_WorkerMessage, frozen=True, tag="status"):

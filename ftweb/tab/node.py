@@ -196,6 +196,10 @@ class TabNode(Listener):
                 self._tell(messages.Copied(text=write_copy(self._storage.load())))
             case messages.WakeNode():
                 self._replica.wake()
+            case messages.Sought() if self._epochs is not None:
+                self._epochs.on_sought()
+            case messages.Follow(epoch=epoch, branch=branch) if self._epochs is not None:
+                self._epochs.follow(epoch, branch.forks)
             case messages.ClockOffset(ahead=ahead):
                 self._replica.runner.clock_measured(ahead)
             case messages.WireOpen() as opened:

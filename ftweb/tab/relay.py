@@ -211,7 +211,16 @@ class TabRelay(Relay):
             self._merge.add(connection, frame)
 
     def _send_directory(self) -> None:
-        self._merged.of_relay(self._directory.send(None, self.departures.list_needed([])))
+        """Pass the directory to the tab's own node, with the presenters' devices marked.
+
+        So the teacher's remote stays a member. Only this tab believes that, since it has vouched
+        for its guests itself.
+        """
+        directory = self._directory.send(None, self.departures.list_needed([]))
+        presenters = {page.device_id for page in self._registry if page.presenter}
+        replace = msgspec.structs.replace
+        nodes = [replace(one, presenter=one.device_id in presenters) for one in directory.nodes]
+        self._merged.of_relay(replace(directory, nodes=nodes))
 
     def _describe_status(self) -> frames.Status:
         status, own = super()._describe_status(), self._replica.status
@@ -284,6 +293,7 @@ class TabRelay(Relay):
             client_id=opened.client_id,
             device_id=opened.device_id,
             presenter=opened.presenter,
+            addresses=opened.addresses,
             local=False,
             last_heard=self._loop.time(),
         )

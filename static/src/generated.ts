@@ -55,4 +55,5 @@ export const CHANNEL_BACKLOG_BYTES = 16777216;
 export const FRAME_CHARS = 262144;
 export const PIECES_CHARS = 25165824;
 export const SDP_CHARS = 16384;
-export const SPARE_ADDRESSES = 4;
+export const SIGNAL_ADDRESSES = 4;
+export const SIGNAL_CANDIDATES = 32;

@@ -132,6 +132,7 @@ export class Runtime {
         break;
       case "channel":
       case "described":
+      case "reached":
       case "undone":
         this.#standby?.handleRtcReport(message);
         break;
@@ -170,12 +171,13 @@ export class Runtime {
         this.#socket.send({ type: "answer", notice: message.notice, choice: message.choice });
         break;
       case "leave":
-        this.#leave();
+        this.#leave(message.frozen);
         break;
       case "return":
         this.#setVisible(message.visible);
         this.#socket.start();
         this.#unanswered.resume(message.unanswered);
+        this.#standby?.failover.seeker.woke();
         break;
       case "close":
         this.#status.update({ ended: true });
@@ -218,11 +220,12 @@ export class Runtime {
   #probe(): void {
     this.#socket.probe();
     this.#unanswered.probe();
+    this.#standby?.failover.seeker.woke();
   }
 
-  #leave(): void {
+  #leave(frozen = false): void {
     this.#unanswered.stop();
-    this.#standby?.leave();
+    this.#standby?.leave(frozen);
     this.#socket.stop();
   }
 

@@ -148,14 +148,35 @@ export const CHANNELS_ACCEPTED = 96;
 /** How many members a page that is none wakes, or asks for the bridge. One may have gone. */
 export const TOLD_MEMBERS = 2;
 
-/** How many spare connections a tab keeps: to four other members, and to as many former ones. */
-export const SPARES_KEPT = 8;
+/** To how many listeners a page keeps ways back: five members, and some former ones. */
+export const LISTENERS_KEPT = 8;
 
-/** How many of the other side's candidates a spare tries. */
-export const SPARE_CANDIDATES = 8;
+/**
+ * A presenter's phone takes second ways back while it has fewer than this. WebKit closes a page's
+ * oldest WebRTC socket when it opens the 257th, and a connection may have two.
+ */
+export const SECOND_WAYS_BELOW = 60;
 
-/** How often a spare connection is tried. Chromium keeps trying for 15 s each time. */
-export const KNOCK_MS = 20_000;
+/** About this long after a channel has opened, a listener asks for a way back. */
+export const ASK_WAY_MS = 1_200;
+
+/** How long a probe waits for its listener. It needs 30 ms, but a name may have to be resolved. */
+export const WAY_PROBE_MS = 3_000;
+
+/** The time between the probes of two listeners. The first is usually enough. */
+export const NEXT_LISTENER_MS = 400;
+
+/** How long a way back that is being used holds up further probes. */
+export const RETURN_MS = 1_500;
+
+/** For this long after waking, a page that finds no relay looks for its class without delay. */
+export const JUST_WOKEN_MS = 10_000;
+
+/** The longest pause between two rounds of that search, in its first KNOCKING_MS. */
+export const ROUND_CAP_MS = 6_000;
+
+/** The pause after that, and that of a member which has a host. */
+export const RARE_ROUND_MS = 20_000;
 
 /** Replaces BEAT_MS between a host and its guests, of which it may have a hundred. */
 export const STANDBY_BEAT_MS = 1_000;

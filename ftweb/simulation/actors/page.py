@@ -23,7 +23,7 @@ from ftweb.simulation.actors.own_requests import PageRequests
 from ftweb.simulation.actors.proofs import ChecksumProver
 from ftweb.simulation.actors.web_socket import WebSocket
 from ftweb.simulation.browser.net_worker import NetWorker
-from ftweb.simulation.browser.rtc import PeerConnection
+from ftweb.simulation.browser.rtc import WITH_CHANNEL, PeerConnection
 from ftweb.simulation.checks.history import Request
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.world.network import NetworkPath, Socket
@@ -247,6 +247,7 @@ class SimulatedPage:
         elif kind in STORED:
             self._stored[kind] = message[kind]
         elif kind == "rtc":
+            self.setting.world.counts["ways back used"] += message["order"] == "knock"
             self._execute(message["link"], message)
         elif kind == "message":
             self.setting.checks.message(self.client_id, message["payload"], self.device)
@@ -265,7 +266,7 @@ class SimulatedPage:
         handles = self.net.handles
         if order["order"] == "hangup":
             self.net.close(link)
-        elif order["order"] in ("offer", "answer"):
+        elif order["order"] in (*WITH_CHANNEL, "probe"):
             handles[link] = PeerConnection(self.net, link, self.link, self._lan.ends)
         if isinstance(connection := handles.get(link), PeerConnection):
             connection.execute(order)
@@ -337,7 +338,7 @@ class SimulatedPage:
             self.show(False)
         if frozen:
             self._has_left = True
-            self.net.post(kind="leave")
+            self.net.post(kind="leave", frozen=True)
         if stops:
             self.process.freeze()
 

@@ -1,6 +1,8 @@
 """Peer connections, with the orders and reports of ``static/src/peers/connections.ts``.
 
 - Two ends connect once each has the other's description, and one is trying its candidates.
+- A prepared offer has no socket until it is applied. A probe only finds out whether the other end
+  has its socket and can be reached.
 - A channel loses and reorders nothing. What cannot get through is sent again, less and less often.
 - A browser gives up after GIVES_UP without an answer. Nothing else tells it that a peer has gone.
 """
@@ -16,6 +18,9 @@ from ftweb.simulation.world.network import NetworkPath, is_severed
 GIVES_UP: Final = 15_000.0
 SENDS_AGAIN: Final = 200.0
 """Milliseconds, about as in Chromium."""
+
+WITH_CHANNEL: Final = ("offer", "answer", "prepare", "listen")
+"""The orders that make a connection, apart from ``probe``."""
 
 _CANDIDATE: Final = "a=candidate:1 1 udp 1 hidden.local 9 typ host"
 
@@ -34,17 +39,21 @@ class PeerConnection:
         self._description = f"o={len(ends)}\r\n{_CANDIDATE}\r\n"
         self._other: PeerConnection | None = None
         self._open = self._closed = self._lost_socket = False
+        self._is_prepared = self._is_probe = False
         self._unsent: deque[tuple[float, str]] = deque()
         ends.append(self)
-        net.process.call_soon(net.event, "channel", handle)
 
     def execute(self, order: dict[str, Any]) -> None:
-        world, sdp = self._world, order.get("sdp", "")
-        if order["order"] in ("offer", "answer"):
+        world, kind, sdp = self._world, order["order"], order.get("sdp", "")
+        self._is_prepared, self._is_probe = kind == "prepare", kind == "probe"
+        if kind in WITH_CHANNEL:
+            self._net.process.call_soon(self._net.event, "channel", self._handle)
             world.after(world.random.uniform(5.0, 30.0), self._describe)
+        # Without a network a browser finds no address to bind.
+        self._lost_socket |= kind in ("probe", "knock") and self._link.up.cut
         if (place := sdp.partition("\r\n")[0].removeprefix("o=")).isdecimal():
             self._other = self._ends[int(place)]
-        if _CANDIDATE in sdp or order.get("candidates"):
+        if _CANDIDATE in sdp:
             world.after(world.random.uniform(10.0, 60.0), self._connect, world.now + GIVES_UP)
 
     def _describe(self) -> None:
@@ -52,11 +61,17 @@ class PeerConnection:
 
     def _connect(self, until: float) -> None:
         other = self._other
-        if other is None or self._open or self._closed or self._world.now > until:
+        if other is None or self._open or self._closed:
             return
-        is_ready = other._other is self and not other._net.process.frozen
+        if self._world.now > until:
+            self._fail()
+            return
+        is_ready = (self._is_probe or other._other is self) and not other._net.process.frozen
         if not (is_ready and self._reaches(other) and other._reaches(self)):
             self._world.after(SENDS_AGAIN, self._connect, until)
+            return
+        if self._is_probe:
+            self._net.post(kind="reached", link=self._handle)
             return
         self._world.counts["channels opened"] += 1
         for end in (self, other):
@@ -70,7 +85,7 @@ class PeerConnection:
 
     def fall_silent(self, *, loses_socket: bool) -> None:
         """Follow its phone off the network. Browsers end even an idle channel after that."""
-        self._lost_socket |= loses_socket
+        self._lost_socket |= loses_socket and not self._is_prepared
         if self._open:
             self._world.after(GIVES_UP, self._fail_unless_reached)
 

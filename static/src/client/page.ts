@@ -229,7 +229,7 @@ class PageClient {
 
   #post(message: PageToNet): void {
     this.#worker.postMessage(message);
-    if (message.kind === "leave") this.#rtc.endAll();
+    if (message.kind === "leave" && !message.frozen) this.#rtc.endAll();
     if (message.kind === "close") this.#end();
   }
 
@@ -365,13 +365,13 @@ function followPage(
   signal: AbortSignal,
 ): void {
   let gone = false;
-  const leave = (frozen: boolean): void => {
+  const leave = (mayReturn: boolean, frozen = false): void => {
     if (gone) return;
     gone = true;
     const votes = status.role !== "observer" && status.role !== "learner";
     crashes.setVisible(false);
-    post({ kind: "leave" });
-    if (frozen) busyWait(LEAVING_MS);
+    post({ kind: "leave", frozen });
+    if (mayReturn) busyWait(LEAVING_MS);
     else if (votes) busyWait(CLOSING_MS);
   };
   const back = (): void => {
@@ -395,7 +395,7 @@ function followPage(
   });
   // A page in the back/forward cache, or a frozen one, would keep its socket open and never answer.
   listen(window, "pagehide", (event) => leave((event as PageTransitionEvent).persisted));
-  listen(document, "freeze", () => leave(true));
+  listen(document, "freeze", () => leave(true, true));
   listen(window, "pageshow", back);
   listen(document, "resume", back);
   listen(window, "online", () => post({ kind: "probe" }));

@@ -145,6 +145,11 @@ export class ReconnectingSocket {
     return this.clock.now() - this.#heardAt;
   }
 
+  /** For how many milliseconds nothing has come although a ping is unanswered. */
+  get unansweredFor(): number {
+    return Math.min(this.silentFor, this.clock.now() - (this.#pingedAt ?? this.clock.now()));
+  }
+
   start(): void {
     if (this.#running) return;
     this.#running = true;

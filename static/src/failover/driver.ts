@@ -15,6 +15,7 @@ import type { KeptRequests } from "../tab/kept-requests";
 import { BRIDGE_QUIET_MS, TICK_MS } from "../timing";
 import { Finder } from "./finder";
 import { FailoverMachine, type Action, type Mode, type Paths, type View } from "./machine";
+import { Seeker } from "./seeker";
 import { StateHold } from "./state-hold";
 
 export interface FailoverParts {
@@ -28,6 +29,7 @@ export interface FailoverParts {
 
 export class Failover {
   readonly finder: Finder;
+  readonly seeker: Seeker;
   private readonly machine: FailoverMachine;
   private readonly hold: StateHold;
   private readonly alarm: Alarm;
@@ -51,6 +53,7 @@ export class Failover {
     this.machine = new FailoverMachine(clock.now());
     this.hold = new StateHold(deps.answered, deps.shownEpoch);
     this.finder = new Finder(deps, parts, (origin) => this.found(origin));
+    this.seeker = new Seeker(deps, parts);
     this.alarm = new Alarm(clock, () => this.review());
     this.dialer = new Dialer(clock, {
       opened: (opened, target) => socket.adopt(opened, target),
@@ -118,6 +121,7 @@ export class Failover {
     const actions = machine.step(view);
     this.lastPaths = machine.paths(view);
     if (machine.mode !== before) this.changedFrom(before);
+    this.seeker.review();
     if (!socket.running) return;
     for (const action of actions) this.take(action);
     const asks = socket.connected && machine.mode !== "meeting";
@@ -202,6 +206,11 @@ export class Failover {
       case "enter":
         node.deliverFrame(JSON.stringify({ type: "enter", epoch: this.status?.epoch }));
         break;
+      case "follow": {
+        const { epoch, branch } = relayChannels.host ?? {};
+        if (epoch !== undefined && branch) node.postIfUp({ kind: "follow", epoch, branch });
+        break;
+      }
       case "hand in":
         node.handInAndRestart();
         break;

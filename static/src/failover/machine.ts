@@ -69,6 +69,8 @@ export type Action =
   | "send guests to bridge"
   /** Lead the node into the relay's epoch, where the bridge asks for what it alone has. */
   | "enter"
+  /** Lead it into the epoch of the tab that relays, if that has its whole log. */
+  | "follow"
   /** Let the node hand that in, and begin as a new node. */
   | "hand in"
   /** Keep the log, but as a new node. */
@@ -181,6 +183,8 @@ const outranked: Reason = ({ epoch, status, host, via }) =>
   status?.quorum === true &&
   status.epoch !== epoch;
 
+const ledOn: Reason = (view, memory) => outranked(view, memory) && laterEpoch(view, memory);
+
 /** A node that has missed its removal would campaign for ever, and begin an epoch at the next loss. */
 const removed: Reason = ({ member, quorum, epoch, status }) =>
   member !== undefined &&
@@ -220,6 +224,7 @@ const RULES: Readonly<Record<Mode, readonly Rule[]>> = {
     { action: "knock",                 reason: sentOn,         after: PROBE_MS, every: TICK_MS },
     { action: "dial bridges",          reason: notServed,      after: TICK_MS,  every: DIAL_MS },
     { action: "knock",                 reason: notServed,      after: TICK_MS,  every: TICK_MS },
+    { action: "follow",                reason: ledOn,                           every: TICK_MS },
     { action: "hand in",               reason: outranked,      after: YIELD_MS, every: TICK_MS },
     SEARCH,
   ],

@@ -8,8 +8,8 @@
  * - No STUN and no server: this is one LAN. All candidates are known within milliseconds and
  *   travel inside the description, without trickling.
  * - The worker's heartbeats detect a dead connection sooner than the browser does. This module
- *   reports only a definite end. A connection that fails before it was ever made has not ended: a
- *   spare one still connects when the other phone wakes (peers/spares.ts).
+ *   reports only a definite end. A listener's connection that fails before it was ever made has not
+ *   ended: it has only met a probe (peers/sleeper.ts).
  */
 
 import type { FromRtc, ToRtc } from "../protocol/workers";
@@ -17,43 +17,30 @@ import { CHANNEL_BACKLOG_BYTES, GATHER_MS } from "../timing";
 
 export type ToWorker = (message: FromRtc, transfer: Transferable[]) => void;
 
-/** Firefox ends a connection that has no candidates after 5 s, and logs an error. */
-const KEEPS_SPARES = !navigator.userAgent.includes("Firefox/");
+/**
+ * Chromium allows a page 500 connections, and counts closed ones until it collects its garbage.
+ * They are too small to cause that. A buffer of this size does, and is never given real memory.
+ */
+const COLLECT_EVERY = 50;
+const COLLECT_BYTES = 2 ** 27;
+
+const CHANNEL = { negotiated: true, id: 0 };
 
 export class PeerConnections {
-  private readonly all = new Map<string, RTCPeerConnection>();
+  private readonly all = new Map<string, RTCPeerConnection | undefined>();
+  /** Offers that were created, and not applied. */
+  private readonly prepared = new WeakMap<RTCPeerConnection, RTCSessionDescriptionInit>();
+  private closed = 0;
 
   constructor(private readonly toWorker: ToWorker) {}
 
   execute(order: ToRtc): void {
-    const { link } = order;
-    if ("spare" in order && !KEEPS_SPARES) {
-      this.toWorker({ kind: "undone", link }, []);
-      return;
-    }
-    switch (order.order) {
-      case "offer":
-        void this.attempt(link, (made) => this.offer(link, made));
-        break;
-      case "answer":
-        void this.attempt(link, (made) => this.answer(link, made, order.sdp));
-        break;
-      case "accept":
-        void this.attempt(link, (made) =>
-          made.setRemoteDescription({ type: "answer", sdp: order.sdp }),
-        );
-        break;
-      case "knock":
-        for (const candidate of order.candidates) {
-          // If the browser rejects one candidate, another may still work.
-          const added = this.all.get(link)?.addIceCandidate({ candidate, sdpMLineIndex: 0 });
-          added?.catch(() => undefined);
-        }
-        break;
-      case "hangup":
-        this.end(link);
-        break;
-    }
+    this.carryOut(order).catch((error: unknown) => {
+      // A step fails if the connection was ended while it ran.
+      if (!this.all.has(order.link)) return;
+      console.warn(`ftweb: no direct connection: ${String(error)}`);
+      this.end(order.link);
+    });
   }
 
   /** Call when the page leaves: an open connection keeps it out of the back/forward cache. */
@@ -61,28 +48,45 @@ export class PeerConnections {
     for (const link of this.all.keys()) this.end(link);
   }
 
-  private async attempt(
-    link: string,
-    act: (made: RTCPeerConnection) => Promise<void>,
-  ): Promise<void> {
-    try {
-      await act(this.all.get(link) ?? this.make(link));
-    } catch (error) {
-      console.warn(`ftweb: no direct connection: ${String(error)}`);
-      this.end(link);
+  private async carryOut(order: ToRtc): Promise<void> {
+    const { link } = order;
+    const known = this.all.get(link);
+    switch (order.order) {
+      case "offer":
+        return this.offer(link, this.makeWithChannel(link));
+      case "prepare":
+        return this.prepare(link, this.makeWithChannel(link));
+      case "answer":
+      case "listen":
+        return this.answer(link, this.makeWithChannel(link, order.order === "listen"), order.sdp);
+      case "probe":
+        return this.probe(link, this.make(link), order.sdp);
+      case "knock":
+        await known?.setLocalDescription(this.prepared.get(known));
+        return known?.setRemoteDescription({ type: "answer", sdp: order.sdp });
+      case "accept":
+        return known?.setRemoteDescription({ type: "answer", sdp: order.sdp });
+      case "hangup":
+        return this.end(link);
     }
   }
 
-  private make(link: string): RTCPeerConnection {
+  private make(link: string, listens = false): RTCPeerConnection {
+    this.all.set(link, undefined); // so that it is reported if the browser refuses one
     const made = new RTCPeerConnection({ iceServers: [] });
     this.all.set(link, made);
-    let wasConnected = false;
+    let waits = listens;
     made.onconnectionstatechange = () => {
       const state = made.connectionState;
-      wasConnected ||= state === "connected";
-      if (state === "closed" || (state === "failed" && wasConnected)) this.end(link);
+      waits &&= state !== "connected";
+      if (state === "closed" || (state === "failed" && !waits)) this.end(link);
     };
-    const channel = made.createDataChannel("ftweb", { negotiated: true, id: 0 });
+    return made;
+  }
+
+  private makeWithChannel(link: string, listens = false): RTCPeerConnection {
+    const made = this.make(link, listens);
+    const channel = made.createDataChannel("ftweb", CHANNEL);
     try {
       this.toWorker({ kind: "channel", link, channel }, [channel]);
     } catch {
@@ -110,6 +114,21 @@ export class PeerConnections {
     await this.describe(link, made);
   }
 
+  private async prepare(link: string, made: RTCPeerConnection): Promise<void> {
+    const offer = await made.createOffer();
+    this.prepared.set(made, offer);
+    this.toWorker({ kind: "described", link, sdp: offer.sdp ?? "" }, []);
+  }
+
+  private async probe(link: string, made: RTCPeerConnection, sdp: string): Promise<void> {
+    made.createDataChannel("ftweb", CHANNEL);
+    made.oniceconnectionstatechange = () => {
+      if (made.iceConnectionState === "connected") this.toWorker({ kind: "reached", link }, []);
+    };
+    await made.setLocalDescription(await made.createOffer());
+    await made.setRemoteDescription({ type: "answer", sdp });
+  }
+
   private async answer(link: string, made: RTCPeerConnection, sdp: string): Promise<void> {
     await made.setRemoteDescription({ type: "offer", sdp });
     await made.setLocalDescription(await made.createAnswer());
@@ -132,10 +151,21 @@ export class PeerConnections {
 
   private end(link: string): void {
     const made = this.all.get(link);
-    if (made === undefined) return;
-    this.all.delete(link);
-    made.onconnectionstatechange = made.onicegatheringstatechange = null;
-    made.close();
+    if (!this.all.delete(link)) return;
     this.toWorker({ kind: "undone", link }, []);
+    if (made === undefined) return;
+    made.onconnectionstatechange = made.oniceconnectionstatechange = null;
+    made.onicegatheringstatechange = null;
+    made.close();
+    if (++this.closed % COLLECT_EVERY === 0) promptCollection();
+  }
+}
+
+/** Make Chromium collect its garbage. */
+function promptCollection(): void {
+  try {
+    void new ArrayBuffer(COLLECT_BYTES);
+  } catch {
+    // It has collected its garbage before it refused.
   }
 }

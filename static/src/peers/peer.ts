@@ -8,8 +8,9 @@
  *   | `b` | a beat: {@link Beat} as JSON | tab ↔ tab |
  *   | `a` | the number of the beat that is answered | tab ↔ tab |
  *   | `q` | empty: goodbye | tab ↔ tab |
- *   | `s` | the description of a spare connection (spares.ts) | member ↔ member |
- *   | `k` | empty: the first message on a spare connection | member ↔ member |
+ *   | `r` | a step towards a way back (ways.ts) | tab ↔ member |
+ *   | `h` | the nodes that it reaches; an empty text asks for them (failover/seeker.ts) | tab ↔ tab |
+ *   | `g` | a signal, to be passed on or passed on (go-between.ts) | tab ↔ tab |
  *   | `w` | empty: do not rest (tab/rest.ts) | tab → member |
  *   | `f` | the bridge's origin; an empty one asks for it (failover/finder.ts) | tab ↔ tab |
  *   | `n` | a `raft` frame | node ↔ node |
@@ -43,11 +44,10 @@ import {
   OPENING_TICK_MS,
   PIECE_CHARS,
   PIECES_CHARS,
-  SDP_CHARS,
 } from "../timing";
 
-export type Letter = "w" | "f" | "n" | "o" | "u" | "d" | "x";
-const LETTERS: ReadonlySet<string> = new Set("wfnouxd");
+export type Letter = "r" | "h" | "g" | "w" | "f" | "n" | "o" | "u" | "d" | "x";
+const LETTERS: ReadonlySet<string> = new Set("rhgwfnouxd");
 
 const Beat = v.object({
   /** A sequence number, echoed in the answer. */
@@ -63,6 +63,14 @@ const Beat = v.object({
 
 export type Beat = v.InferOutput<typeof Beat>;
 export type HostTerm = Beat["hosts"];
+
+/** What was vouched for about the other end of a connection. */
+export interface Partner {
+  readonly source: Source;
+  readonly node: string | null;
+  /** Where a relay saw it. */
+  readonly addresses: readonly string[];
+}
 
 /** What to tell a peer, and how often. */
 export interface BeatPlan extends Omit<Beat, "n"> {
@@ -80,8 +88,6 @@ export interface PeerEvents {
   /** Called on the first beat, and when the peer's node or hosting changes. */
   changed(peer: Peer, before: { node: string | null; open: boolean }): void;
   received(peer: Peer, letter: Letter, text: string): void;
-  /** Its description of a spare connection has come. */
-  spareDescribed(): void;
   /** It said goodbye, or broke the rules. */
   ended(peer: Peer): void;
 }
@@ -95,8 +101,6 @@ export class Peer {
   /** The peer relays for us, so it may send full states. */
   relaysForUs = false;
   heardAt: number;
-  /** Its description of a spare connection. Only the first counts. */
-  spareDescription: string | undefined;
   private claims: Omit<Beat, "n">;
   /** The deadline for hearing from the peer. */
   private deadAt = Infinity;
@@ -106,16 +110,18 @@ export class Peer {
 
   constructor(
     readonly link: string,
-    /** The peer's identity, vouched for by the relay that carried the signals. */
-    readonly source: Source,
-    node: string | null,
+    readonly partner: Partner,
     private readonly pipe: Pipe,
     private readonly clock: Clock,
     private readonly events: PeerEvents,
   ) {
-    this.claims = { node, hosts: null };
+    this.claims = { node: partner.node, hosts: null };
     this.heardAt = clock.now();
     pipe.onmessage = (text) => this.receive(text);
+  }
+
+  get source(): Source {
+    return this.partner.source;
   }
 
   get node(): string | null {
@@ -172,11 +178,6 @@ export class Peer {
 
   send(letter: Letter, text: string): void {
     this.write(letter, text);
-  }
-
-  /** Send our description of a spare connection. */
-  sendSpareDescription(sdp: string): void {
-    this.write("s", sdp);
   }
 
   /** Count it as dead, but keep the connection. The other side learns that its relaying is over. */
@@ -238,10 +239,6 @@ export class Peer {
     }
     if (first === "b") this.handleBeat(text);
     else if (first === "q") this.events.ended(this);
-    else if (first === "s" && this.spareDescription === undefined && text.length <= SDP_CHARS) {
-      this.spareDescription = text;
-      this.events.spareDescribed();
-    }
   }
 
   private handleBeat(text: string): void {

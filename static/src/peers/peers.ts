@@ -3,7 +3,7 @@
  *
  * - Every tab wants a channel to each successor, since any of them may host next. Between two
  *   members, the lower node id calls. Calls are made one at a time, and only while a relay can pass
- *   signals on. After a takeover, a page that still reaches two successors waits with its calls:
+ *   signals on. After a takeover, a page that still reaches a successor waits with its calls:
  *   a class's worth of them would keep the new host from serving.
  * - A tab accepts at most CHANNELS_ACCEPTED, and no second one from the same client while the
  *   first is alive. If two calls cross, because one side did not know yet that both are members,
@@ -24,20 +24,24 @@
  *   the successors, or it calls again. Members beat as soon as their bridge falls silent. Without
  *   a bridge, so do a host and its guests. All other channels stay idle: a class's beats would
  *   hold up the members' election.
- * - A channel between members has a spare, which replaces it without a relay (spares.ts).
+ * - A channel to a member gets a *way back*, which replaces it without a relay (ways.ts). A page
+ *   without a relay can also call through another tab (go-between.ts).
  */
 
 import * as v from "valibot";
 
 import type { Branch, Channel, FromRtc, ToRtc } from "../protocol/workers";
 import { Alarm, type Clock } from "../clock";
-import { mayHost, type Sent, type Signal, type Source, type Status } from "../protocol/frames";
+import { mayHost, type Signal, type Source, type Status } from "../protocol/frames";
 import { tryParse } from "../protocol/json";
 import { randomKey } from "../client/keys";
 import { addressesOf } from "./candidates";
-import { Peer, type HostTerm, type Letter, type BeatPlan } from "./peer";
+import { GoBetween, type GoBetweenEvents, type OwnSignal } from "./go-between";
+import { Listener } from "./listener";
+import { Peer, type HostTerm, type Letter, type BeatPlan, type Partner } from "./peer";
 import { pipeOf } from "./pipe";
-import { spareOf, Spares } from "./spares";
+import { Sleeper } from "./sleeper";
+import { isWay, readWayMessage, type WayEvents } from "./ways";
 import {
   BEAT_MS,
   CHANNELS_ACCEPTED,
@@ -50,6 +54,7 @@ import {
   PROBE_MS,
   REDIAL_BASE_MS,
   REDIAL_CAP_MS,
+  RETURN_MS,
   SETTLED_MS,
   STANDBY_BEAT_MS,
   TOLD_MEMBERS,
@@ -74,13 +79,17 @@ export interface OwnState {
   readonly viaBridge: boolean;
   /** The host's heartbeats have stopped coming through it. */
   readonly bridgeSilent: boolean;
+  readonly presenter: boolean;
 }
 
-export interface PeersEvents {
+/** What the browser can do. Firefox gives up an answer that it has waited on for 5 s. */
+export type RtcAbility = "none" | "calls" | "calls and listens";
+
+export interface PeersEvents extends Pick<GoBetweenEvents, "sign" | "admits"> {
   /** Send a command to the page. */
   toPage(order: ToRtc): void;
   /** Send a signal through the relay. */
-  signal(frame: Extract<Sent, { type: "signal" }>): void;
+  signal(frame: OwnSignal): void;
   /** A consensus frame for our node. */
   forNode(text: string): void;
   nodeLost(nodeId: string): void;
@@ -88,7 +97,11 @@ export interface PeersEvents {
   woken(): void;
   /** A channel has opened or ended, or another tab hosts now. */
   channelsChanged(): void;
-  /** A message between a guest and a relay (relay-channels.ts), or about where a bridge is. */
+  /** A way back was completed or has ended, in either direction. */
+  waysChanged(): void;
+  /** A channel has opened through one of this page's ways back. */
+  returned(peer: Peer): void;
+  /** A message between a guest and a relay (relay-channels.ts), or about where a relay is. */
   relayMessage(peer: Peer, letter: Letter, text: string): void;
 }
 
@@ -96,6 +109,8 @@ interface Link {
   readonly id: string;
   /** The node that we called; undefined for an incoming call. */
   readonly called: string | undefined;
+  /** The tab that passes on its signals, if no relay does. */
+  readonly through?: Peer | undefined;
   readonly since: number;
   source: Source | undefined;
   node: string | null;
@@ -144,11 +159,13 @@ function isHost(peer: Peer): boolean {
 }
 
 export class Peers {
+  readonly sleeper: Sleeper;
+  readonly listener: Listener;
+  private readonly goBetween: GoBetween;
   private readonly links = new Map<string, Link>();
   private readonly redials = new Map<string, Redial>();
   /** Channels whose peer is not identified yet, by link id. */
   private readonly channels = new Map<string, Channel>();
-  private readonly spares: Spares;
   private started = false;
   private readonly alarm: Alarm;
   private probeHostUntil = 0;
@@ -164,22 +181,30 @@ export class Peers {
     connected: false,
     viaBridge: false,
     bridgeSilent: false,
+    presenter: false,
   };
 
   constructor(
     private readonly clock: Clock,
-    /** The browser can make peer connections. */
-    private readonly hasWebRtc: boolean,
+    private readonly ability: RtcAbility,
     private readonly events: PeersEvents,
   ) {
     this.alarm = new Alarm(clock, (late) => this.tick(late > BEAT_MS));
-    this.spares = new Spares(clock, {
+    const ofWays = (outgoing: boolean): WayEvents => ({
       toPage: (order) => events.toPage(order),
-      hasChannel: (clientId) => this.ofClient(clientId) !== undefined,
-      opened: (call, channel) => {
-        this.addLink(call);
-        this.handleRtcReport({ kind: "channel", link: call.id, channel });
+      ofClient: (clientId) => this.ofClient(clientId),
+      used: (id, partner, channel) => this.addUsedWay(id, partner, channel, outgoing),
+      changed: () => {
+        this.tickSoon();
+        events.waysChanged();
       },
+    });
+    this.sleeper = new Sleeper(clock, ofWays(true));
+    this.listener = new Listener(clock, ofWays(false));
+    this.goBetween = new GoBetween({
+      find: (to) => this.ofNode(to) ?? this.ofClient(to),
+      sign: (words) => events.sign(words),
+      admits: (...told) => events.admits(...told),
     });
   }
 
@@ -198,7 +223,7 @@ export class Peers {
 
   /** From now on channels may be opened. */
   start(): void {
-    if (this.started || !this.hasWebRtc) return;
+    if (this.started || this.ability === "none") return;
     this.started = true;
     this.tick(false);
   }
@@ -228,20 +253,22 @@ export class Peers {
 
   // --- making them ---------------------------------------------------------------------------
 
-  handleSignal(frame: Signal): void {
+  /** Handle a signal from the relay, or one that came `through` another tab. */
+  handleSignal(frame: Signal, through?: Peer): void {
     const { link: id, source } = frame;
     const link = this.links.get(id);
     const addresses = addressesOf(frame.sdp);
+    if (isWay(id) || (link !== undefined && link.through !== through)) return;
     switch (frame.kind) {
       case "offer":
-        if (link !== undefined || this.spares.has(id) || source === null) break;
+        if (link !== undefined || source === null) break;
         this.forgetCallOf(source.client_id);
         if (!this.started || this.isFull() || this.ofClient(source.client_id) !== undefined) {
           this.checkAlive(this.ofClient(source.client_id));
-          this.events.signal({ type: "signal", to: source.client_id, link: id, kind: "refuse" });
+          this.signal({ type: "signal", to: source.client_id, link: id, kind: "refuse" }, through);
           break;
         }
-        this.addLink({ id, called: undefined, source, node: frame.node_id, addresses });
+        this.addLink({ id, called: undefined, through, source, node: frame.node_id, addresses });
         this.events.toPage({ kind: "rtc", order: "answer", link: id, sdp: frame.sdp });
         break;
       case "answer":
@@ -261,7 +288,8 @@ export class Peers {
 
   /** Handle the page's report on a peer connection. */
   handleRtcReport(message: FromRtc): void {
-    this.spares.handleRtcReport(message);
+    this.sleeper.handleRtcReport(message);
+    this.listener.handleRtcReport(message);
     const link = this.links.get(message.link);
     if (link === undefined) return;
     switch (message.kind) {
@@ -274,7 +302,7 @@ export class Peers {
         const to = called ?? source?.client_id;
         if (to === undefined) break;
         const kind = called === undefined ? "answer" : "offer";
-        this.events.signal({ type: "signal", to, link: link.id, kind, sdp: message.sdp });
+        this.signal({ type: "signal", to, link: link.id, kind, sdp: message.sdp }, link.through);
         break;
       }
       case "undone":
@@ -283,19 +311,66 @@ export class Peers {
     }
   }
 
-  /** Close all channels, because the page is leaving. */
-  closeAll(): void {
+  /** Call a node that a peer reaches, unless there is a channel or a call to it. */
+  callThrough(through: Peer, node: string): void {
+    if (node === this.own.nodeId || this.ofNode(node) !== undefined) return;
+    const calls = [...this.links.values()].filter((one) => one.called && isOpening(one.peer));
+    if (calls.length >= CHANNELS_WANTED || calls.some(({ called }) => called === node)) return;
+    this.call(node, through);
+  }
+
+  /** Close all channels, because the page is leaving. A frozen page keeps its ways back. */
+  closeAll({ frozen } = { frozen: false }): void {
+    this.sleeper.endProbes();
+    if (!frozen) this.endWays(() => true);
     for (const link of this.links.values()) this.closeLink(link, false);
-    this.spares.endAll();
     this.redials.clear();
   }
 
-  /** Close the channels to these clients, and their spares. */
+  /** Close the channels to these clients, and the ways from and to them. */
   closeTo(isOut: (source: Source) => boolean): void {
     for (const link of this.links.values()) {
       if (link.source !== undefined && isOut(link.source)) this.closeLink(link, false);
     }
-    this.spares.endAll(isOut);
+    this.endWays(isOut);
+  }
+
+  /** The device may have slept. A laptop keeps its sockets, and its tab is often hidden. */
+  woke(): void {
+    this.sleeper.endProbes();
+    if (this.own.remote) this.listener.markStale();
+    this.tickSoon();
+  }
+
+  /** A way back was used a moment ago, and may yet lead to a host. */
+  get isReturning(): boolean {
+    const since = this.clock.now() - RETURN_MS;
+    const isOwnWay = ({ id, called }: Link): boolean => isWay(id) && called !== undefined;
+    return [...this.links.values()].some((link) => isOwnWay(link) && link.since > since);
+  }
+
+  private endWays(isOut: (source: Source) => boolean): void {
+    this.sleeper.endAll(isOut);
+    this.listener.endAll(isOut);
+  }
+
+  private signal(frame: OwnSignal, through: Peer | undefined): void {
+    if (through === undefined) this.events.signal(frame);
+    else this.goBetween.send(through, frame);
+  }
+
+  private call(node: string, through?: Peer): void {
+    const id = randomKey();
+    this.addLink({ id, called: node, through, source: undefined, node, addresses: [] });
+    this.events.toPage({ kind: "rtc", order: "offer", link: id });
+  }
+
+  private addUsedWay(id: string, partner: Partner, channel: Channel, outgoing: boolean): void {
+    this.addLink({ id, called: outgoing ? (partner.node ?? "") : undefined, ...partner });
+    this.handleRtcReport({ kind: "channel", link: id, channel });
+    const peer = this.links.get(id)?.peer;
+    if (!outgoing) peer?.beat(this.beatPlanFor(peer));
+    else if (this.own.remote) this.listener.markStale(); // it may be at a new address
   }
 
   private addLink(more: Omit<Link, "since" | "peer">): void {
@@ -306,17 +381,16 @@ export class Peers {
   /** Create the peer once both its channel and its identity are known. */
   private createPeer(link: Link): void {
     const channel = this.channels.get(link.id);
-    const { source, node } = link;
+    const { source, node, addresses } = link;
     if (channel === undefined || source === undefined) return;
     this.channels.delete(link.id);
-    link.peer = new Peer(link.id, source, node, pipeOf(channel), this.clock, {
+    link.peer = new Peer(link.id, { source, node, addresses }, pipeOf(channel), this.clock, {
       mayHost: () => {
         const { helpers, successors } = this.own;
         return mayHost(source, helpers) || successors.includes(node ?? "");
       },
       changed: (peer, before) => this.peerChanged(link, peer, before),
       received: (peer, letter, text) => this.received(peer, letter, text),
-      spareDescribed: () => this.tickSoon(),
       ended: () => this.closeLink(link, false),
     });
   }
@@ -329,7 +403,11 @@ export class Peers {
     this.tickSoon();
     if (!before.open) peer.beat(this.beatPlanFor(peer)); // it may have missed our first beat
     if (!before.open) this.redials.delete(link.called ?? link.node ?? "");
-    if (!before.open && peer.open) this.closeDuplicates(peer.source.client_id);
+    if (!before.open && peer.open) this.closeDuplicates(link, peer);
+    if (!before.open && isWay(link.id) && link.called !== undefined) {
+      this.sleeper.want(peer);
+      this.events.returned(peer);
+    }
     const { node } = before;
     if (before.open && node !== null && node !== peer.node && this.ofNode(node) === undefined) {
       this.events.nodeLost(node);
@@ -340,11 +418,20 @@ export class Peers {
     this.events.channelsChanged();
   }
 
-  /** If two calls crossed, or a dormant channel was replaced, keep the open one with the lowest name. */
-  private closeDuplicates(clientId: string): void {
-    const same = [...this.links.values()].filter(
-      ({ peer }) => !isOpening(peer) && peer?.source.client_id === clientId,
-    );
+  /**
+   * If two calls crossed, or a dormant channel was replaced, keep the open one with the lowest name.
+   * A way back replaces all older channels, except one that it may have crossed.
+   */
+  private closeDuplicates(opened: Link, { source }: Peer): void {
+    const list = (): Link[] =>
+      [...this.links.values()].filter(
+        ({ peer }) => !isOpening(peer) && peer?.source.client_id === source.client_id,
+      );
+    for (const link of isWay(opened.id) ? list() : []) {
+      const mayCross = (link.called === undefined) !== (opened.called === undefined);
+      if (opened.since - link.since > (mayCross ? CONNECT_MS : 0)) this.closeLink(link, false);
+    }
+    const same = list();
     same.sort((one, other) => (one.id < other.id ? -1 : 1));
     // A dormant one with a lower name stays too, since the other end may have chosen it.
     const kept = same.findIndex(({ peer }) => peer?.open === true);
@@ -383,7 +470,7 @@ export class Peers {
     const wanted = successors.slice(0, CHANNELS_WANTED).filter((node) => node !== nodeId);
     const now = this.clock.now();
     const reached = wanted.filter((node) => this.ofNode(node) !== undefined).length;
-    if (!member && !this.own.viaBridge && reached > 1 && now < this.settledAt) {
+    if (!member && !this.own.viaBridge && reached > 0 && now < this.settledAt) {
       this.alarm.within(this.settledAt - now);
       return;
     }
@@ -394,9 +481,7 @@ export class Peers {
       // After a failure either side calls: the other one may not have noticed it.
       if (member && (nodeId ?? "") > node && !this.redials.has(node)) continue;
       if (now < (this.redials.get(node)?.at ?? 0)) continue;
-      const id = randomKey();
-      this.addLink({ id, called: node, source: undefined, node, addresses: [] });
-      this.events.toPage({ kind: "rtc", order: "offer", link: id });
+      this.call(node);
       return;
     }
     // Everybody wants a channel to a member, whoever has called.
@@ -411,16 +496,18 @@ export class Peers {
     }
   }
 
-  /** Prepare spares for the channels between members, and use them if there is no bridge. */
-  private maintainSpares(): void {
-    for (const { id, called, node, addresses, peer } of this.links.values()) {
-      if (peer?.open !== true || !this.areMembers(peer)) continue;
-      // A tab that only claims a member's node, or ours, gets none.
-      if (peer.node === this.own.nodeId || this.ofNode(peer.node ?? "") !== peer) continue;
-      this.spares.prepare({ id, called, source: peer.source, node, addresses }, peer);
+  /** Ask the members for ways back, and give them as a member or to a page that has used one. */
+  private maintainWays(): void {
+    const { presenter, remote, successors } = this.own;
+    const open = this.open;
+    for (const node of successors.slice(0, CHANNELS_WANTED)) {
+      const peer = node === this.own.nodeId ? undefined : this.ofNode(node);
+      if (peer !== undefined) this.sleeper.want(peer);
     }
-    // A tab's relay is not enough: the others may not reach it.
-    if (!this.own.viaBridge) this.alarm.within(this.spares.knock());
+    for (const peer of this.ability === "calls and listens" ? open : []) {
+      if (!this.isMember && !isWay(peer.link)) continue;
+      this.alarm.within(this.listener.maintain(peer, presenter && remote));
+    }
   }
 
   /** Drop a client's unfinished calls: only its latest counts. */
@@ -434,12 +521,8 @@ export class Peers {
   }
 
   private isFull(): boolean {
-    let accepted = this.spares.waiting;
-    for (const { id, called, peer } of this.links.values()) {
-      const counted = peer?.dormant === true && this.spares.has(spareOf(id));
-      if (called === undefined && !counted) accepted += 1;
-    }
-    return accepted >= CHANNELS_ACCEPTED;
+    const accepted = [...this.links.values()].filter(({ called }) => called === undefined);
+    return accepted.length >= CHANNELS_ACCEPTED;
   }
 
   ofClient(clientId: string): Peer | undefined {
@@ -471,6 +554,19 @@ export class Peers {
   /** Our node is among the successors. */
   get isMember(): boolean {
     return this.own.successors.includes(this.own.nodeId ?? "");
+  }
+
+  /** The peer's node is. */
+  isSuccessor(peer: Peer): boolean {
+    return this.own.successors.includes(peer.node ?? "");
+  }
+
+  /** These peers have not answered. Their channels end soon, unless they do. */
+  doubt(peers: readonly Peer[]): void {
+    for (const peer of peers) {
+      peer.doubted = true;
+      this.checkAlive(peer);
+    }
   }
 
   /** Check now whether tabs have gone with the bridge. Only members act on that. */
@@ -512,7 +608,19 @@ export class Peers {
   private received(peer: Peer, letter: Letter, text: string): void {
     if (letter === "w") this.events.woken();
     else if (letter === "n") this.receivedRaft(peer, text);
-    else this.events.relayMessage(peer, letter, text);
+    else if (letter === "r") this.receivedAboutWay(peer, text);
+    else if (letter === "g") {
+      const signal = this.goBetween.receive(peer, text);
+      if (signal !== undefined) this.handleSignal(signal, peer);
+    } else this.events.relayMessage(peer, letter, text);
+  }
+
+  private receivedAboutWay(peer: Peer, text: string): void {
+    const message = readWayMessage(text);
+    if (message === undefined || ("id" in message && this.links.has(message.id))) return;
+    this.sleeper.receive(peer, message);
+    this.listener.receive(peer, message);
+    this.tickSoon();
   }
 
   private receivedRaft(peer: Peer, text: string): void {
@@ -524,7 +632,7 @@ export class Peers {
 
   /** Whether both ends of this channel are members. */
   private areMembers(peer: Peer): boolean {
-    return this.isMember && this.own.successors.includes(peer.node ?? "");
+    return this.isMember && this.isSuccessor(peer);
   }
 
   private beatPlanFor(peer: Peer): BeatPlan {
@@ -563,11 +671,13 @@ export class Peers {
       if (next === 0 && peer !== undefined && isKept) {
         peer.doze();
         this.reportDead(peer);
+      } else if (failed && isWay(link.id) && plan?.replaceable === false) {
+        peer?.doze(); // a frozen listener's browser connects, and its page answers on waking
       } else if (next === 0 || failed) this.closeLink(link, true);
       else this.alarm.within(next);
     }
     this.callNextOrPrune();
-    this.maintainSpares();
+    this.maintainWays();
     for (const [node, { at }] of this.redials) {
       if (at > now) this.alarm.within(at - now);
       // Keep the backoff of a node that drops out of the successors only briefly.

@@ -26,7 +26,7 @@ export const OWN_TAB = `${TAB}${OWN}`;
 const GOING_AWAY = 1001;
 const HELLO = '{"type":"hello"';
 
-type HostingTab = Host & Target & { readonly own: boolean };
+type HostingTab = Host & Target & { readonly own: boolean; readonly peer?: Peer | undefined };
 
 export interface RelayChannelsEvents {
   toNode(message: NetToNode): void;
@@ -59,6 +59,7 @@ export class RelayChannels {
         name: peer ? `${TAB}${peer.source.client_id}` : OWN_TAB,
         open: () => (peer ? this.openToPeer(peer.source) : this.openOwn()),
         own: peer === undefined,
+        peer,
         doubted: peer?.doubted === true,
         epoch: hosts[0],
         term: hosts[1],
@@ -83,7 +84,7 @@ export class RelayChannels {
           break;
         }
         this.guests.add(link);
-        this.events.toNode(wireOpen(link, peer.source));
+        this.events.toNode(wireOpen(link, peer.source, peer.partner.addresses));
         peer.send("d", "");
         this.events.guestsChanged();
         break;
@@ -106,10 +107,7 @@ export class RelayChannels {
           this.events.guestsChanged();
         } else this.closeSocket(link, Number(text));
         break;
-      case "f":
-      case "n":
-      case "w":
-        break;
+      default:
     }
   }
 
@@ -170,7 +168,7 @@ export class RelayChannels {
       close: () => this.events.toNode({ kind: "wire_closed", link: OWN, lost: false }),
       backlog: () => 0,
     });
-    this.events.toNode(wireOpen(OWN, identity));
+    this.events.toNode(wireOpen(OWN, identity, []));
     this.clock.after(0, () => socket.onopen?.(undefined as never));
     return socket;
   }
@@ -201,13 +199,14 @@ export class RelayChannels {
   }
 }
 
-function wireOpen(link: string, source: Source): NetToNode {
+function wireOpen(link: string, source: Source, addresses: readonly string[]): NetToNode {
   return {
     kind: "wire_open",
     link,
     clientId: source.client_id,
     deviceId: source.device_id,
     presenter: source.presenter,
+    addresses,
   };
 }
 

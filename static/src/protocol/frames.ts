@@ -173,7 +173,7 @@ const Invite = v.object({ type: v.literal("invite") });
 
 const Resign = v.object({ type: v.literal("resign"), epoch: count, term: count, index: count });
 
-const Source = v.object({
+export const Source = v.object({
   client_id: v.string(),
   device_id: v.string(),
   presenter: v.optional(v.boolean(), false),
@@ -333,6 +333,7 @@ export type Sent =
       readonly left?: readonly FinalPosition[];
       readonly reaches?: readonly string[];
       readonly channels?: readonly string[];
+      readonly ways?: readonly string[];
     }
   | NodeDown
   | {

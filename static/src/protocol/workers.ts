@@ -62,8 +62,8 @@ export type PageToNet =
   /** The presenter does not want to wait for the missing devices. */
   | { readonly kind: "continue" }
   | { readonly kind: "answer"; readonly notice: string; readonly choice: string }
-  /** The page goes away, perhaps into the back/forward cache. */
-  | { readonly kind: "leave" }
+  /** The page goes away, perhaps into the back/forward cache, or is only frozen. */
+  | { readonly kind: "leave"; readonly frozen?: boolean }
   /** It is back; `unanswered` as at the start. */
   | { readonly kind: "return"; readonly visible: boolean; readonly unanswered: string }
   | { readonly kind: "close" };
@@ -86,34 +86,22 @@ export type LiveCall = readonly [
 
 /**
  * Commands for the page, which owns the peer connections. `offer` starts a call, `answer` answers
- * one, and `accept` applies the answer to our offer. `knock` adds the other side's candidates to a
- * spare connection (peers/spares.ts).
+ * one, and `accept` applies the answer to our offer.
+ *
+ * For a way back (peers/ways.ts), `prepare` creates an offer without applying it, and `listen`
+ * answers one. `probe` tries whether the author of an answer can be reached, and `knock` applies the
+ * prepared offer and that answer.
  */
-export type ToRtc =
-  | {
-      readonly kind: "rtc";
-      readonly order: "offer" | "hangup";
-      readonly link: string;
-      readonly spare?: true;
-    }
-  | {
-      readonly kind: "rtc";
-      readonly order: "answer" | "accept";
-      readonly link: string;
-      readonly sdp: string;
-      readonly spare?: true;
-    }
-  | {
-      readonly kind: "rtc";
-      readonly order: "knock";
-      readonly link: string;
-      readonly candidates: readonly string[];
-    };
+export type ToRtc = { readonly kind: "rtc"; readonly link: string } & (
+  | { readonly order: "offer" | "prepare" | "hangup" }
+  | { readonly order: "answer" | "accept" | "listen" | "probe" | "knock"; readonly sdp: string }
+);
 
-/** The page's reports: the channel, our session description, or the end of the connection. */
+/** The page's reports: the channel, our description, a probe's success, or the connection's end. */
 export type FromRtc =
   | { readonly kind: "channel"; readonly link: string; readonly channel: Channel }
   | { readonly kind: "described"; readonly link: string; readonly sdp: string }
+  | { readonly kind: "reached"; readonly link: string }
   | { readonly kind: "undone"; readonly link: string };
 
 /** A port stands in for the channel in browsers that cannot transfer one. */
@@ -211,6 +199,10 @@ export type NetToNode =
   | { readonly kind: "linked"; readonly bridge: boolean }
   /** The node must not rest (tab/rest.ts). */
   | { readonly kind: "wake" }
+  /** A page needs a host, and this one knows none (failover/seeker.ts). */
+  | { readonly kind: "sought" }
+  /** The tab that relays hosts in this later epoch. The node enters it if that has its whole log. */
+  | { readonly kind: "follow"; readonly epoch: number; readonly branch: Branch }
   | ClockOffset
   /** Tabs that join here (peers/relay-channels.ts). */
   | {
@@ -219,6 +211,7 @@ export type NetToNode =
       readonly clientId: string;
       readonly deviceId: string;
       readonly presenter: boolean;
+      readonly addresses: readonly string[];
     }
   | { readonly kind: "wire_in"; readonly link: string; readonly text: string }
   | { readonly kind: "wire_closed"; readonly link: string; readonly lost: boolean }

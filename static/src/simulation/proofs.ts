@@ -1,6 +1,6 @@
 /** Takes the place of the files in protocol/ whose cryptography would be too slow. */
 
-import type { Sent } from "../protocol/frames";
+import type { Sent, Source } from "../protocol/frames";
 import type { Prover as RealProver } from "../protocol/proof";
 import type { AddressProof } from "../protocol/whereabouts";
 import { emit } from "./outbox";
@@ -24,6 +24,10 @@ export function isGenuine(
   nonce: string,
 ): boolean {
   return signature === `${key} ${nonce} ${origin}`;
+}
+
+export function isSignedBy({ client_id }: Source, proof: string): boolean {
+  return proof === client_id;
 }
 
 export function fingerprint(token: string): string {

@@ -49,6 +49,7 @@ async function withStore(use: (store: UseStore) => Promise<void>): Promise<void>
 export const Standby = standbyIn({
   fetch: request,
   createSealer: createRequestSealer,
+  cannotListen: navigator.userAgent.includes("Firefox/"),
   store: {
     read: (done) => void withStore(async (store) => done(await values(store))),
     write: (key, value) => void withStore((store) => set(key, value, store)),

@@ -24,6 +24,8 @@ export interface Browser {
   ): void;
   /** The simulator has none, since its bridges have no keys. */
   readonly createSealer?: (sealingKey: string) => RequestSealer;
+  /** It cannot keep an answer waiting, so no way back can lead to it (peers/ways.ts). */
+  readonly cannotListen?: boolean;
   /** Outlasts the tab. Values are read in the order of their keys. */
   readonly store: {
     read(done: (values: readonly unknown[]) => void): void;

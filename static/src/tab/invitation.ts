@@ -3,8 +3,8 @@
  *
  * - The page volunteers at each bridge, and again when it is hidden or shown. That also tells the
  *   bridge when it may hold changes back (ftweb/relay/stream.py).
- * - An invitation holds across sockets and bridges. It ends when the page leaves, as a frozen one
- *   does, since another page gets its place then.
+ * - An invitation holds across sockets and bridges. It ends when the page leaves, since another page
+ *   gets its place then. A frozen page keeps it: there may be no bridge to give it Python again.
  * - A page that one bridge has passed over waits for RECONNECTED_MS at the next. The current
  *   standbys are on their way there too, and their places only seem free.
  */

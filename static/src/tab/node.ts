@@ -127,6 +127,8 @@ export class NodeSupervisor {
   private reaches: readonly string[] = [];
   /** The clients to which it has one. */
   private channels: readonly string[] = [];
+  /** The clients that have a way back to it. */
+  private ways: readonly string[] = [];
   /** The node is shutting down and has yet to hand in its requests. */
   private handingIn = false;
   /** `recalled` frames, buffered so that the whole series goes over one socket. */
@@ -263,9 +265,9 @@ export class NodeSupervisor {
     this.announceIfChanged();
   }
 
-  /** Set the clients to which this tab has a data channel. */
-  setChannels(clients: readonly string[]): void {
-    this.channels = clients;
+  /** Set the clients to which this tab has a data channel, and those with a way back to it. */
+  setChannels(clients: readonly string[], ways: readonly string[]): void {
+    [this.channels, this.ways] = [clients, ways];
     this.announceIfChanged();
   }
 
@@ -629,7 +631,7 @@ export class NodeSupervisor {
       ...(role === "leader" ? { leads: { epoch, term, ...(history ? { history } : {}) } } : {}),
       ...(left.length > 0 ? { left } : {}),
       ...(this.member && this.reaches.length > 0 ? { reaches: this.reaches } : {}),
-      ...(this.member && this.viaBridge ? { channels: this.channels } : {}),
+      ...(this.member && this.viaBridge ? { channels: this.channels, ways: this.ways } : {}),
     };
   }
 }

@@ -11,17 +11,19 @@ import { isLive, LiveValues } from "../client/live";
 import { isTab } from "../client/targets";
 import { Failover } from "../failover/driver";
 import { RelayChannels } from "../peers/relay-channels";
-import type { HostTerm } from "../peers/peer";
+import type { HostTerm, Peer } from "../peers/peer";
 import { isOfAnotherEpoch, Peers } from "../peers/peers";
 import {
   isRecalled,
   mayHost,
   type Resign,
   type Signal,
+  type Source,
   type Status,
   type Welcome,
 } from "../protocol/frames";
 import type { Readiness } from "../protocol/page-status";
+import { isSignedBy } from "../protocol/senders";
 import type { FromRtc, HttpAccess } from "../protocol/workers";
 import {
   CHANNELS_WANTED,
@@ -38,6 +40,9 @@ import { Rest } from "./rest";
 
 /** The channels that open within this time are reported together. */
 const NAME_CHANNELS_MS = 1_000;
+
+/** A signal is signed like a hello to this host, which no bridge has. */
+const SIGNAL_HOST = "signal.invalid";
 
 const BARRED = {
   code: "node_failed",
@@ -113,22 +118,7 @@ export class Standby {
       wakeNode: () => this.supervisor.postIfUp({ kind: "wake" }),
       wakePeers: () => this.peers.tellMembers("w"),
     });
-    this.peers = new Peers(clock, deps.rtc, {
-      toPage: (order) => deps.toPage(order),
-      signal: (frame) => socket.send(frame),
-      forNode: (text) => {
-        const { withoutBridge, channels } = this.failover.paths;
-        const accepted = isAboutTabEpoch(text) ? withoutBridge : channels;
-        if (accepted) this.supervisor.deliverFrame(text);
-      },
-      nodeLost: (nodeId) => this.reportLostNode(nodeId),
-      woken: () => this.rest.woken(),
-      channelsChanged: () => this.channelsChanged(),
-      relayMessage: (peer, letter, text) =>
-        letter === "f"
-          ? this.failover.hear(peer, text)
-          : this.relayChannels.receive(peer, letter, text),
-    });
+    this.peers = this.createPeers(browser);
     this.relayChannels = new RelayChannels(this.peers, clock, {
       toNode: (message) => this.supervisor.postFromGuest(message),
       servesGuests: () => this.failover.paths.servesGuests,
@@ -141,6 +131,38 @@ export class Standby {
     this.channelsAlarm = new Alarm(clock, () => this.reportChannels());
     this.live = new LiveValues(clock, socket, (message) => deps.toPage(message));
     this.catchUp();
+  }
+
+  private createPeers({ cannotListen }: Browser): Peers {
+    const { deps } = this;
+    const ability = cannotListen === true ? "calls" : "calls and listens";
+    return new Peers(deps.clock, deps.rtc ? ability : "none", {
+      toPage: (order) => deps.toPage(order),
+      signal: (frame) => deps.socket.send(frame),
+      sign: (words) => deps.credentials(`http://${SIGNAL_HOST}`, words).proof,
+      admits: (...told) => this.admits(...told),
+      forNode: (text) => {
+        const { withoutBridge, channels } = this.failover.paths;
+        const accepted = isAboutTabEpoch(text) ? withoutBridge : channels;
+        if (accepted) this.supervisor.deliverFrame(text);
+      },
+      nodeLost: (nodeId) => this.reportLostNode(nodeId),
+      woken: () => this.rest.woken(),
+      channelsChanged: () => this.channelsChanged(),
+      waysChanged: () => {
+        deps.status.update({ waysBack: this.peers.sleeper.phones });
+        this.channelsAlarm.within(NAME_CHANNELS_MS);
+      },
+      returned: (peer) => this.failover.seeker.returned(peer),
+      relayMessage: (peer, letter, text) => {
+        if (letter === "f") this.failover.hear(peer, text);
+        else if (letter !== "h") this.relayChannels.receive(peer, letter, text);
+        else {
+          if (text === "") this.rest.woken();
+          this.failover.seeker.hear(peer, text);
+        }
+      },
+    });
   }
 
   private catchUp(): void {
@@ -171,10 +193,12 @@ export class Standby {
     this.supervisor.setVisible(visible);
   }
 
-  /** The page goes away, perhaps only for a while. */
-  leave(): void {
-    this.supervisor.resign(); // first: closing data channels can take longer than the page has left
-    this.peers.closeAll();
+  /** The page goes away, perhaps only for a while. If it is only frozen, it keeps its Python. */
+  leave(frozen: boolean): void {
+    // First: closing data channels can take longer than the page has left.
+    if (!frozen || !this.failover.paths.channels) this.supervisor.resign();
+    this.peers.closeAll({ frozen });
+    if (frozen) return;
     this.supervisor.leave();
     this.invitation.leave();
     this.allowOrForbidNode();
@@ -200,7 +224,7 @@ export class Standby {
     this.followWelcome();
     this.live.connect(welcome.topics !== undefined);
     this.relayChannels.identity = welcome;
-    this.peers.update({ remote: !welcome.local });
+    this.peers.update({ remote: !welcome.local, presenter: welcome.presenter });
     this.supervisor.connect(welcome, via);
     this.failover.review();
     this.supervisor.postIfUp({ kind: "linked", bridge });
@@ -221,13 +245,30 @@ export class Standby {
   private followDoor(): void {
     const { welcome, via } = this.deps.status.facts;
     if (welcome?.door === undefined) return;
-    const { began, removed } = welcome.door;
+    const { began } = welcome.door;
     const ended = !isTab(via) && began > this.began;
     if (ended) this.began = began;
-    this.peers.closeTo(
-      ({ presenter, device_id }) =>
-        !presenter && (ended || removed.some((start) => device_id.startsWith(start))),
-    );
+    this.peers.closeTo((source) => (ended && !source.presenter) || this.isRemoved(source));
+  }
+
+  private isRemoved({ presenter, device_id }: Source): boolean {
+    const removed = this.deps.status.facts.welcome?.door?.removed ?? [];
+    return !presenter && removed.some((start) => device_id.startsWith(start));
+  }
+
+  /**
+   * Whether to take a signal that another tab has passed on. A signature shows who sent it, but not
+   * that a bridge has let that device in. Behind a locked door only a member's word counts for that.
+   */
+  private admits(source: Source, goBetween: Peer, words: string, proof: string): boolean {
+    const { welcome, status } = this.deps.status.facts;
+    if (welcome === undefined || this.isRemoved(source)) return false;
+    const isTrusted =
+      welcome.door?.locked === true
+        ? goBetween.source.presenter || this.peers.isSuccessor(goBetween)
+        : mayHost(goBetween.source, status?.helpers ?? null);
+    const said = ["hello", "http", SIGNAL_HOST, words];
+    return isTrusted && isSignedBy(source, proof, said, welcome.sealing_key);
   }
 
   /** Only a bridge can invite: a tab that relays may be anybody's. */
@@ -388,7 +429,11 @@ export class Standby {
   /** Tell the bridge which pages this tab could serve (ftweb/relay/survivors.py). */
   private reportChannels(): void {
     const clients = this.peers.open.map(({ source }) => source.client_id);
-    this.supervisor.setChannels(clients.slice(0, NAMED_CHANNELS));
+    const { sleepers } = this.peers.listener;
+    this.supervisor.setChannels(
+      clients.slice(0, NAMED_CHANNELS),
+      sleepers.slice(0, NAMED_CHANNELS),
+    );
   }
 
   /** The successors that are tabs. Bridges have no data channels. */

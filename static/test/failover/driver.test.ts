@@ -61,7 +61,12 @@ class Page {
     const parts = {
       node,
       relayChannels,
-      peers: { update: nothing, isMember: true },
+      peers: {
+        update: nothing,
+        isMember: true,
+        open: [],
+        sleeper: { listeners: [], endProbes: nothing },
+      },
       rest: { silentFor: 0 },
       browser: { fetch },
       kept: { setBridged: nothing },

@@ -210,7 +210,7 @@ test("a guest dials the bridges when it is sent there, or is not served", () => 
 
 test("a node yields only to the best host, once that has kept its quorum", () => {
   const page = new Page(OUTRANKED);
-  assert.deepEqual([page.pass(YIELD_MS - 1), page.pass(1)], [["search"], ["hand in"]]);
+  assert.deepEqual([page.pass(YIELD_MS - 1), page.pass(1)], [["follow", "search"], ["hand in"]]);
   for (const news of [
     { status: status(7, { quorum: false }) },
     { host: host("b") },
@@ -218,6 +218,12 @@ test("a node yields only to the best host, once that has kept its quorum", () =>
   ]) {
     assert.ok(!new Page({ ...OUTRANKED, ...news }).pass(60_000).includes("hand in"));
   }
+});
+
+test("a node tries to follow a tab's later epoch at once, but no earlier one", () => {
+  const follows = (epoch: number): boolean =>
+    new Page({ ...GUEST, epoch }).see(OUTRANKED).includes("follow");
+  assert.deepEqual([follows(5), follows(7), follows(9)], [true, false, false]);
 });
 
 test("a node does not yield to a page of ftweb 1.1, which would replay nothing", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { addressesOf, candidatesOf, withoutCandidates } from "../../src/peers/candidates";
-import { SPARE_ADDRESSES, SPARE_CANDIDATES } from "../../src/timing";
+import { addressesOf, withAddresses, withoutCandidates } from "../../src/peers/candidates";
+import { SIGNAL_ADDRESSES, SIGNAL_CANDIDATES } from "../../src/timing";
 
 const SDP = [
   "v=0",
@@ -21,11 +21,9 @@ test("a description without candidates keeps everything else", () => {
 
 test("only hidden candidates get copies, with real addresses", () => {
   assert.deepEqual(addressesOf(SDP), ["192.0.2.2"]);
-  assert.deepEqual(candidatesOf(SDP, ["192.0.2.7"]), [
-    "candidate:0 1 UDP 2122252543 192.0.2.2 4001 typ host",
-    "candidate:0 1 UDP 2122252543 192.0.2.7 4001 typ host",
-    "candidate:0 1 UDP 2122252543 name.local 4001 typ host",
-  ]);
+  const lines = SDP.split("\r\n");
+  lines.splice(2, 0, "a=candidate:0 1 UDP 2122252543 192.0.2.7 4001 typ host");
+  assert.equal(withAddresses(SDP, ["192.0.2.7"]), lines.join("\r\n"));
 });
 
 test("a peer cannot make us try any number of addresses", () => {
@@ -34,6 +32,7 @@ test("a peer cannot make us try any number of addresses", () => {
     (_, n) => `a=candidate:0 1 udp 1 192.0.2.${n} 9 typ host`,
   );
   const sdp = lines.join("\r\n");
-  assert.equal(addressesOf(sdp).length, SPARE_ADDRESSES);
-  assert.equal(candidatesOf(sdp, []).length, SPARE_CANDIDATES);
+  assert.equal(addressesOf(sdp).length, SIGNAL_ADDRESSES);
+  const filled = withAddresses(sdp.replaceAll(/192\S+/g, "name.local"), ["192.0.2.7"]);
+  assert.equal(filled.split("\r\n").length, lines.length + SIGNAL_CANDIDATES);
 });

@@ -3,11 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import type { Channel, ToRtc } from "../../src/protocol/workers";
-import type { Source } from "../../src/protocol/frames";
-import { RelayChannels } from "../../src/peers/relay-channels";
-import type { Letter, Peer } from "../../src/peers/peer";
-import { isOfAnotherEpoch, Peers, type OwnState } from "../../src/peers/peers";
+import { isOfAnotherEpoch } from "../../src/peers/peers";
+import { isWay } from "../../src/peers/ways";
 import {
   BEAT_MS,
   BEATS_MISSED,
@@ -16,194 +13,15 @@ import {
   CHANNELS_ACCEPTED,
   CONNECT_MS,
   FRAME_CHARS,
-  KNOCK_MS,
   PIECE_CHARS,
   PROBE_HOST_MS,
   PROBE_MS,
   REDIAL_BASE_MS,
   REDIAL_CAP_MS,
   SETTLED_MS,
-  SPARES_KEPT,
   STANDBY_BEAT_MS,
 } from "../../src/timing";
-import { ManualClock } from "../support/clock";
-
-/** One end of a channel, as a port. Messages take a millisecond. */
-class End {
-  onmessage: ((event: { data: unknown }) => void) | null = null;
-  other: End | undefined;
-  closed = false;
-
-  constructor(
-    private readonly clock: ManualClock,
-    private readonly tab: Tab,
-  ) {}
-
-  postMessage(data: unknown): void {
-    const { other } = this;
-    this.tab.messages += 1;
-    this.clock.after(1, () => {
-      if (other === undefined || other.closed || this.tab.dead || other.tab.dead) return;
-      const deliver = (): void => other.onmessage?.({ data });
-      const stalled = this.tab.stalled ?? other.tab.stalled;
-      if (stalled === undefined) deliver();
-      else stalled.push(deliver);
-    });
-  }
-
-  close(): void {
-    this.closed = true;
-  }
-}
-
-function candidate(address: string): string {
-  return `a=candidate:7 1 udp 99 ${address} 5000 typ host\r\n`;
-}
-
-/** Peers name a spare after its channel. */
-function isSpare(link: string): boolean {
-  return link.startsWith("-");
-}
-
-class Tab {
-  readonly peers: Peers;
-  readonly relayChannels: RelayChannels;
-  readonly lost: string[] = [];
-  readonly got: string[] = [];
-  readonly heard: [Letter, string][] = [];
-  readonly ends = new Map<string, End>();
-  /** Its browser has been killed. */
-  dead = false;
-  /** Its peer connections never open. */
-  deaf = false;
-  /** What waits in its channels while they stall. */
-  stalled: (() => void)[] | undefined;
-  calls = 0;
-  woken = 0;
-  /** The candidates of each knock. */
-  readonly knocks: (readonly string[])[] = [];
-  /** Sent over its channels. */
-  messages = 0;
-
-  constructor(
-    private readonly room: Room,
-    readonly name: string,
-    able = true,
-  ) {
-    this.peers = new Peers(room.clock, able, {
-      toPage: (order) => this.execute(order),
-      signal: (frame) => {
-        const source: Source = { client_id: name, device_id: `d-${name}`, presenter: false };
-        const to = room.tabs.find((tab) => tab.name === frame.to.replace(/^node-/, ""));
-        room.clock.after(1, () => {
-          if (this.dead) return;
-          if (to?.dead === false) {
-            const sdp = `${frame.sdp ?? ""}${candidate(`address-of-${name}`)}`;
-            to.peers.handleSignal({ ...frame, sdp, source, node_id: `node-${name}` });
-          } else if (frame.kind === "offer") {
-            const { link } = frame;
-            this.peers.handleSignal({
-              type: "signal",
-              to: name,
-              link,
-              kind: "refuse",
-              sdp: "",
-              source: null,
-              node_id: null,
-            });
-          }
-        });
-      },
-      forNode: (text) => this.got.push(text),
-      nodeLost: (node) => this.lost.push(node),
-      woken: () => (this.woken += 1),
-      channelsChanged: () => undefined,
-      relayMessage: (peer: Peer, letter, text) => {
-        this.heard.push([letter, text]);
-        this.relayChannels.receive(peer, letter, text);
-      },
-    });
-    this.relayChannels = new RelayChannels(this.peers, room.clock, {
-      toNode: () => undefined,
-      servesGuests: () => true,
-      guestsChanged: () => undefined,
-    });
-    this.update({});
-  }
-
-  update(news: Partial<OwnState>): void {
-    this.peers.update({
-      nodeId: `node-${this.name}`,
-      epoch: 1,
-      successors: this.room.successors,
-      connected: true,
-      ...news,
-    });
-  }
-
-  get open(): string[] {
-    return this.peers.open.map(({ source }) => source.client_id).sort();
-  }
-
-  /** How many spare connections its page holds. */
-  get spares(): number {
-    const unused = [...this.ends].filter(([, end]) => !end.closed && end.other === undefined);
-    return unused.filter(([link]) => isSpare(link)).length;
-  }
-
-  /** The page. A connection is made as soon as one side has the other's candidates. */
-  private execute(order: ToRtc): void {
-    const { link } = order;
-    if (order.order === "hangup") {
-      const end = this.ends.get(link);
-      if (end !== undefined) end.closed = true;
-      return;
-    }
-    if (order.order === "offer" && order.spare !== true) this.calls += 1;
-    if (order.order === "offer" || order.order === "answer") {
-      const end = new End(this.room.clock, this);
-      this.ends.set(link, end);
-      this.peers.handleRtcReport({ kind: "channel", link, channel: end as unknown as Channel });
-      this.peers.handleRtcReport({ kind: "described", link, sdp: candidate(`${this.name}.local`) });
-    }
-    if (order.order === "knock") this.knocks.push(order.candidates);
-    if (order.order === "knock" || ("sdp" in order && order.sdp.includes("a=candidate:"))) {
-      this.connect(link);
-    }
-  }
-
-  private connect(link: string): void {
-    const other = this.room.tabs.find((tab) => tab !== this && tab.ends.has(link));
-    const [end, far] = [this.ends.get(link), other?.ends.get(link)];
-    if (end === undefined || far === undefined) return;
-    if ([this, other].some((tab) => tab?.deaf === true || tab?.dead === true)) return;
-    end.other = far;
-    far.other = end;
-  }
-}
-
-class Room {
-  readonly clock = new ManualClock();
-  readonly tabs: Tab[] = [];
-
-  constructor(readonly successors: string[]) {}
-
-  /** Start any new tabs, and let time pass. */
-  pass(milliseconds: number): void {
-    for (const tab of this.tabs) tab.peers.start();
-    this.clock.pass(milliseconds);
-  }
-
-  add(name: string, able = true): Tab {
-    const tab = new Tab(this, name, able);
-    this.tabs.push(tab);
-    return tab;
-  }
-}
-
-function raft(sender: string, to: string, epoch = 1): string {
-  return JSON.stringify({ type: "raft", epoch, sender, to, kind: "x", body: {} });
-}
+import { raft, Room, type Tab } from "../support/tabs";
 
 /** Three members, all with channels to one another. */
 function members(): { room: Room; a: Tab; b: Tab; c: Tab } {
@@ -250,7 +68,7 @@ test("without a relay nothing can be signaled, so nobody calls", () => {
 
 test("a browser without WebRTC does not answer calls", () => {
   const room = new Room(["node-a"]);
-  room.add("a", false);
+  room.add("a", "none");
   const x = room.add("x");
   room.pass(3 * REDIAL_BASE_MS);
   assert.deepEqual(x.open, []);
@@ -507,7 +325,7 @@ test("a page that is no member keeps a dead channel to a phone, but not one to t
     x.update({ connected: false });
     a.dead = true;
     room.pass(2 * BEATS_MISSED * STANDBY_BEAT_MS);
-    const kept = [...x.ends.values()].map(({ closed }) => !closed);
+    const kept = [...x.ends].filter(([link]) => !isWay(link)).map(([, end]) => !end.closed);
     assert.deepEqual([x.open, kept], [[], [remote]]);
   }
 });
@@ -559,7 +377,7 @@ test("a member that was cut off gets its channels back, though the others notice
   assert.deepEqual(c.open, ["a", "b"]);
 });
 
-test("a device that is shut out loses its channel, and its spare brings none back", () => {
+test("a device that is shut out loses its channel", () => {
   const { room, a } = served();
   a.update({ connected: false, viaBridge: false });
   a.peers.closeTo(({ client_id }) => client_id === "c");
@@ -713,167 +531,6 @@ test("a dormant channel does not stand in the way of a new call", () => {
   x.update({ connected: true });
   room.pass(2_000);
   assert.deepEqual([x.open, x.calls], [["a"], 2]);
-});
-
-// --- spare connections ---------------------------------------------------------------------------
-
-/** The bridge is gone, and these tabs are out of reach until their channels have died. */
-function sleep(room: Room, ...sleepers: Tab[]): void {
-  for (const tab of sleepers) tab.dead = true;
-  for (const tab of room.tabs) tab.update({ viaBridge: false, connected: false });
-  room.pass(3 * KNOCK_MS);
-  for (const tab of sleepers) {
-    assert.deepEqual(tab.open, []);
-    tab.dead = false;
-  }
-}
-
-test("only channels between members have a spare", () => {
-  const { room, a, b, c } = members();
-  const x = room.add("x");
-  room.pass(2_000);
-  assert.deepEqual([a.spares, b.spares, c.spares, x.spares], [2, 2, 2, 0]);
-  x.update({ nodeId: "node-b" });
-  for (const peer of x.peers.open) peer.sendSpareDescription(candidate("x.local"));
-  room.pass(2_000);
-  assert.deepEqual([a.spares, b.spares, c.spares], [2, 2, 2], "a claim is not enough");
-});
-
-test("a spare is made even if one side learns late that both are members", () => {
-  const room = new Room(["node-a", "node-b"]);
-  const [a, b] = [room.add("a"), room.add("b")];
-  b.update({ successors: [] });
-  room.pass(2_000);
-  assert.equal(b.spares, 0);
-  b.update({});
-  room.pass(1_000);
-  sleep(room, b);
-  room.pass(KNOCK_MS);
-  assert.deepEqual(a.open, ["b"]);
-});
-
-test("members find each other without a relay, after every sleep", () => {
-  const { room, a, b, c } = served();
-  for (let round = 1; round <= 3; round++) {
-    sleep(room, a, b, c);
-    room.pass(KNOCK_MS);
-    assert.deepEqual([a.open, b.open, c.open].map(String), ["b,c", "a,c", "a,b"]);
-    a.peers.sendRaft(raft("node-a", "node-b"));
-    room.pass(10);
-    assert.equal(b.got.length, round);
-    const used = [...a.ends.values()].filter((end) => !end.closed && end.other !== undefined);
-    assert.equal(used.length, 2, "the dormant channels have ended");
-  }
-});
-
-test("a spare replaces a channel whose death one side has not noticed", () => {
-  const { room, a, c } = served();
-  for (const { link } of c.peers.open) {
-    const end = c.ends.get(link);
-    if (end !== undefined) end.other = undefined; // its goodbye is lost
-    c.peers.handleRtcReport({ kind: "undone", link });
-  }
-  c.update({ viaBridge: false, connected: false });
-  room.pass(2_000);
-  assert.deepEqual([a.open, c.open].map(String), ["b,c", "a,b"]);
-  assert.deepEqual(a.lost, []);
-});
-
-test("nobody knocks while there is a bridge", () => {
-  const { room, a, c } = served();
-  c.dead = true;
-  a.update({ successors: ["node-a", "node-b"] });
-  room.pass(3 * KNOCK_MS);
-  assert.deepEqual([a.open, a.knocks, a.spares], [["b"], [], 2]);
-});
-
-test("each knock looks new, and names the address that the relay saw", () => {
-  const { room, a, b, c } = served();
-  sleep(room, b);
-  for (const tab of [a, c]) {
-    assert.deepEqual(
-      tab.knocks,
-      [1, 2, 3].map((knock) => [
-        `candidate:${knock} 1 udp 99 address-of-b 5000 typ host`,
-        `candidate:${knock} 1 udp 99 b.local 5000 typ host`,
-      ]),
-    );
-  }
-});
-
-test("a spare leads to the same client when that runs a new node", () => {
-  const { room, a, c } = served();
-  sleep(room, c);
-  a.update({ connected: false, successors: ["node-a", "node-b"] });
-  c.update({ connected: false, nodeId: "node-c2" });
-  room.pass(KNOCK_MS);
-  c.peers.sendRaft(raft("node-c2", "node-a"));
-  room.pass(10);
-  assert.deepEqual([a.open, a.got.length], [["b", "c"], 1]);
-});
-
-test("a spare does not let a tab claim a node that the relay has placed elsewhere", () => {
-  const { room, a, b, c } = served();
-  sleep(room, a, b, c);
-  a.dead = true; // so that the liar is there first
-  c.update({ connected: false, nodeId: "node-a" });
-  room.pass(KNOCK_MS);
-  a.dead = false;
-  room.pass(2 * KNOCK_MS);
-  assert.ok(c.peers.sendRaft(raft("node-a", "node-b")));
-  room.pass(10);
-  assert.deepEqual(b.got, []);
-});
-
-test("a call cannot take over a spare by its name", () => {
-  const { room, a } = served();
-  const link = [...a.ends.keys()].find(isSpare) ?? "";
-  const end = a.ends.get(link);
-  const source: Source = { client_id: "x", device_id: "d", presenter: false };
-  a.peers.handleSignal({
-    type: "signal",
-    to: "a",
-    link,
-    kind: "offer",
-    sdp: "",
-    source,
-    node_id: null,
-  });
-  room.pass(10);
-  assert.ok(end !== undefined && a.ends.get(link) === end);
-});
-
-test("spares to former members make room for new ones", () => {
-  const room = new Room(["node-a"]);
-  const a = room.add("a");
-  for (let number = 0; number < SPARES_KEPT + 3; number++) {
-    room.successors.splice(1, 1, `node-m${number}`);
-    const member = room.add(`m${number}`);
-    a.update({ successors: [...room.successors] });
-    room.pass(2_000);
-    assert.equal(member.spares, 1);
-    member.peers.closeAll();
-    member.dead = true;
-    assert.equal(member.spares, 0);
-  }
-  assert.equal(
-    [...a.ends].filter(([link, end]) => isSpare(link) && !end.closed).length,
-    SPARES_KEPT,
-  );
-});
-
-test("a sleeping member keeps its place among the channels that a tab accepts", () => {
-  const room = new Room(["node-a", "node-b"]);
-  const [a, b] = [room.add("a"), room.add("b")];
-  room.pass(2_000);
-  sleep(room, a);
-  a.dead = true;
-  b.update({});
-  for (let number = 0; number < CHANNELS_ACCEPTED; number++) room.add(`x${number}`);
-  room.pass(3_000);
-  a.dead = false;
-  room.pass(KNOCK_MS);
-  assert.deepEqual([b.open.length, b.open[0]], [CHANNELS_ACCEPTED, "a"]);
 });
 
 test("channels outlast the short list of a new epoch, and all stay while there is no bridge", () => {

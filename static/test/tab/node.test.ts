@@ -632,25 +632,33 @@ test("a node reports the epochs it left, and its log position when it ends", () 
   last().say({ kind: "position", left: position });
   supervisor.leave();
   assert.deepEqual(sent, [
-    { type: "node_update", node_id: "n1", visible: true, epoch: 2, left: [left], channels: [] },
+    {
+      type: "node_update",
+      node_id: "n1",
+      visible: true,
+      epoch: 2,
+      left: [left],
+      channels: [],
+      ways: [],
+    },
     { type: "node_down", node_id: "n1", reason: "leaving", left: [left, position] },
   ]);
 });
 
 test("a member names the clients that it reaches, but only to a bridge", () => {
   const { sent, last, supervisor } = up();
-  supervisor.setChannels(["c2"]);
+  supervisor.setChannels(["c2"], ["c2", "c4"]);
   assert.equal(sent.length, 0, "it is no member yet");
   const rest = { leaderId: "n2", successors: ["n1"], hosting: false, quorum: true, left: [] };
   last().say({ kind: "status", role: "follower", epoch: 3, term: 4, ...rest });
-  supervisor.setChannels(["c2"]);
-  supervisor.setChannels([]);
+  supervisor.setChannels(["c2"], ["c2", "c4"]);
+  supervisor.setChannels([], ["c2"]);
   supervisor.connect(WELCOME, "tab c2");
-  supervisor.setChannels(["c3"]);
+  supervisor.setChannels(["c3"], []);
   const node = { node_id: "n1", visible: true, epoch: 3 };
   assert.deepEqual(sent, [
-    { type: "node_update", ...node, channels: ["c2"] },
-    { type: "node_update", ...node, channels: [] },
+    { type: "node_update", ...node, channels: ["c2"], ways: ["c2", "c4"] },
+    { type: "node_update", ...node, channels: [], ways: ["c2"] },
     { type: "node_up", ...node },
   ]);
 });
@@ -663,7 +671,7 @@ test("a leader reports its history", () => {
   last().say({ ...status, ...rest });
   const leads = { epoch: 3, term: 4, history };
   assert.deepEqual(sent, [
-    { type: "node_update", node_id: "n1", visible: true, epoch: 3, leads, channels: [] },
+    { type: "node_update", node_id: "n1", visible: true, epoch: 3, leads, channels: [], ways: [] },
   ]);
 });
 
