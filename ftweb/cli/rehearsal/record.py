@@ -10,8 +10,11 @@ import msgspec
 MOST_PHONES: Final = 40
 """Each downloads Python, and their list must fit into one live value."""
 
+SEARCH_SECONDS: Final = 20
+"""A phone that has looked for its class for this long has failed. It takes a few seconds."""
+
 type Trial = Literal[
-    "socket", "storage", "python", "name", "channels", "lock", "host", "laptop", "back"
+    "socket", "storage", "python", "name", "channels", "lock", "host", "laptop", "back", "sleep"
 ]
 
 
@@ -31,6 +34,17 @@ class Facts(msgspec.Struct, frozen=True, kw_only=True):
     name: bool | None = None
     linked: bool | None = None
     """It had a channel while the laptop was away. None unless it was in view all that time."""
+    listens: bool = False
+    """Other phones can have a way back to it."""
+    ways_back: int = 0
+    hidden: bool = False
+    """It has been out of view during the step "sleep"."""
+    slept: bool = False
+    """It was out of view then for long enough that its channels may have died."""
+    searched: int = 0
+    """For how many seconds in a row it has then been in view without the laptop, at most."""
+    kept_sockets: bool | None = None
+    """A connection that waited for a call before that sleep could still be called after it."""
 
 
 @dataclass(eq=False, kw_only=True, slots=True)
@@ -59,6 +73,8 @@ class RehearsalRecord:
     """The teacher has said that a phone could not join."""
     reached: bool = False
     """Another device has at least asked for a page."""
+    listener: Phone | None = None
+    """The phone that was to stay awake while the others slept."""
 
     def hear(self, value: object, device: str) -> None:
         """Take a phone's live value. One that makes no sense counts as the phone's leaving."""
@@ -97,3 +113,16 @@ class RehearsalRecord:
                     phone.results["channels"] = bool(phone.facts.linked)
                 if len(hosts) > 1:
                     phone.results["laptop"] = False
+
+    def judge_sleep(self, sleepers: list[Phone]) -> None:
+        """Note which of the phones that were locked when the laptop went came back without it.
+
+        A phone has not failed if it was unlocked too late, or if the listener was locked too.
+        """
+        listener = self.listener.facts if self.listener else Facts()
+        listened = listener.searched > 0 and not listener.hidden
+        for phone in sleepers:
+            if "sleep" in phone.facts.answered:
+                phone.results["sleep"] = True
+            elif listened and phone.facts.slept and phone.facts.searched >= SEARCH_SECONDS:
+                phone.results["sleep"] = False

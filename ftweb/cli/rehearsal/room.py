@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 import ftweb
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.cli.network import read_health
-from ftweb.cli.rehearsal.record import Phone, RehearsalRecord
+from ftweb.cli.rehearsal.record import Phone, RehearsalRecord, Trial
 from ftweb.cli.serve.watcher import Watcher
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.client.connection import Connection
@@ -116,6 +116,12 @@ class RehearsalRoom:
         """Whether the phones that are awake have heard of this step."""
         return all(phone.facts.step == self._step for phone in self.record.awake())
 
+    def has_arrived(self, trial: Trial, phone: Phone) -> bool:
+        """Whether the laptop has this phone's test answer."""
+        state = self.connection.state
+        device = next(device for device, one in self.record.phones.items() if one is phone)
+        return isinstance(state, dict) and f"{trial} {device}" in state
+
     async def until(self, holds: Callable[[], object], seconds: float) -> bool:
         """Keep the pages up to date until this holds. False if time or a button ends the wait."""
         end = time.monotonic() + seconds
@@ -131,7 +137,13 @@ class RehearsalRoom:
     def _tell_pages(self) -> None:
         phones = self.record.phones
         if self._step:
-            cue = {"step": self._step, "phones": [*phones], "nameUrl": self.name_url}
+            listener = self.record.listener
+            cue = {
+                "step": self._step,
+                "phones": [*phones],
+                "nameUrl": self.name_url,
+                "listener": listener.number if listener else 0,
+            }
             self.connection.live("cue", cue)
             self.connection.live("screen", {"rows": [*map(_row, phones.values())], **self._screen})
 

@@ -10,7 +10,7 @@ import asyncio
 from typing import Final
 
 from ftweb.cli.rehearsal import verdict
-from ftweb.cli.rehearsal.record import Phone, Trial
+from ftweb.cli.rehearsal.record import SEARCH_SECONDS, Phone, Trial
 from ftweb.cli.rehearsal.room import RehearsalRoom
 
 LOADING_SECONDS: Final = 120.0
@@ -23,6 +23,17 @@ RETURN_SECONDS: Final = 45.0
 AWAY_SECONDS: Final = ANSWER_SECONDS + 2 * CUE_SECONDS
 """How long the bridge stays away. So does the laptop's page, which cannot be told when to return:
 by then the bridge has gone too, and the page waits for that."""
+
+ASLEEP_SECONDS: Final = 45.0
+"""Channels die within 30 s. A phone counts as having slept after 40 (``pages/sleep.js``)."""
+
+WAKING_SECONDS: Final = 20.0 + SEARCH_SECONDS
+"""The teacher unlocks the phones, and they look for their class."""
+
+AWAY: Final = (
+    "The laptop has left the class on purpose, for about a minute. Keep this page open, and the"
+    " phones unlocked."
+)
 
 SKIP: Final = {"skip": "Skip this step"}
 
@@ -44,6 +55,19 @@ async def rehearse(room: RehearsalRoom) -> None:
         await _come_back(room, present)
         if page_left:
             room.record.judge_outage(able)
+        await room.until(lambda: room.laptop, ANSWER_SECONDS)
+        if not (sleepers := await _lock_all_but_one(room)):
+            await _finish(room)
+            return
+        stages = _plan_sleep(room.record.listener)
+        room.begin("sleep", "Now ftweb stops on the laptop for a minute and a half.", away=stages)
+        await room.until(lambda: not room.laptop, CUE_SECONDS)
+        sleepers = [phone for phone in sleepers if not phone.awake]
+    for step, text, seconds in stages:
+        room.begin(step, text)
+        await asyncio.sleep(seconds)
+    async with room.bridge():
+        await _hear_sleepers(room, sleepers)
         await room.until(lambda: room.laptop, ANSWER_SECONDS)
         await _finish(room)
 
@@ -107,19 +131,29 @@ async def _lock_a_phone(room: RehearsalRoom) -> None:
     await _ask(room, "lock", [phone for phone in locked if phone.awake])
 
 
-async def _take_the_host(room: RehearsalRoom) -> None:
+async def _settle(room: RehearsalRoom) -> None:
+    """Wait until the laptop's page hosts, and the phones have their channels and ways back."""
+
     def is_settled() -> bool:
         """A phone that has slept may have to start Python again, and to open its channels."""
         wanted = min(len(_able(room)), room.config.settings.max_tabs - 1)
+        listeners = sum(phone.facts.listens for phone in room.record.awake())
         return bool(room.laptop.get("hosting")) and all(
-            phone.facts.python is not None and phone.facts.channels >= wanted
-            for phone in room.record.awake()
+            facts.python is not None
+            and facts.channels >= wanted
+            and facts.ways_back >= listeners - facts.listens
+            for facts in (phone.facts for phone in room.record.awake())
         )
 
     room.begin("settle", "Connecting the phones to each other. Keep them unlocked.")
     await room.until(is_settled, ANSWER_SECONDS)
+
+
+async def _take_the_host(room: RehearsalRoom) -> None:
+    await _settle(room)
     hosted = room.laptop.get("hosting")
-    room.begin("leave", "Now the laptop's page leaves the class.", away=AWAY_SECONDS)
+    stages = [("away", AWAY, AWAY_SECONDS)]
+    room.begin("leave", "Now the laptop's page leaves the class.", away=stages)
     left = await room.until(lambda: not room.laptop, CUE_SECONDS)
     able = {phone: phone.naps for phone in _able(room)}
     if not (hosted and left and able):
@@ -132,22 +166,60 @@ async def _take_the_host(room: RehearsalRoom) -> None:
 
 
 async def _come_back(room: RehearsalRoom, present: list[Phone]) -> None:
-    devices = {phone: device for device, phone in room.record.phones.items()}
-
-    def has_arrived(step: Trial, phone: Phone) -> bool:
-        state = room.connection.state
-        return isinstance(state, dict) and f"{step} {devices[phone]}" in state
-
     def is_back(phone: Phone) -> bool:
         saw_outage = phone.facts.linked is not None
-        return "back" in phone.facts.answered and (has_arrived("laptop", phone) or not saw_outage)
+        has_arrived = room.has_arrived("laptop", phone)
+        return "back" in phone.facts.answered and (has_arrived or not saw_outage)
 
     room.begin("back", "The laptop is back, and waits for the phones.")
     await room.until(lambda: all(map(is_back, present)), RETURN_SECONDS)
     for phone in present:
-        if is_back(phone) and has_arrived("laptop", phone):
+        if is_back(phone) and room.has_arrived("laptop", phone):
             phone.results["back"] = True
         elif phone.awake and phone.facts.linked is not None:
+            phone.results["back"] = False
+
+
+async def _lock_all_but_one(room: RehearsalRoom) -> list[Phone]:
+    """Choose the phone that stays awake, and have the others locked. Returns those that are."""
+    went_on = [phone for phone in room.record.phones.values() if phone.results.get("laptop")]
+    if not went_on:  # what failed while all were awake would fail again
+        return []
+    await _settle(room)
+    listener = next((phone for phone in went_on if phone.awake and phone.facts.listens), None)
+    others = [phone for phone in room.record.awake() if phone is not listener]
+    if listener is None or not others:
+        return []
+    room.record.listener = listener
+    text = f"Keep phone {listener.number} unlocked. Lock all other phones now."
+    room.begin("lock-others", text, buttons=SKIP)
+    await room.until(lambda: not any(phone.awake for phone in others), TEACHER_SECONDS)
+    return [] if room.pressed else [phone for phone in others if not phone.awake]
+
+
+def _plan_sleep(listener: Phone | None) -> list[tuple[str, str, float]]:
+    """Return the steps without a bridge, their texts and seconds. The laptop's page times them."""
+    assert listener is not None
+    wait = f"The laptop has left again. Keep phone {listener.number} unlocked, and the rest locked."
+    wake = "Now unlock all phones, and keep them unlocked. Do not reload."
+    return [("asleep", wait, ASLEEP_SECONDS), ("waking", wake, WAKING_SECONDS)]
+
+
+async def _hear_sleepers(room: RehearsalRoom, sleepers: list[Phone]) -> None:
+    def is_missing(phone: Phone) -> bool:
+        return "sleep" in phone.facts.answered and not room.has_arrived("sleep", phone)
+
+    def have_all_reported() -> bool:
+        phones = (*sleepers, room.record.listener)
+        return all(
+            phone and phone.facts.step == "woken" and not is_missing(phone) for phone in phones
+        )
+
+    room.begin("woken", "The laptop is back, and waits for the phones.")
+    await room.until(have_all_reported, RETURN_SECONDS)
+    room.record.judge_sleep(sleepers)
+    for phone in sleepers:
+        if phone.awake and is_missing(phone):
             phone.results["back"] = False
 
 

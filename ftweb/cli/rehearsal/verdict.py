@@ -1,7 +1,8 @@
 """Puts a rehearsal's record into a teacher's words.
 
-A trial is "ok" only if every phone has passed it, except that one locked phone stands for all. The
-report is made of fixed sentences and numbers, so it has no personal data.
+A trial is "ok" only if every phone has passed it, except that one locked phone stands for all, and
+that one stays awake while the others sleep. The report is made of fixed sentences and numbers, so
+it has no personal data.
 """
 
 from __future__ import annotations
@@ -22,9 +23,9 @@ NAMED: Final = 5
 """How many phones a finding names. The report lists them all."""
 
 NEVER_TRIED: Final = (
-    "Not tried: more phones than these, a phone that is locked for long, what phones remember"
-    " next week, and a laptop that loses power or Wi-Fi without warning. With more than about"
-    " 90 phones, it takes a second laptop for all to go on without the first."
+    "Not tried: more phones than these, a phone that is locked for many minutes, what phones"
+    " remember next week, and a laptop that loses power or Wi-Fi without warning. With more than"
+    " about 90 phones, it takes a second laptop for all to go on without the first."
 )
 
 
@@ -91,6 +92,13 @@ TRIALS: Final[dict[Trial, Words]] = {
         needs="A phone was locked or did not come back. If its page was open, see whether it has"
         " left the Wi-Fi.",
     ),
+    "sleep": Words(
+        title="Waking up without the laptop",
+        remedy="If the laptop fails in class, have students keep their screens on until ftweb runs"
+        " again. Turn off the phone's battery saver, or try another browser.",
+        needs="Two phones have to go on without the laptop first. Then one, not with Firefox,"
+        " stays unlocked, and the others are locked and unlocked when the laptop says so.",
+    ),
 }
 
 UNREACHED: Final = (
@@ -102,6 +110,7 @@ MISHAPS: Final[dict[Trial, str]] = {
     "lock": "a locked phone",
     "host": "closing the laptop's page",
     "laptop": "losing the laptop",
+    "sleep": "losing the laptop while phones are locked",
 }
 
 
@@ -118,8 +127,13 @@ def judge_trials(record: RehearsalRecord) -> dict[Trial, TrialResult]:
 
 def _judge(record: RehearsalRecord, trial: Trial) -> TrialResult:
     words = TRIALS[trial]
+    phones = [
+        phone
+        for phone in record.phones.values()
+        if trial != "sleep" or phone is not record.listener
+    ]
     passed, failed, untried = (
-        [phone for phone in record.phones.values() if phone.results.get(trial) is result]
+        [phone for phone in phones if phone.results.get(trial) is result]
         for result in (True, False, None)
     )
     groups = {"Worked": passed, "Failed": failed, "Not tried": untried}
@@ -138,6 +152,9 @@ def _judge(record: RehearsalRecord, trial: Trial) -> TrialResult:
         status, sentences = ("partly tried", sentences) if passed else ("not tried", [])
         if record.finished and record.phones:
             sentences.append(words.needs)
+    if trial == "sleep":
+        kinds = {"Came back": passed, "Did not come back": failed}
+        sentences[:0] = [f"{what}: {_name_kinds(some)}." for what, some in kinds.items() if some]
     return TrialResult(status=status, title=words.title, text=" ".join(sentences))
 
 
@@ -146,6 +163,11 @@ def _name_phones(phones: list[Phone]) -> str:
         return f"{len(phones)} phones"
     *others, last = (str(phone.number) for phone in phones)
     return f"phones {', '.join(others)} and {last}" if others else f"phone {last}"
+
+
+def _name_kinds(phones: list[Phone]) -> str:
+    kinds = [*dict.fromkeys(f"{one.facts.browser} on {one.facts.system}" for one in phones)]
+    return ", ".join(kinds[:NAMED]) + (" and others" if len(kinds) > NAMED else "")
 
 
 def summary(record: RehearsalRecord) -> list[str]:
@@ -204,5 +226,13 @@ def report(record: RehearsalRecord, firewall: str) -> str:
     words = {True: "ok", False: "failed", None: "not tried"}
     for phone in record.phones.values():
         results = (f"{trial} {words[phone.results.get(trial)]}" for trial in TRIALS)
-        lines.append(f"{phone}: {', '.join(results)}")
+        lines.append(f"{phone}: {', '.join([*results, *_describe_sleep(record, phone)])}")
     return "\n".join([*lines, ""])
+
+
+def _describe_sleep(record: RehearsalRecord, phone: Phone) -> list[str]:
+    if phone is record.listener:
+        return ["listener, but locked" if phone.facts.hidden else "listener"]
+    if (kept := phone.facts.kept_sockets) is None:
+        return []
+    return [f"sockets {'open' if kept else 'closed'} after sleep"]

@@ -16,6 +16,8 @@ server.live("phone", to="presenters")
 
 
 @server.on("answer")
-def answer(source: ftweb.Source, step: Literal["socket", "lock", "host", "laptop", "back"]) -> None:
+def answer(
+    source: ftweb.Source, step: Literal["socket", "lock", "host", "laptop", "back", "sleep"]
+) -> None:
     with server.change() as state:
         state[f"{step} {source.device_id}"] = True

@@ -22,11 +22,11 @@ import { answers, STOPPED } from "./probes.js";
  * @property {[string, string, string?][]} rows - a title, a status and details.
  * @property {string[]} [notes]
  * @property {Record<string, string>} [buttons]
- * @property {number} [away] - for how many seconds to leave.
+ * @property {Stage[]} [away] - leave the class, and go through these alone.
  */
 
-const AWAY =
-  "The laptop has left the class on purpose, for about a minute. Keep this page open, and the phones unlocked.";
+/** @typedef {[step: string, text: string, seconds: number]} Stage */
+
 const CANNOT_HOST = "This browser cannot run a class. Open the terminal’s link in a newer one.";
 const RETURN_ATTEMPTS = 60;
 
@@ -69,8 +69,7 @@ function tell() {
 /** @param {Screen} screen */
 function show(screen) {
   if (screen.away !== undefined) {
-    leave(AWAY);
-    setTimeout(() => void comeBack(RETURN_ATTEMPTS), screen.away * 1000);
+    if (connection !== undefined) void stayAway(screen.away);
     return;
   }
   if (screen.step === "done") leave(screen.text);
@@ -117,6 +116,26 @@ function leave(text) {
   leaving?.close();
   setText(byId("text"), text);
   for (const id of ["join", "buttons", "rows"]) setChildren(byId(id), []);
+}
+
+/**
+ * Shows each stage for its time, since no bridge is there to say when the next one begins.
+ * @param {Stage[]} stages
+ */
+async function stayAway(stages) {
+  for (const [name, text, seconds] of stages) {
+    leave(text);
+    document.body.dataset["step"] = step = name;
+    const bar = h("progress", { max: seconds, value: 0, "aria-label": "Time in this step" });
+    setChildren(byId("notes"), [bar]);
+    const began = Date.now();
+    const timer = setInterval(() => (bar.value = (Date.now() - began) / 1000), 250);
+    // oxlint-disable-next-line no-await-in-loop -- one stage follows the other
+    await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
+    clearInterval(timer);
+  }
+  setChildren(byId("notes"), []);
+  await comeBack(RETURN_ATTEMPTS);
 }
 
 /** @param {number} attempts */

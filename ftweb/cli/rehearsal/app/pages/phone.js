@@ -6,18 +6,21 @@ import { connect } from "/ftweb/client.js";
 import { byId, errorInWords, setText, showStatus } from "/ftweb/kit.js";
 
 import { answers, canStore, kindOfPhone, STOPPED } from "./probes.js";
+import { CAN_LISTEN, SleepWatch } from "./sleep.js";
 
-/** @typedef {{ step: string, phones: string[], nameUrl: string }} Cue */
+/** @typedef {{ step: string, phones: string[], nameUrl: string, listener: number }} Cue */
 
-const ASKING = new Set(["socket", "lock", "host", "laptop", "back"]);
+const ASKING = new Set(["socket", "lock", "host", "laptop", "back", "sleep"]);
+const WITHOUT_BRIDGE = new Set(["laptop", "sleep"]);
 const NAME_ATTEMPTS = 3;
 
 /** Longer than any outage that the rehearsal stages. */
-const GIVE_UP_SECONDS = 90;
+const GIVE_UP_SECONDS = 150;
 
 class Phone {
   /** @type {Cue} */
-  cue = { step: "", phones: [], nameUrl: "" };
+  cue = { step: "", phones: [], nameUrl: "", listener: 0 };
+  sleep = new SleepWatch();
   /** @type {Record<"storage" | "name" | "linked", boolean | null>} */
   found = { storage: null, name: null, linked: null };
   /** @type {Set<string>} */
@@ -47,16 +50,32 @@ class Phone {
 
   /** @param {Cue} cue */
   follow(cue) {
-    this.cue = cue;
+    // A phone that is locked hears no later cue, so these two are one step to it.
+    this.cue = cue.step === "lock-others" ? { ...cue, step: "sleep" } : cue;
+    if (this.cue.step === "sleep") this.sleep.start();
+    else this.sleep.stop();
     const number = cue.phones.indexOf(this.connection.deviceId) + 1;
     byId("number").hidden = number === 0;
     setText(byId("number"), `Phone ${number}`);
     if (cue.step === "done")
       this.end("Done. The laptop shows the result. You can close this page.");
-    else if (number > 0)
-      setText(byId("text"), "Keep this page open, and follow the laptop’s screen.");
-    else if (cue.step !== "join") this.end("The rehearsal has begun without this phone.");
+    else if (number === 0 && cue.step !== "join")
+      this.end("The rehearsal has begun without this phone.");
     this.tell();
+  }
+
+  /** Says what the person with this phone should do. */
+  instruct() {
+    const number = this.cue.phones.indexOf(this.connection.deviceId) + 1;
+    if (number === 0) return;
+    let text = "Keep this page open, and follow the laptop’s screen.";
+    if (this.cue.step === "sleep") {
+      if (number === this.cue.listener) text = "Keep this phone unlocked.";
+      else if (this.answered.has("sleep")) text = "Back in the class. Keep this phone unlocked.";
+      else if (this.sleep.slept) text = "Looking for the class. Keep this phone unlocked.";
+      else if (!this.sleep.hidden) text = "Lock this phone now, until the laptop says otherwise.";
+    }
+    setText(byId("text"), text);
   }
 
   tick() {
@@ -65,12 +84,14 @@ class Phone {
     void this.once("name", () => this.tryName());
     void this.once(this.cue.step, () => this.answer(this.cue.step));
     this.lonelySeconds = this.connection.status().bridge === null ? this.lonelySeconds + 1 : 0;
+    this.sleep.tick(this.lonelySeconds > 0);
     if (this.lonelySeconds > GIVE_UP_SECONDS) this.end(STOPPED);
   }
 
   tell() {
     if (this.ended) return;
     const status = this.connection.status();
+    this.instruct();
     showStatus(status, { awakeWhy: "Tick this: a phone that locks itself cannot be tried." });
     if (this.cue.step === "laptop") {
       if (document.hidden) this.sleptInOutage = true;
@@ -82,6 +103,9 @@ class Phone {
     this.connection.live("phone", {
       ...kindOfPhone(),
       ...this.found,
+      ...this.sleep.report(),
+      listens: CAN_LISTEN && status.role !== "observer",
+      ways_back: status.waysBack,
       python: status.standby === "unable" ? false : status.ready || null,
       step: this.cue.step,
       visible: !document.hidden,
@@ -117,11 +141,13 @@ class Phone {
   /** @param {string} step */
   async answer(step) {
     if (!ASKING.has(step) || this.answered.has(step)) return;
-    if (step === "laptop" && this.connection.status().bridge !== null) return;
+    if (WITHOUT_BRIDGE.has(step) && this.connection.status().bridge !== null) return;
+    if (step === "sleep" && !this.sleep.slept) return;
     await this.connection.send({ type: "answer", step });
     // A phone that waited for the laptop, or that only answers itself, has not gone on with a class.
     const { bridge, quorum, channels } = this.connection.status();
-    if (step !== "laptop" || (bridge === null && quorum && channels > 0)) this.answered.add(step);
+    if (!WITHOUT_BRIDGE.has(step) || (bridge === null && quorum && channels > 0))
+      this.answered.add(step);
   }
 
   /** @param {string} text */
