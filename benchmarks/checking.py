@@ -15,11 +15,8 @@ import argparse
 import asyncio
 import contextlib
 import dataclasses
-import hashlib
-import json
 import shutil
 import statistics
-import sys
 import tempfile
 import time
 from pathlib import Path
@@ -28,6 +25,7 @@ from typing import Any
 import throughput
 from playwright.async_api import async_playwright
 from shared.results import finish, machine
+from shared.verdicts import read_verdicts
 from throughput import Figures, Load
 
 from tests.e2e.classroom import VOTING, Classroom
@@ -37,12 +35,6 @@ from tests.lan.one_machine import make_lan
 
 LOADS = {"loaded": Load(clients=50, depth=4, votes=60), "alone": throughput.ALONE}
 QUESTION = {"type": "create_poll", "kind": "single", "question": "?", "options": ["a", "b"]}
-
-GET = """
-import sys, urllib.request as web
-request = web.Request(sys.argv[1], headers={"Ftweb-Token": sys.argv[2]})
-print(web.build_opener(web.ProxyHandler({})).open(request).read().decode())
-"""
 
 SETTLE_SECONDS = 1.5
 """Longer than the pause between two rounds of the auditor."""
@@ -70,13 +62,9 @@ async def vote(made: Classroom, load: Load) -> Figures:
 
 async def await_verdicts(made: Classroom) -> float:
     """Return the seconds until the laptop has checked the last vote, and found nothing wrong."""
-    began, bridge = time.perf_counter(), made.bridge
-    key = hashlib.sha256(f"ftweb verdicts {bridge.info['presenter_token']}".encode()).hexdigest()
-    command = sys.executable, "-c", GET, f"http://127.0.0.1:{bridge.port}/ftweb/verdicts", key
-    verdicts = {"pending"}
+    began, verdicts = time.perf_counter(), {"pending"}
     while "pending" in verdicts:
-        answer = await asyncio.to_thread(bridge.host.run, *command)
-        verdicts = set(json.loads(answer)["verdicts"].values())
+        verdicts = await read_verdicts(made.bridge)
     assert verdicts == {"checked"}, verdicts
     return time.perf_counter() - began
 

@@ -168,6 +168,8 @@ def render_figure(part: str, key: str) -> str:
 
 def render_block(part: str, key: str) -> str:
     """Return what stands between the markers of one place: a figure and its caption."""
+    if part == "measures" and not any(map(runs_of, parts_at(key))):
+        return f'\nNot measured yet. Run `make evaluation PARTS="{" ".join(parts_at(key))}"`.\n\n'
     if part == "measures":
         return f"\n{measures_table(key)}\n\n{write_caption(parts_at(key))}\n\n"
     return f"\n{render_figure(part, key)}\n\n{write_caption([part])}\n\n"

@@ -1,7 +1,8 @@
 """A lesson with phones that lock, wake, roam and leave: how long do the awake ones wait?
 
-The ledger app (``on_quorum_loss="continue"``) runs on a laptop that is wired to the access point
-and never fails. Each phone is a Chromium on the busy Wi-Fi, led by ``shared/lesson_script.py``.
+The ledger app (``on_quorum_loss="continue"``) runs on a laptop that is wired to the access point.
+Each phone is a Chromium on the busy Wi-Fi, led by ``shared/lesson_script.py``. ``--remote`` adds
+one that is the presenter's, and stays awake.
 
 - Each tap sends one vote to ftweb and one to the baseline, from the same page.
 - A wait runs from the tap to the answer, or to the end of the page or of the run if none came.
@@ -15,6 +16,18 @@ It fails if a ledger is wrong, a vote is refused or unanswered, a page reports a
 longest wait exceeds the baseline's by more than a second.
 
 Baseline: plain Starlette with SQLite and a client that reconnects (``ledger_server.py``).
+
+With ``--losses N`` the class has N lessons in a row, with the seeds from ``--seed`` on. In each,
+everything on the laptop gets SIGKILL at a seeded moment, and the lesson goes on to its end.
+
+- Without the laptop a closed tab cannot reopen, so its steps are left out, as are the laptop's.
+- In the end all phones wake. A vote that has no answer 30 s later has *waited for the laptop*.
+  Then the laptop returns, and its ledger must have every acknowledged vote exactly once.
+- The plain server would die with the laptop, so it does not run. The baseline is the wait for the
+  votes that were answered before the loss.
+
+With ``--losses`` or ``--pace``, a stopped phone is also cut off and its sockets are closed. So even
+a short sleep kills its data channels.
 """
 
 from __future__ import annotations
@@ -23,37 +36,31 @@ import argparse
 import asyncio
 import contextlib
 import itertools
-import json
-import math
-import re
 import shutil
 import sqlite3
 import time
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from playwright.async_api import ConsoleMessage, async_playwright
+from playwright.async_api import async_playwright
 from shared.baselines import PlainServer
-from shared.lesson_script import Step, write
+from shared.lesson_script import Step, choose_loss, write
+from shared.lesson_seat import BOOT_SECONDS, PAGE, PLAIN_PORT, SAMPLE_SECONDS, Seat, Vote
+from shared.losses import kill_laptop
 from shared.programs.ledger_server import RECONNECTING_CLIENT
 from shared.results import finish, machine, percentile, say, summary
 
-from tests.e2e import sleep
-from tests.e2e.classroom import APPS, PATIENCE, Classroom, Tab, until
-from tests.e2e.ledger import Acknowledged, Report, compare
-from tests.lan.browsers import Device
+from tests.e2e.classroom import APPS, PATIENCE, Classroom, until
+from tests.e2e.ledger import compare
+from tests.lan.browsers import PHONE, Device
 from tests.lan.lan import Lan
 from tests.lan.lock import only_class
 from tests.lan.wifi import BUSY
 
-SYSTEMS = ("ftweb", "plain")
-PLAIN_PORT = 8766
 ALLOWANCE_MS = 1000
-BOOT_SECONDS = 120.0
-SAMPLE_SECONDS = 0.5
+FAULTS = ("lost", "doubled", "invented", "refused", "unanswered")
 
 SETTLE_SECONDS = 5.0
 """The pause before the clock starts, and before the ledgers are read."""
@@ -61,181 +68,52 @@ SETTLE_SECONDS = 5.0
 CAUSE_SECONDS = 5.0
 """Events this long before a slow vote are listed with it."""
 
-PAGE = f"""
-import {{ connect }} from "/ftweb/client.js";
-import {{ connect as connectPlain }} from "/plain.js";
-
-// Nothing is awaited here: a tap that has to wait for the connection is a wait like any other.
-const ftweb = connect();
-let plain;
-
-globalThis.introduce = (voter) => {{
-  plain = connectPlain(`${{location.hostname}}:{PLAIN_PORT}`, voter);
-}};
-globalThis.tap = (vote) => {{
-  const tapped = Date.now();
-  for (const [system, connection] of Object.entries({{ ftweb, plain }})) {{
-    const report = (refusal) =>
-      console.debug("answer " + JSON.stringify([system, vote.n, Date.now() / 1000, refusal]));
-    Promise.resolve(connection)
-      .then((connected) => connected.send(vote))
-      .then(() => report(null), (error) => report(error.code ?? String(error)));
-  }}
-  return tapped / 1000;
-}};
-"""
-
 SAMPLE = """() => {
     const { survivesLaptop, state, epoch, provisional } = ftweb.status();
     return [!!survivesLaptop, `${state}, epoch ${epoch}${provisional ? ", provisional" : ""}`];
 }"""
 
-PLAIN_SOCKET_FAILED = re.compile(rf"^WebSocket connection to 'ws://[^/']*:{PLAIN_PORT}/")
-
-
-@dataclass
-class Vote:
-    """One tap's vote at one server. Times are in seconds since 1970."""
-
-    number: int
-    tapped: float
-    ended: float = math.inf
-    result: str = "unanswered"
-    """Or "acknowledged", "abandoned", or the code of a refusal."""
-
-
-@dataclass
-class Seat:
-    """One device, and the record of its votes over all its pages."""
-
-    made: Classroom
-    device: Device
-    votes: dict[str, list[Vote]] = field(default_factory=lambda: {name: [] for name in SYSTEMS})
-    away: set[str] = field(default_factory=set)
-    """Why its waits do not count now: "locked", "out of range"."""
-    spells: list[list[float]] = field(default_factory=lambda: [[0, math.inf]])
-    """The periods in which they count."""
-
-    @property
-    def name(self) -> str:
-        return self.device.name
-
-    @property
-    def tab(self) -> Tab:
-        return self.made.tabs[self.name]
-
-    async def boot(self) -> None:
-        await self.device.start(self.made.playwright)
-        self.device.expected = (*self.device.expected, PLAIN_SOCKET_FAILED)
-        self.device.context.on("console", self._hear)
-        await self.do("open")
-
-        async def booted() -> bool:
-            status = await self.tab.status()
-            uninvited = status.get("standby") == "waiting" and status["channels"] > 0
-            return bool((status.get("ready") or uninvited) and status["hostId"])
-
-        await until(booted, BOOT_SECONDS, SAMPLE_SECONDS)
-
-    async def do(self, action: str, seconds: float = 0.0) -> None:
-        match action:
-            case "tap":
-                await self._tap()
-            case "roam":
-                self.device.host.stand_still(seconds)
-            case "hide":
-                self._leave("locked")
-                await sleep.hide([self.tab])
-            case "hide and stop":
-                self._leave("locked")
-                await sleep.hide_and_stop([self.tab])
-            case "stop":
-                self._leave("locked")
-                sleep.stop([self.tab])
-            case "wake":
-                sleep.resume([self.tab])
-                self._return("locked")
-                await sleep.show([self.tab])
-            case "out of range":
-                self._leave("out of range")
-                await asyncio.to_thread(self.device.host.unplug)
-            case "in range":
-                await asyncio.to_thread(self.device.host.plug)
-                self._return("out of range")
-            case "close":
-                closed = await self.made.close_tab(self.tab) / 1000
-                for vote in self.open_votes():
-                    vote.ended, vote.result = closed, "abandoned"
-            case "open":
-                await self.made.open(self.device)
-                await self.tab.evaluate("voter => introduce(voter)", self.name)
-
-    async def _tap(self) -> None:
-        number = len(self.votes["ftweb"]) + 1
-        pair = [Vote(number, time.time()) for _ in SYSTEMS]
-        for system, vote in zip(SYSTEMS, pair, strict=True):
-            self.votes[system].append(vote)  # first, since an answer may overtake the call
-        message = {"type": "vote", "voter": self.name, "n": number}
-        tapped = await self.tab.evaluate("vote => tap(vote)", message)
-        for vote in pair:
-            vote.tapped = tapped
-
-    def _hear(self, message: ConsoleMessage) -> None:
-        if message.text.startswith("answer "):
-            system, number, ended, refusal = json.loads(message.text.removeprefix("answer "))
-            vote = self.votes[system][number - 1]
-            vote.ended, vote.result = ended, refusal or "acknowledged"
-
-    def _leave(self, reason: str) -> None:
-        if not self.away:
-            self.spells[-1][1] = time.time()
-        self.away.add(reason)
-
-    def _return(self, reason: str) -> None:
-        if self.away == {reason}:
-            self.spells.append([time.time(), math.inf])
-        self.away.discard(reason)
-
-    def open_votes(self) -> list[Vote]:
-        return [vote for vote in itertools.chain(*self.votes.values()) if vote.ended == math.inf]
-
-    def wait(self, vote: Vote) -> float:
-        """The milliseconds of a vote's wait in which the phone was awake and in range."""
-        parts = (min(end, vote.ended) - max(begin, vote.tapped) for begin, end in self.spells)
-        return 1000 * sum(part for part in parts if part > 0)
-
-    def report(self, system: str) -> Report:
-        acknowledged = [
-            Acknowledged(vote.number, vote.tapped * 1000, vote.ended * 1000, term=0)
-            for vote in self.votes[system]
-            if vote.result == "acknowledged"
-        ]
-        cast = len(self.votes[system])
-        return Report(client_id=self.name, cast=cast, acknowledged=acknowledged, refused=[])
-
 
 class Lesson:
     """Plays the script, and keeps what happened."""
 
-    def __init__(self, made: Classroom) -> None:
+    def __init__(self, made: Classroom, options: argparse.Namespace) -> None:
         self.made = made
+        self.options = options
+        self.systems = ("ftweb",) if options.losses else ("ftweb", "plain")
         self.plain = PlainServer(made.laptop.host, made.bridge.app, port=PLAIN_PORT)
-        self.seats = [Seat(made, device) for device in (made.laptop, *made.phones)]
-        self.began = 0.0
+        students = len(made.phones)
+        if options.remote:
+            made.phones.insert(0, Device(made.lan.host("remote"), "remote", PHONE))
+        is_deep = bool(options.losses) or options.pace != 1
+        self.seats = [Seat(made, device, self.systems, is_deep) for device in made.devices]
+        self.students = self.seats[-students:]
+        self.lost_at: float | None = None
+        """When the laptop was lost, while it is away."""
+        self.left_out: Counter[str] = Counter()
+        self._needing_laptop: set[asyncio.Task[None]] = set()
+        self.starts: list[float] = []
+        """When each lesson began."""
         self.events: list[tuple[float, str]] = []
         self.covered: list[bool] = []
         self.lateness: list[float] = []
         """How far each step was behind the script, in ms. It shows an overloaded machine."""
         self.problems: list[str] = []
 
-    async def boot(self, seed: int) -> None:
-        await asyncio.gather(self.made.bridge.start(), self.plain.start())
+    @property
+    def began(self) -> float:
+        return self.starts[-1]
+
+    async def boot(self) -> None:
+        await self.made.bridge.start()
+        if "plain" in self.systems:
+            await self.plain.start()
         await self.seats[0].boot()
         for pair in itertools.batched(self.seats[1:], 2):  # more would starve on two cores
             await asyncio.gather(*(seat.boot() for seat in pair))
             say(f"{len(self.made.tabs)} tabs")
         for phone in self.made.phones:
-            phone.host.wifi(**BUSY, seed=seed)
+            phone.host.wifi(**BUSY, seed=self.options.seed)
         await asyncio.sleep(SETTLE_SECONDS)
         for seat in self.seats:  # one may have been invited since
             await seat.tab.until("s.standby !== 'loading' && s.quorum", BOOT_SECONDS)
@@ -253,18 +131,48 @@ class Lesson:
         self.events.append((time.time(), text))
         say(f"{time.time() - self.began:6.1f} s  {text}")
 
-    async def play(self, script: dict[str, list[Step]], seconds: float) -> None:
-        self.began = time.time()
+    async def play(self, seed: int) -> Counter[str]:
+        """Play one lesson, and count its script's steps."""
+        options, names = self.options, [seat.name for seat in self.students]
+        script = write(names, options.seconds, seed, options.pace)
+        seconds = options.seconds / options.pace
+        self.starts.append(time.time())
         following = (self._follow(seat, script[seat.name]) for seat in self.seats)
-        await asyncio.gather(self._sample(self.began + seconds), *following)
+
+        async def lead() -> None:
+            await self._sample(
+                self.began + (choose_loss(seconds, seed) if options.losses else seconds)
+            )
+            if options.losses:
+                await self._lose_laptop()
+                await asyncio.sleep(self.began + seconds - time.time())
+
+        await asyncio.gather(lead(), *following)
+        return Counter(step.action for seat in self.seats for step in script[seat.name])
+
+    async def _lose_laptop(self) -> None:
+        self.lost_at = time.time()
+        await asyncio.gather(*self._needing_laptop)  # they would end with an error of Playwright's
+        self.lost_at = await kill_laptop(self.made) / 1000
+        self.seats[0].abandon_votes(self.lost_at)
+        asleep = sum(bool(seat.away) or not seat.is_open for seat in self.students)
+        self.note(f"THE LAPTOP IS LOST, while {asleep} phones are locked or gone")
 
     async def _follow(self, seat: Seat, steps: Sequence[Step]) -> None:
         for at, action, seconds in steps:
             await asyncio.sleep(self.began + at - time.time())
+            needs_laptop = action == "open" or seat is self.seats[0]
+            if (needs_laptop and self.lost_at) or not (seat.is_open or action == "open"):
+                self.left_out[action] += seat is not self.seats[0]
+                continue
             self.lateness.append(1000 * (time.time() - self.began - at))
             if action != "tap":
                 self.note(f"{seat.name}: {action}" + (f" for {seconds:.1f} s" if seconds else ""))
-            await self._do(seat, action, seconds)
+            doing = asyncio.create_task(self._do(seat, action, seconds))
+            if needs_laptop:
+                self._needing_laptop.add(doing)
+            await doing
+            self._needing_laptop.discard(doing)
 
     async def _do(self, seat: Seat, action: str, seconds: float = 0.0) -> None:
         with self.noting(f"{seat.name}: {action}"):
@@ -282,8 +190,8 @@ class Lesson:
                 before = status
             await asyncio.sleep(SAMPLE_SECONDS)
 
-    async def end(self) -> None:
-        """Bring back every phone that has a page, and wait for the last answers."""
+    async def end(self) -> int:
+        """Bring back every phone that has a page. Return how many votes then get no answer."""
 
         async def back(seat: Seat) -> None:
             if "out of range" in seat.away:
@@ -291,13 +199,35 @@ class Lesson:
             if "locked" in seat.away:
                 await self._do(seat, "wake")
 
+        self.note("the lesson ends, and all phones wake")
+        await asyncio.gather(*(back(seat) for seat in self.seats))
+        return await self._wait_for_answers()
+
+    async def _wait_for_answers(self) -> int:
         async def answered() -> bool:
             return not any(seat.open_votes() for seat in self.seats)
 
-        self.note("the lesson ends, and all phones wake")
-        await asyncio.gather(*(back(seat) for seat in self.seats))
         with contextlib.suppress(TimeoutError):
             await until(answered)
+        return sum(len(seat.open_votes()) for seat in self.seats)
+
+    async def bring_laptop_back(self) -> None:
+        """Start the laptop, reopen the closed tabs, and wait until it hosts them all."""
+        self.note("the laptop returns")
+        await self.made.bridge.start(BOOT_SECONDS)
+        self.lost_at = None
+        for seat in self.seats:
+            if not seat.is_open:
+                await seat.boot()
+        await self.made.presenter.until("s.hosting && s.state === 'connected'", BOOT_SECONDS)
+        host = (await self.made.presenter.status())["nodeId"]
+        is_back = "s.bridge && s.hostId === x && !s.provisional && s.standby !== 'loading'"
+        for seat in self.seats:
+            await seat.tab.until(is_back, BOOT_SECONDS, host)
+        await self._wait_for_answers()
+
+    async def settle(self) -> None:
+        """End the waits of unanswered votes, and pause before the ledgers are read."""
         for seat in self.seats:
             for vote in seat.open_votes():
                 vote.ended = time.time()
@@ -317,7 +247,7 @@ class Lesson:
         """One server's waits and faults. The ledger's counts are None if it cannot be read."""
         results = Counter(vote.result for seat in self.seats for vote in seat.votes[system])
         found: dict[str, Any] = {
-            "wait_of_phones_ms": waits(self.seats[1:], system),
+            "wait_of_phones_ms": waits(self.students, system),
             "wait_of_laptop_ms": waits(self.seats[:1], system),
             "votes": results.total(),
             **{key: results.pop(key, 0) for key in ("acknowledged", "abandoned", "unanswered")},
@@ -344,9 +274,14 @@ class Lesson:
         return [
             {
                 "device": seat.name,
-                "tapped_at_s": round(vote.tapped - self.began, 1),
+                "tapped_at_s": round(
+                    vote.tapped - max(one for one in self.starts if one <= vote.tapped), 1
+                ),
                 "wait_ms": round(seat.wait(vote)),
-                "plain_wait_ms": round(seat.wait(seat.votes["plain"][vote.number - 1])),
+                **{
+                    f"{other}_wait_ms": round(seat.wait(seat.votes[other][vote.number - 1]))
+                    for other in self.systems[1:]
+                },
                 "result": vote.result,
                 "events": [
                     f"{at - vote.tapped:+.1f} s {text}"
@@ -359,7 +294,12 @@ class Lesson:
 
 
 def waits(seats: Sequence[Seat], system: str) -> dict[str, float]:
-    values = [seat.wait(vote) for seat in seats for vote in seat.votes[system]]
+    return summarise([seat.wait(vote) for seat in seats for vote in seat.votes[system]])
+
+
+def summarise(values: Sequence[float]) -> dict[str, float]:
+    if not values:
+        return {"n": 0}
     return {**summary(values), "p99": round(percentile(values, 99), 1)}
 
 
@@ -371,49 +311,99 @@ def make_app(folder: Path) -> Path:
     return app
 
 
+async def compare_with_plain(lesson: Lesson) -> tuple[dict[str, Any], bool]:
+    """Play one lesson with the laptop. Return the figures, and whether they pass."""
+    steps = await lesson.play(lesson.options.seed)
+    await lesson.end()
+    await lesson.settle()
+    found = {system: await lesson.judge(system) for system in lesson.systems}
+    ours, plain = (
+        max(one[key]["max"] for key in ("wait_of_phones_ms", "wait_of_laptop_ms"))
+        for one in found.values()
+    )
+    result = {
+        "steps": steps,
+        **found,
+        "longest_wait_beyond_plain_ms": round(ours - plain),
+        "ratio": round(ours / plain, 1),
+    }
+    exact = not any(one[key] for one in found.values() for key in FAULTS)
+    return result, exact and ours <= plain + ALLOWANCE_MS
+
+
+async def lose_laptops(lesson: Lesson) -> tuple[dict[str, Any], bool]:
+    """Play lessons that each lose the laptop. Return the figures, and whether they pass."""
+    options, lessons, found = lesson.options, [], {}
+    before: list[float] = []
+    without: list[float] = []
+    with lesson.noting("the lessons ended early"):
+        for seed in range(options.seed, options.seed + options.losses):
+            await lesson.play(seed)
+            waited, lost_at = await lesson.end(), lesson.lost_at
+            await lesson.bring_laptop_back()
+            await lesson.settle()
+            votes = [(seat, vote) for seat in lesson.students for vote in seat.votes["ftweb"]]
+            votes = [(seat, vote) for seat, vote in votes if vote.tapped >= lesson.began]
+            before += [seat.wait(vote) for seat, vote in votes if vote.ended < lost_at]
+            later = [seat.wait(vote) for seat, vote in votes if vote.ended >= lost_at]
+            without += later
+            found = await lesson.judge("ftweb")  # of all lessons so far
+            lessons.append(
+                {
+                    "seed": seed,
+                    "lost_at_s": round(lost_at - lesson.began, 1),
+                    "wait_without_laptop_ms": summarise(later),
+                    "waited_for_laptop": waited,
+                    "is_exact": all(found[key] in (0, {}) for key in FAULTS),
+                }
+            )
+            say(f"LESSON {len(lessons)} of {options.losses}: {lessons[-1]}")
+    result = {
+        "lessons": lessons,
+        "ftweb": found,
+        "wait_with_laptop_ms": summarise(before),
+        "wait_without_laptop_ms": summarise(without),
+        "waited_for_laptop": sum(one["waited_for_laptop"] for one in lessons),
+        "steps_left_out": +lesson.left_out,
+    }
+    return result, all(one["is_exact"] for one in lessons)
+
+
 async def measure(options: argparse.Namespace) -> tuple[dict[str, Any], bool]:
     with only_class(), Lan() as lan:
         async with async_playwright() as playwright:
             made = Classroom(lan, playwright, make_app(lan.directory), phones=options.phones)
-            script = write([phone.name for phone in made.phones], options.seconds, options.seed)
-            lesson = Lesson(made)
+            lesson = Lesson(made, options)
             try:
-                await lesson.boot(options.seed)
-                await lesson.play(script, options.seconds)
-                await lesson.end()
-                found = {system: await lesson.judge(system) for system in SYSTEMS}
+                await lesson.boot()
+                result, ok = await (lose_laptops if options.losses else compare_with_plain)(lesson)
                 problems = lesson.problems + made.problems()
             finally:
                 await made.close()
-    ours, plain = (
-        max(found[system][key]["max"] for key in ("wait_of_phones_ms", "wait_of_laptop_ms"))
-        for system in SYSTEMS
-    )
-    result = {
-        "steps": Counter(step.action for steps in script.values() for step in steps),
+    result |= {
         "steps_late_ms": summary(lesson.lateness),
-        **found,
-        "longest_wait_beyond_plain_ms": round(ours - plain),
-        "ratio": round(ours / plain, 1),
         "longest_waits": lesson.longest(),
         "share_of_time_laptop_could_be_lost": round(sum(lesson.covered) / len(lesson.covered), 3),
         "page_problems": problems,
     }
-    faults = ("lost", "doubled", "invented", "refused", "unanswered")
-    exact = not any(found[system][key] for system in SYSTEMS for key in faults)
-    return result, exact and not problems and ours <= plain + ALLOWANCE_MS
+    return result, ok and not problems
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )
-    parser.add_argument("--seconds", type=float, default=600.0)
+    parser.add_argument("--seconds", type=float, default=600.0, help="of a lesson, at pace 1")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--phones", type=int, default=12)
+    parser.add_argument("--remote", action="store_true", help="add the presenter's phone")
+    parser.add_argument("--losses", type=int, default=0, help="lessons that lose the laptop")
+    parser.add_argument("--pace", type=float, default=1.0, help="play so many times as fast")
     arguments = parser.parse_args()
     if arguments.seconds < 10 or arguments.phones < 1:
         parser.error("a lesson needs at least 10 seconds and one phone")
+    if arguments.losses < 0 or not 1 <= arguments.pace <= 3:
+        parser.error("the losses are 0 or more, and the pace is from 1 to 3")
     Device.reports_network = False
     before = machine()
     result, ok = asyncio.run(measure(arguments))

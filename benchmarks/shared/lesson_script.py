@@ -8,6 +8,8 @@ A question is asked about once a minute. For each one:
    the class. Then there is a lull, in which only the laptop votes.
 4. Some phones roam while they are awake.
 5. Often a group leaves while awake, by closing the tab or by going out of range.
+
+The presenter's remote, if there is one, stays awake and taps once for each question.
 """
 
 from __future__ import annotations
@@ -32,13 +34,19 @@ class Step(NamedTuple):
     """How long a roam lasts."""
 
 
-def write(phones: Sequence[str], seconds: float, seed: int) -> dict[str, list[Step]]:
-    """The steps of the laptop and of each phone, in order. All devices begin awake."""
+def write(
+    phones: Sequence[str], seconds: float, seed: int, pace: float = 1.0
+) -> dict[str, list[Step]]:
+    """The steps of the laptop, the remote and each phone, in order. All devices begin awake.
+
+    The lesson runs ``pace`` times as fast. Roams keep their length, and streams of taps their rate.
+    """
     chooser = random.Random(seed)
-    script: dict[str, list[Step]] = {name: [] for name in phones}
+    script: dict[str, list[Step]] = {name: [] for name in (*phones, "remote")}
     gone: dict[str, str] = {}
     asked = first = 2.0
     while asked < seconds:
+        script["remote"].append(Step(asked, "tap"))
         back = {name: RETURNS[gone.pop(name)] for name in list(gone) if chooser.random() < 0.5}
         present = [name for name in phones if name not in gone]
         awake = [
@@ -56,21 +64,29 @@ def write(phones: Sequence[str], seconds: float, seed: int) -> dict[str, list[St
                 script[name].append(Step(woken, back[name]))
             if asked != first and back.get(name) != "open":
                 script[name].append(Step(woken, "wake"))
-            steps = _answer(chooser, woken, busy=name in busy)
+            steps = _answer(chooser, woken, pace, busy=name in busy)
             if name in leaving:
                 gone[name] = leave.action
                 steps = _cut_short(steps, leave)
             script[name] += steps
         asked += chooser.uniform(55, 70)
-    script["laptop"] = list(_taps(chooser, 0, seconds))
-    return {name: [step for step in steps if step.at < seconds] for name, steps in script.items()}
+    script["laptop"] = list(_taps(chooser, 0, seconds, pace))
+    return {
+        name: [step._replace(at=step.at / pace) for step in steps if step.at < seconds]
+        for name, steps in script.items()
+    }
 
 
-def _answer(chooser: random.Random, woken: float, *, busy: bool) -> list[Step]:
+def choose_loss(seconds: float, seed: int) -> float:
+    """Return when the laptop is lost. A quarter of the lesson is still to come, or more."""
+    return random.Random(f"loss {seed}").uniform(0.05, 0.75) * seconds
+
+
+def _answer(chooser: random.Random, woken: float, pace: float, *, busy: bool) -> list[Step]:
     """A phone's steps from its first tap to its lock, which is over before the next question."""
     tapped = woken + chooser.uniform(0.3, 2)
     locked = tapped + LOCK_SECONDS + (chooser.uniform(5, 12) if busy else 0)
-    steps = list(_taps(chooser, tapped, locked)) if busy else [Step(tapped, "tap")]
+    steps = list(_taps(chooser, tapped, locked, pace)) if busy else [Step(tapped, "tap")]
     if chooser.random() < 0.3:
         steps.append(Step(chooser.uniform(woken, locked), "roam", chooser.uniform(0.3, 2)))
     locks = (
@@ -88,7 +104,7 @@ def _cut_short(steps: Sequence[Step], leave: Step) -> list[Step]:
     return [*before, leave, *([] if leave.action == "close" else later)]
 
 
-def _taps(chooser: random.Random, at: float, end: float) -> Iterator[Step]:
+def _taps(chooser: random.Random, at: float, end: float, pace: float) -> Iterator[Step]:
     while at < end:
         yield Step(at, "tap")
-        at += chooser.uniform(0.7, 1.3)
+        at += chooser.uniform(0.7, 1.3) * pace

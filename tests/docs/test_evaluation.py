@@ -92,13 +92,15 @@ def test_every_figure_on_the_page_has_its_caption(
     evaluation: ModuleType, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     runs_of = evaluation.runs_of
+    saved = evaluation.PLACE.finditer(evaluation.fill_page(evaluation.PAGE.read_text("utf-8")))
+    has_figures = ["Not measured yet. Run `make evaluation" not in place[0] for place in saved]
     failed = {"release": "9.9", "commit": "broken", "ok": False}
     monkeypatch.setattr(evaluation, "runs_of", lambda *where: [failed, *runs_of(*where)])
     page = evaluation.fill_page(evaluation.PAGE.read_text("utf-8"))
     blocks = [place[0] for place in evaluation.PLACE.finditer(page)]
     assert blocks
-    for block in blocks:
-        assert "*Measured on ftweb " in block
+    for block, is_measured in zip(blocks, has_figures, strict=True):
+        assert ("*Measured on ftweb " in block) == is_measured
         assert "failed**, on ftweb 9.9 (broken)." in block
 
 
