@@ -11,7 +11,9 @@ import pytest
 from tests.e2e.classroom import Classroom, Tab, until
 from tests.e2e.ledger import voting
 from tests.e2e.scenes import LEDGER, scene
+from tests.e2e.sleep import cut_off
 from tests.e2e.test_starting import THREE_ENGINES
+from tests.e2e.waking import WakingClass
 from tests.lan.firefox import FirefoxPage
 from tests.lan.lan import MissingError
 from tests.lan.webkit import WebKitPage
@@ -187,3 +189,23 @@ async def test_a_page_reloaded_during_a_takeover(classroom: Classroom, engine: s
     assert all(counted.get(str(number)) == 1 for number, *_ in told["acknowledged"])
     assert set(counted.values()) == {1}
     assert (await reloaded.status())["deviceId"] == before["deviceId"]
+
+
+@scene(LEDGER, phones=1, others=("firefox",), spoils=True)
+@pytest.mark.release(part="engines")
+async def test_firefox_wakes_without_the_laptop(classroom: Classroom) -> None:
+    """It has a way back to Chromium, and does not listen. Its second is made without a bridge."""
+    (listener,), firefox = classroom.phone_tabs, classroom.tabs["firefox"]
+    if not isinstance(page := firefox.handle, FirefoxPage):
+        raise MissingError("It hides a page, which Playwright's own browsers cannot.")
+    class_ = WakingClass(made=classroom, remotes=[], members=[listener], guests=[firefox])
+    async with class_.keep_voting():
+        for is_first in (True, False):
+            await class_.wait_for_ways_back()
+            await page.hide()
+            async with cut_off([firefox]) as sleep:
+                if is_first:
+                    await class_.lose_laptop()
+            await page.show()
+            await class_.wait_for_votes(sleep.woken)
+        assert (await listener.status())["waysBack"] == 0

@@ -60,6 +60,7 @@ EXPECTED_LOG = (
     # The browser logs each connection that fails or is cut.
     re.compile(r"^Firefox can.t establish a connection to the server at ws://"),
     re.compile(r"^The connection to ws://\S* was interrupted while"),
+    re.compile(r"^WebRTC: ICE failed, "),
 )
 """Errors that the browser writes, not the page."""
 
