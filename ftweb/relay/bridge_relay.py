@@ -295,7 +295,7 @@ class BridgeRelay(Relay, LinkListener):
             self.announce(News.NODES)
         if self._loop.time() >= self._survivors_due:
             before, fallback = (self._covered, self._survivors.reported), self._find_fallback()
-            self._ways.record_channels(self._replica.status.members)
+            self._ways.record_sleepers(self._replica.status.members)
             self._count_survivors(fallback)
             if (fallback is not None, self._survivors.reported) != before:
                 self.announce(News.STATUS)

@@ -66,7 +66,7 @@ def find_fallback(
         group = {member, *(one for one in named if member in members[one][1].reaches)}
         has_partner = len({awake[one] for one in group}) > 1 or (
             node.ways is not None
-            and not reporting.issuperset(ways.list_ways(page) | ways.list_channels(page))
+            and not reporting.issuperset(ways.list_channels(page).union(ways.list_ways(page)))
         )
         if quorum.holds(status.voters, group) or (continues and has_partner):
             hosts.append(page)

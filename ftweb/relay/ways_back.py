@@ -1,9 +1,8 @@
-"""Decides which of the ways back that members name can be relied on.
+"""Finds out whose the channels and ways back are that members name.
 
-A way back stays untried until its sleeper needs it, so a Wi-Fi that separates phones has as many as
-any other. And a member may invent clients. So a way counts only if the same member has also named a
-channel to that client, while the client was at this bridge and on another device than the laptop
-and the member. A restarted bridge therefore counts a sleeper only once it has been awake again.
+A member names clients, and may invent some. So one counts only if this bridge has seen it, on
+another device than the laptop and the member. A sleeper's socket may have closed, so its device is
+remembered. A restarted bridge counts a sleeper only once it has been awake again.
 """
 
 from __future__ import annotations
@@ -14,42 +13,39 @@ from typing import Final
 
 from ftweb.relay.connection import Registry, RelayConnection
 
-REMEMBERED_PAIRS: Final = 4096
-"""Three times what five members can name, so that one outlasts a while without its place."""
+REMEMBERED_CLIENTS: Final = 2048
+"""Three times the ways that five members can name, so that theirs outlast a change of members."""
 
 
 class WaysBack:
-    """Remembers to which clients each member has had a channel."""
+    """Remembers the devices of the clients that have a way back to a member."""
 
     def __init__(self, registry: Registry) -> None:
         self._registry = registry
-        self._devices: dict[tuple[str, str], str] = {}
-        """The client's device, by the member's client id and its own. The last named come last."""
+        self._devices: dict[str, str] = {}
+        """By client. The last named come last."""
 
-    def record_channels(self, members: Iterable[str]) -> None:
-        """Remember the present channels of these nodes, and forget the pairs named longest ago."""
+    def record_sleepers(self, members: Iterable[str]) -> None:
+        """Remember the clients that these nodes name, and forget those named longest ago."""
         for member in map(self._registry.with_node, members):
-            if member is None or member.node is None or member.node.ways is None:
-                continue
-            for client, device in (self.list_ways(member) | self.list_channels(member)).items():
-                self._devices.pop((member.client_id, client), None)
-                self._devices[member.client_id, client] = device
-        for pair in list(islice(self._devices, max(0, len(self._devices) - REMEMBERED_PAIRS))):
-            del self._devices[pair]
-
-    def list_channels(self, member: RelayConnection) -> dict[str, str]:
-        """Return the clients on other phones to which a member has a channel, and their devices."""
-        pages = map(self._registry.client, (member.node and member.node.channels) or ())
-        return {
-            page.client_id: page.device_id
-            for page in pages
-            if page and not page.local and not page.out and page.device_id != member.device_id
-        }
+            for client, device in self.list_ways(member).items() if member else ():
+                self._devices.pop(client, None)
+                self._devices[client] = device
+        for client in list(islice(self._devices, max(0, len(self._devices) - REMEMBERED_CLIENTS))):
+            del self._devices[client]
 
     def list_ways(self, member: RelayConnection) -> dict[str, str]:
-        """Return the clients that can rely on their way back to a member, and their devices."""
-        return {
-            client: device
-            for client in (member.node and member.node.ways) or ()
-            if (device := self._devices.get((member.client_id, client))) is not None
-        }
+        """Return the other phones' clients that have a way back to a member, with their devices."""
+        named = (member.node and member.node.ways) or ()
+        devices = {one: self._find_device(one) or self._devices.get(one) for one in named}
+        return {one: its for one, its in devices.items() if its and its != member.device_id}
+
+    def list_channels(self, member: RelayConnection) -> set[str]:
+        """Return the other phones' clients that are here, and have a channel to a member."""
+        named = (member.node and member.node.channels) or ()
+        return {one for one in named if self._find_device(one) not in (None, member.device_id)}
+
+    def _find_device(self, client_id: str) -> str | None:
+        """Return the device of a client that is here, unless it is the laptop or shut out."""
+        page = self._registry.client(client_id)
+        return None if page is None or page.local or page.out else page.device_id

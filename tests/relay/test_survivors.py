@@ -55,7 +55,7 @@ class Hall:
             self.now += 1
             for page in {*self.pages} - {*self.asleep}:
                 page.last_heard = self.now
-            self.ways.record_channels(host.node.node_id for host in self.hosts)
+            self.ways.record_sleepers(host.node.node_id for host in self.hosts)
             self.survivors.count_by_channels(self.hosts, self.now)
             shown.append(self.shown)
         return [count for count, _ in groupby(shown)]

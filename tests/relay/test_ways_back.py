@@ -12,7 +12,9 @@ from ftweb.relay import ways_back
 from ftweb.relay.connection import RelayConnection
 from ftweb.relay.reach import Reach
 from ftweb.relay.redundancy import find_fallback
-from tests.relay.test_survivors import Hall
+from tests.rejoin.test_life import Class
+from tests.relay.overhear import overhear
+from tests.relay.test_survivors import Hall, list_statuses
 
 
 def name_ways(member: RelayConnection, pages: Sequence[RelayConnection]) -> None:
@@ -88,14 +90,6 @@ def test_the_laptop_and_the_members_own_device_are_no_partners() -> None:
     assert not is_covered(hall)
 
 
-def test_ways_back_count_for_nothing_in_a_wifi_that_separates_phones() -> None:
-    hall = Hall(5)
-    hall.hosts = hall.pages[:1]
-    name_ways(hall.hosts[0], hall.pages[1:])
-    assert hall.watch()[-1] == (1, 5)
-    assert not is_covered(hall)
-
-
 def test_a_member_can_neither_invent_a_partner_nor_name_one_that_denies_it() -> None:
     hall = Hall(2)
     liar = hall.hosts[0]
@@ -147,12 +141,39 @@ def test_a_page_without_channels_needs_a_way_to_each_host_or_to_a_remote(
 
 
 def test_what_was_named_longest_ago_is_forgotten(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ways_back, "REMEMBERED_PAIRS", 3)
+    monkeypatch.setattr(ways_back, "REMEMBERED_CLIENTS", 3)
     hall = make_class(3)
     member, sleeper, left = hall.pages
     lock(hall, [sleeper, left])
-    name_ways(member, [sleeper])
-    hall.connect([hall.join(), hall.join()])
+    name_ways(member, [sleeper, hall.join(), hall.join()])
     hall.watch(1)
     name_ways(member, [sleeper, left])
     assert list(hall.ways.list_ways(member)) == [sleeper.client_id]
+
+
+def test_the_cover_of_a_simulated_class_lasts_while_it_sleeps_and_comes_true() -> None:
+    lesson = Class(phones=6, continues=True)
+    lesson.wait(5)
+    awake = lesson.voting_phones[0]
+    sleepers = [phone for phone in lesson.phones if phone is not awake]
+    heard = overhear(lesson.laptop)
+    lesson.stop(sleepers, hidden=True)
+    lesson.wait(1)
+    for phone in sleepers:
+        phone.drop_socket()
+    lesson.wait(1)
+    for phone in sleepers:
+        phone.leave_network(loses_sockets=True)
+    lesson.wait(45)
+    assert lesson.status.participants == 2, "the sleepers' sockets have closed"
+    assert {(one.covered, one.survivors) for one in list_statuses(heard)} == {(True, None)}
+
+    lesson.bridge.crash()
+    lesson.laptop.crash()
+    lesson.wait(5)
+    for phone in sleepers:
+        phone.rejoin_network()
+        phone.wake()
+    votes = [lesson.vote(phone, seconds=0) for phone in sleepers]
+    lesson.wait(10)
+    assert all(vote.acknowledged for vote in votes)
