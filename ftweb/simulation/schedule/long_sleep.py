@@ -2,7 +2,7 @@
 
 The laptop goes before the first sleep, or during it. One device stays awake: the teacher's remote,
 or else a member. The others may lose their sockets, as at a new address, and their Wi-Fi may come
-back late. In some sleeps the remote is locked too, or all phones are and keep their sockets.
+back late. Some are unlocked for a moment in between. In some sleeps the remote is locked too, or all phones are and keep their sockets.
 
 Each page votes as it wakes, and must have its answer within ANSWERED.
 """
@@ -21,8 +21,11 @@ from ftweb.simulation.schedule.room import SimulatedRoom
 READY: Final = 9_000.0
 """Milliseconds until all pages have their ways back."""
 
-ANSWERED: Final = 15_000.0
+ANSWERED: Final = 8_000.0
 """From the last phone's waking. This is no promise of speed."""
+
+SETTLED: Final = 8_000.0
+"""How much longer pages may need for their ways back to all members."""
 
 WAKING: Final = 4_000.0
 """The time in which a class wakes, and its Wi-Fi comes back."""
@@ -44,8 +47,9 @@ def draw_long_sleep(seed: int) -> Plan:
     lost_at = READY + draw.uniform(500.0, 3_000.0)
     faults.append(Fault(at=lost_at, kind="laptop is lost", x=draw.random()))
     at = lost_at + READY if is_lost_first else READY
-    for _ in range(draw.choice((1, 2, 2, 3))):
+    for number in range(draw.choice((1, 2, 2, 3))):
         kind = draw.choices(SLEEPS, (6 * has_remote, 2, 1))[0]
+        at += SETTLED * (number > 0 and kind != REMOTE_STAYS)
         lasts = draw.choice((draw.uniform(3_000.0, 8_000.0), 20_000.0))
         faults.append(Fault(at=at, kind=kind, lasts=lasts, x=draw.random(), y=draw.random()))
         at += lasts + WAKING + ANSWERED + 100.0
@@ -95,6 +99,8 @@ def let_class_sleep(room: SimulatedRoom, fault: Fault) -> bool:
             loses_sockets = awake is not None and draw.random() < fault.y
             world.after(20.0 * draw.random(), _lock, room, page, loses_sockets)
             world.after(fault.lasts + spread * draw.random(), _wake, room, page)
+            if fault.kind == REMOTE_STAYS and draw.random() < 0.2:
+                world.after(draw.uniform(500.0, fault.lasts - 2_000.0), _glance, room, page)
     if awake is not None:
         world.after(fault.lasts * draw.random(), room.ask, awake)
     world.after(fault.lasts + WAKING + ANSWERED, _check_answers, room)
@@ -122,6 +128,14 @@ def _lock(room: SimulatedRoom, page: SimulatedPage, loses_sockets: bool) -> None
     page.lock(hidden=how != "stopped", frozen=how == "frozen", stops=True)
     # Its last frames get out first.
     room.world.after(30.0, page.leave_network, loses_sockets)
+
+
+def _glance(room: SimulatedRoom, page: SimulatedPage) -> None:
+    """Unlock a phone, and lock it again while it may be using a way back."""
+    room.world.counts["glance"] += 1
+    page.rejoin_network()
+    page.wake()
+    room.world.after(1_500.0 * room.world.random.random(), _lock, room, page, True)
 
 
 def _wake(room: SimulatedRoom, page: SimulatedPage) -> None:

@@ -10,6 +10,7 @@ import { Alarm } from "../clock";
 import { isLive, LiveValues } from "../client/live";
 import { isTab } from "../client/targets";
 import { Failover } from "../failover/driver";
+import { isRemoved, mayIntroduce } from "../peers/admission";
 import { RelayChannels } from "../peers/relay-channels";
 import type { HostTerm, Peer } from "../peers/peer";
 import { isOfAnotherEpoch, Peers } from "../peers/peers";
@@ -248,27 +249,18 @@ export class Standby {
     const { began } = welcome.door;
     const ended = !isTab(via) && began > this.began;
     if (ended) this.began = began;
-    this.peers.closeTo((source) => (ended && !source.presenter) || this.isRemoved(source));
+    this.peers.closeTo((source) => (ended && !source.presenter) || isRemoved(source, welcome.door));
   }
 
-  private isRemoved({ presenter, device_id }: Source): boolean {
-    const removed = this.deps.status.facts.welcome?.door?.removed ?? [];
-    return !presenter && removed.some((start) => device_id.startsWith(start));
-  }
-
-  /**
-   * Whether to take a signal that another tab has passed on. A signature shows who sent it, but not
-   * that a bridge has let that device in. Behind a locked door only a member's word counts for that.
-   */
+  /** Whether to take a signal that another tab has passed on. */
   private admits(source: Source, goBetween: Peer, words: string, proof: string): boolean {
     const { welcome, status } = this.deps.status.facts;
-    if (welcome === undefined || this.isRemoved(source)) return false;
-    const isTrusted =
-      welcome.door?.locked === true
-        ? goBetween.source.presenter || this.peers.isSuccessor(goBetween)
-        : mayHost(goBetween.source, status?.helpers ?? null);
-    const said = ["hello", "http", SIGNAL_HOST, words];
-    return isTrusted && isSignedBy(source, proof, said, welcome.sealing_key);
+    if (welcome === undefined || isRemoved(source, welcome.door)) return false;
+    const isMember = this.peers.isSuccessor(goBetween);
+    return (
+      mayIntroduce(goBetween.source, isMember, welcome.door, status?.helpers ?? null) &&
+      isSignedBy(source, proof, ["hello", "http", SIGNAL_HOST, words], welcome.sealing_key)
+    );
   }
 
   /** Only a bridge can invite: a tab that relays may be anybody's. */

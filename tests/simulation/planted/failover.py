@@ -2,9 +2,10 @@
 
 from dataclasses import replace
 
+from ftweb.rejoin.tab_epochs import TabEpochs
 from ftweb.relay import reach
 from ftweb.relay.relay import Relay
-from ftweb.simulation.schedule import rough, whole_class
+from ftweb.simulation.schedule import long_sleep, rough, whole_class
 from ftweb.tab.relay import TabRelay
 from ftweb.tab.storage import TabStorage
 from tests.simulation.planted.bugs import bug
@@ -71,6 +72,20 @@ def another_epochs_state_is_shown_at_once(patch):
 @bug("host keeps its quorum", within=20, aim=host_is_late)
 def guests_leave_their_host_for_any_bridge(patch):
     rewrite(patch, '[atBridgeWithGroup, "meeting"],', "")
+
+
+def sleeps_long(plan):
+    return long_sleep.draw_long_sleep(plan.seed)
+
+
+@bug("way back", within=2, aim=sleeps_long)
+def pages_have_no_ways_back(patch):
+    rewrite(patch, "    want(peer) {", "    want(peer) { return;")
+
+
+@bug("way back", within=10, aim=sleeps_long)
+def a_member_that_is_sought_waits_for_another_member(patch):
+    patch.setattr(TabEpochs, "on_sought", lambda _: None)
 
 
 def slow_class(plan):

@@ -8,6 +8,7 @@ from collections.abc import Callable
 import pytest
 
 from ftweb.simulation.schedule import faults
+from ftweb.simulation.schedule.long_sleep import draw_long_sleep
 from ftweb.simulation.schedule.native import draw_native
 from ftweb.simulation.schedule.plan import (
     AIMED,
@@ -30,6 +31,7 @@ def test_a_seed_gives_one_plan() -> None:
 
 def test_every_kind_of_fault_is_drawn_and_known() -> None:
     sleeping = {fault.kind for seed in range(100) for fault in draw_sleep(seed).faults}
+    sleeping |= {fault.kind for seed in range(20) for fault in draw_long_sleep(seed).faults}
     rough = {fault.kind for seed in range(100) for fault in draw_failover(seed).faults}
     whole = {fault.kind for seed in range(10) for fault in draw_whole_class(seed).faults}
     native = {fault.kind for seed in range(100) for fault in draw_native(seed).faults}
