@@ -203,7 +203,7 @@ async def test_firefox_wakes_without_the_laptop(classroom: Classroom) -> None:
         for is_first in (True, False):
             await class_.wait_for_ways_back()
             await page.hide()
-            async with cut_off([firefox]) as sleep:
+            async with cut_off([firefox], moving=[firefox]) as sleep:
                 if is_first:
                     await class_.lose_laptop()
             await page.show()

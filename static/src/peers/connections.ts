@@ -14,6 +14,12 @@
 
 import type { FromRtc, ToRtc } from "../protocol/workers";
 import { CHANNEL_BACKLOG_BYTES, GATHER_MS } from "../timing";
+import {
+  applySavedOffer,
+  createSavedOffer,
+  NEEDS_SAVED_OFFERS,
+  type SavedOffer,
+} from "./saved-offer";
 
 export type ToWorker = (message: FromRtc, transfer: Transferable[]) => void;
 
@@ -30,6 +36,8 @@ export class PeerConnections {
   private readonly all = new Map<string, RTCPeerConnection | undefined>();
   /** Offers that were created, and not applied. */
   private readonly prepared = new WeakMap<RTCPeerConnection, RTCSessionDescriptionInit>();
+  /** Offers that have no connection yet, each with the port that will carry its channel. */
+  private readonly saved = new Map<string, SavedOffer & { readonly port: MessagePort }>();
   private closed = 0;
 
   constructor(private readonly toWorker: ToWorker) {}
@@ -55,6 +63,7 @@ export class PeerConnections {
       case "offer":
         return this.offer(link, this.makeWithChannel(link));
       case "prepare":
+        if (NEEDS_SAVED_OFFERS) return this.saveOffer(link);
         return this.prepare(link, this.makeWithChannel(link));
       case "answer":
       case "listen":
@@ -62,6 +71,7 @@ export class PeerConnections {
       case "probe":
         return this.probe(link, this.make(link), order.sdp);
       case "knock":
+        if (NEEDS_SAVED_OFFERS) return this.useSavedOffer(link, order.sdp);
         await known?.setLocalDescription(this.prepared.get(known));
         return known?.setRemoteDescription({ type: "answer", sdp: order.sdp });
       case "accept":
@@ -71,9 +81,13 @@ export class PeerConnections {
     }
   }
 
-  private make(link: string, listens = false): RTCPeerConnection {
+  private make(
+    link: string,
+    listens = false,
+    certificates: RTCCertificate[] = [],
+  ): RTCPeerConnection {
     this.all.set(link, undefined); // so that it is reported if the browser refuses one
-    const made = new RTCPeerConnection({ iceServers: [] });
+    const made = new RTCPeerConnection({ iceServers: [], certificates });
     this.all.set(link, made);
     let waits = listens;
     made.onconnectionstatechange = () => {
@@ -90,23 +104,27 @@ export class PeerConnections {
     try {
       this.toWorker({ kind: "channel", link, channel }, [channel]);
     } catch {
-      const port = this.forwardThroughPort(link, channel);
-      this.toWorker({ kind: "channel", link, channel: port }, [port]);
+      this.forwardThroughPort(link, channel, this.createPort(link));
     }
     return made;
   }
 
-  /** Forward the channel's messages through a port. */
-  private forwardThroughPort(link: string, channel: RTCDataChannel): MessagePort {
+  /** Give the worker a port instead of a channel. Returns the page's end. */
+  private createPort(link: string): MessagePort {
     const { port1, port2 } = new MessageChannel();
-    channel.onmessage = (event: MessageEvent<unknown>) => port1.postMessage(event.data);
+    this.toWorker({ kind: "channel", link, channel: port2 }, [port2]);
+    return port1;
+  }
+
+  /** Forward the channel's messages through a port. */
+  private forwardThroughPort(link: string, channel: RTCDataChannel, port: MessagePort): void {
+    channel.onmessage = (event: MessageEvent<unknown>) => port.postMessage(event.data);
     channel.onclose = () => this.end(link);
-    port1.onmessage = (event: MessageEvent<string>) => {
+    port.onmessage = (event: MessageEvent<string>) => {
       if (channel.readyState !== "open") return;
       if (channel.bufferedAmount > CHANNEL_BACKLOG_BYTES) this.end(link);
       else channel.send(event.data);
     };
-    return port2;
   }
 
   private async offer(link: string, made: RTCPeerConnection): Promise<void> {
@@ -118,6 +136,24 @@ export class PeerConnections {
     const offer = await made.createOffer();
     this.prepared.set(made, offer);
     this.toWorker({ kind: "described", link, sdp: offer.sdp ?? "" }, []);
+  }
+
+  private async saveOffer(link: string): Promise<void> {
+    this.all.set(link, undefined);
+    const offer = await createSavedOffer();
+    if (!this.all.has(link)) return;
+    this.saved.set(link, { ...offer, port: this.createPort(link) });
+    this.toWorker({ kind: "described", link, sdp: offer.sdp }, []);
+  }
+
+  private async useSavedOffer(link: string, sdp: string): Promise<void> {
+    const saved = this.saved.get(link);
+    if (saved === undefined) return;
+    this.saved.delete(link);
+    const made = this.make(link, false, saved.certificates);
+    this.forwardThroughPort(link, made.createDataChannel("ftweb", CHANNEL), saved.port);
+    await applySavedOffer(made, saved);
+    await made.setRemoteDescription({ type: "answer", sdp });
   }
 
   private async probe(link: string, made: RTCPeerConnection, sdp: string): Promise<void> {
@@ -152,6 +188,7 @@ export class PeerConnections {
   private end(link: string): void {
     const made = this.all.get(link);
     if (!this.all.delete(link)) return;
+    this.saved.delete(link);
     this.toWorker({ kind: "undone", link }, []);
     if (made === undefined) return;
     made.onconnectionstatechange = made.oniceconnectionstatechange = null;

@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { isOfAnotherEpoch } from "../../src/peers/peers";
 import { isWay } from "../../src/peers/ways";
+import type { Source } from "../../src/protocol/frames";
 import {
   BEAT_MS,
   BEATS_MISSED,
