@@ -49,6 +49,10 @@ STORE_AS_1_1 = """() => new Promise(done => {
         writing.oncomplete = () => done();
     };
 })"""
+SHOWN_FILE = """async () => {
+    const { polls, current } = (await (await import("/ftweb/client.js")).connect()).state;
+    return [...await (await fetch(`/ftweb/files/${polls[current].picture.id}`)).bytes()];
+}"""
 
 
 class Desk:
@@ -277,8 +281,7 @@ async def presenting(made):
     await step(made, "Show the slide")
     picture = phone.page.get_by_alt_text("A blinking dot")
     await expect(picture).to_have_js_property("naturalWidth", 1)
-    content = "async ({ src }) => [...await (await fetch(src)).bytes()]"
-    assert bytes(await picture.evaluate(content)) == GIF
+    assert bytes(await phone.evaluate(SHOWN_FILE)) == GIF
     for part in (steps, tools, teacher.get("status"), teacher.get("hosting")):
         await expect(part).to_have_css("opacity", "0")
     await check_page(teacher.page, "voting-presenting", PROJECTOR)
