@@ -98,8 +98,8 @@ def play(script, lie=None, **options):
 @pytest.mark.parametrize(
     "epochs, seconds_later, is_found_at_once",
     [
-        (60, 0, True),
-        (60, 2 * SETTLE_SECONDS, False),
+        (49, 0, True),  # with the first question, as many as a lesson can have
+        (20, 2 * SETTLE_SECONDS, False),
         (3, 24 * 3600, False),
         (3, 2 * SETTLE_SECONDS, False),
         (3, 2 * SETTLE_SECONDS, True),
