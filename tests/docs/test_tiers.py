@@ -65,7 +65,11 @@ GUARANTEES = {
         "e2e/test_bridge_lost.py::test_the_first_laptop_is_killed",
         "e2e/test_sleeping.py::test_the_laptop_dies_in_a_lull_and_restarts",
     ],
-    "When no bridge is left": ["e2e/test_no_bridge.py::test_the_laptop_dies_and_the_phones"],
+    "When no bridge is left": [
+        "e2e/test_no_bridge.py::test_the_laptop_dies_and_the_phones",
+        "e2e/test_waking.py::test_the_laptop_is_lost_and_then_the_phones_sleep",
+        "e2e/test_waking.py::test_the_laptop_is_lost_while_the_phones_sleep",
+    ],
     "When a majority is gone for good": [
         "rejoin/test_life.py::test_an_app_that_continues_does_so_provisionally",
         "e2e/test_sleeping.py::test_four_of_five_phones_leave_an_app_that_waits",

@@ -2,7 +2,8 @@
 
 The laptop goes before the first sleep, or during it. One device stays awake: the teacher's remote,
 or else a member. The others may lose their sockets, as at a new address, and their Wi-Fi may come
-back late. Some are unlocked for a moment in between. In some sleeps the remote is locked too, or all phones are and keep their sockets.
+back late. Some are unlocked for a moment in between. In some sleeps the remote is locked too, or
+all phones are and keep their sockets.
 
 Each page votes as it wakes, and must have its answer within ANSWERED.
 """

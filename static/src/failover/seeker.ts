@@ -93,7 +93,9 @@ export class Seeker {
     const { peers } = this.parts;
     if (text === "") {
       peer.send("h", JSON.stringify(this.listReached(peer)));
-      if (peer.source.device_id !== this.deps.status.facts.welcome?.device_id) this.offerToHost();
+      const isOwnDevice = peer.source.device_id === this.deps.status.facts.welcome?.device_id;
+      const hasBetterLog = peers.isSuccessor(peer) && !this.parts.node.member;
+      if (!isOwnDevice && !hasBetterLog) this.offerToHost();
       this.review();
       return;
     }

@@ -28,14 +28,12 @@
  *   without a relay can also call through another tab (go-between.ts).
  */
 
-import * as v from "valibot";
-
 import type { Branch, Channel, FromRtc, ToRtc } from "../protocol/workers";
 import { Alarm, type Clock } from "../clock";
 import { mayHost, type Signal, type Source, type Status } from "../protocol/frames";
-import { tryParse } from "../protocol/json";
 import { randomKey } from "../client/keys";
 import { addressesOf } from "./candidates";
+import { addresseeOf, envelopeOf } from "./envelope";
 import { GoBetween, type GoBetweenEvents, type OwnSignal } from "./go-between";
 import { Listener } from "./listener";
 import { Peer, type HostTerm, type Letter, type BeatPlan, type Partner } from "./peer";
@@ -124,34 +122,13 @@ interface Redial {
   at: number;
 }
 
-/** Our own node puts the fields of the envelope first, in this order. */
-const ADDRESSEE = /^\{"type":"raft","epoch":\d+,"sender":"[^"\\]+","to":"([^"\\]+)"/;
-
-const Envelope = v.object({
-  type: v.literal("raft"),
-  epoch: v.number(),
-  sender: v.string(),
-  to: v.string(),
-});
-
-/** Parses a peer's frame in full, so that the last duplicate key wins, as it does in Python. */
-function envelopeOf(text: string): v.InferOutput<typeof Envelope> | undefined {
-  const result = v.safeParse(Envelope, tryParse(text));
-  return result.success ? result.output : undefined;
-}
-
-const ENTER = /^\{"type":"enter","epoch":(\d+)/;
-
-/** Whether a frame would lead our node out of this epoch. */
-export function isOfAnotherEpoch(text: string, epoch: number): boolean {
-  const entered = ENTER.exec(text)?.[1];
-  if (entered !== undefined) return Number(entered) !== epoch;
-  const found = envelopeOf(text);
-  return found !== undefined && found.epoch !== epoch;
-}
-
 function isOpening(peer: Peer | undefined): boolean {
   return peer === undefined || !(peer.open || peer.dormant);
+}
+
+/** Whether this page has opened the link through a way back. */
+function isOwnWay({ id, called }: Link): boolean {
+  return isWay(id) && called !== undefined;
 }
 
 function isHost(peer: Peer): boolean {
@@ -308,6 +285,7 @@ export class Peers {
       case "undone":
         this.closeLink(link, true);
         break;
+      case "reached":
     }
   }
 
@@ -345,7 +323,6 @@ export class Peers {
   /** A way back was used a moment ago, and may yet lead to a host. */
   get isReturning(): boolean {
     const since = this.clock.now() - RETURN_MS;
-    const isOwnWay = ({ id, called }: Link): boolean => isWay(id) && called !== undefined;
     return [...this.links.values()].some((link) => isOwnWay(link) && link.since > since);
   }
 
@@ -404,7 +381,7 @@ export class Peers {
     if (!before.open) peer.beat(this.beatPlanFor(peer)); // it may have missed our first beat
     if (!before.open) this.redials.delete(link.called ?? link.node ?? "");
     if (!before.open && peer.open) this.closeDuplicates(link, peer);
-    if (!before.open && isWay(link.id) && link.called !== undefined) {
+    if (!before.open && isOwnWay(link)) {
       this.sleeper.want(peer);
       this.events.returned(peer);
     }
@@ -533,7 +510,7 @@ export class Peers {
 
   /** Send a consensus frame to the node that it names; false if there is no channel to it. */
   sendRaft(text: string): boolean {
-    const to = ADDRESSEE.exec(text)?.[1];
+    const to = addresseeOf(text);
     const peer = to === undefined ? undefined : this.ofNode(to);
     peer?.send("n", text);
     return peer !== undefined;

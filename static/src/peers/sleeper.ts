@@ -43,10 +43,9 @@ export class Sleeper {
 
   /** The clients to which there is a way: presenters' phones, then the latest, then the laptop. */
   get listeners(): string[] {
-    const rank = ({ peer }: Way): number =>
-      peer.mayBeOnLaptop ? 2 : Number(!peer.source.presenter);
-    const ways = this.complete.reverse();
-    ways.sort((one, other) => rank(one) - rank(other));
+    const ways = this.complete;
+    ways.reverse();
+    ways.sort((one, other) => rankOf(one) - rankOf(other));
     return [...new Set(ways.map(clientOf))];
   }
 
@@ -173,4 +172,8 @@ export class Sleeper {
 
 function clientOf({ listener }: Way): string {
   return listener.source.client_id;
+}
+
+function rankOf({ peer }: Way): number {
+  return peer.mayBeOnLaptop ? 2 : Number(!peer.source.presenter);
 }

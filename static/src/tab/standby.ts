@@ -13,7 +13,8 @@ import { Failover } from "../failover/driver";
 import { isRemoved, mayIntroduce } from "../peers/admission";
 import { RelayChannels } from "../peers/relay-channels";
 import type { HostTerm, Peer } from "../peers/peer";
-import { isOfAnotherEpoch, Peers } from "../peers/peers";
+import { isOfAnotherEpoch } from "../peers/envelope";
+import { Peers } from "../peers/peers";
 import {
   isRecalled,
   mayHost,
@@ -157,13 +158,19 @@ export class Standby {
       returned: (peer) => this.failover.seeker.returned(peer),
       relayMessage: (peer, letter, text) => {
         if (letter === "f") this.failover.hear(peer, text);
-        else if (letter !== "h") this.relayChannels.receive(peer, letter, text);
-        else {
-          if (text === "") this.rest.woken();
-          this.failover.seeker.hear(peer, text);
-        }
+        else if (letter === "h") this.hearSeeker(peer, text);
+        else this.relayChannels.receive(peer, letter, text);
       },
     });
+  }
+
+  /** A page that asks for a host has missed its bridge, which may be gone or at a new address. */
+  private hearSeeker(peer: Peer, text: string): void {
+    if (text === "") {
+      this.rest.woken();
+      this.failover.hear(peer, text);
+    }
+    this.failover.seeker.hear(peer, text);
   }
 
   private catchUp(): void {

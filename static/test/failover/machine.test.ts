@@ -221,9 +221,10 @@ test("a node yields only to the best host, once that has kept its quorum", () =>
 });
 
 test("a node tries to follow a tab's later epoch at once, but no earlier one", () => {
-  const follows = (epoch: number): boolean =>
-    new Page({ ...GUEST, epoch }).see(OUTRANKED).includes("follow");
-  assert.deepEqual([follows(5), follows(7), follows(9)], [true, false, false]);
+  const follows = [5, 7, 9].map((epoch) =>
+    new Page({ ...GUEST, epoch }).see(OUTRANKED).includes("follow"),
+  );
+  assert.deepEqual(follows, [true, false, false]);
 });
 
 test("a node does not yield to a page of ftweb 1.1, which would replay nothing", () => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { isOfAnotherEpoch } from "../../src/peers/peers";
+import { isOfAnotherEpoch } from "../../src/peers/envelope";
 import { isWay } from "../../src/peers/ways";
 import type { Source } from "../../src/protocol/frames";
 import {

@@ -272,7 +272,7 @@ test("a listener that does not host passes on a call to the host", () => {
   x.wake();
   room.pass(2 * TICK_MS);
   assert.deepEqual([x.relayChannels.host?.name, late.open], [`${TAB}late`, ["a", "x"]]);
-  const accept = x.orders.filter(({ order }) => order === "accept").pop();
+  const [, accept] = x.orders.filter(({ order }) => order === "accept");
   assert.ok(accept && "sdp" in accept && accept.sdp.includes(` ${late.address} 5000 `));
 });
 
@@ -297,6 +297,14 @@ test("a member without a host is sought by a page that returns", () => {
   x.wake();
   room.pass(TICK_MS);
   assert.ok(a.sought > 0);
+});
+
+test("a page that is no member leaves the epoch to the member that asks it", () => {
+  const [room, x, a] = lesson("a");
+  sleep(room);
+  for (const tab of [x, a]) tab.wake();
+  room.pass(RARE_ROUND_MS);
+  assert.deepEqual([x.sought, a.sought > 0], [0, true]);
 });
 
 test("a member at a bridge is not sought", () => {
