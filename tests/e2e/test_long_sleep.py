@@ -107,6 +107,17 @@ async def test_phones_that_may_not_host_find_the_remote(classroom: Classroom) ->
         assert (await tab.status())["bootMilliseconds"] is None, "Python has run there"
 
 
+@scene(LEDGER, code="server.hosting = 'trusted'", phones=0, spoils=True)
+async def test_a_remote_that_has_slept_finds_phones_that_may_not_host(classroom: Classroom) -> None:
+    class_ = await gather_class(classroom)
+    async with class_.keep_voting():
+        await class_.remotes[0].until("s.waysBack === x", argument=len(class_.guests))
+        await class_.wait_for_votes(await class_.lose_laptop())
+        async with sleep_deeply(class_.remotes, moving=class_.remotes) as slept:
+            pass
+        await class_.wait_for_votes(slept.woken)
+
+
 @scene(LEDGER, code=f"{WAIT}\nserver.standbys = 4", phones=2, spoils=True)
 async def test_an_app_that_waits_regains_its_quorum_when_phones_wake(classroom: Classroom) -> None:
     """The remote and two phones are three of five voters. Nothing is ever provisional."""

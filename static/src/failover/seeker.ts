@@ -169,7 +169,7 @@ export class Seeker {
     const { welcome, via } = this.deps.status.facts;
     const due = now + (peers.open.length > 0 ? PROBE_MS : 0);
     this.roundAt = now;
-    this.round = { asked: new Set(peers.open), left: peers.sleeper.listeners, due };
+    this.round = { asked: new Set(peers.open), left: peers.listWorthProbing(), due };
     for (const peer of peers.open) peer.send("h", "");
     if (welcome?.presenter === true && isTab(via)) this.offerToHost();
   }
@@ -183,7 +183,7 @@ export class Seeker {
     round.asked.clear();
     peers.doubt(silent);
     if (this.hasHost && !node.member) round.left.length = 0;
-    else if (peers.isReturning) return;
+    else if (!this.hasHost && peers.isReturning) return;
     const next = round.left.findIndex((client) => peers.ofClient(client)?.doubted !== false);
     if (next < 0) this.round = undefined;
     else peers.sleeper.probe(round.left.splice(0, next + 1)[next] ?? "");

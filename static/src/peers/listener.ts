@@ -45,6 +45,11 @@ export class Listener {
     return [...new Set([...this.ways.values()].filter(isComplete).map(clientOf))];
   }
 
+  /** Whether this client has a way here that was made since this page last slept. */
+  isAwaiting(clientId: string): boolean {
+    return this.of(clientId).some(({ stage }) => stage === "waiting");
+  }
+
   /** Ask a page for a way if one is due. Returns milliseconds until the next call. */
   maintain(peer: Peer, isRemote: boolean): number {
     if (!this.askAt.has(peer)) return Infinity;

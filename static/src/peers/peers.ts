@@ -48,6 +48,7 @@ import {
   PROBE_HOST_MS,
   IDLE_BEAT_MS,
   LATE_MS,
+  LISTENERS_KEPT,
   OPENING_TICK_MS,
   PROBE_MS,
   REDIAL_BASE_MS,
@@ -320,6 +321,14 @@ export class Peers {
     this.tickSoon();
   }
 
+  /** The listeners to probe. One that may not host is left alone if it can come back by itself. */
+  listWorthProbing(): string[] {
+    const { helpers } = this.own;
+    return this.sleeper.listeners
+      .filter((one) => mayHost(one, helpers) || !this.listener.isAwaiting(one.client_id))
+      .map(({ client_id }) => client_id);
+  }
+
   /** A way back was used a moment ago, and may yet lead to a host. */
   get isReturning(): boolean {
     const since = this.clock.now() - RETURN_MS;
@@ -473,17 +482,22 @@ export class Peers {
     }
   }
 
-  /** Ask the members for ways back, and give them as a member or to a page that has used one. */
+  /**
+   * Ask the members for ways back, and give them as a member or to a page that has used one. Where
+   * the presenter decides who may host, her remote may be the only member, so it asks every page.
+   */
   private maintainWays(): void {
-    const { presenter, remote, successors } = this.own;
-    const open = this.open;
-    for (const node of successors.slice(0, CHANNELS_WANTED)) {
-      const peer = node === this.own.nodeId ? undefined : this.ofNode(node);
-      if (peer !== undefined) this.sleeper.want(peer);
+    const { presenter, remote, successors, helpers } = this.own;
+    const [open, isRemote] = [this.open, presenter && remote];
+    const members = successors.slice(0, CHANNELS_WANTED).filter((one) => one !== this.own.nodeId);
+    const asksAll = isRemote && helpers !== null;
+    this.sleeper.places = asksAll ? CHANNELS_ACCEPTED : LISTENERS_KEPT;
+    for (const peer of asksAll ? open : members.flatMap((node) => this.ofNode(node) ?? [])) {
+      this.sleeper.want(peer);
     }
     for (const peer of this.ability === "calls and listens" ? open : []) {
-      if (!this.isMember && !isWay(peer.link)) continue;
-      this.alarm.within(this.listener.maintain(peer, presenter && remote));
+      if (!this.isMember && !isWay(peer.link) && !peer.source.presenter) continue;
+      this.alarm.within(this.listener.maintain(peer, isRemote));
     }
   }
 

@@ -2,7 +2,7 @@
  * This page's ways back to its listeners (ways.ts).
  *
  * - It wants them from every member. It keeps those to former members too, who may be the first to
- *   wake, up to LISTENERS_KEPT. A presenter's is dropped last.
+ *   wake, as far as it has places. A presenter's is dropped last.
  * - A way that is used in vain is lost with the next sleep. So a *probe* goes first: a throwaway
  *   connection with the same answer. The listener's browser replies to its connectivity check, but
  *   cannot complete it. Only then is the way used.
@@ -29,6 +29,8 @@ interface Way {
 }
 
 export class Sleeper {
+  /** To how many listeners it keeps ways. */
+  places = LISTENERS_KEPT;
   /** By id, oldest first. */
   private readonly ways = new Map<string, Way>();
   /** The probes that are under way, by their own ids. */
@@ -42,11 +44,11 @@ export class Sleeper {
   ) {}
 
   /** The clients to which there is a way: presenters' phones, then the latest, then the laptop. */
-  get listeners(): string[] {
+  get listeners(): Source[] {
     const ways = this.complete;
     ways.reverse();
     ways.sort((one, other) => rankOf(one) - rankOf(other));
-    return [...new Set(ways.map(clientOf))];
+    return [...new Map(ways.map((way) => [clientOf(way), way.listener.source])).values()];
   }
 
   /** How many of them would outlast the laptop. */
@@ -153,7 +155,7 @@ export class Sleeper {
     const away = (): Way[] =>
       [...this.ways.values()].filter((way) => this.events.ofClient(clientOf(way)) === undefined);
     for (const way of away()) if (way.listener.source.device_id === device_id) this.end(way);
-    if (new Set([...this.ways.values()].map(clientOf)).size <= LISTENERS_KEPT) return;
+    if (new Set([...this.ways.values()].map(clientOf)).size <= this.places) return;
     const oldest = away().find(({ listener }) => !listener.source.presenter) ?? away()[0];
     if (oldest !== undefined) for (const way of this.to(clientOf(oldest))) this.end(way);
   }

@@ -55,7 +55,7 @@ function reaches(room: Room, from: Tab, to: Tab): boolean {
 
 test("every page has a way back to each member, and two to a presenter's phone", () => {
   const [, x, remote, a] = lesson("remote", "a");
-  assert.deepEqual(x.peers.sleeper.listeners, ["remote", "a"]);
+  assert.deepEqual(x.listeners, ["remote", "a"]);
   assert.deepEqual(remote.peers.listener.sleepers.sort(), ["a", "x"]);
   assert.deepEqual([x.peers.listener.sleepers, x.ways, a.ways], [[], 3, 4]);
 });
@@ -71,7 +71,7 @@ test("a browser that cannot listen gives no ways back, but has its own", () => {
   const room = new Room(["node-a", "node-b"]);
   const [a, b] = [room.add("a", "calls"), room.add("b")];
   room.pass(READY_MS);
-  assert.deepEqual([a.peers.sleeper.listeners, b.peers.sleeper.listeners], [["b"], []]);
+  assert.deepEqual([a.listeners, b.listeners], [["b"], []]);
 });
 
 test("the laptop is tried last, and does not count among the phones", () => {
@@ -80,7 +80,7 @@ test("the laptop is tried last, and does not count among the phones", () => {
   a.update({ remote: true });
   x.update({ viaBridge: true });
   room.pass(READY_MS);
-  assert.deepEqual([x.peers.sleeper.listeners, x.peers.sleeper.phones], [["a", "laptop"], 1]);
+  assert.deepEqual([x.listeners, x.peers.sleeper.phones], [["a", "laptop"], 1]);
 });
 
 test("a new channel keeps the ways, unless the listener has slept or moved", () => {
@@ -134,7 +134,7 @@ test("ways to former members make room for new ones, but those to a presenter st
     member.peers.closeAll({ frozen: true });
     member.dead = true;
   }
-  const { listeners } = x.peers.sleeper;
+  const { listeners } = x;
   assert.deepEqual(listeners.slice(0, 2), ["remote", `m${LISTENERS_KEPT + 2}`]);
   assert.deepEqual([listeners.length, x.ways], [LISTENERS_KEPT, LISTENERS_KEPT + 1]);
 });
@@ -228,6 +228,27 @@ test("no way is tried while a bridge answers, or a host whose channel has lasted
     room.pass(3 * RARE_ROUND_MS);
     assert.deepEqual([x.count("probe"), x.status.facts.searching], [0, false]);
   }
+});
+
+test("a remote that alone may host finds the phones after its own sleep, and only then", () => {
+  const room = new Room(["node-remote"]);
+  const remote = room.add("remote");
+  const phones = Array.from({ length: LISTENERS_KEPT + 2 }, (_, n) => room.add(`x${n}`));
+  for (const tab of room.tabs) tab.update({ viaBridge: true, remote: true, helpers: [] });
+  room.pass(READY_MS);
+  remote.update({ hosts: [1, 2] });
+  remote.relayChannels.own = { hosts: [1, 2] };
+  for (const tab of phones) tab.dead = true;
+  sleep(room);
+  remote.socket.running = true;
+  remote.seeker.review();
+  room.pass(3 * RARE_ROUND_MS);
+  assert.equal(remote.count("probe"), 0, "the phones have ways of their own");
+  for (const tab of phones) tab.dead = false;
+  sleep(room, remote);
+  remote.wake();
+  room.pass(READY_MS + TICK_MS);
+  for (const tab of phones) assert.equal(tab.relayChannels.host?.name, `${TAB}remote`);
 });
 
 test("a device that is shut out has no way back", () => {

@@ -129,6 +129,10 @@ export class Tab {
     return this.peers.open.map(({ source }) => source.client_id).sort();
   }
 
+  get listeners(): string[] {
+    return this.peers.sleeper.listeners.map(({ client_id }) => client_id);
+  }
+
   get calls(): number {
     return this.count("offer");
   }
