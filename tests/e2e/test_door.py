@@ -51,12 +51,12 @@ async def test_a_presenter_locks_the_door_removes_a_phone_and_ends_the_class(
 
     await ada.page.reload()  # with the old link, at a locked door
     await ada.until("s.state === 'connected' && s.channels === 1")
-    for tab in (ada, teacher):  # a page that wakes starts a new Python, and downloads the app
+    for tab in (ada, teacher):  # a page that returns starts a new Python, and downloads the app
         await tab.until("s.ready", 60)
         await (await tab.page.context.new_cdp_session(tab.page)).send("Network.clearBrowserCache")
-        await tab.evaluate("document.dispatchEvent(new Event('freeze'))")
+        await tab.evaluate("dispatchEvent(new Event('pagehide'))")
         await tab.until("!s.ready")
-        await tab.evaluate("document.dispatchEvent(new Event('resume'))")
+        await tab.evaluate("dispatchEvent(new Event('pageshow'))")
         await tab.until("s.ready", 60)
     await teacher.get("door").click()
     await teacher.get("door-end").click()

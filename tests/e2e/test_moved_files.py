@@ -30,10 +30,10 @@ async def loads_everything(tab: Tab, origin: str) -> None:
         "circle": True,
         "runs": ["main", "first", "late"],
     }
-    # A page that wakes starts a new Python.
-    await tab.evaluate("document.dispatchEvent(new Event('freeze'))")
+    # A page that comes back starts a new Python.
+    await tab.evaluate("dispatchEvent(new Event('pagehide'))")
     await tab.until("!s.ready")
-    await tab.evaluate("document.dispatchEvent(new Event('resume'))")
+    await tab.evaluate("dispatchEvent(new Event('pageshow'))")
     await tab.until("s.ready && s.bridge === x", 60, origin)
 
 
