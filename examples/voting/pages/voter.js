@@ -34,6 +34,7 @@ function open(run, poll_id, poll, make) {
     /** @param {Partial<Mine>} news */
     const note = (news) => attempt === attempts && Object.assign(mine, news) && render();
     note({ sending: choice, problem: "" });
+    warn(""); // it would seem to be about this answer
     try {
       await connection.send({ type: "vote", poll_id, choice, run });
       note({ sending: undefined, recorded: choice });

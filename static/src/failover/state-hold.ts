@@ -79,7 +79,8 @@ export class StateHold {
     this.held = undefined;
     this.shownEpoch = held.state.epoch;
     const stream = { kind: "stream", frame: held.state, changes: held.changes } as const;
-    return [...news, ...untold.map((one) => tell(one, false)), stream];
+    // The page hears of each request while it has the state that contains it.
+    return [...untold.map((one) => tell(one, false)), stream, ...news];
   }
 
   private get epoch(): number {

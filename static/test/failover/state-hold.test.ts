@@ -114,6 +114,13 @@ test("an answer about a later session confirms nothing of an earlier one", () =>
   assert.deepEqual(inShort(hold.answer(lacks([], { epoch: 8 }), MISSING_MS)), ["stream"]);
 });
 
+test("a request that has arrived is reported after the state that has it", () => {
+  const hold = told();
+  hold.take({ ...STATE, epoch: 8 }, MISSING_MS);
+  const news = inShort(hold.answer(lacks([], { epoch: 8 }), MISSING_MS));
+  assert.deepEqual(news, ["stream", "2 yes yes false"]);
+});
+
 test("a page does not wait twice for the same request", () => {
   const hold = told();
   hold.take({ ...STATE, epoch: 8 }, MISSING_MS);

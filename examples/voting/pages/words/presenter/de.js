@@ -982,6 +982,7 @@ kind: rating
   ownSurvivesTab: "Im Moment ginge es ohne diesen Tab weiter, aber nicht ohne den Laptop.",
   ownSurvivesLaptop: "Im Moment ginge es ohne den Laptop weiter, aber nicht ohne diesen Tab.",
   ownSurvivesPartly: "Im Moment ginge es ohne diesen Tab weiter, und auf {} von {} Seiten ohne den Laptop.",
+  searching: "Klasse wird gesucht. Ist ein Handy wach?",
   ownSurvivesBoth: "Im Moment ginge es ohne diesen Tab und auch ohne den Laptop weiter.",
   ownSurvivesUnknown: "Im Moment ist unklar, welchen Ausfall die Stunde überstehen würde.",
   ownCoverHow: "Dein Handy als Fernbedienung und ein zweiter Laptop stehen von selbst bereit. Als Reserve für den Laptop muss eines der beiden Geräte wach sein.",

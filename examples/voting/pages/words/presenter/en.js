@@ -925,6 +925,7 @@ kind: rating
   ownSurvivesTab: "Right now the class would survive this tab closing, but not the laptop failing.",
   ownSurvivesLaptop: "Right now the class would survive the laptop failing, but not this tab closing.",
   ownSurvivesPartly: "Right now the class would survive this tab closing, and {} of {} pages the laptop failing.",
+  searching: "Looking for your class. Is a phone awake?",
   ownSurvivesBoth: "Right now the class would survive this tab closing or the laptop failing.",
   ownSurvivesUnknown: "Right now it is unknown what the class would survive.",
   ownCoverHow: "Your phone as the remote and a second laptop stand by on their own. To survive the laptop, the class needs one of them, awake.",

@@ -982,6 +982,7 @@ kind: rating
   ownSurvivesTab: "Ahora mismo la clase seguiría sin esta pestaña, pero no sin el portátil.",
   ownSurvivesLaptop: "Ahora mismo la clase seguiría sin el portátil, pero no sin esta pestaña.",
   ownSurvivesPartly: "Ahora mismo la clase seguiría sin esta pestaña, y {} de {} páginas sin el portátil.",
+  searching: "Buscando tu clase. ¿Hay algún móvil activo?",
   ownSurvivesBoth: "Ahora mismo la clase seguiría sin esta pestaña o sin el portátil.",
   ownSurvivesUnknown: "Ahora mismo no se sabe qué fallo resistiría la clase.",
   ownCoverHow: "Tu móvil como mando y un segundo portátil quedan de reserva por sí solos. Para seguir sin el portátil, uno de los dos debe estar activo.",

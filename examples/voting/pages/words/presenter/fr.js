@@ -981,6 +981,7 @@ kind: rating
   ownSurvivesTab: "En ce moment, la classe continuerait sans cet onglet, mais pas sans l’ordinateur.",
   ownSurvivesLaptop: "En ce moment, la classe continuerait sans l’ordinateur, mais pas sans cet onglet.",
   ownSurvivesPartly: "En ce moment, la classe continuerait sans cet onglet, et {} pages sur {} sans l’ordinateur.",
+  searching: "Recherche de la classe. Un téléphone est-il actif ?",
   ownSurvivesBoth: "En ce moment, la classe continuerait sans cet onglet ou sans l’ordinateur.",
   ownSurvivesUnknown: "En ce moment, on ne sait pas à quelle panne la classe résisterait.",
   ownCoverHow: "Votre téléphone en télécommande et un second ordinateur servent de secours d’eux-mêmes. Pour continuer sans l’ordinateur, l’un des deux doit rester allumé.",
