@@ -115,7 +115,7 @@ def an_empty_log_is_retained(patch: Patch) -> None:
     patch.setattr(retained_log.RetainedLog, "leave", forget_first)
 
 
-@race(an_empty_log_is_retained, LOST)
+@race(an_empty_log_is_retained, LOST, given=pages_keep_no_requests)
 def tabs_pass_through_an_epoch_before_they_are_asked(stage: Stage) -> None:
     far = stage.cut_bridge_off()
     stage.vote(far[0])
