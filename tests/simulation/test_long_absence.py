@@ -129,7 +129,7 @@ def test_it_is_checked_although_each_device_has_slept_through_a_part():
     play(script)
 
 
-@pytest.mark.release(part="variants")
+@pytest.mark.release(part="schedules")
 def test_a_lie_in_an_early_epoch_is_found():
     def script(lesson):
         lesson.ask_in_new_epochs(3)
