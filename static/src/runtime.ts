@@ -140,6 +140,7 @@ export class Runtime {
         const limit = this.#status.facts.welcome?.limits.pending_requests ?? 0;
         this.#session.request(message.id, message.payload, limit, this.#now());
         this.#standby?.rest.requested();
+        this.#standby?.failover.seeker.requested();
         break;
       }
       case "live":

@@ -98,6 +98,8 @@ export class ReconnectingSocket {
   #expecting = false;
   #pings = 0;
   #pingedAt: number | undefined;
+  /** When the first ping since the last frame was sent. */
+  #askedAt: number | undefined;
   #nextPing = 0;
   #rtt = 0;
   /** Set while a full state may be in transit: since when, and which frame ends the wait. */
@@ -147,7 +149,7 @@ export class ReconnectingSocket {
 
   /** For how many milliseconds nothing has come although a ping is unanswered. */
   get unansweredFor(): number {
-    return Math.min(this.silentFor, this.clock.now() - (this.#pingedAt ?? this.clock.now()));
+    return this.#askedAt === undefined ? 0 : this.clock.now() - this.#askedAt;
   }
 
   start(): void {
@@ -226,6 +228,7 @@ export class ReconnectingSocket {
 
   #receive(text: string): void {
     this.#heardAt = this.clock.now();
+    this.#askedAt = undefined;
     if (this.connected) this.#dialer.stop();
     let frame;
     try {
@@ -314,6 +317,7 @@ export class ReconnectingSocket {
     this.#cancel();
     this.#pings += 1;
     const now = (this.#pingedAt = this.clock.now());
+    this.#askedAt ??= now;
     const rtt = Math.round(this.#rtt * 100) / 100;
     this.send({ type: "ping", n: this.#pings, ...(rtt > 0 ? { rtt } : {}) });
     const { several, severalBridges } = this.targets;

@@ -83,6 +83,11 @@ export class Seeker {
     this.review();
   }
 
+  /** The page has sent a request, which may show that its socket is dead. */
+  requested(): void {
+    this.alarm.within(SUSPECT_MS);
+  }
+
   /** A channel has opened through one of this page's ways back. */
   returned(peer: Peer): void {
     peer.send("h", "");
@@ -111,6 +116,7 @@ export class Seeker {
     const { clock, socket, status } = this.deps;
     const { peers } = this.parts;
     const now = clock.now();
+    peers.keepsAll = !this.hasBridge;
     if (!socket.running || this.hasBridge) this.stop(now);
     else {
       this.lostAt = this.hasHost ? undefined : (this.lostAt ?? now);
@@ -129,15 +135,20 @@ export class Seeker {
     return socket.connected && !isTab(status.facts.via) && socket.unansweredFor < SUSPECT_MS;
   }
 
+  /** A host on the laptop has probably gone with a silent bridge, and its channel is idle. */
   private get hasHost(): boolean {
-    return this.parts.relayChannels.host?.doubted === false;
+    const { socket, status } = this.deps;
+    const { host } = this.parts.relayChannels;
+    const isBridgeSilent = socket.connected && !isTab(status.facts.via);
+    return host?.doubted === false && !(isBridgeSilent && host.peer?.mayBeOnLaptop === true);
   }
 
   private stop(now: number): void {
-    const { socket } = this.deps;
+    const { socket, status } = this.deps;
     [this.lostAt, this.round, this.roundAt] = [undefined, undefined, -Infinity];
     this.parts.peers.sleeper.endProbes();
-    const isAwaited = socket.unansweredFor > 0 || now - this.wokeAt < JUST_WOKEN_MS;
+    const isAwaited =
+      socket.unansweredFor > 0 || status.facts.pending > 0 || now - this.wokeAt < JUST_WOKEN_MS;
     if (socket.running && isAwaited) this.alarm.within(SUSPECT_MS - socket.unansweredFor);
   }
 

@@ -139,6 +139,8 @@ function isHost(peer: Peer): boolean {
 export class Peers {
   readonly sleeper: Sleeper;
   readonly listener: Listener;
+  /** The bridge does not answer, so its list of successors may be out of date. */
+  keepsAll = false;
   private readonly goBetween: GoBetween;
   private readonly links = new Map<string, Link>();
   private readonly redials = new Map<string, Redial>();
@@ -471,7 +473,7 @@ export class Peers {
       return;
     }
     // Everybody wants a channel to a member, whoever has called.
-    if (!complete || member || !this.own.viaBridge) return;
+    if (!complete || member || !this.own.viaBridge || this.keepsAll) return;
     if (now < this.settledAt) {
       this.alarm.within(this.settledAt - now);
       return;

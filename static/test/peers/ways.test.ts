@@ -251,6 +251,21 @@ test("a remote that alone may host finds the phones after its own sleep, and onl
   for (const tab of phones) assert.equal(tab.relayChannels.host?.name, `${TAB}remote`);
 });
 
+test("a page that has not noticed its sleep searches once a request meets with silence", () => {
+  const [room, x, a, laptop] = lesson("a", "laptop");
+  laptop.update({ remote: false, hosts: [1, 2] });
+  room.pass(10);
+  laptop.dead = true;
+  x.loseSockets();
+  x.socket.running = x.socket.connected = true;
+  x.status.update({ pending: 1 });
+  x.seeker.requested();
+  room.pass(TICK_MS);
+  x.socket.unansweredFor = TICK_MS;
+  room.pass(GROUP_WORKS_MS + 2 * TICK_MS);
+  assert.ok(reaches(room, x, a));
+});
+
 test("a device that is shut out has no way back", () => {
   const [room, x, a] = lesson("a");
   sleep(room, x);
@@ -295,6 +310,15 @@ test("a listener that does not host passes on a call to the host", () => {
   assert.deepEqual([x.relayChannels.host?.name, late.open], [`${TAB}late`, ["a", "x"]]);
   const [, accept] = x.orders.filter(({ order }) => order === "accept");
   assert.ok(accept && "sdp" in accept && accept.sdp.includes(` ${late.address} 5000 `));
+});
+
+test("a page keeps its channel to a new host while its bridge is only silent", () => {
+  const { room, x, late } = withNewHost();
+  x.update({ connected: true, viaBridge: true, successors: [] });
+  [x.socket.connected, x.socket.unansweredFor] = [true, TICK_MS];
+  x.wake();
+  room.pass(RARE_ROUND_MS);
+  assert.deepEqual([x.count("knock"), reaches(room, x, late)], [1, true]);
 });
 
 test("a go-between cannot call as somebody else", () => {

@@ -156,7 +156,7 @@ export class Tab {
       forNode: (text) => this.got.push(text),
       nodeLost: (node) => this.lost.push(node),
       woken: () => (this.woken += 1),
-      channelsChanged: () => this.seeker.review(),
+      channelsChanged: () => this.socket.running && this.seeker.review(),
       waysChanged: nothing,
       returned: (peer) => this.seeker.returned(peer),
       relayMessage: (peer, letter, text) => {
