@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from contextlib import AsyncExitStack
+
 from tests.e2e.classroom import Classroom
 from tests.e2e.scenes import LEDGER, scene
 from tests.e2e.sleep import sleep_deeply
@@ -32,10 +34,15 @@ async def test_the_laptop_is_lost_while_the_phones_sleep(classroom: Classroom) -
     """The guests wake first, so the remote has to go on without a second copy."""
     class_ = await gather_class(classroom)
     async with class_.keep_voting():
-        async with sleep_deeply(class_.members) as sleep:
-            async with sleep_deeply(class_.guests, moving=class_.guests[:1]) as first:
+        async with AsyncExitStack() as guests:
+            # They also sleep first, or the bridge would invite one to replace the member.
+            first = await guests.enter_async_context(
+                sleep_deeply(class_.guests, moving=class_.guests[:1])
+            )
+            async with sleep_deeply(class_.members) as sleep:
                 await classroom.presenter.until("s.quorum && s.awakeStandbys === 1")
                 await class_.lose_laptop()
-            await class_.wait_for_votes(first.woken, [*class_.remotes, *class_.guests])
+                await guests.aclose()
+                await class_.wait_for_votes(first.woken, [*class_.remotes, *class_.guests])
         await class_.wait_for_votes(sleep.woken)
         await sleep_again(class_)
