@@ -56,14 +56,14 @@ def sign_request(client, message):
     )
 
 
-async def hand_in_late(school, name):
+async def hand_in_late(school, name, reason="late", note=""):
     """Restart with a student's vote set aside. test_late_votes.py has real phones bring some."""
     await school.switch_off()
     data_dir = school.bridge.config.data_dir
     with SqliteStorage(data_dir / DATABASE_FILE) as storage:
-        FolderKeeper(storage, data_dir).set_aside_requests("late", [school.notes["late"][name]])
+        FolderKeeper(storage, data_dir).set_aside_requests(reason, [school.notes["late"][name]])
     await school.switch_on()
-    await expect(school.get("late-phone")).to_have_text([f"{name} 1 answer"])
+    await expect(school.get("late-phone")).to_have_text([f"{name} 1 answer{note}"])
 
 
 async def expect_marks(school, *marks):
@@ -110,7 +110,9 @@ async def count_a_late_vote(school):
 @chapter.add_step
 async def leave_out_a_late_vote(school):
     get = school.get
-    await hand_in_late(school, "Pia")
+    note = " · arrived after voting had closed, perhaps after the reveal"
+    await hand_in_late(school, "Pia", "changed", note)
+    await expect(school.get("late-phone").locator("input")).not_to_be_checked()
     await school.press_label("Leave them out")
     await school.confirm()
     await expect(get("late-votes")).to_have_count(0)

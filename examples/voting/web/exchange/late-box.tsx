@@ -13,24 +13,23 @@ import { decideLateVotes, dismissLateNotices, lateVotes, watchLateVotes } from "
 import type { LateVotes } from "./late-store";
 import type { LatePhone } from "./late-votes";
 
-const describePhone = ({ added, changed, isUnproven }: LatePhone): string =>
+const describePhone = ({ added, changed, isUnproven, isAfterClose }: LatePhone): string =>
   [
     added && t("lateAdded", added),
     changed && t("lateChanged", changed),
     !added && !changed && t("latePresent"),
     isUnproven && t("lateUnproven"),
+    isAfterClose && t("lateAfterClose"),
   ]
     .filter(Boolean)
     .join(" · ");
 
 function Offers({ votes }: { votes: LateVotes }): VNode {
-  const [unticked, setUnticked] = useState<string[]>([]);
-  const isTicked = ({ id }: LateOffer, device: string): boolean =>
-    !unticked.includes(`${id} ${device}`);
-  const toggle = (key: string): void =>
-    setUnticked(
-      unticked.includes(key) ? unticked.filter((one) => one !== key) : [...unticked, key],
-    );
+  const [chosen, setChosen] = useState<Record<string, boolean>>({});
+  const isTicked = ({ id, phones }: LateOffer, device: string): boolean =>
+    chosen[`${id} ${device}`] ?? !phones.some((one) => one.device === device && one.isAfterClose);
+  const toggle = (offer: LateOffer, device: string): void =>
+    setChosen({ ...chosen, [`${offer.id} ${device}`]: !isTicked(offer, device) });
   async function add(): Promise<void> {
     await decideLateVotes(votes, isTicked);
     await dismissLateNotices(votes);
@@ -48,7 +47,7 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
               <input
                 type="checkbox"
                 checked={isTicked(offer, phone.device)}
-                onChange={() => toggle(`${offer.id} ${phone.device}`)}
+                onChange={() => toggle(offer, phone.device)}
               />
               <span>
                 <bdi>{phone.name || t("lateNameless")}</bdi>{" "}

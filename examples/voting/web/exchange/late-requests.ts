@@ -8,6 +8,8 @@ export interface LateRequest {
   type: string;
   device: string;
   presenter: boolean;
+  /** A merge has run it again, and the lesson did not take it. */
+  isRefused: boolean;
   /** When it was confirmed, in seconds. */
   at: number;
   message: Record<string, unknown>;
@@ -26,12 +28,13 @@ export const readText = (value: unknown): string => (typeof value === "string" ?
 /** Returns the requests in the order in which they were made. None is later than `now`. */
 export function readLateRequests(found: readonly SetAsideRequest[], now: number): LateRequest[] {
   return found
-    .map(({ device_id, presenter, at, message, reply }) => {
+    .map(({ reason, device_id, presenter, at, message, reply }) => {
       const members = Object(message) as Record<string, unknown>;
       return {
         type: readText(members.type).replace(/^automatic:/, ""),
         device: device_id,
         presenter,
+        isRefused: reason === "changed",
         at: Math.min(at, now),
         message: members,
         reply: Object(reply) as Record<string, unknown>,

@@ -36,6 +36,8 @@ export interface LatePhone {
   changed: number;
   /** The laptop did not know this phone as that student's, and it had no personal code. */
   isUnproven: boolean;
+  /** The lesson had closed one of these questions, so she may have seen its right answer. */
+  isAfterClose: boolean;
 }
 
 /** What a run lacks. Ballots are by poll, and then by the key of their seat. */
@@ -108,7 +110,14 @@ export function planLateAddition(
     const owner = attendees(roll).find(({ devices }) => devices.includes(key));
     const others = owner?.devices.filter((one) => one !== key) ?? [];
     const isUnproven = seat?.by === "name" || seat?.by === "new";
-    const phone = { device, name: owner?.name ?? "", added: 0, changed: 0, isUnproven };
+    const phone = {
+      device,
+      name: owner?.name ?? "",
+      added: 0,
+      changed: 0,
+      isUnproven,
+      isAfterClose: false,
+    };
     // A name also brings her the ballots that the phone had cast without one.
     if (seat) phone.added = run.order.filter((id) => hasBallot(id, key)).length;
     for (const [id, ballot] of votes) {
@@ -116,6 +125,9 @@ export function planLateAddition(
       if (others.some((other) => hasBallot(id, other))) continue;
       if (isChange && !(poll && replacesBallot(poll, key, ballot))) continue;
       phone[isChange ? "changed" : "added"]++;
+      phone.isAfterClose ||= requests.some(
+        (one) => one.isRefused && one.device === device && one.message.poll_id === id,
+      );
       (plan.ballots[id] ??= {})[key] = ballot;
       if (!poll) plan.questions[id] = questions.find(id) as AskedQuestion;
     }
