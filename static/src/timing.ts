@@ -166,7 +166,16 @@ export const WAY_PROBE_MS = 3_000;
 /** The time between the probes of two listeners. The first is usually enough. */
 export const NEXT_LISTENER_MS = 400;
 
-/** How long a way back that is being used holds up further probes. */
+/** The same after a probe of the remote, at which a whole class may be arriving. */
+export const REMOTE_FIRST_MS = 2_000;
+
+/** Both times and a probe's life grow by this multiple of the time that it took to send. */
+export const PROBE_SLOWNESS = 4;
+
+/** A listener is not probed again for this long after a way to it was used. It may only be busy. */
+export const USED_WAY_MS = 15_000;
+
+/** How long a way back that has just opened holds up further probes. */
 export const RETURN_MS = 1_500;
 
 /** For this long after waking, a page that finds no relay looks for its class without delay. */

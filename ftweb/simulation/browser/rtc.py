@@ -48,6 +48,7 @@ class PeerConnection:
         self._is_prepared, self._is_probe = kind == "prepare", kind == "probe"
         if kind in WITH_CHANNEL:
             self._net.process.call_soon(self._net.event, "channel", self._handle)
+        if kind in (*WITH_CHANNEL, "probe"):
             world.after(world.random.uniform(5.0, 30.0), self._describe)
         # Without a network a browser finds no address to bind.
         self._lost_socket |= kind in ("probe", "knock") and self._link.up.cut

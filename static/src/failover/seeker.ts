@@ -30,7 +30,7 @@ import {
   ID_CHARS,
   JUST_WOKEN_MS,
   KNOCKING_MS,
-  NEXT_LISTENER_MS,
+  OPENING_TICK_MS,
   PROBE_MS,
   RARE_ROUND_MS,
   ROUND_CAP_MS,
@@ -189,12 +189,12 @@ export class Seeker {
     const { peers, node } = this.parts;
     const { round } = this;
     if (round === undefined) return;
-    round.due = now + NEXT_LISTENER_MS;
+    round.due = now + OPENING_TICK_MS;
     const silent = [...round.asked];
     round.asked.clear();
     peers.doubt(silent);
     if (this.hasHost && !node.member) round.left.length = 0;
-    else if (!this.hasHost && peers.isReturning) return;
+    else if (peers.sleeper.isProbing || (!this.hasHost && peers.isReturning)) return;
     const next = round.left.findIndex((client) => peers.ofClient(client)?.doubted !== false);
     if (next < 0) this.round = undefined;
     else peers.sleeper.probe(round.left.splice(0, next + 1)[next] ?? "");

@@ -163,6 +163,7 @@ export class PeerConnections {
     };
     await made.setLocalDescription(await made.createOffer());
     await made.setRemoteDescription({ type: "answer", sdp });
+    this.toWorker({ kind: "described", link, sdp: "" }, []);
   }
 
   private async answer(link: string, made: RTCPeerConnection, sdp: string): Promise<void> {

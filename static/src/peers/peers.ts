@@ -318,7 +318,7 @@ export class Peers {
 
   /** The device may have slept. A laptop keeps its sockets, and its tab is often hidden. */
   woke(): void {
-    this.sleeper.endProbes();
+    this.sleeper.startAfresh();
     if (this.own.remote) this.listener.markStale();
     this.tickSoon();
   }
@@ -334,7 +334,9 @@ export class Peers {
   /** A way back was used a moment ago, and may yet lead to a host. */
   get isReturning(): boolean {
     const since = this.clock.now() - RETURN_MS;
-    return [...this.links.values()].some((link) => isOwnWay(link) && link.since > since);
+    return [...this.links.values()].some(
+      (link) => isOwnWay(link) && (link.since > since || isOpening(link.peer)),
+    );
   }
 
   private endWays(isOut: (source: Source) => boolean): void {

@@ -6,13 +6,22 @@
  * - A way that is used in vain is lost with the next sleep. So a *probe* goes first: a throwaway
  *   connection with the same answer. The listener's browser replies to its connectivity check, but
  *   cannot complete it. Only then is the way used.
+ * - A class wakes together, and probes that nobody has time to answer would only add to the load.
+ *   So each is given time before the next, the more the slower this device has just been.
  */
 
 import { randomKey } from "../client/keys";
 import type { Clock } from "../clock";
 import type { Source } from "../protocol/frames";
 import type { Channel, FromRtc } from "../protocol/workers";
-import { LISTENERS_KEPT, WAY_PROBE_MS } from "../timing";
+import {
+  LISTENERS_KEPT,
+  NEXT_LISTENER_MS,
+  PROBE_SLOWNESS,
+  REMOTE_FIRST_MS,
+  USED_WAY_MS,
+  WAY_PROBE_MS,
+} from "../timing";
 import { withAddresses } from "./candidates";
 import type { Partner, Peer } from "./peer";
 import { sendWayMessage, WAY, type WayEvents, type WayMessage } from "./ways";
@@ -26,6 +35,8 @@ interface Way {
   /** With the listener's addresses. Undefined until the way is complete. */
   answer?: string;
   probedAt: number;
+  /** Until then its probe holds up the next. */
+  awaitedUntil: number;
 }
 
 export class Sleeper {
@@ -35,6 +46,8 @@ export class Sleeper {
   private readonly ways = new Map<string, Way>();
   /** The probes that are under way, by their own ids. */
   private readonly probes = new Map<string, Way>();
+  /** When a way to each listener was last used, since this page woke. */
+  private readonly usedAt = new Map<string, number>();
   /** Channels on which this page has said that it wants ways. */
   private readonly wanted = new WeakSet<Peer>();
 
@@ -54,6 +67,11 @@ export class Sleeper {
   /** How many of them would outlast the laptop. */
   get phones(): number {
     return new Set(this.complete.filter(({ peer }) => !peer.mayBeOnLaptop).map(clientOf)).size;
+  }
+
+  /** A probe has not had its time yet. */
+  get isProbing(): boolean {
+    return [...this.probes.values()].some(({ awaitedUntil }) => this.clock.now() < awaitedUntil);
   }
 
   private get complete(): Way[] {
@@ -78,7 +96,7 @@ export class Sleeper {
     if (message.kind === "ask" && !this.ways.has(message.id) && !this.probes.has(message.id)) {
       for (const way of earlier) if (way.answer === undefined) this.end(way);
       const { id } = message;
-      this.ways.set(id, { id, listener: peer.partner, peer, probedAt: -Infinity });
+      this.ways.set(id, { id, listener: peer.partner, peer, probedAt: -Infinity, awaitedUntil: 0 });
       this.events.toPage({ kind: "rtc", order: "prepare", link: id });
     } else if (message.kind === "answer") {
       const way = earlier.find(({ id }) => id === message.id);
@@ -93,7 +111,8 @@ export class Sleeper {
   /** Handle the page's report on a peer connection, if it is a way or a probe. */
   handleRtcReport(message: FromRtc): void {
     const probed = this.probes.get(message.link);
-    if (probed !== undefined && (message.kind === "reached" || message.kind === "undone")) {
+    if (probed !== undefined && message.kind === "described") this.awaitProbe(message.link, probed);
+    else if (probed !== undefined && (message.kind === "reached" || message.kind === "undone")) {
       this.endProbe(message.link);
       if (message.kind === "reached") this.use(probed);
     }
@@ -112,14 +131,20 @@ export class Sleeper {
   /** Find out whether a listener can be reached, and use a way to it if so. */
   probe(clientId: string): void {
     if ([...this.probes.values()].some((way) => clientOf(way) === clientId)) return;
+    if (this.clock.now() - (this.usedAt.get(clientId) ?? -Infinity) < USED_WAY_MS) return;
     const ways = this.complete.filter((way) => clientOf(way) === clientId);
     const way = ways.find(({ probedAt }) => ways.every((other) => probedAt <= other.probedAt));
     if (way?.answer === undefined) return;
     const link = `${WAY}${randomKey()}`;
-    way.probedAt = this.clock.now();
+    [way.probedAt, way.awaitedUntil] = [this.clock.now(), Infinity];
     this.probes.set(link, way);
     this.events.toPage({ kind: "rtc", order: "probe", link, sdp: way.answer });
-    this.clock.after(WAY_PROBE_MS, () => this.endProbe(link));
+  }
+
+  /** The device may have slept, so earlier probes and connections say nothing. */
+  startAfresh(): void {
+    this.endProbes();
+    this.usedAt.clear();
   }
 
   endProbes(): void {
@@ -136,11 +161,19 @@ export class Sleeper {
     }
   }
 
+  private awaitProbe(link: string, way: Way): void {
+    const now = this.clock.now();
+    const extra = PROBE_SLOWNESS * (now - way.probedAt);
+    way.awaitedUntil = now + extra + (rankOf(way) === 0 ? REMOTE_FIRST_MS : NEXT_LISTENER_MS);
+    this.clock.after(extra + WAY_PROBE_MS, () => this.endProbe(link));
+  }
+
   private use(way: Way): void {
     const { id, listener, channel, answer } = way;
     const hasChannel = this.events.ofClient(clientOf(way))?.doubted === false;
     if (hasChannel || channel === undefined || answer === undefined) return;
     if (!this.ways.delete(id)) return;
+    this.usedAt.set(clientOf(way), this.clock.now());
     this.events.toPage({ kind: "rtc", order: "knock", link: id, sdp: answer });
     this.events.used(id, listener, channel);
     this.events.changed();

@@ -97,7 +97,10 @@ export type ToRtc = { readonly kind: "rtc"; readonly link: string } & (
   | { readonly order: "answer" | "accept" | "listen" | "probe" | "knock"; readonly sdp: string }
 );
 
-/** The page's reports: the channel, our description, a probe's success, or the connection's end. */
+/**
+ * The page's reports: the channel, our description, a probe's success, or the connection's end. A
+ * probe is `described` once it is being sent.
+ */
 export type FromRtc =
   | { readonly kind: "channel"; readonly link: string; readonly channel: Channel }
   | { readonly kind: "described"; readonly link: string; readonly sdp: string }

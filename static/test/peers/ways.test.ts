@@ -218,6 +218,20 @@ test("the remote is tried first, and no other listener once it hosts", () => {
   assert.deepEqual([x.count("probe"), x.relayChannels.host?.name], [1, `${TAB}remote`]);
 });
 
+test("a phone that is very busy sends one probe, and uses one way", () => {
+  const [room, x, , , remote] = lesson("a", "b", "remote");
+  sleep(room, x);
+  remote.update({ connected: false, hosts: [2, 1] });
+  const waiting: (() => void)[] = (remote.stalled = []);
+  x.probeMs = 4_000;
+  x.wake();
+  room.pass(2 * x.probeMs + 5_000);
+  remote.stalled = undefined;
+  for (const deliver of waiting) deliver();
+  room.pass(RARE_ROUND_MS);
+  assert.deepEqual([x.count("probe"), x.count("knock"), x.open], [1, 1, ["remote"]]);
+});
+
 test("no way is tried while a bridge answers, or a host whose channel has lasted", () => {
   for (const bridge of [true, false]) {
     const [room, x, a] = lesson("a", "b");
@@ -247,7 +261,7 @@ test("a remote that alone may host finds the phones after its own sleep, and onl
   for (const tab of phones) tab.dead = false;
   sleep(room, remote);
   remote.wake();
-  room.pass(READY_MS + TICK_MS);
+  room.pass(READY_MS + 2 * TICK_MS);
   for (const tab of phones) assert.equal(tab.relayChannels.host?.name, `${TAB}remote`);
 });
 

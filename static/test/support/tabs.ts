@@ -70,6 +70,8 @@ export class Tab {
   deaf = false;
   /** What waits in its channels while they stall. */
   stalled: (() => void)[] | undefined;
+  /** How long it takes to send a probe, and then to hear the reply. */
+  probeMs = 1;
   woken = 0;
   /** How often its node was told that somebody needs a host. */
   sought = 0;
@@ -188,8 +190,7 @@ export class Tab {
     this.orders.push(order);
     if (order.order === "hangup") this.ends.get(link)?.close();
     else if (order.order === "probe") {
-      if (this.findFarEnd(/^o=(\S+)/.exec(order.sdp)?.[1] ?? "") === undefined) return;
-      clock.after(1, () => this.peers.handleRtcReport({ kind: "reached", link }));
+      clock.after(this.probeMs, () => this.sendProbe(link, order.sdp));
     } else {
       if (order.order !== "accept" && order.order !== "knock") {
         const end = new End(clock, this);
@@ -203,6 +204,14 @@ export class Tab {
       if (!end || !far || !("sdp" in order) || !order.sdp.includes("a=candidate:")) return;
       [end.other, far.other, end.socket] = [far, end, "open"];
     }
+  }
+
+  private sendProbe(link: string, sdp: string): void {
+    this.peers.handleRtcReport({ kind: "described", link, sdp: "" });
+    if (this.findFarEnd(/^o=(\S+)/.exec(sdp)?.[1] ?? "") === undefined) return;
+    this.room.clock.after(this.probeMs, () =>
+      this.peers.handleRtcReport({ kind: "reached", link }),
+    );
   }
 
   private findFarEnd(link: string): End | undefined {
