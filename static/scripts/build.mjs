@@ -74,7 +74,9 @@ const simulated = {
       name: "cheap proofs",
       setup(plugin) {
         const path = join(simulation, "proofs.ts");
-        plugin.onResolve({ filter: /protocol\/(proof|senders|tokens|whereabouts)$/ }, () => ({ path }));
+        plugin.onResolve({ filter: /protocol\/(proof|senders|tokens|whereabouts)$/ }, () => ({
+          path,
+        }));
       },
     },
   ],
