@@ -169,11 +169,8 @@ export const NEXT_LISTENER_MS = 400;
 /** The same after a probe of the remote, at which a whole class may be arriving. */
 export const REMOTE_FIRST_MS = 2_000;
 
-/** Both times and a probe's life grow by this multiple of the time that it took to send. */
+/** Each wait of a search grows by this multiple of the time that its probe has taken. */
 export const PROBE_SLOWNESS = 4;
-
-/** A listener is not probed again for this long after a way to it was used. It may only be busy. */
-export const USED_WAY_MS = 15_000;
 
 /** How long a way back that has just opened holds up further probes. */
 export const RETURN_MS = 1_500;

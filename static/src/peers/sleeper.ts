@@ -15,11 +15,11 @@ import type { Clock } from "../clock";
 import type { Source } from "../protocol/frames";
 import type { Channel, FromRtc } from "../protocol/workers";
 import {
+  CONNECT_MS,
   LISTENERS_KEPT,
   NEXT_LISTENER_MS,
   PROBE_SLOWNESS,
   REMOTE_FIRST_MS,
-  USED_WAY_MS,
   WAY_PROBE_MS,
 } from "../timing";
 import { withAddresses } from "./candidates";
@@ -46,8 +46,8 @@ export class Sleeper {
   private readonly ways = new Map<string, Way>();
   /** The probes that are under way, by their own ids. */
   private readonly probes = new Map<string, Way>();
-  /** When a way to each listener was last used, since this page woke. */
-  private readonly usedAt = new Map<string, number>();
+  /** Until when a listener is left alone, since a way to it was used and it may only be busy. */
+  private readonly leftAloneUntil = new Map<string, number>();
   /** Channels on which this page has said that it wants ways. */
   private readonly wanted = new WeakSet<Peer>();
 
@@ -131,7 +131,7 @@ export class Sleeper {
   /** Find out whether a listener can be reached, and use a way to it if so. */
   probe(clientId: string): void {
     if ([...this.probes.values()].some((way) => clientOf(way) === clientId)) return;
-    if (this.clock.now() - (this.usedAt.get(clientId) ?? -Infinity) < USED_WAY_MS) return;
+    if (this.clock.now() < (this.leftAloneUntil.get(clientId) ?? -Infinity)) return;
     const ways = this.complete.filter((way) => clientOf(way) === clientId);
     const way = ways.find(({ probedAt }) => ways.every((other) => probedAt <= other.probedAt));
     if (way?.answer === undefined) return;
@@ -144,7 +144,7 @@ export class Sleeper {
   /** The device may have slept, so earlier probes and connections say nothing. */
   startAfresh(): void {
     this.endProbes();
-    this.usedAt.clear();
+    this.leftAloneUntil.clear();
   }
 
   endProbes(): void {
@@ -173,7 +173,11 @@ export class Sleeper {
     const hasChannel = this.events.ofClient(clientOf(way))?.doubted === false;
     if (hasChannel || channel === undefined || answer === undefined) return;
     if (!this.ways.delete(id)) return;
-    this.usedAt.set(clientOf(way), this.clock.now());
+    const now = this.clock.now();
+    this.leftAloneUntil.set(
+      clientOf(way),
+      now + CONNECT_MS + PROBE_SLOWNESS * (now - way.probedAt),
+    );
     this.events.toPage({ kind: "rtc", order: "knock", link: id, sdp: answer });
     this.events.used(id, listener, channel);
     this.events.changed();
