@@ -8,7 +8,8 @@ with ``on_quorum_loss="continue"`` then goes on like this:
 2. The one with the longest log begins an epoch from it, if those that it hears could not elect a
    leader. A phone that is alone has usually left the room. So it must hear another device's report,
    or be *sought*: its page says that somebody needs a host (``static/src/failover/seeker.ts``).
-   If all members have resigned, a former one that is sought begins from the log that it has kept.
+   If all members have resigned, a former one that is sought begins from the log that it has kept,
+   even if the bridge has led it into a next epoch of which nothing has arrived.
 3. The others' pages join the new host. Their nodes follow unless their log is longer. Such a node
    hands its entries in (:mod:`ftweb.tab.merge`). So do the nodes of the lesser epoch, if two have
    begun at once.
@@ -28,13 +29,14 @@ from typing import Final
 import msgspec
 
 from ftweb.alarm import Alarm
+from ftweb.app import Machine
 from ftweb.epochs import LEAP, SALTS, generation_of, next_epoch
 from ftweb.limits import QUORUM_LOSS_SECONDS
 from ftweb.protocol import frames
 from ftweb.raft import Role, quorum
-from ftweb.rejoin.genesis import AppIdentity, build_epoch
+from ftweb.rejoin.genesis import AppIdentity, apply_log, build_epoch
 from ftweb.replica.replica import Replica
-from ftweb.replica.storage import Saved, Storage
+from ftweb.replica.storage import Saved
 
 _log = logging.getLogger(__name__)
 
@@ -78,13 +80,13 @@ class TabEpochs:
         self,
         *,
         replica: Replica,
-        storage: Storage,
+        load_copy: Callable[[], Saved | None],
         loop: asyncio.AbstractEventLoop,
         device_id: str,
         build: Callable[..., Saved] = build_epoch,
     ) -> None:
         self._replica = replica
-        self._storage = storage
+        self._load_copy = load_copy
         self._loop = loop
         self._device_id = device_id
         self._build = build
@@ -187,7 +189,9 @@ class TabEpochs:
         return gathered and (node.last_term, node.last_index, node.id) > best
 
     def _begin_epoch(self) -> None:
-        replica, machine = self._replica, self._replica.machine
+        replica, machine, saved = self._replica, self._replica.machine, self._load_copy()
+        if saved is not None and saved.epoch != replica.epoch:
+            machine = apply_log(saved, Machine())
         if not machine.guid:
             return
         _log.warning("No bridge is left, and most voters have gone; continuing in a new epoch.")
@@ -198,7 +202,7 @@ class TabEpochs:
         lost_at = replica.node.commit_index if self._unlinked_at is None else self._unlinked_at
         # Only the log knows the time: a phone's clock may be wrong, and entries may be unapplied.
         first = self._build(
-            self._storage.load(),
+            saved,
             genesis,
             epoch=epoch,
             node_id=replica.node_id,

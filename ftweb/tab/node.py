@@ -117,7 +117,7 @@ class TabNode(Listener):
         if server.on_quorum_loss == "continue":
             self._epochs = tab_epochs.TabEpochs(
                 replica=self._replica,
-                storage=storage,
+                load_copy=storage.load_last_copy,
                 loop=loop,
                 device_id=welcome.device_id,
                 build=make_epoch,

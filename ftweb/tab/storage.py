@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Final
 
+from ftweb.epochs import generation_of
 from ftweb.protocol import frames
 from ftweb.raft import Entry
 from ftweb.replica.retained_log import in_pieces, requests_in
@@ -27,6 +28,12 @@ class TabStorage(MemoryStorage):
         self._tell = tell
         self._is_persisting = False
         self._earlier: tuple[int, Sequence[Entry]] = (0, ())
+        self._previous: Saved | None = None
+        """The replica of the epoch just before, until something of this one has arrived."""
+
+    def load_last_copy(self) -> Saved | None:
+        """Return the replica, or the previous epoch's while nothing of this one has arrived."""
+        return self._previous or self.load()
 
     def start_persisting(self, epoch: int, log: Sequence[Entry]) -> None:
         """Have the browser store requests from the next save on, with the end of this log.
@@ -40,6 +47,12 @@ class TabStorage(MemoryStorage):
         self._is_persisting, self._earlier = False, (0, ())
 
     def save(self, new: Saved) -> None:
+        if new.snapshot is not None or new.entries:
+            self._previous = None
+        elif self._saved is not None and self._saved.epoch != new.epoch:
+            # With a newer number, an older copy could outrank the epochs that it has missed.
+            is_next = generation_of(new.epoch) == generation_of(self._saved.epoch) + 1
+            self._previous = self.load() if is_next else None
         super().save(new)
         if self._is_persisting:
             earlier, self._earlier = self._earlier, (0, ())

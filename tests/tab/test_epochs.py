@@ -64,3 +64,26 @@ async def test_a_former_member_that_is_sought_goes_on_from_its_log(tmp_path, on_
         await eventually(lambda: replica.status.hosting)
         assert replica.epoch > epoch
         assert (replica.machine.state, replica.machine.lineage.provisional) == ({"sum": 7}, True)
+
+
+@pytest.mark.parametrize(("steps", "goes_on"), [(1, True), (2, False)])
+async def test_a_former_member_keeps_its_copy_in_the_next_epoch_while_that_is_empty(
+    tmp_path, steps, goes_on
+):
+    bridge = Bridge(tmp_path, state={"sum": 7})
+    async with together(bridge, create_server()) as (node, _):
+        replica, epoch = node._replica, node._replica.epoch
+        bridge.to_tab = lambda _: None
+        tell(node, kind="resigned", nodeId="e" * 32)
+        empty = epoch + steps * SALTS
+        tell(node, kind="frame", text=json.dumps({"type": "enter", "epoch": empty}))
+        assert (replica.epoch, replica.node.last_index) == (empty, 0)
+        tell(node, kind="linked", bridge=False)
+        tell(node, kind="sought")
+        if not goes_on:
+            assert replica.epoch == empty
+            return
+        await eventually(lambda: replica.status.hosting)
+        assert replica.epoch > empty
+        assert replica.machine.state == {"sum": 7}
+        assert replica.machine.lineage.forks[-1].epoch == epoch

@@ -3,7 +3,7 @@
 The laptop goes before the first sleep, or during it. One device stays awake: the teacher's remote,
 or else a member. The others may lose their sockets, as at a new address, and their Wi-Fi may come
 back late. Some are unlocked for a moment in between. In some sleeps the remote is locked too, or
-all phones are and keep their sockets, once the laptop has gone.
+all phones are and keep their sockets.
 
 Each page votes as it wakes, and must have its answer within ANSWERED.
 """
@@ -49,9 +49,7 @@ def draw_long_sleep(seed: int) -> Plan:
     faults.append(Fault(at=lost_at, kind="laptop is lost", x=draw.random()))
     at = lost_at + READY if is_lost_first else READY
     for number in range(draw.choice((1, 2, 2, 3))):
-        # Phones that all resign to a bridge may follow it into an epoch of which they get nothing.
-        may_all_sleep = is_lost_first or number > 0
-        kind = draw.choices(SLEEPS, (6 * has_remote, 2, may_all_sleep))[0]
+        kind = draw.choices(SLEEPS, (6 * has_remote, 2, 1))[0]
         at += SETTLED * (number > 0 and kind != REMOTE_STAYS)
         lasts = draw.choice((draw.uniform(3_000.0, 8_000.0), 20_000.0))
         faults.append(Fault(at=at, kind=kind, lasts=lasts, x=draw.random(), y=draw.random()))
