@@ -66,7 +66,7 @@ async def test_a_former_member_that_is_sought_goes_on_from_its_log(tmp_path, on_
         assert (replica.machine.state, replica.machine.lineage.provisional) == ({"sum": 7}, True)
 
 
-@pytest.mark.parametrize(("steps", "goes_on"), [(1, True), (2, False)])
+@pytest.mark.parametrize("steps, goes_on", [(1, True), (2, False)])
 async def test_a_former_member_keeps_its_copy_in_the_next_epoch_while_that_is_empty(
     tmp_path, steps, goes_on
 ):
