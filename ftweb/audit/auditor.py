@@ -179,7 +179,7 @@ class Auditor:
         else:
             logs = merge_logs(jump.own, jump.fetched)
             route = list(list_route(departure.index, jump.epoch, goal, logs))
-            if self._leads_to(departure, route, goal):
+            if self._leads_to(departure, route, goal) and await self._fits(departure, route, goal):
                 await self._check_route(departure, route, goal)
             elif departure.index and not (jump.is_final or self._is_unchanged(goal)):
                 return departure.index
@@ -206,6 +206,21 @@ class Auditor:
             return False
         is_whole = count_changes(machine) == count_changes(goal)
         return is_whole and self._has_same_results(machine, goal)
+
+    async def _fits(
+        self, departure: Departure, route: Iterable[tuple[int, Entry]], goal: Machine
+    ) -> bool:
+        """Whether a route can be judged. A rewound state is too inexact to blame anybody."""
+        if not departure.is_rewound:
+            return True
+        trial = self._make_rerun(departure.fill(goal.empty()))
+        for epoch, entry in route:
+            enter_epoch(trial.machine, epoch, goal)
+            command = commands.parse(entry.data)
+            if (finding := await trial.check(entry.index, command)) and finding.wrong:
+                return False
+            trial.machine.apply(entry.index, command)
+        return True
 
     async def _check_route(
         self, departure: Departure, route: Iterable[tuple[int, Entry]], goal: Machine

@@ -5,6 +5,7 @@ very state, and the auditor then checks them like all others.
 
 The new state need not descend from the auditor's last one: a bridge may have begun an epoch that it
 then gives up. So the auditor remembers its last *stretches*, and goes back to where both parted.
+After a restart it has only the later epoch's snapshot, and *rewinds* that instead.
 """
 
 from __future__ import annotations
@@ -36,10 +37,20 @@ class Departure:
     stretch: Stretch
     index: int
 
+    @property
+    def is_rewound(self) -> bool:
+        """Whether the point lies before the stretch, whose snapshot then stands in for it."""
+        return self.index < self.stretch.index
+
     def fill(self, machine: Machine) -> Machine:
         """Bring an empty state machine to that point, and return it."""
         if self.stretch.snapshot is not None:
             machine.restore(self.stretch.snapshot)
+        if self.is_rewound:
+            lineage = machine.lineage
+            lineage.forks = [fork for fork in lineage.forks if fork.base <= self.index]
+            machine.applied_index = self.index
+            machine.sessions.clock = min(machine.clock, lineage.work.last.at)
         for entry in self.stretch.entries:
             if entry.index <= self.index:
                 machine.apply(entry.index, entry.data)
@@ -47,7 +58,7 @@ class Departure:
 
 
 def find_departure(stretches: Sequence[Stretch], epoch: int, goal: Machine) -> Departure | None:
-    """Return where the history of ``goal``, which is in ``epoch``, leaves these stretches."""
+    """Return where the history of ``goal``, which is in ``epoch``, leaves that of the stretches."""
     ends = {fork.epoch: fork.index for fork in goal.lineage.forks} | {epoch: goal.applied_index}
     for stretch in reversed(stretches):
         if stretch.snapshot is None and not stretch.entries:
@@ -55,7 +66,11 @@ def find_departure(stretches: Sequence[Stretch], epoch: int, goal: Machine) -> D
         if stretch.index <= (end := ends.get(stretch.epoch, -math.inf)):
             shared = [entry.index for entry in stretch.entries if entry.index <= end]
             return Departure(stretch=stretch, index=shared[-1] if shared else stretch.index)
-    return None
+    if not stretches or (oldest := stretches[0]).epoch in ends:
+        return None
+    forks = Departure(stretch=oldest, index=oldest.index).fill(goal.empty()).lineage.forks
+    shared = [min(fork.index, ends[fork.epoch]) for fork in forks if fork.epoch in ends]
+    return Departure(stretch=oldest, index=shared[-1]) if shared else None
 
 
 def list_route(after: int, epoch: int, goal: Machine, logs: Logs) -> Iterator[tuple[int, Entry]]:

@@ -121,6 +121,28 @@ def cut_the_laptop_off(stage):
     stage.unite()
 
 
+def cut_it_off_and_restart_it(stage):
+    """It has forgotten the epoch in which the phones went on."""
+    stage.cut_bridge_off()
+    stage.let_phones_vote()
+    stage.bridge.crash()
+    stage.bridge.start()
+    stage.unite()
+
+
+def restart_it_twice_out_of_reach(stage):
+    stage.cut_bridge_off()
+    stage.let_phones_vote()
+    for _ in range(2):
+        before = stage.epoch
+        stage.bridge.crash()
+        stage.bridge.start()
+        stage.pause(20_000)
+        assert stage.epoch != before
+    stage.unite()
+
+
+RESTARTS = (cut_it_off_and_restart_it, restart_it_twice_out_of_reach)
 ABSENCES = (kill_the_laptop, kill_it_with_most_voters, cut_the_laptop_off)
 
 
@@ -138,7 +160,7 @@ def play(lie, absence, **options):
     return stage.audit
 
 
-@pytest.mark.parametrize("absence", ABSENCES)
+@pytest.mark.parametrize("absence", ABSENCES + RESTARTS)
 def test_what_honest_phones_did_meanwhile_is_checked(absence):
     audit = play(None, absence)
     assert audit.fetches
@@ -152,6 +174,11 @@ def test_a_lie_while_the_bridge_is_away_is_found(lie, absence):
     assert ledger.list_verdicts() == {"r1": "differing"}
     assert set(ledger.difference.signed.state["polls"]["p1"]["_of"].values()) == {"1"}
     assert len(ledger.barred) == 1
+
+
+def test_a_lie_is_not_taken_for_checked_after_a_restart():
+    ledger = play(change_a_ballot, cut_it_off_and_restart_it).ledger
+    assert ledger.list_verdicts() == {"r1": "missed"}
 
 
 def test_a_lie_is_found_in_entries_that_the_leader_still_has():
