@@ -5,8 +5,9 @@
  * answer, one after the other, until a host is known (peers/sleeper.ts). A host that only a peer
  * reaches is called through that peer (peers/go-between.ts).
  *
- * - A page that has just woken begins at once. Any other first leaves the members time for their
- *   election. Rounds become rarer the longer they fail.
+ * - A page that has just woken begins at once. So does a member that reaches no other, and a page
+ *   that a member has asked. Any other first leaves the members time for their election. Rounds
+ *   become rarer the longer they fail.
  * - A member goes on with rare rounds although it has a host, and calls the members that its peers
  *   reach. So two parts of a class find each other, and voters find their majority.
  * - To be asked is the sign that another device needs a host. The node may then begin an epoch
@@ -63,6 +64,8 @@ interface Round {
 export class Seeker {
   private readonly alarm: Alarm;
   private wokeAt = -Infinity;
+  /** When a member last asked this page for a host. */
+  private askedAt = -Infinity;
   /** Since when there has been neither a bridge nor a host. */
   private lostAt: number | undefined;
   private roundAt = -Infinity;
@@ -101,6 +104,11 @@ export class Seeker {
       const isOwnDevice = peer.source.device_id === this.deps.status.facts.welcome?.device_id;
       const hasBetterLog = peers.isSuccessor(peer) && !this.parts.node.member;
       if (!isOwnDevice && !hasBetterLog) this.offerToHost();
+      if (hasBetterLog) {
+        this.askedAt = this.deps.clock.now();
+        // An idle socket would take seconds to show that the laptop has gone.
+        if (this.hasBridge) this.deps.socket.probe();
+      }
       this.review();
       return;
     }
@@ -143,6 +151,12 @@ export class Seeker {
     return host?.doubted === false && !(isBridgeSilent && host.peer?.mayBeOnLaptop === true);
   }
 
+  /** Whether this page reaches a member other than itself, so that an election may be under way. */
+  private get mayElect(): boolean {
+    const { peers, node } = this.parts;
+    return peers.open.some((peer) => !node.member || (peers.isSuccessor(peer) && !peer.doubted));
+  }
+
   private stop(now: number): void {
     const { socket, status } = this.deps;
     [this.lostAt, this.round, this.roundAt] = [undefined, undefined, -Infinity];
@@ -166,7 +180,8 @@ export class Seeker {
       if (this.roundAt === -Infinity) this.roundAt = now;
       return this.parts.node.member ? this.roundAt + RARE_ROUND_MS : Infinity;
     }
-    const patience = hasJustWoken ? 0 : peers.open.length > 0 ? GROUP_WORKS_MS : SUSPECT_MS;
+    const isAsked = now - this.askedAt < GROUP_WORKS_MS;
+    const patience = hasJustWoken || isAsked ? 0 : this.mayElect ? GROUP_WORKS_MS : SUSPECT_MS;
     const lostFor = this.roundAt - this.lostAt;
     const pause = Math.min(Math.max(TICK_MS, lostFor / 4), ROUND_CAP_MS);
     return Math.max(
