@@ -29,7 +29,7 @@ AHEAD = (
     *(f"/lib/{name}.js" for name in ("later", "lists", "more", "quiz", "keys")),
     *(f"/lib/{name}.js" for name in ("kinds", "numbers", "handouts", "slide-page")),
     *(f"/lib/{name}.js" for name in ("ranking", "drag", "matching", "overflow")),
-    *(f"/lib/{name}.js" for name in ("draft-storage", "pictures")),
+    *(f"/lib/{name}.js" for name in ("draft-storage", "pictures", "seen-keys")),
 )
 """What every phone loads after joining, in case the laptop goes. No first vote waits for it."""
 

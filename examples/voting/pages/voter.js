@@ -81,7 +81,7 @@ function render() {
     if (id !== (aside ? kept : current)) continue;
     const { mine, ballot } = (shown = one);
     if (same(mine.recorded, poll.mine)) mine.recorded = undefined;
-    ballot.update(poll, { ...mine, recorded: mine.recorded ?? poll.mine });
+    ballot.update(late.restrict?.(connection.state, id, poll) ?? poll, { ...mine, recorded: mine.recorded ?? poll.mine });
     if (shown !== before) setText(byId("aloud"), poll.question);
   }
   if (shown !== before) scrollTo(0, 0);

@@ -29,6 +29,8 @@ interface ShownBallot {
 interface PhoneHooks {
   /** Where the student is, if that is their own choice. */
   step?(state: VotingState): string | undefined;
+  /** The poll as this phone may show it. */
+  restrict?(state: VotingState, id: string, poll: Poll): Poll;
   draw?(
     state: VotingState,
     current: string | null,

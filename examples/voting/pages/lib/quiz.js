@@ -10,6 +10,7 @@ import { Pace, verdictOf } from "./paced.js";
 import { same } from "./polls.js";
 import { describeOrder } from "./ranking.js";
 import { rich } from "./rich.js";
+import { watchKeys } from "./seen-keys.js";
 import { UnsentBallots } from "./unsent.js";
 import { t } from "./words.js";
 
@@ -22,6 +23,7 @@ export async function addQuiz(connection, render) {
   byId("quiz").append(verdict.element, verdict.note, createName(connection), createFinalScore(connection));
   return {
     step: (state) => pace.step(state),
+    restrict: watchKeys(connection),
     draw(state, current, shown, aside) {
       unsent.follow(shown, aside ? undefined : state.polls[current ?? ""]);
       verdict.draw(state, current);
