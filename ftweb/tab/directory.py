@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from msgspec.structs import replace
+
 from ftweb.protocol import frames
 from ftweb.replica.replica import Replica
 
@@ -20,6 +22,8 @@ class MergedDirectory:
         self._replica = replica
         self._bridge = NOBODY
         self._relay = NOBODY
+        self._told = NOBODY
+        """The node keeps this until the next one, even if its source has gone."""
         self.settled = False
         """The others have had time to join the relay, so its directory can be trusted."""
 
@@ -28,12 +32,31 @@ class MergedDirectory:
         self._bridge = directory
         if directory.nodes or self.settled:
             self.tell(clock=directory.clock)
+        else:
+            self._withdraw_hidden_entry()
 
     def of_relay(self, directory: frames.Directory) -> None:
         """Set the directory of this tab's relay."""
         self._relay = directory
         if self.settled:
             self.tell()
+
+    def forget_relay(self) -> None:
+        """Forget this tab's relay, which has closed."""
+        self._relay, self.settled = NOBODY, False
+        if not self._bridge.nodes:
+            self._withdraw_hidden_entry()
+
+    def _withdraw_hidden_entry(self) -> None:
+        """Take back that this tab is hidden, since nobody is left to say when it is shown again.
+
+        Its node would give up every lead at once, before a new relay has settled.
+        """
+        own = self._replica.node_id
+        nodes = [info for info in self._told.nodes if info.visible or info.node_id != own]
+        if len(nodes) < len(self._told.nodes):
+            self._told = replace(self._told, nodes=nodes, clock=0)
+            self._replica.receive(self._told)
 
     def tell(self, *, clock: int = 0) -> None:
         """Send the merged directory to the node. The bridge's ``clock`` counts only while new."""
@@ -43,8 +66,7 @@ class MergedDirectory:
         epoch = (self._bridge if known else self._relay).epoch
         nodes, left = self._bridge.nodes + others, self._bridge.left + self._relay.left
         self._replica.set_guests(frozenset(info.node_id for info in others))
-        self._replica.receive(
-            frames.Directory(
-                nodes=nodes, epoch=epoch, left=left, clock=clock, settled=self._bridge.settled
-            )
+        self._told = frames.Directory(
+            nodes=nodes, epoch=epoch, left=left, clock=clock, settled=self._bridge.settled
         )
+        self._replica.receive(self._told)

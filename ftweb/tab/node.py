@@ -346,8 +346,7 @@ class TabNode(Listener):
             self._relay.close()
             self._relay = None
             self._settling.cancel()
-            self._directory.settled = False
-            self._directory.of_relay(NOBODY)
+            self._directory.forget_relay()
 
     async def _run(self) -> None:
         try:
