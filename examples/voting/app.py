@@ -45,6 +45,7 @@ from serving import (
     Title,
     apply_moderation,
     ask,
+    bind_to_run,
     open_poll,
     server,
     update,
@@ -115,6 +116,7 @@ def clock() -> float:
 
 
 @server.on("ask_again", presenter=True)
+@bind_to_run
 def ask_again(poll_id: str, tag: Tag | None = None) -> Reply:
     """Open a further round of a question. The earlier ones keep their ballots."""
     with server.change() as state:
@@ -129,6 +131,7 @@ def ask_again(poll_id: str, tag: Tag | None = None) -> Reply:
 
 
 @server.on("take_back", presenter=True)
+@bind_to_run
 def take_back(poll_id: str) -> None:
     """Undo asking a question that nobody has answered."""
     with server.change() as state:
@@ -136,24 +139,28 @@ def take_back(poll_id: str) -> None:
 
 
 @server.on("close_poll", presenter=True)
+@bind_to_run
 def close_poll(poll_id: str) -> Reply:
     """Stop accepting votes."""
     return update(poll_id, status="closed")
 
 
 @server.on("show_results", presenter=True)
+@bind_to_run
 def show_results(poll_id: str) -> Reply:
     """Show the results on the phones."""
     return update(poll_id, shown=True)
 
 
 @server.on("hide_results", presenter=True)
+@bind_to_run
 def hide_results(poll_id: str) -> Reply:
     """Keep the results off the phones' screens."""
     return update(poll_id, shown=False)
 
 
 @server.on("reveal", presenter=True)
+@bind_to_run
 def reveal(poll_id: str, key: str = "", explanation: Explanation = "") -> Reply:
     """Close a poll and show its results. A quiz question needs its key, and awards points."""
     with server.change() as state:
@@ -169,6 +176,7 @@ def reveal(poll_id: str, key: str = "", explanation: Explanation = "") -> Reply:
 
 
 @server.on("show_finale", presenter=True)
+@bind_to_run
 def show_finale(keys: dict[str, str] | None = None) -> None:
     """End on the podium. Selecting a question goes back.
 
@@ -187,6 +195,7 @@ def show_finale(keys: dict[str, str] | None = None) -> None:
 
 
 @server.on("keep_open", presenter=True)
+@bind_to_run
 def keep_open(poll_id: str | None) -> None:
     """Take questions from the class during the whole lesson. None stops that."""
     runs.make_room(server)
@@ -201,6 +210,7 @@ def keep_open(poll_id: str | None) -> None:
 
 
 @server.on("moderate", presenter=True)
+@bind_to_run
 def moderate(poll_id: str, answer: Answer, show: bool) -> None:
     """Approve or hide a written answer."""
     with server.change() as state:
@@ -211,6 +221,7 @@ def moderate(poll_id: str, answer: Answer, show: bool) -> None:
 
 
 @server.on("mark_answered", presenter=True)
+@bind_to_run
 def mark_answered(poll_id: str, answer: Answer, answered: bool = True) -> None:
     """Mark a question from the class as answered."""
     with server.change() as state:
@@ -243,8 +254,13 @@ def settings(
 
 
 @server.on("start_run", presenter=True)
-def start_run(lesson_id: str, name: Title = "", tag: Tag | None = None) -> None:
+def start_run(
+    lesson_id: str, name: Title = "", tag: Tag | None = None, run: str | None = None
+) -> None:
     """Archive the results so far, and give a lesson to a new class."""
+    with server.change() as state:
+        if state["polls"]:  # another run may give way while it has been asked nothing
+            runs.check_current(state, run)
     runs.finish(server)
     runs.resume(server, lesson_id, name, tag)
 

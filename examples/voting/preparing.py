@@ -11,7 +11,7 @@ import versions
 from lessons import LESSONS, PAGES, POLLS, lesson_of
 from msgspec import Meta
 from questions import Draft, Key, Kind, Page, Picture, Sealed, Seconds, Weight, check
-from serving import Reply, Tag, Title, open_poll, server
+from serving import Reply, Tag, Title, bind_to_run, open_poll, server
 
 from ftweb import Refusal
 
@@ -143,6 +143,7 @@ def edit_poll(
 
 
 @server.on("quick_poll", presenter=True)
+@bind_to_run
 def quick_poll(
     kind: Kind, question: str, options: list[str] | None = None, tag: Tag | None = None
 ) -> Reply:

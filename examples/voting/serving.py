@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import functools
+import inspect
+from collections.abc import Callable
 from typing import Annotated, Any, Final
 
 import ballots
@@ -34,8 +37,30 @@ server.upgrade(5)(upgrades.to_aliases)
 server.upgrade(6)(roll_upgrade.add_ids)
 
 
+def bind_to_run[R](handler: Callable[..., R]) -> Callable[..., R]:
+    """Give a handler the optional member ``run``, and refuse its message in any other run.
+
+    The next class has the same questions, and a remote may hand in its presses only then.
+    """
+
+    @functools.wraps(handler)
+    def call(*arguments: Any, run: str | None = None, **members: Any) -> R:
+        with server.change() as state:
+            runs.check_current(state, run)
+        return handler(*arguments, **members)
+
+    signature = inspect.signature(handler)
+    member = inspect.Parameter(
+        "run", inspect.Parameter.KEYWORD_ONLY, default=None, annotation=str | None
+    )
+    parameters = [*signature.parameters.values(), member]
+    call.__dict__["__signature__"] = signature.replace(parameters=parameters)
+    return call
+
+
 @server.on("open_poll", presenter=True)
 @server.on("reopen_poll", presenter=True)
+@bind_to_run
 def open_poll(poll_id: str) -> Reply:
     """Put a question on the screen and let people vote."""
     select_poll(poll_id)
@@ -45,6 +70,7 @@ def open_poll(poll_id: str) -> Reply:
 
 
 @server.on("select_poll", presenter=True)
+@bind_to_run
 def select_poll(poll_id: str | None) -> Reply:
     """Put a question on the screen without opening it. None shows how to join."""
     with server.change() as state:

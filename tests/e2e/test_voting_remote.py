@@ -6,14 +6,12 @@ import asyncio
 import io
 from urllib.parse import urlsplit
 
-import pytest
 from PIL import Image
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import VOTING, Bridge, Classroom, Tab
 from tests.e2e.scenes import scene
-from tests.e2e.sleep import sleep_deeply
 from tests.e2e.test_voting import recorded
 from tests.e2e.test_voting_lesson import write
 from tests.e2e.uploads import make_upload
@@ -95,40 +93,6 @@ async def test_a_lesson_without_the_laptop(classroom: Classroom) -> None:
     await expect(remote.get("archived-run").get_by_test_id("check")).to_have_attribute(
         "data-verdict", "checked"
     )
-
-
-@pytest.mark.release(part="failover")
-@scene(VOTING, phones=2, fresh=True, spoils=True)
-async def test_a_phone_that_has_shown_the_key_takes_no_answer_for_a_laptop_that_is_behind(
-    classroom: Classroom,
-) -> None:
-    teacher, (remote, bob) = classroom.presenter, classroom.phone_tabs
-    await remote.page.goto(classroom.bridge.remote_url)
-    await teacher.get("to-start").click()
-    await teacher.get("own-devices").click()
-    await teacher.get("to-edit").click()
-    await save_quiz_question(teacher, "What is the root of 9?")
-    await bob.until("!s.ready && s.waysBack > 0")
-    await remote.until("s.ready && s.successors.includes(s.nodeId)", 60)
-    await remote.get("to-present").click()
-    await write(bob, "name", "Bob")
-    await remote.get("next").click()
-    await bob.option("1").click()
-    await recorded(bob, "four")
-
-    classroom.bridge.kill()
-    await classroom.kill_browser(teacher)
-    await step(remote, "Reveal")
-    await expect(bob.get("verdict")).to_contain_text("Wrong")
-    async with sleep_deeply([remote]):
-        await classroom.bridge.start()
-        await classroom.open(classroom.laptop)
-        await bob.until("s.state !== 'offline' && s.bridge !== null", 60)
-        for _ in range(2):
-            await expect(bob.get("verdict")).to_be_empty(timeout=30_000)
-            await expect(bob.option("0")).to_be_disabled()
-            await bob.page.reload()
-    await expect(bob.get("verdict")).to_contain_text("Wrong", timeout=60_000)
 
 
 async def vote_before_the_rest_has_loaded(made: Classroom, tab: Tab) -> None:

@@ -78,9 +78,10 @@ async function startPage(connection: VotingConnection): Promise<void> {
   connection.onStatus((status) => showStatus(status, words));
   if (!connection.presenter) return showRefusal({ code: "bad_token" });
   connection.onOutcome(({ request, error, before, outOfReach }) => {
-    const { type, question } = Object(request) as { type: string; question?: string };
+    const { type = "", question, poll_id = "" } = Object(request) as Record<string, string>;
     if (error ?? before.error ?? outOfReach !== undefined) {
-      showNotice(explainOutcome(question ?? type, error, outOfReach));
+      const about = question ?? connection.state?._questions[poll_id]?.question;
+      showNotice(explainOutcome(about ?? type, error, outOfReach));
     }
   });
   preloadModules(connection);

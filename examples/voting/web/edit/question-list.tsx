@@ -13,7 +13,7 @@ import { prepareClassFor } from "../handover/handover";
 import { flags } from "../model/flags";
 import { isLive, abbreviateQuestion, listQuestions, countVotes } from "../model/lessons";
 import { viewedLessonId } from "../model/place";
-import { send, state } from "../model/server";
+import { send, sendInRun, state } from "../model/server";
 import type { Page } from "../slides/decks";
 import { PdfPage } from "../slides/pdf-page";
 import { Button } from "../ui/controls";
@@ -36,7 +36,7 @@ async function moveQuestion(poll_id: string, lesson: string, step: 1 | -1): Prom
 async function showOnProjector(poll_id: string, lesson: string): Promise<void> {
   if (!(await prepareClassFor(lesson))) return;
   // A page has no voting to start, so Next should lead on from it.
-  await send(state.value._questions[poll_id]?.page ? "open_poll" : "select_poll", { poll_id });
+  await sendInRun(state.value._questions[poll_id]?.page ? "open_poll" : "select_poll", { poll_id });
   goToStage();
 }
 

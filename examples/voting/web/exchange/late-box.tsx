@@ -30,6 +30,9 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
     chosen[`${id} ${device}`] ?? !phones.some((one) => one.device === device && one.isAfterClose);
   const toggle = (offer: LateOffer, device: string): void =>
     setChosen({ ...chosen, [`${offer.id} ${device}`]: !isTicked(offer, device) });
+  const isAnyTicked = votes.offers.some((offer) =>
+    offer.phones.some(({ device }) => isTicked(offer, device)),
+  );
   async function add(): Promise<void> {
     await decideLateVotes(votes, isTicked);
     await dismissLateNotices(votes);
@@ -59,7 +62,7 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
       ))}
       <div class="row">
         {!votes.problem && (
-          <Button data-testid="add-late-votes" onPress={add}>
+          <Button data-testid="add-late-votes" disabled={!isAnyTicked} onPress={add}>
             {t("lateAdd")}
           </Button>
         )}

@@ -8,7 +8,7 @@ import { describeRun, loadRun, reopenRun } from "../classes/runs";
 import type { RunSummary } from "../classes/runs";
 import { chosenLesson, goTo, viewedLessonId } from "../model/place";
 import { chosenClass, endedRunId, tab } from "../model/results-tab";
-import { createTag, send, state } from "../model/server";
+import { createTag, send, sendInRun, state } from "../model/server";
 import { leavePaced } from "../paced/running";
 import { showDialog } from "../ui/dialog";
 import { waitUntil } from "../ui/wait-until";
@@ -35,7 +35,7 @@ import type { Intent } from "./unstarted";
 /** Archives the results so far, begins a run, and waits for the new code if it can come. */
 async function startRun(lesson_id: string, code: CodeChoice, name?: string): Promise<void> {
   const [after, tag] = [runId.value, createTag()];
-  await send("start_run", { lesson_id, name: name ?? "", tag });
+  await sendInRun("start_run", { lesson_id, name: name ?? "", tag });
   if (name !== undefined) typedClassName.value = null;
   const changed = scheduleCodeChange(code, after);
   if (name !== undefined) scheduleList(`r${tag}`, name);

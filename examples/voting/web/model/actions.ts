@@ -5,7 +5,7 @@ import { computed, signal } from "@preact/signals";
 import { explain } from "/lib/words.js";
 import { showNotice } from "../ui/notice";
 import { openSolution, openKey } from "./keys";
-import { lesson, createTag, send, state } from "./server";
+import { lesson, createTag, sendInRun, state } from "./server";
 import { planActions, listUnmarkedPolls } from "./steps";
 import type { Message, Step } from "./steps";
 
@@ -46,7 +46,7 @@ export async function takeStep(step: Step, byKey: boolean): Promise<void> {
 }
 
 export const sendStepMessage = async (message: Message): Promise<unknown> =>
-  send(message.type, { ...message, ...(await buildExtraMembers(message)) });
+  sendInRun(message.type, { ...message, ...(await buildExtraMembers(message)) });
 
 const startsVoting = ({ type, poll_id }: Message): boolean =>
   type === "open_poll" && state.value._questions[poll_id ?? ""]?.kind !== "slide";

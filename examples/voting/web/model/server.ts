@@ -33,6 +33,10 @@ export async function send<Reply = unknown>(type: string, members: object = {}):
   return (await connection.send({ type, ...members })) as Reply;
 }
 
+/** Sends a press that is meant for the class on the screen, and must not reach a later one. */
+export const sendInRun = (type: string, members: object = {}): Promise<unknown> =>
+  send(type, { run: state.peek().run.id, ...members });
+
 /** Returns eight random letters for the id of a new poll, lesson or run. */
 export const createTag = (): string =>
   String.fromCharCode(...crypto.getRandomValues(new Uint8Array(8)).map((byte) => 97 + (byte % 26)));

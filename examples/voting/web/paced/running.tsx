@@ -5,7 +5,7 @@ import { explain, t } from "/lib/words.js";
 import { sendStepMessage } from "../model/actions";
 import { openSolution } from "../model/keys";
 import { endedRunId, showResults } from "../model/results-tab";
-import { send, state } from "../model/server";
+import { send, sendInRun, state } from "../model/server";
 import { isUnrevealed } from "../model/steps";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
@@ -74,7 +74,7 @@ async function revealPoll(poll_id: string): Promise<void> {
   if (!poll || !isUnrevealed(poll)) return;
   // A key that was sealed for somebody else must not keep the others from being marked.
   const opened = await openSolution(poll).catch((error) => showNotice(explain(error)));
-  if (opened) await send("reveal", { poll_id, ...opened });
+  if (opened) await sendInRun("reveal", { poll_id, ...opened });
 }
 
 /** The buttons that stand in place of Back and Next, which a clicker would press. */

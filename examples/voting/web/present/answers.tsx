@@ -8,7 +8,7 @@ import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { listWrittenAnswers } from "../model/polls";
 import type { PollWithId } from "../model/polls";
-import { send } from "../model/server";
+import { sendInRun } from "../model/server";
 import { AcceptButton } from "../results/accept-answer";
 import { Button, Switch } from "../ui/controls";
 import { compareIds, useCloud } from "./cloud";
@@ -119,7 +119,7 @@ function Answer({
           dir="auto"
           title={t("hide")}
           aria-label={round ? `${row.label} (${round})` : undefined}
-          onPress={() => send("moderate", { ...about, show: false })}
+          onPress={() => sendInRun("moderate", { ...about, show: false })}
         >
           {row.label}
         </Button>
@@ -134,7 +134,7 @@ function Answer({
         <Switch
           data-testid="mark-answered"
           on={answered}
-          onSwitch={(on) => send("mark_answered", { ...about, answered: on })}
+          onSwitch={(on) => sendInRun("mark_answered", { ...about, answered: on })}
         >
           <span class="unseen">{`${t("answered")}: ${row.label}`}</span>
         </Switch>

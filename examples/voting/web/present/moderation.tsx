@@ -9,7 +9,7 @@ import { t } from "/lib/words.js";
 import { listWrittenAnswers } from "../model/polls";
 import type { WrittenAnswer } from "../model/polls";
 import { currentId, inbox, keptOpenId } from "../model/scene";
-import { send, state } from "../model/server";
+import { sendInRun, state } from "../model/server";
 import { pacedInboxes } from "../paced/state";
 import { Button } from "../ui/controls";
 import { SHORT_LIST, useSearch } from "../ui/search";
@@ -41,7 +41,7 @@ const entries = computed(() =>
 );
 
 const moderateAnswer = (id: string, answer: string, show: boolean): Promise<unknown> =>
-  send("moderate", { poll_id: id, answer, show });
+  sendInRun("moderate", { poll_id: id, answer, show });
 
 export function Moderation(): VNode {
   const [open, setOpen] = useState(false);
@@ -125,7 +125,7 @@ function AnswerLine({ id, folded, answer, standing, kind }: Entry & { kind: Kind
           class="quiet small"
           aria-label={`${t("reviewAnswered")}: ${answer}`}
           aria-pressed={answered}
-          onPress={() => send("mark_answered", { poll_id: id, answer, answered: !answered })}
+          onPress={() => sendInRun("mark_answered", { poll_id: id, answer, answered: !answered })}
         >
           {answered && "✓ "}
           {t("reviewAnswered")}

@@ -4,14 +4,14 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { confirmClass } from "../handover/handover";
 import { goTo } from "../model/place";
-import { createTag, send } from "../model/server";
+import { createTag, sendInRun } from "../model/server";
 import { leavePaced } from "../paced/running";
 import { Button } from "../ui/controls";
 
 async function startQuickPoll(poll: object): Promise<void> {
   if (!(await confirmClass()) || !(await leavePaced())) return;
   goTo("present");
-  await send("quick_poll", { tag: createTag(), question: t("quick"), ...poll });
+  await sendInRun("quick_poll", { tag: createTag(), question: t("quick"), ...poll });
 }
 
 /** Draws the buttons. Two places have them, and one at a time has the `handles`. */

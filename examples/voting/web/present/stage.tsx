@@ -16,7 +16,7 @@ import {
   shownId,
   shownPoll,
 } from "../model/scene";
-import { send, state } from "../model/server";
+import { sendInRun, state } from "../model/server";
 import { questionNumbers, paced } from "../paced/state";
 import { Switch } from "../ui/controls";
 import { JoinAddress, canJoin } from "./address";
@@ -85,7 +85,7 @@ export function StageHeader(): VNode {
         <Switch
           data-testid="keep-open"
           on={keptOpenId.value === id}
-          onSwitch={(on) => send("keep_open", { poll_id: on ? id : null })}
+          onSwitch={(on) => sendInRun("keep_open", { poll_id: on ? id : null })}
         >
           {t("keepAsking")}
         </Switch>

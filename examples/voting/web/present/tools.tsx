@@ -7,7 +7,7 @@ import { t } from "/lib/words.js";
 import { confirmClass } from "../handover/handover";
 import { stageOnly } from "../model/place";
 import { covered, keptOpenId, shownId, shownPoll } from "../model/scene";
-import { lesson, createTag, send, state } from "../model/server";
+import { lesson, createTag, send, sendInRun, state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
 import { NearMissList } from "../results/near-miss-list";
@@ -79,7 +79,7 @@ function NearMisses(): VNode | null {
 }
 
 async function takeQuestions(on: boolean): Promise<void> {
-  await send("keep_open", { poll_id: on ? await findOrCreateQuestionsPoll() : null });
+  await sendInRun("keep_open", { poll_id: on ? await findOrCreateQuestionsPoll() : null });
 }
 
 /** Resolves to the id of the lesson's Q&A. A lesson without one gets one. */
