@@ -218,7 +218,9 @@ def test_the_directories_of_bridge_and_relay_are_merged() -> None:
         told.append([node.node_id for node in frame.nodes])
 
     guests: list[frozenset[str]] = []
-    merged = MergedDirectory(SimpleNamespace(receive=receive, set_guests=guests.append))
+    merged = MergedDirectory(
+        SimpleNamespace(node_id="own", receive=receive, set_guests=guests.append)
+    )
     merged.of_bridge(listing(info("a"), info("b")))
     merged.of_bridge(listing())
     assert told == [["a", "b"]], "that the bridge is gone says nothing of the nodes"
