@@ -125,9 +125,11 @@ export function planLateAddition(
       if (others.some((other) => hasBallot(id, other))) continue;
       if (isChange && !(poll && replacesBallot(poll, key, ballot))) continue;
       phone[isChange ? "changed" : "added"]++;
-      phone.isAfterClose ||= requests.some(
+      const isRefused = requests.some(
         (one) => one.isRefused && one.device === device && one.message.poll_id === id,
       );
+      // A question that only the remote has asked was open when it took the vote.
+      phone.isAfterClose ||= isRefused && !!poll;
       (plan.ballots[id] ??= {})[key] = ballot;
       if (!poll) plan.questions[id] = questions.find(id) as AskedQuestion;
     }
