@@ -15,6 +15,8 @@ pytestmark = [
     scene(VOTING, phones=2, fresh=True, spoils=True),
 ]
 
+ARCHIVED_FILE = "Object.values(connection.state._archive)[0]?.file?.sha256"
+
 
 async def reveal_without_laptop(classroom: Classroom) -> None:
     """The laptop dies at the first of two questions, which Bob has answered wrongly."""
@@ -67,14 +69,16 @@ async def test_the_remotes_presses_stay_out_of_the_next_class(classroom: Classro
     async with sleep_deeply([remote]):
         teacher = await bring_laptop_back(classroom, bob)
         await teacher.evaluate(CONNECT)
+        await teacher.until("connection.state?.current")
         first = await teacher.evaluate("connection.state.current")
         await teacher.send({"type": "start_run", "lesson_id": "l0", "tag": "nextrunx"})
         await teacher.send({"type": "open_poll", "poll_id": first})
-        await teacher.until("Object.values(connection.state._archive)[0].file")
+        await teacher.until(ARCHIVED_FILE)
+        before = await teacher.evaluate(ARCHIVED_FILE)
         await teacher.get("to-start").click()
     await teacher.get("add-late-votes").click(timeout=60_000)
     await expect(teacher.get("add-late-votes")).to_have_count(0)
-    await teacher.until("Object.values(connection.state._archive)[0].file")
+    await teacher.until(f"({ARCHIVED_FILE} ?? x) !== x", argument=before)
     assert await teacher.evaluate(ARCHIVED_VOTERS) == [1, 1]
     polls = await teacher.evaluate("connection.state.polls")
     assert {key: poll["status"] for key, poll in polls.items()} == {first: "open"}
