@@ -12,7 +12,7 @@ import type { NodeSupervisor } from "../tab/node";
 import type { Rest } from "../tab/rest";
 import type { Browser, StandbyDependencies } from "../tab/dependencies";
 import type { KeptRequests } from "../tab/kept-requests";
-import { BRIDGE_QUIET_MS, TICK_MS } from "../timing";
+import { BRIDGE_QUIET_MS, PROBE_MS, TICK_MS } from "../timing";
 import { Finder } from "./finder";
 import { FailoverMachine, type Action, type Mode, type Paths, type View } from "./machine";
 import { Seeker } from "./seeker";
@@ -176,6 +176,12 @@ export class Failover {
     this.deps.followHost();
   }
 
+  /** Whether the bridge is silent only because nothing is due, as it is for most pages. */
+  private get isOnlyIdle(): boolean {
+    const isAnswering = this.deps.socket.unansweredFor < PROBE_MS;
+    return this.machine.mode === "doubting" && !this.parts.node.member && isAnswering;
+  }
+
   private take(action: Action): void {
     const { socket, bridges } = this.deps;
     const { node, relayChannels } = this.parts;
@@ -195,7 +201,7 @@ export class Failover {
         this.finder.knock();
         break;
       case "search":
-        this.finder.search();
+        if (!this.isOnlyIdle) this.finder.search();
         break;
       case "ping":
         socket.probe();

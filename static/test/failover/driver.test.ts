@@ -25,7 +25,8 @@ class Page {
   /** The types of the frames that have reached the runtime. */
   readonly handled: string[] = [];
   bridgeIsBack = false;
-  private readonly failover: Failover;
+  readonly rest = { silentFor: 0 };
+  readonly failover: Failover;
   private readonly opened = new Map<string, FakeSocket>();
   private readonly relayChannels = { host: undefined as RelayChannels["host"], hasClients: false };
 
@@ -67,7 +68,7 @@ class Page {
         open: [],
         sleeper: { listeners: [], endProbes: nothing },
       },
-      rest: { silentFor: 0 },
+      rest: this.rest,
       browser: { fetch },
       kept: { setBridged: nothing },
     };
@@ -120,6 +121,24 @@ test("a guest whose new host does not answer takes a bridge", () => {
   page.socketTo(OLD).say({ ...STATUS, host: null });
   page.clock.pass(TICK_MS);
   page.join(HOME);
+});
+
+test("an idle page searches for its bridge only once a ping goes unanswered", (context) => {
+  const page = new Page(OLD);
+  page.hearsOfHost(NEW);
+  page.socketTo(OLD).say({ ...STATUS, host: null });
+  page.clock.pass(TICK_MS);
+  page.join(HOME).say(STATUS);
+  const search = context.mock.method(page.failover.finder, "search", nothing);
+  page.rest.silentFor = TICK_MS;
+  for (let ticks = 0; ticks < 20; ticks++) {
+    page.failover.review();
+    page.clock.pass(TICK_MS / 5);
+    page.socketTo(HOME).say(STATUS);
+  }
+  assert.equal(search.mock.callCount(), 0);
+  page.clock.pass(8 * TICK_MS);
+  assert.ok(search.mock.callCount() > 0);
 });
 
 test("a bridge that answers a knock gets a fresh socket, but only one", () => {
