@@ -169,6 +169,8 @@ def a_new_node_forgets_every_log(patch: Patch) -> None:
         restart(self, node_id)
 
     patch.setattr(Replica, "restart", forget_first)
+    # Or a tab would begin an epoch from the copy that it has kept.
+    patch.setattr("ftweb.tab.storage.TabStorage.load_last_copy", lambda self: self.load())
 
 
 @race(a_new_node_forgets_every_log, LOST, given=pages_keep_no_requests)
