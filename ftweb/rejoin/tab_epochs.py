@@ -103,6 +103,8 @@ class TabEpochs:
         """Record that the page has found or lost its bridge."""
         if bridge:
             self._unlinked_at = None
+            # The bridge would join a lone tab's epoch, and keep the rest of the class waiting.
+            self._sought_at = -math.inf
         elif self._unlinked_at is None:
             self._unlinked_at = self._replica.node.commit_index
 

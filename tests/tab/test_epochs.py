@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 
 import pytest
 
 import ftweb
 from ftweb.epochs import LEAP, SALTS, next_epoch
+from ftweb.limits import QUORUM_LOSS_SECONDS
 from ftweb.raft import Role
 from tests.bridge.conftest import eventually
 from tests.tab.bridge import Bridge
@@ -46,6 +48,18 @@ async def test_a_node_that_has_a_leader_begins_no_epoch_when_it_is_sought(tmp_pa
         tell(node, kind="sought")
         node._epochs._tick()
         assert node._replica.epoch == epoch
+
+
+@pytest.mark.parametrize("bridge_is_back", [False, True])
+async def test_a_lone_member_that_was_sought_leaves_the_epoch_to_its_returned_bridge(
+    tmp_path, bridge_is_back
+):
+    async with together(Bridge(tmp_path, state={"sum": 0}), create_server()) as (node, _):
+        tell(node, kind="linked", bridge=False)
+        tell(node, kind="sought")
+        tell(node, kind="linked", bridge=bridge_is_back)
+        now = asyncio.get_running_loop().time()
+        assert node._epochs._should_begin_epoch(QUORUM_LOSS_SECONDS, now) is not bridge_is_back
 
 
 @pytest.mark.parametrize("on_quorum_loss", ["continue", "wait"])
