@@ -18,6 +18,8 @@
 - The i-th successor that is present waits i staggers longer than the first, plus less than one
   stagger of jitter. So rank decides who asks first, and the log decides who wins. After a reported
   loss the first asks at once.
+- A leader that is refused for its term waits only two staggers. The newer term may have no leader,
+  as when a hand-over was cut off, and its followers would not miss it for an election timeout.
 - Messages get lost, so at every heartbeat a candidate asks the silent voters again, until the
   campaign ends. Pre-votes go to everybody again, to show that this node still seeks votes.
 - If several nodes seek votes at once, the best one goes first: the longest log, then rank. A
@@ -187,6 +189,10 @@ class Election:
         place = self.position()
         wait = (place + state.jitter() / 2) * state.stagger if place else 0.0
         self.deadline = min(self.deadline, state.now + wait)
+
+    def on_deposed(self) -> None:
+        """Campaign soon, unless a leader of the newer term is heard first."""
+        self.deadline = self._state.now + 2 * self._state.stagger
 
     def gave_up_leader(self) -> None:
         """Handle an election timeout on a node that may not campaign."""

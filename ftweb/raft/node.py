@@ -136,7 +136,10 @@ class Node(NodeView):
             self._follower.refuse_old_term(message)
         else:
             if message.term > state.term:
+                was_leader = self._leadership is not None
                 self._follow(message.term)
+                if was_leader:
+                    self._election.on_deposed()
             if type(message) is AppendEntries or type(message) is InstallSnapshot:
                 self._on_leader(message)
             elif type(message) is AppendEntriesResponse or type(message) is InstallSnapshotResponse:

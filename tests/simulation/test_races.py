@@ -15,6 +15,7 @@ import pytest
 from ftweb.epochs import next_epoch
 from ftweb.errors import StorageError
 from ftweb.protocol import frames
+from ftweb.raft.election import Election
 from ftweb.raft.progress import Progress
 from ftweb.raft.state import RaftState
 from ftweb.rejoin.life import EpochLife, Joining
@@ -323,6 +324,25 @@ def a_voter_reports_before_it_is_known_to_vote(stage: Stage) -> None:
     stage.until("the host reports", lambda: departures.list_needed([]))
     host.vanish()  # any news of it would bring the other report along
     stage.until("the epoch is firm", lambda: not replica.machine.lineage.provisional, 2_000.0)
+
+
+def a_deposed_leader_waits_like_a_follower(patch: Patch) -> None:
+    patch.setattr(Election, "on_deposed", lambda self: None)
+
+
+@race(a_deposed_leader_waits_like_a_follower, "a tab hosts again", election_timeout=1_500.0)
+def a_tab_returns_with_the_term_of_a_failed_hand_over(stage: Stage) -> None:
+    host = stage.host()
+    heir = next(page for page in stage.pages if page is not host)
+    core, heirs_core = host.node.replica.node, heir.node.replica.node
+    stage.world.mute = lambda node: node is heir.node and heirs_core.term > core.term
+    core.transfer_leadership(heir.node_id, host.node.replica.clock.monotonic())
+    stage.until("the heir campaigns", lambda: stage.world.mute(heir.node))
+    stage.vote(host)
+    stage.until("it gives up", lambda: heirs_core._election.campaign.pre_vote)
+    stage.world.mute = None
+    stage.until("the host is deposed", lambda: not host.hosting)
+    stage.until("a tab hosts again", lambda: any(page.hosting for page in stage.pages), 750.0)
 
 
 def the_first_round_trip_is_the_estimate(patch: Patch) -> None:
