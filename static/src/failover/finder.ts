@@ -110,13 +110,18 @@ export class Finder {
     this.lostAt = undefined;
   }
 
+  /** Return when the bridge was lost. The members do not wait until this page gives up its socket. */
+  private recordLoss(now: number): number {
+    return (this.lostAt ??= now - this.deps.socket.unansweredFor);
+  }
+
   /** Whether the members may be holding an election, which a class's requests would slow. */
   private mustWait(now: number): boolean {
     const { peers } = this.parts;
     const { connected, via } = this.deps.status.facts;
-    this.lostAt ??= now;
+    const lostAt = this.recordLoss(now);
     if (peers.isMember || peers.open.length === 0 || (connected && isTab(via))) return false;
-    return now - this.lostAt < GROUP_WORKS_MS;
+    return now - lostAt < GROUP_WORKS_MS;
   }
 
   /** Ask where the bridge has been. */
@@ -129,7 +134,7 @@ export class Finder {
   search(): void {
     const { clock } = this.deps;
     const now = clock.now();
-    const lostAt = (this.lostAt ??= now);
+    const lostAt = this.recordLoss(now);
     this.askUnlessAsked([...this.told.take(now), ...(this.typed ? [this.typed] : [])]);
     const { status, connected } = this.deps.status.facts;
     const hasLeft = !connected && now - lostAt > KNOCKING_MS;

@@ -26,6 +26,7 @@ function proof(nonce: string, origin = REAL, secret = SECRET, collects = ""): ob
 class Page {
   readonly clock = new ManualClock();
   readonly browser = new FakeBrowser();
+  readonly socket = { unansweredFor: 0 };
   readonly found: string[] = [];
   readonly passedOn: string[] = [];
   readonly results: (string | undefined)[] = [];
@@ -45,6 +46,7 @@ class Page {
     const deps = {
       clock: this.clock,
       runtime: HOME,
+      socket: this.socket,
       status: { facts: { via: HOME, welcome, status: { participants } } },
       credentials: () => ({ proof: "signed" }),
       toPage: ({ error }: { error?: { code: string } }) => this.results.push(error?.code),
@@ -151,6 +153,16 @@ test("a page that members would tell waits for their election, and then looks to
   assert.deepEqual(look(32 * TICK_MS), [32, 16]);
   page.finder.endSearch();
   assert.deepEqual(look(GROUP_WORKS_MS), [32, 16]);
+});
+
+test("the wait for an election counts from the ping that the bridge left unanswered", () => {
+  const page = new Page(30, false);
+  page.socket.unansweredFor = GROUP_WORKS_MS - TICK_MS;
+  page.finder.knock();
+  assert.deepEqual(page.asked, []);
+  page.clock.pass(TICK_MS);
+  page.finder.knock();
+  assert.deepEqual(page.asked, [`${HOME}/ftweb/proof`]);
 });
 
 test("an alias that may have led to a former address is not asked next", () => {
