@@ -8,7 +8,7 @@ from typing import Any, Final
 import digest
 import scores
 from questions import SOLVED
-from rounds import is_settled, prepare_opening
+from rounds import is_settled, note_closing, prepare_opening
 
 from ftweb import Refusal, Server
 
@@ -188,6 +188,8 @@ def update(server: Server, state: Any, poll_id: str, **changes: Any) -> dict[str
     poll = find_poll(state, poll_id)
     if changes.get("status") == "open" and "commitment" in poll:
         prepare_opening(_find_rounds(state, poll_id), poll_id)
+    if changes.get("status") == "closed":
+        note_closing(poll, server.accepted_at())
     if "status" in changes:
         poll.pop("_interrupted", None)
     poll.update(changes)

@@ -21,6 +21,7 @@ import lessons
 import msgspec
 import runs
 from roll import get_roll
+from rounds import note_closing
 from serving import Reply, ask, server
 
 from ftweb import Refusal
@@ -95,6 +96,7 @@ def end_paced(run: str | None = None) -> None:
         for poll_id, poll in state["polls"].items():
             poll.pop("_paced", None)
             if poll_id != state["run"].get("kept_open"):
+                note_closing(poll, server.accepted_at())
                 poll["status"] = "closed"  # jobs renew the digests, which may not fit in here
 
 

@@ -24,12 +24,14 @@ class Round(TypedDict):
     """The members of a poll that decide whether it is marked."""
 
     voters: int
+    status: NotRequired[str]
     first: NotRequired[str]
     round: NotRequired[int]
     practice: NotRequired[bool]
     right: NotRequired[list[str]]
     commitment: NotRequired[str]
     _voted_at: NotRequired[float]
+    _closed_at: NotRequired[float]
     _opened_after_reveal: NotRequired[bool]
     _voted_after_reveal: NotRequired[bool]
 
@@ -103,6 +105,12 @@ def note_vote(poll: Round, at: float) -> None:
         poll["_voted_at"] = at
     if "_opened_after_reveal" in poll:
         poll["_voted_after_reveal"] = True
+
+
+def note_closing(poll: Round, at: float) -> None:
+    """Remember when an open poll closes, since phones may yet bring votes from before that."""
+    if poll.get("status") == "open":
+        poll["_closed_at"] = at
 
 
 def note_reveal(poll: Round, at: float) -> None:

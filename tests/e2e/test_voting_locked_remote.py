@@ -19,7 +19,7 @@ ARCHIVED_FILE = "Object.values(connection.state._archive)[0]?.file?.sha256"
 
 
 async def reveal_without_laptop(classroom: Classroom) -> None:
-    """The laptop dies at the first of two questions, which Bob has answered wrongly."""
+    """The laptop dies at the first of two questions, which Bob then answers wrongly."""
     teacher, (remote, bob) = classroom.presenter, classroom.phone_tabs
     await remote.page.goto(classroom.bridge.remote_url)
     await teacher.get("to-start").click()
@@ -32,10 +32,13 @@ async def reveal_without_laptop(classroom: Classroom) -> None:
     await remote.get("to-present").click()
     await write(bob, "name", "Bob")
     await remote.get("next").click()
-    await bob.option("1").click()
-    await recorded(bob, "four")
+    await expect(bob.option("1")).to_be_enabled()
+    # Bob's way back may still be the one to the page that the remote has replaced.
+    await teacher.until("s.survivesLaptop")
     classroom.bridge.kill()
     await classroom.kill_browser(teacher)
+    await bob.option("1").click()
+    await expect(bob.get("my-vote")).to_contain_text("Your vote: B · four", timeout=60_000)
     await step(remote, "Reveal")
     await expect(bob.get("verdict")).to_contain_text("Wrong")
 

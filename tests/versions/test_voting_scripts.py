@@ -177,6 +177,7 @@ def test_a_restart_archives_all_lessons_as_in_1_1(then: Callable[[Room], Any]) -
         for poll in (poll for one in runs.values() for poll in one["polls"].values()):
             poll.pop("_interrupted", None)  # a member that 1.1 lacks, as are those below
             poll.pop("_voted_at", None)
+            poll.pop("_closed_at", None)
         for one in runs.values():
             one.pop("class_id", None)
             one["names"] = {"_of": one["names"]["_of"]}

@@ -38,9 +38,9 @@ async def teach_class(school):
     await school.do("open_poll", poll_id=poll_id)
     await school.join("Nia", {poll_id: "1"})
     message = vote(poll_id, "1") | {"run": await school.read("c.state.run.id")}
-    late = {name: sign_request(await school.join(name), message) for name in ("Olaf", "Pia")}
+    in_time, pia = sign_request(await school.join("Olaf"), message), await school.join("Pia")
     await school.end_class()
-    return late
+    return {"Olaf": in_time, "Pia": sign_request(pia, message)}
 
 
 def sign_request(client, message):
@@ -56,12 +56,12 @@ def sign_request(client, message):
     )
 
 
-async def hand_in_late(school, name, reason="late", note=""):
+async def hand_in_late(school, name, note=""):
     """Restart with a student's vote set aside. test_late_votes.py has real phones bring some."""
     await school.switch_off()
     data_dir = school.bridge.config.data_dir
     with SqliteStorage(data_dir / DATABASE_FILE) as storage:
-        FolderKeeper(storage, data_dir).set_aside_requests(reason, [school.notes["late"][name]])
+        FolderKeeper(storage, data_dir).set_aside_requests("changed", [school.notes["late"][name]])
     await school.switch_on()
     await expect(school.get("late-phone")).to_have_text([f"{name} 1 answer{note}"])
 
@@ -111,7 +111,7 @@ async def count_a_late_vote(school):
 async def leave_out_a_late_vote(school):
     get = school.get
     note = " · arrived after voting had closed, perhaps after the reveal"
-    await hand_in_late(school, "Pia", "changed", note)
+    await hand_in_late(school, "Pia", note)
     await expect(school.get("late-phone").locator("input")).not_to_be_checked()
     await school.press_label("Leave them out")
     await school.confirm()

@@ -204,3 +204,23 @@ def test_the_teacher_is_warned_of_a_vote_that_came_after_her_reveal(school, ques
     school.teacher.send(reveal, replayed=True, accepted_at=revealed_at)
     assert ("_voted_after_reveal" in school.room.state["polls"]["p1"]) == is_late
     assert school.sees("Ben")["scores"]["mine"]["points"] == 1000 * is_late
+
+
+@pytest.mark.parametrize(
+    "closing",
+    [
+        {"type": "close_poll", "poll_id": "p1"},
+        {"type": "select_poll", "poll_id": None},
+        {"type": "show_finale"},
+        {"type": "end_paced"},
+    ],
+)
+def test_a_poll_keeps_the_time_at_which_it_was_closed(school, question, closing):
+    if closing["type"] == "end_paced":
+        school.do("start_paced")
+    school.room.wait(5)
+    closed_at = school.do("clock")
+    school.room.wait(5)
+    school.teacher.send(closing, replayed=True, accepted_at=closed_at)
+    school.do("reveal", poll_id="p1", key=question.key["opened"])
+    assert school.room.state["polls"]["p1"]["_closed_at"] == closed_at

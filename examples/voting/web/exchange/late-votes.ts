@@ -18,7 +18,7 @@ import { checkChoice, readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { SeatFinder } from "./late-seats";
 
-type TimedPoll = Poll & { _voted_at?: number };
+type TimedPoll = Poll & { _voted_at?: number; _closed_at?: number };
 
 export interface LateBallot {
   choice: Choice;
@@ -36,7 +36,7 @@ export interface LatePhone {
   changed: number;
   /** The laptop did not know this phone as that student's, and it had no personal code. */
   isUnproven: boolean;
-  /** The lesson had closed one of these questions, so she may have seen its right answer. */
+  /** She answered a question that the lesson had closed, so she may have seen its right answer. */
   isAfterClose: boolean;
 }
 
@@ -86,6 +86,11 @@ function replacesBallot(poll: TimedPoll, key: string, { choice, at }: LateBallot
   return at > (poll._voted_at ?? Infinity) && !same(poll._of?.[key], choice);
 }
 
+/** Whether the run had closed a poll by then. Without a stored time, it may have. */
+function isCastAfterClose(poll: TimedPoll | undefined, { at }: LateBallot): boolean {
+  return poll !== undefined && at > (poll._closed_at ?? 0);
+}
+
 /**
  * Returns what the requests add to a run. They are those that name it, and all of presenters.
  * `list` is its class's.
@@ -128,8 +133,7 @@ export function planLateAddition(
       const isRefused = requests.some(
         (one) => one.isRefused && one.device === device && one.message.poll_id === id,
       );
-      // A question that only the remote has asked was open when it took the vote.
-      phone.isAfterClose ||= isRefused && !!poll;
+      phone.isAfterClose ||= isRefused && isCastAfterClose(poll, ballot);
       (plan.ballots[id] ??= {})[key] = ballot;
       if (!poll) plan.questions[id] = questions.find(id) as AskedQuestion;
     }
