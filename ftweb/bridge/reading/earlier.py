@@ -33,6 +33,8 @@ class EarlierData:
     made: float
     """In seconds since 1970."""
     has_notice: bool = False
+    is_merged: bool = False
+    """It is a class from phones, all of which the present data has."""
 
     def make_notice_id(self, bridge_id: str) -> str:
         """Return the id that :mod:`ftweb.bridge.status.notices` gives this folder's notice."""
@@ -59,6 +61,7 @@ def list_earlier_data(data_dir: Path) -> list[EarlierData]:
             kind="data" if record.kind == "data" else "requests",
             made=record.made / 1000,
             has_notice=record.is_unread,
+            is_merged=record.is_merged,
         )
         for folder, record in read_set_aside_records(data_dir).items()
         if (folder / (DATABASE_FILE if record.kind == "data" else REQUESTS_FILE)).is_file()

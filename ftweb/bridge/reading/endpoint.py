@@ -117,6 +117,7 @@ class BackupReading:
             [
                 {"id": one.id, "kind": one.kind, "made": one.made}
                 | ({"notice": one.make_notice_id(self._config.bridge_id)} if one.has_notice else {})
+                | ({"merged": True} if one.is_merged else {})
                 for one in found
             ]
         )

@@ -55,6 +55,8 @@ export interface SetAside {
   readonly made: number;
   /** The id of its notice, until a presenter dismisses that. */
   readonly notice?: string | undefined;
+  /** It is a class that phones had, and the present data has all of it. */
+  readonly merged?: boolean | undefined;
 }
 
 /** A request that a merge has left out, or has answered differently. */
@@ -89,6 +91,7 @@ const Listed = v.array(
     kind: v.picklist(["data", "requests"]),
     made: v.number(),
     notice: v.optional(v.string()),
+    merged: v.optional(v.boolean()),
   }),
 );
 const Requests = v.array(

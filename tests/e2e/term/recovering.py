@@ -15,6 +15,7 @@ from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.restore import restore
 from ftweb.bridge.data.set_aside import FolderKeeper
 from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.rejoin.set_aside import OwnWork
 from tests.e2e.term.school import CONNECTION
 from tests.e2e.term.steps import Chapter
 from tests.e2e.test_voting_stage import (
@@ -64,6 +65,15 @@ async def hand_in_late(school, name, note=""):
         FolderKeeper(storage, data_dir).set_aside_requests("changed", [school.notes["late"][name]])
     await school.switch_on()
     await expect(school.get("late-phone")).to_have_text([f"{name} 1 answer{note}"])
+
+
+def save_merged_class(data_dir):
+    """Set data aside that a merge has brought in since, so the page must not offer it."""
+    with SqliteStorage(data_dir / DATABASE_FILE) as storage:
+        keeper = FolderKeeper(storage, data_dir)
+        keeper.set_aside(OwnWork(changes=1, after=0, last=0), replayed=False)
+        (folder,) = (folder for folder, one in keeper.records.items() if one.kind == "data")
+        keeper.mark_merged(folder)
 
 
 async def expect_marks(school, *marks):
@@ -128,11 +138,13 @@ async def add_what_a_restore_set_aside(school):
     path = config.data_dir.with_name("backup.zip")
     path.write_bytes(school.notes["backup"])
     await asyncio.to_thread(restore, path, config.data_dir)
+    save_merged_class(config.data_dir)
     await school.switch_on()
     await school.press("see-set-aside", "add-ticked")
     await expect(get("add-said")).to_contain_text("Classes: 1 · Results: 1")
     await school.press("leave-adding")
     await expect_marks(school, "1/1", "1/1", "0/1")
+    await expect(get("set-aside")).to_have_count(1)
     await school.press("set-aside")
     await expect(get("add-said")).to_contain_text("nothing new")
     await school.press("leave-adding")

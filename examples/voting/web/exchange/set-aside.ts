@@ -59,7 +59,8 @@ export function watchSetAside(): void {
     loadBackups()
       .then(({ listSetAside }) => listSetAside(connection))
       .then((all) => {
-        if (asked === cue.peek()) setAsideData.value = all.filter(({ kind }) => kind === "data");
+        if (asked === cue.peek())
+          setAsideData.value = all.filter(({ kind, merged }) => kind === "data" && !merged);
         return all;
       })
       .catch(() => undefined); // ftweb is not running
