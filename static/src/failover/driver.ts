@@ -192,6 +192,7 @@ export class Failover {
       case "dial host": {
         const { host } = relayChannels;
         if (host !== undefined) this.dialer.dial([host]);
+        this.seeker.tellLesserHosts();
         break;
       }
       case "dial bridges":

@@ -9,7 +9,8 @@
  *   that a member has asked. Any other first leaves the members time for their election. Rounds
  *   become rarer the longer they fail.
  * - A member goes on with rare rounds although it has a host, and calls the members that its peers
- *   reach. So two parts of a class find each other, and voters find their majority.
+ *   reach. So two parts of a class find each other, and voters find their majority. A guest that
+ *   moves to a better host tells the lesser one at once.
  * - To be asked is the sign that another device needs a host. The node may then begin an epoch
  *   (ftweb/rejoin/tab_epochs.py). A presenter's page that has been served by a tab needs no such
  *   sign: the teacher goes on while all phones are locked.
@@ -96,11 +97,19 @@ export class Seeker {
     peer.send("h", "");
   }
 
+  /** Name the best host to the other tabs that host, since they may have no channel to it. */
+  tellLesserHosts(): void {
+    const best = this.parts.relayChannels.host?.peer;
+    for (const peer of this.parts.peers.open) {
+      if (peer.hosts !== null && peer !== best) this.tellReached(peer);
+    }
+  }
+
   /** Another page asks who hosts, with an empty text, or answers that. */
   hear(peer: Peer, text: string): void {
     const { peers } = this.parts;
     if (text === "") {
-      peer.send("h", JSON.stringify(this.listReached(peer)));
+      this.tellReached(peer);
       const isOwnDevice = peer.source.device_id === this.deps.status.facts.welcome?.device_id;
       const hasBetterLog = peers.isSuccessor(peer) && !this.parts.node.member;
       if (!isOwnDevice && !hasBetterLog) this.offerToHost();
@@ -213,6 +222,10 @@ export class Seeker {
     const next = round.left.findIndex((client) => peers.ofClient(client)?.doubted !== false);
     if (next < 0) this.round = undefined;
     else peers.sleeper.probe(round.left.splice(0, next + 1)[next] ?? "");
+  }
+
+  private tellReached(peer: Peer): void {
+    peer.send("h", JSON.stringify(this.listReached(peer)));
   }
 
   private listReached(asker: Peer): v.InferOutput<typeof Reached> {

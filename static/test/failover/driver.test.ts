@@ -115,6 +115,15 @@ test("a guest gets to a new host that has refused it once, while the old one sti
   page.join(NEW);
 });
 
+test("a guest that leaves for a better host tells the lesser ones", (context) => {
+  const page = new Page(OLD);
+  const { mock } = context.mock.method(page.failover.seeker, "tellLesserHosts");
+  page.clock.pass(TICK_MS);
+  assert.equal(mock.callCount(), 0);
+  page.hearsOfHost(NEW);
+  assert.equal(mock.callCount(), 1);
+});
+
 test("a guest whose new host does not answer takes a bridge", () => {
   const page = new Page(OLD);
   page.hearsOfHost(NEW);
