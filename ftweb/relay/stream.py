@@ -229,14 +229,19 @@ class Stream:
         self._first_seen.move_to_end(connection.client_id)
         if len(self._first_seen) > SESSIONS:
             self._first_seen.popitem(last=False)
+        status = self._status_frame
+        if status is not None and connection.state_epoch != self._epoch:
+            # No state has named the epoch, and a client forgets its messages when it hears of one.
+            connection.send_prepared(status)
+            status = None
         for message in self._messages:
             new = message.anyway or message.index > first_seen
             to = message.to
             mine = to is None or connection.client_id in to or connection.device_id in to
             if new and mine and self._has_missed(hello, message):
                 connection.send_prepared(message.frame)
-        if self._status_frame is not None:
-            connection.send_prepared(self._status_frame)
+        if status is not None:
+            connection.send_prepared(status)
 
     def _has_missed(self, hello: frames.Hello, message: _Message) -> bool:
         if message.was_seen(hello.epoch, hello.message_index):

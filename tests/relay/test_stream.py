@@ -319,3 +319,24 @@ def test_a_late_message_skips_those_who_had_it_from_a_tab(joins_first, message_i
         room.stream.join(connection, hello)
     texts = [call.args[0].text for call in wire.write.call_args_list]
     assert sum('"hi"' in text for text in texts) == expected
+
+
+@pytest.mark.parametrize(
+    "withheld, expected",
+    [(False, ["state", "message", "status"]), (True, ["status", "message"])],
+)
+def test_a_returning_client_learns_the_epoch_before_its_messages(withheld, expected):
+    room = Room({})
+    for page in room.pages:
+        room.registry.remove(page.connection)
+    room.stream.on_restored(2, room.machine)
+    room.stream.status(
+        frames.Status(epoch=2, term=1, host="a", successors=[], quorum=True, participants=0)
+    )
+    room.stream.withhold(withheld)
+    room.stream.on_applied(2, [Sent(index=2, position=0, to=None, payload="hi")])
+    connection = room.pages[0].connect()
+    connection.wire = wire = mock.Mock(backlog=0, closing=False)
+    room.stream.join(connection, msgspec.structs.replace(HELLO, epoch=1, state_index=1))
+    sent = [msgspec.json.decode(call.args[0].text) for call in wire.write.call_args_list]
+    assert [frame["type"] for frame in sent] == expected
