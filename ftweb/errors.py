@@ -113,6 +113,7 @@ CODES: Final[dict[str, str]] = {
     "bad_certificate": "The certificate or key for HTTPS cannot be used; the message says why.",
     "nats_missing": "The NATS client or server is not installed; the message says how to get it.",
     "server_not_found": "No server of that name answers on this network.",
+    "site_exists": "The site exists, but its data is not here; the message says how to join it.",
     "bad_address": "What was given to findBridge is not a host with a port.",
     "address_blocked": "A page from a public address may not reach a private one; scan again.",
     "wrong_bridge": "What answers at that address cannot prove that it is this server's bridge.",
