@@ -14,10 +14,13 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
+import http.client
 import json
 import logging
 import secrets
 import urllib.request
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Final, Literal
@@ -37,6 +40,7 @@ from ftweb.bridge.base.config import (
     save_identity,
 )
 from ftweb.bridge.base.disk import make_storage_error
+from ftweb.bridge.base.layout import APP_BUNDLE, find_paths
 from ftweb.bridge.base.private import DIRECTORY_MODE, write_private
 from ftweb.bridge.group.links import DialedLink, greet
 from ftweb.bridge.group.nats_links import visit
@@ -168,20 +172,40 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
             " directory with --data.",
             code="storage_untrusted",
         )
-    save_identity(data_dir, identity)
+    bundle, data = _load_saved_bundle(data_dir, welcome.bundle), None
+    if bundle is None:
+        data = await fetch_bundle(presenter, welcome)
+        bundle = read_bundle(data, sha256=welcome.bundle)
+    save_identity(data_dir, identity)  # not earlier: `ftweb run` would begin a history with it
     if load_bridge_id(data_dir) == welcome.bridge:
         renew_bridge_id(data_dir, own_nodes(data_dir))
-    bundle = _load_saved_bundle(data_dir, welcome.bundle)
-    if bundle is None:
-        if presenter.servers:
-            data = await _fetch_over_nats(presenter)
-        else:
-            admission = Admission(
-                began=DoorState.load(welcome.door).began, device_id=secrets.token_hex(16)
-            )
-            ticket = Gate(identity).ticket(admission)
-            data = await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle, ticket)
-        bundle = read_bundle(data, sha256=welcome.bundle)
+    save_joined(data_dir, welcome, data)
+    return bundle
+
+
+async def fetch_bundle(presenter: Presenter, welcome: frames.LinkWelcome) -> bytes:
+    """Download the bundle of the bridge that has sent ``welcome``. The caller checks its hash.
+
+    Raises:
+        FtwebError: it could not be downloaded.
+    """
+    if presenter.servers:
+        return await _fetch_over_nats(presenter)
+    identity = Identity(
+        guid=welcome.guid, join_token=welcome.join_token, presenter_token=presenter.token
+    )
+    admission = Admission(began=DoorState.load(welcome.door).began, device_id=secrets.token_hex(16))
+    ticket = Gate(identity).ticket(admission)
+    return await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle, ticket)
+
+
+def save_joined(data_dir: Path, welcome: frames.LinkWelcome, data: bytes | None) -> JoinedServer:
+    """Save a version of the app and its settings for the next start, or raise ``StorageError``.
+
+    Args:
+        data: its bundle, unless that is saved already.
+    """
+    if data is not None:
         _write(_bundle_file(data_dir, welcome.bundle), data)
     joined = JoinedServer(
         name=welcome.name,
@@ -196,7 +220,30 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
         door=welcome.door,
     )
     _write(data_dir / SERVER_FILE, msgspec.json.format(msgspec.json.encode(joined)) + b"\n")
-    return bundle
+    return joined
+
+
+def drop_other_bundles(data_dir: Path, *, keep: Collection[str]) -> None:
+    """Delete the saved versions of the app, except those with these hashes."""
+    kept = {_bundle_file(data_dir, sha256) for sha256 in keep}
+    with contextlib.suppress(OSError):  # they expire in any case
+        for path in set(find_paths(data_dir, lambda row: row is APP_BUNDLE)) - kept:
+            path.unlink()
+
+
+def to_config_fields(joined: JoinedServer, bundle: Bundle) -> dict[str, Any]:
+    """Return the fields of a :class:`~ftweb.bridge.BridgeConfig` that come with the app."""
+    return {
+        "name": joined.name,
+        "bundle": bundle,
+        "on_quorum_loss": joined.on_quorum_loss,
+        "serves_http": joined.serves_http,
+        "standbys": joined.standbys,
+        "ack": joined.ack,
+        "audits": joined.audits,
+        "helpers": joined.helpers,
+        "door": DoorState.load(joined.door),
+    }
 
 
 def load_joined(data_dir: Path) -> tuple[JoinedServer, Bundle] | None:
@@ -274,7 +321,7 @@ def _fetch(origin: str, sha256: str, ticket: str) -> bytes:
     try:
         with opener.open(request, timeout=FETCH_SECONDS) as answer:
             data: bytes = answer.read(BUNDLE_BYTES + 1)
-    except (OSError, ValueError) as error:
+    except (OSError, ValueError, http.client.HTTPException) as error:
         raise AppLoadError(
             f"The app could not be fetched from {origin} ({error}). Start again.",
             code="app_missing",

@@ -25,6 +25,7 @@ from ftweb.bridge.data.check import quote_for_shell
 from ftweb.bridge.data.set_aside import FolderKeeper, list_exports
 from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.bridge.finding.saver import mark_merged_classes
+from ftweb.bridge.group.updater import AppUpdater
 from ftweb.bridge.member import Member
 from ftweb.bridge.status.comparing import DescriptionClient, DescriptionServer
 from ftweb.errors import StorageError
@@ -61,6 +62,7 @@ class Notices:
         keeper: FolderKeeper,
         *,
         auditing: Auditing | None = None,
+        updater: AppUpdater | None = None,
         app_dir: Path | None,
         data_dir: Path,
         local_url: str,
@@ -69,7 +71,7 @@ class Notices:
         self._replica = replica = member.replica
         self._words = DescriptionClient(relay, lambda: replica.machine)
         self._describer = app_dir and DescriptionServer(relay, lambda: replica.machine, app_dir)
-        self._keeper, self._auditing = keeper, auditing
+        self._keeper, self._auditing, self._updater = keeper, auditing, updater
         self._where = ("--at", urlsplit(local_url).netloc, "--data", str(data_dir))
         self._terminal = Terminal()
         self._move = MoveWatch(data_dir)
@@ -151,6 +153,8 @@ class Notices:
         info, sources = self._relay.info, [other for other in others if other.app]
         if info.has_app or not sources or any(one.app == info.whole_bundle for one in sources):
             return []
+        if self._updater is not None and self._updater.is_active:
+            return []  # nobody has to restart it
         text = wording.describe_other_app(
             self._laptop(info.bridge), self._laptop(sources[0].bridge)
         )
