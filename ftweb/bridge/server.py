@@ -40,6 +40,7 @@ from ftweb.bridge.data.upgrade import open_records
 from ftweb.bridge.dev.playground import Playground
 from ftweb.bridge.group.group import BridgeGroup, local_names
 from ftweb.bridge.group.twins import renew_bridge_id
+from ftweb.bridge.group.updater import AppUpdater, Installer
 from ftweb.bridge.member import Member
 from ftweb.bridge.native_host import run_native_host
 from ftweb.bridge.pages import host_page
@@ -72,6 +73,7 @@ async def serve(
     on_moved: Callable[[Started], None] = lambda _: None,
     playground: Playground | None = None,
     stop: asyncio.Event | None = None,
+    install: Installer | None = None,
 ) -> bool:
     """Run a bridge until it is told to stop. Returns whether a signal told it to.
 
@@ -81,6 +83,7 @@ async def serve(
         on_moved: called when this machine's addresses, the join code or the lock change.
         playground: for ``ftweb dev``.
         stop: set it to stop the bridge. SIGINT and SIGTERM set it too.
+        install: with it, a bridge that has joined others follows their changes of the app.
 
     Raises:
         AppLoadError: the app's files or the runtime are missing or not usable, or the saved
@@ -92,11 +95,13 @@ async def serve(
     with _stop_on_signals(stop) as signalled:
         while True:
             inherited = own_nodes(config.data_dir)
-            port, is_twin = await _serve_once(config, on_ready, on_moved, playground, stop)
+            config, is_twin = await _serve_once(
+                config, on_ready, on_moved, playground, stop, install
+            )
             if stop.is_set():
                 return signalled.is_set()
             bridge_id = renew_bridge_id(config.data_dir, inherited) if is_twin else config.bridge_id
-            config = dataclasses.replace(config, port=port, bridge_id=bridge_id)
+            config = dataclasses.replace(config, bridge_id=bridge_id)
             on_ready = _ignore
 
 
@@ -110,9 +115,10 @@ async def _serve_once(
     on_moved: Callable[[Started], None],
     playground: Playground | None,
     stop: asyncio.Event,
-) -> tuple[int, bool]:
-    """Run until told to stop, or until the bridge has to start again. Returns its port, and whether
-    it needs a new id."""
+    install: Installer | None,
+) -> tuple[BridgeConfig, bool]:
+    """Run until told to stop, or until the bridge has to start again. Returns the configuration
+    for that, and whether it needs a new id."""
     bundle = config.bundle or make_bundle(config.app_dir or Path())
     assets = Assets(runtime_dir=config.runtime_dir or find_runtime(), bundle=bundle)
     make_private(config.data_dir)
@@ -130,8 +136,10 @@ async def _serve_once(
             bundle=bundle,
             storage=storage,
             playground=playground,
+            install=install,
         )
-        return port, await bridge.run(listener, on_ready, stop)
+        is_twin = await bridge.run(listener, on_ready, stop)
+        return dataclasses.replace(bridge.updater.next_config, port=port), is_twin
 
 
 class _Bridge:
@@ -147,6 +155,7 @@ class _Bridge:
         bundle: Bundle,
         storage: SqliteStorage,
         playground: Playground | None,
+        install: Installer | None,
     ) -> None:
         saved = storage.load() if config.audits else None  # a new epoch will drop its log
         records = open_records(storage, config, bundle.tab_sha256)
@@ -207,6 +216,8 @@ class _Bridge:
             playground=playground,
         )
         self._web.catch_up.saver.on_saved = self._keeper.tidy
+        routes, replica = self._member.relay.links.routes, self._member.replica
+        self.updater = AppUpdater(config, bundle, routes=routes, replica=replica, install=install)
 
     async def run(
         self,
@@ -232,6 +243,7 @@ class _Bridge:
             self._member,
             self._keeper,
             auditing=self._auditing,
+            updater=self.updater,
             app_dir=config.app_dir,
             data_dir=config.data_dir,
             local_url=self._started.local_url,
@@ -251,12 +263,14 @@ class _Bridge:
                     stop.wait(),
                     self._group.needs_new_id.wait(),
                     self._web.catch_up.choose_best(),
+                    self.updater.run(),
                 )
                 ends = [tasks.create_task(event) for event in events]
                 try:
                     on_ready(self._started)
                     await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
-                    _log.info("Stopping." if stop.is_set() else "Restarting.")
+                    if stop.is_set() or self.updater.next_config is config:
+                        _log.info("Stopping." if stop.is_set() else "Restarting.")
                 finally:
                     if self._config.native:
                         hosting.cancel()
@@ -280,6 +294,7 @@ class _Bridge:
 
     async def _run_native_host(self) -> None:
         if self._config.native:
+            await self.updater.install_packages()
             folder = HostFolder(self._config.data_dir / NATIVE_FOLDER)
             await run_native_host(folder, self._bundle, self._member, self._web.channels)
 

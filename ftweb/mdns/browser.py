@@ -9,8 +9,9 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import unicodedata
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncGenerator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -18,7 +19,19 @@ from zeroconf import BadTypeInNameException, IPVersion, ServiceStateChange, Zero
 from zeroconf.asyncio import AsyncServiceBrowser, AsyncServiceInfo, AsyncZeroconf
 
 from ftweb.mdns.address_watch import mdns_addresses
-from ftweb.mdns.publisher import DOT, LABEL_BYTES, TYPES, check_multicast, close
+from ftweb.mdns.publisher import (
+    DOT,
+    LABEL_BYTES,
+    NAMES_TRIED,
+    TYPES,
+    add_number,
+    check_multicast,
+    close,
+    instance_label,
+)
+
+LOOK_SECONDS: Final = 3.0
+"""How long to browse for a server."""
 
 RESOLVE_MILLISECONDS: Final = 1500
 """How long to query for records that an announcement did not include."""
@@ -51,7 +64,7 @@ class _Seen:
 
 async def browse(
     timeout: float | None, *, interfaces: Sequence[str] | None = None, each: bool = False
-) -> AsyncIterator[Found]:
+) -> AsyncGenerator[Found]:
     """Yield each server found, and again whenever something about it changes.
 
     Args:
@@ -88,6 +101,18 @@ async def browse(
     finally:
         await browser.async_cancel()
         await close(zeroconf)
+
+
+async def find_by_name(name: str) -> Found | None:
+    """Return a server that has this name, even if it was published as "name (2)"."""
+    label = instance_label(name).replace(DOT, ".").casefold()
+    names = {add_number(label, number) for number in range(1, NAMES_TRIED + 1)}
+    with contextlib.suppress(OSError):  # no multicast here
+        async with contextlib.aclosing(browse(LOOK_SECONDS, each=True)) as servers:
+            async for found in servers:
+                if found.name.casefold() in names and found.addresses and not found.gone:
+                    return found
+    return None
 
 
 async def _take(

@@ -15,7 +15,6 @@ from pathlib import Path
 
 import click
 
-from ftweb.app.machine.door import DoorState
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.database import is_in_use
@@ -28,6 +27,7 @@ from ftweb.bridge.group.join import (
     parse_presenter,
     remember_nats,
     save_bridges,
+    to_config_fields,
 )
 from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.replica.sqlite import make_in_use_error
@@ -35,14 +35,12 @@ from ftweb.cli.checks.native_packages import install_for_host
 from ftweb.cli.data.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, list_joined_data_dirs
 from ftweb.cli.network import NetworkOptions, check_nats
+from ftweb.cli.serve.installer import ChildInstaller
 from ftweb.cli.serve.run import serve_and_print
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background
 from ftweb.errors import ConnectError
-from ftweb.mdns.browser import Found, browse
-
-LOOK_SECONDS = 3.0
-"""How long to browse mDNS for a server."""
+from ftweb.mdns.browser import LOOK_SECONDS, Found, browse
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -95,24 +93,20 @@ async def _run(options: BridgeOptions) -> None:
             err=True,
         )
     config = BridgeConfig.create(
-        name=joined.name,
         app_dir=None,
-        bundle=bundle,
         data_dir=data_dir,
         initial_state=None,
         links=load_bridges(data_dir),
-        on_quorum_loss=joined.on_quorum_loss,
-        serves_http=joined.serves_http,
-        standbys=joined.standbys,
-        ack=joined.ack,
-        audits=joined.audits,
         native=options.native,
-        helpers=joined.helpers,
-        door=DoorState.load(joined.door),
+        **to_config_fields(joined, bundle),
         **network | {"nats": nats},
     )
     await serve_and_print(
-        config, presenter_page=joined.presenter_page, as_json=options.as_json, open_browser=False
+        config,
+        presenter_page=joined.presenter_page,
+        as_json=options.as_json,
+        open_browser=False,
+        install=ChildInstaller(data_dir, bundle).install,
     )
 
 

@@ -29,6 +29,7 @@ from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.data.hosting import load_order, restrict_hosting
 from ftweb.bridge.data.label import save_label
 from ftweb.bridge.data.presenter_token import replace_presenter_token
+from ftweb.bridge.group.updater import Installer
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.checks.check import AppFacts
@@ -43,6 +44,7 @@ from ftweb.cli.data.second_laptop import describe_joined_data
 from ftweb.cli.datadir import label_of
 from ftweb.cli.network import NetworkOptions
 from ftweb.cli.serve import banner
+from ftweb.cli.serve.empty_disk import refuse_second_history
 from ftweb.cli.serve.watcher import Watcher
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background, quote_path
@@ -100,6 +102,8 @@ def _run(options: RunOptions) -> None:
     data_dir = (options.data or find_data_dir(app_dir, name, facts.state)).absolute()
     if is_in_use(data_dir):
         raise make_in_use_error(data_dir)
+    if options.native and not label.built_in:  # every teacher's voting app has the same name
+        refuse_second_history(data_dir, name, options.network, is_default=options.data is None)
     if options.data is None:
         for note in collect_notes(describe_joined_data, data_dir, facts.state):
             click.echo(f"Note: {note}", err=True)
@@ -187,7 +191,12 @@ def app_to_check(app_dir: Path, facts: AppFacts) -> Server | None:
 
 
 async def serve_and_print(
-    config: BridgeConfig, *, presenter_page: str, as_json: bool, open_browser: bool
+    config: BridgeConfig,
+    *,
+    presenter_page: str,
+    as_json: bool,
+    open_browser: bool,
+    install: Installer | None = None,
 ) -> None:
     """Run a bridge, and print its address and events. ``presenter_page`` is a URL path."""
     loop = asyncio.get_running_loop()
@@ -237,7 +246,7 @@ async def serve_and_print(
         watcher.start(started)
 
     try:
-        await serve(config, on_ready=ready, on_moved=on_moved)
+        await serve(config, on_ready=ready, on_moved=on_moved, install=install)
     finally:
         await asyncio.to_thread(watcher.stop)
     if not as_json:
