@@ -28,7 +28,7 @@ async def drive(replica: Replica) -> None:
 async def _consensus(replica: Replica) -> None:
     loop = asyncio.get_running_loop()
     wake = replica.wakeups.turn
-    while not replica.status.failed:
+    while not replica.has_ended:
         wake.clear()
         replica.turn()
         if wake.is_set():  # the turn produced more work

@@ -36,7 +36,7 @@ class NodeStatus(Record, frozen=True, kw_only=True):
     resting: bool = False
     """The group is idle, and this tab gets few heartbeats."""
     failed: bool = False
-    """The replica could not be saved and has stopped."""
+    """The replica has stopped: until it can be saved, or for good after another error."""
 
     @property
     def members(self) -> tuple[NodeId, ...]:

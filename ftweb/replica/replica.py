@@ -7,8 +7,9 @@ and a simulator in virtual time.
 The promises depend on the order within a turn:
 
 1. The core gets all frames that have arrived, and then the time.
-2. The core's changes are saved. If that fails, the replica stops for good and sends nothing more,
-   so nobody relies on data that was not saved. Entries that it could not apply are rejected earlier
+2. The core's changes are saved. If that fails, the replica stops and sends nothing more, so nobody
+   relies on data that was not saved. It repeats that save until it succeeds, and then goes on. To
+   the others it has only been frozen. Entries that it could not apply are rejected earlier
    (:mod:`ftweb.replica.admission`).
 3. Only then are its messages sent.
 4. Only then are committed entries applied, and the listener gets their effects: replies, messages,
@@ -19,16 +20,17 @@ from __future__ import annotations
 
 import logging
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 
 import msgspec
 
 from ftweb.app import Machine, Server, commands
 from ftweb.app.machine.lineage import Replayable
-from ftweb.errors import FrameError, FtwebError
+from ftweb.errors import FrameError, FtwebError, StorageError
 from ftweb.protocol import codec, frames
 from ftweb.protocol.senders import Unverified
-from ftweb.raft import Node, Settings
+from ftweb.raft import Node, Ready, Settings
 from ftweb.raft.messages import AppendEntriesResponse, Message
 from ftweb.raft.types import Entry, EntryKind, NodeId, Role, Snapshot
 from ftweb.replica import admission
@@ -52,6 +54,9 @@ by this much."""
 
 BUSY_MS = 5_000
 """A replica that takes snapshots at shorter intervals is busy."""
+
+SAVE_AGAIN_MS = 1_000
+"""How soon a save that has failed is repeated."""
 
 
 class Replica:
@@ -102,6 +107,9 @@ class Replica:
         self._inbox: list[frames.Frame] = []
         self._failed = self._transferring = False
         self._compacted_at = -math.inf
+        self._unsaved: Callable[[], None] | None = None
+        """Repeats the save that has failed, and the work that depends on it."""
+        self._save_again_at = math.inf
         self._neighbours = Neighbours()
         self._reset(storage.load() or Saved(epoch=0))
         self._view: tuple[object, ...] = ()
@@ -139,6 +147,8 @@ class Replica:
         if not self._failed:  # or they would pile up
             self._inbox.append(frame)
             self.wakeups.need_turn()
+        elif self._unsaved is not None and type(frame) is frames.Directory:
+            self._inbox = [frame]  # unlike the others, it is not sent again
 
     def overhear(self, frame: frames.Raft) -> None:
         """Count an acknowledgement, of this epoch, that is on its way to another node."""
@@ -192,6 +202,8 @@ class Replica:
             StorageError: saving failed, and the replica stays in the old epoch.
         """
         self._storage.save(beginning)
+        if self._unsaved is not None:
+            self._unsaved = lambda: None  # it belongs to the old epoch
         self._leave_epoch(retain=retain)
         self._inbox.clear()  # leftover frames could pull us back into the old epoch
         self.node_id = node_id or self.node_id
@@ -235,8 +247,13 @@ class Replica:
         self.begin(Saved(epoch=0), node_id=node_id)
 
     def _fail(self) -> None:
-        self._failed = True
+        self._failed, self._unsaved = True, None
         self.runner.stop()
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether it has stopped, and does not merely wait until it can save."""
+        return self.status.failed and self._unsaved is None
 
     def compacted_requests(self, after: int) -> list[Replayable]:
         """Return the requests after an index that are in the snapshot, but not the saved log."""
@@ -255,18 +272,22 @@ class Replica:
 
     def next_deadline(self) -> float:
         """When the next turn is due if no frame arrives, in monotonic milliseconds."""
-        return (
-            math.inf if self._failed else min(self.node.next_deadline(), self.runner.next_deadline)
-        )
+        if self._failed:
+            return math.inf if self._unsaved is None else self._save_again_at
+        return min(self.node.next_deadline(), self.runner.next_deadline)
 
     # --- consensus ------------------------------------------------------------------------
 
     def turn(self) -> None:
-        """Process queued frames and due timers. Does nothing once the replica has stopped."""
-        if self._failed:
+        """Process queued frames and due timers. A replica that has stopped only tries to save."""
+        if self._failed and self.clock.monotonic() < self.next_deadline():
             return
-        inbox, self._inbox = self._inbox, []
         try:
+            if self._unsaved is not None:
+                unsaved, self._unsaved, self._failed = self._unsaved, None, False
+                unsaved()
+                _log.info("The replica can be saved again, and goes on.")
+            inbox, self._inbox = self._inbox, []
             for frame in inbox:
                 self._handle_frame(frame)
             now = self.clock.monotonic()
@@ -279,12 +300,27 @@ class Replica:
             if self._propose_clock() | self._propose_bridges():
                 self._drain()
         except FtwebError as error:
-            self._fail()
-            _log.error("This replica has stopped (%s): %s", error.code, error)
+            self._stop_at(error)
         if self.node.transferring != self._transferring:
             self._transferring = self.node.transferring
             self.wakeups.need_serving()
         self._tell_status()
+
+    def _stop_at(self, error: FtwebError) -> None:
+        """Stop until the failed save can be repeated, or for good after any other error."""
+        unsaved = self._unsaved
+        self._fail()
+        self._unsaved, self._save_again_at = unsaved, self.clock.monotonic() + SAVE_AGAIN_MS
+        if unsaved is None or not self.status.failed:
+            _log.error("This replica has stopped (%s): %s", error.code, error)
+
+    def _save(self, write: Callable[[], None], *, again: Callable[[], None]) -> None:
+        """Call ``write``. If the storage fails, have later turns begin with ``again``."""
+        try:
+            write()
+        except StorageError:
+            self._unsaved = again
+            raise
 
     def _handle_frame(self, frame: frames.Frame) -> None:
         match frame:
@@ -378,8 +414,9 @@ class Replica:
 
     def _enter_epoch(self, epoch: int) -> None:
         """Join a newer epoch with an empty log. The old entries are retained for recall."""
+        write = partial(self._storage.save, Saved(epoch=epoch))
+        self._save(write, again=partial(self._enter_epoch, epoch))
         self._leave_epoch(retain=True)
-        self._storage.save(Saved(epoch=epoch))
         self._reset(Saved(epoch=epoch))
         self._tell_restored()
 
@@ -407,29 +444,32 @@ class Replica:
         )
 
     def _drain(self) -> None:
-        """Carry out all that the core has ready: save, then send, then apply."""
+        """Carry out all that the core has ready."""
         while (ready := self.node.ready()) is not None:
-            state, snapshot, entries = ready.hard_state, ready.snapshot, ready.entries
-            if state is not None or snapshot is not None or entries:
-                self._storage.save(
-                    Saved(epoch=self.epoch, hard_state=state, snapshot=snapshot, entries=entries)
-                )
-            for message in ready.messages:
-                self.listener.send(
-                    codec.encode_message(self._count_own_answer(message), epoch=self.epoch)
-                )
-            if snapshot is not None:
-                self.runner.stop()
-                self.machine.restore(snapshot.data)
-                self._compacted = snapshot.last_index
-                self._tell_peers()
-                self._tell_restored()
-            for entry in ready.committed:
-                self._apply(entry)
-            if ready.committed or snapshot is not None:
-                self.time.record_log_time(self.machine.clock)
-            self.runner.review(self.node, self.machine, self.epoch)
+            self._carry_out(ready)
         self._consider_compacting()
+
+    def _carry_out(self, ready: Ready) -> None:
+        """Save, then send, then apply."""
+        state, snapshot, entries = ready.hard_state, ready.snapshot, ready.entries
+        if state is not None or snapshot is not None or entries:
+            new = Saved(epoch=self.epoch, hard_state=state, snapshot=snapshot, entries=entries)
+            self._save(partial(self._storage.save, new), again=partial(self._carry_out, ready))
+        for message in ready.messages:
+            self.listener.send(
+                codec.encode_message(self._count_own_answer(message), epoch=self.epoch)
+            )
+        if snapshot is not None:
+            self.runner.stop()
+            self.machine.restore(snapshot.data)
+            self._compacted = snapshot.last_index
+            self._tell_peers()
+            self._tell_restored()
+        for entry in ready.committed:
+            self._apply(entry)
+        if ready.committed or snapshot is not None:
+            self.time.record_log_time(self.machine.clock)
+        self.runner.review(self.node, self.machine, self.epoch)
 
     def _count_own_answer(self, message: Message) -> Message:
         """Count this node's own acknowledgement, and add the resulting commit index to it."""
@@ -465,11 +505,16 @@ class Replica:
         self._compacted, self._written = self.node.applied_index, self.machine.written
         before = self.node.entries_after(0)
         data = self.machine.snapshot()
-        self._storage.compact(self.node.compact(self._compacted, data, trailing=not forgets))
+        snapshot = self.node.compact(self._compacted, data, trailing=not forgets)
         remaining = len(self.node.entries_after(0))
         last, self._compacted_at = self._compacted_at, self.clock.monotonic()
         busy = self._compacted_at - last < BUSY_MS
         self.retained.add_compacted(before[: len(before) - remaining], busy=busy)
+        self._save_snapshot(snapshot)
+
+    def _save_snapshot(self, snapshot: Snapshot) -> None:
+        write = partial(self._storage.compact, snapshot)
+        self._save(write, again=partial(self._save_snapshot, snapshot))
 
     # --- status ---------------------------------------------------------------------------
 

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import msgspec
+import pytest
 
 import ftweb
 from ftweb.app import Effect, Replied, Server, SessionOpened, commands
@@ -24,10 +25,10 @@ from ftweb.protocol import frames
 from ftweb.raft import Settings
 from ftweb.raft.configuration import to_data
 from ftweb.raft.snapshot import build
-from ftweb.raft.types import Configuration, Entry, EntryKind, HardState, NodeId, Role
+from ftweb.raft.types import Configuration, Entry, EntryKind, HardState, NodeId, Role, Snapshot
 from ftweb.replica.driver import drive
 from ftweb.replica.interface import Clock, Listener, NodeStatus
-from ftweb.replica.replica import Replica
+from ftweb.replica.replica import SAVE_AGAIN_MS, Replica
 from ftweb.replica.storage import MemoryStorage, Saved
 
 SECONDS = 20.0
@@ -64,6 +65,7 @@ class FirstStorage(MemoryStorage):
     def __init__(self, node_id: NodeId) -> None:
         super().__init__()
         self.full = False
+        self.compacts_in_vain = 0
         genesis = commands.genesis(
             guid="0" * 32, name="counter", bundle="f" * 64, state={"count": 0}, at=0
         )
@@ -78,6 +80,12 @@ class FirstStorage(MemoryStorage):
         if self.full:
             raise StorageError("The disk is full. Make room.")
         super().save(new)
+
+    def compact(self, snapshot: Snapshot) -> None:
+        if self.compacts_in_vain:
+            self.compacts_in_vain -= 1
+            raise StorageError("The disk is full. Make room.")
+        super().compact(snapshot)
 
 
 @dataclass(eq=False)
@@ -342,7 +350,9 @@ async def test_slow_asynchronous_handler_does_not_hold_up_consensus() -> None:
         assert bridge.replica.machine.state == {"count": 40}
 
 
-async def test_full_disk_acknowledges_nothing() -> None:
+async def test_full_disk_acknowledges_nothing_until_there_is_room(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
     async with running_cluster() as c:
         bridge, _tab = await c.laptop()
         session = await c.open("ann", bridge)
@@ -352,6 +362,60 @@ async def test_full_disk_acknowledges_nothing() -> None:
         await c.until(lambda: bridge.replica.status.failed)
         assert bridge.replica.machine.reply_for("ann", session, 1) is None
         assert not bridge.replica.status.quorum
+        await asyncio.sleep(5 * SAVE_AGAIN_MS / 1000)  # on the virtual clock
+        assert bridge.replica.status.failed
+        assert bridge.replica.machine.reply_for("ann", session, 1) is None
+        assert caplog.text.count("has stopped") == 1
+
+        bridge.storage.full = False
+        await c.until(lambda: bool(bridge.replica.machine.reply_for("ann", session, 1)))
+        saved = bridge.storage.load()
+        assert saved is not None
+        assert list(saved.entries) == list(bridge.replica.node.entries_after(0))
+        indexes = [index for index, _ in bridge.effects]
+        assert indexes == sorted(set(indexes))
+
+
+async def test_a_snapshot_is_saved_once_there_is_room() -> None:
+    async with running_cluster() as c:
+        bridge, _tab = await c.laptop()
+        assert isinstance(bridge.storage, FirstStorage)
+        bridge.storage.compacts_in_vain = 2
+        bridge.replica.forget_log()
+        await c.until(lambda: bridge.replica.status.failed)
+        await c.until(lambda: bridge.replica.status.quorum)
+        saved = bridge.storage.load()
+        assert saved is not None
+        assert saved.snapshot is not None
+
+
+async def test_a_later_epoch_is_entered_once_there_is_room() -> None:
+    async with running_cluster() as c:
+        bridge, _tab = await c.laptop()
+        assert isinstance(bridge.storage, FirstStorage)
+        bridge.storage.full = True
+        bridge.replica.receive(frames.Enter(epoch=2))
+        await c.until(lambda: bridge.replica.status.failed)
+        assert bridge.replica.epoch == 1
+        bridge.storage.full = False
+        await c.until(lambda: not bridge.replica.status.failed)
+        saved = bridge.storage.load()
+        assert saved is not None
+        assert (saved.epoch, bridge.replica.epoch) == (2, 2)
+
+
+async def test_a_replica_that_was_stopped_for_good_does_not_save_again() -> None:
+    async with running_cluster() as c:
+        bridge, _tab = await c.laptop()
+        assert isinstance(bridge.storage, FirstStorage)
+        assert bridge.task is not None
+        bridge.storage.full = True
+        bridge.replica.receive(frames.Enter(epoch=2))
+        await c.until(lambda: bridge.replica.status.failed)
+        bridge.replica.stop()
+        bridge.storage.full = False
+        await bridge.task
+        assert (bridge.replica.epoch, bridge.replica.status.failed) == (1, True)
 
 
 async def test_late_tab_catches_up_from_a_snapshot() -> None:

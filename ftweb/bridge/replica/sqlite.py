@@ -9,8 +9,8 @@
   damaged, swapped or left over.
 - A damaged file is not used at all, not even in part (:class:`DamageError`). An empty log under a
   known identity would be worse than none.
-- A save that fails, on a full disk for example, saves nothing, and the replica stops
-  (``storage_failed``).
+- A save that fails, on a full disk for example, saves nothing (``storage_failed``). After that
+  none is tried while the disk is nearly full, or the replica would stop and go on at each write.
 - Only one process can open the file; others are refused at once.
 - SQLite takes a write-ahead log that was cut short for one whose last writes never finished. So
   the saves are counted twice: in the database, and afterwards in a small file beside it. That file
@@ -20,6 +20,8 @@
 from __future__ import annotations
 
 import hashlib
+import math
+import shutil
 import sqlite3
 import time
 from collections.abc import Iterator, Sequence
@@ -29,7 +31,7 @@ from typing import BinaryIO, Final, NamedTuple
 
 import msgspec
 
-from ftweb.bridge.base.disk import is_full, make_storage_error, sqlite_code
+from ftweb.bridge.base.disk import NEARLY_FULL_BYTES, is_full, make_storage_error, sqlite_code
 from ftweb.bridge.base.private import DATABASE_FILE as DATABASE_FILE
 from ftweb.bridge.base.private import FILE_MODE
 from ftweb.errors import StorageError
@@ -360,8 +362,23 @@ class SqliteStorage(Durable):
         except (OSError, sqlite3.Error) as error:
             raise StorageError(f"The replica {self._path} could not be copied: {error}.") from error
 
+    def has_room(self, size: int = 0) -> bool:
+        """Return whether the disk could take ``size`` bytes without being nearly full."""
+        free = math.inf
+        with suppress(OSError):  # then only a save can tell
+            usage = shutil.disk_usage(self._path.parent)
+            free = usage.free if usage.total else free  # some network drives report no size
+        return free - size >= NEARLY_FULL_BYTES
+
+    def try_saving(self) -> None:
+        """Make a save without content, which sets :attr:`failed` by its outcome."""
+        with suppress(StorageError), self._transaction():
+            pass
+
     @contextmanager
     def _transaction(self) -> Iterator[None]:
+        if self.failed and not self.has_room():
+            raise self._make_save_error("the disk is full")
         try:
             self._db.execute("BEGIN IMMEDIATE")
             yield
@@ -372,12 +389,16 @@ class SqliteStorage(Durable):
             with suppress(sqlite3.Error):
                 self._db.execute("ROLLBACK")
             why = "the disk is full" if is_full(self._path.parent, error) else error
-            raise StorageError(
-                f"The replica {self._path} could not be saved: {why}. Nothing is acknowledged"
-                " until it can be: make room on the disk and start the bridge again."
-            ) from error
+            raise self._make_save_error(why) from error
+        self.failed = False
         self.saves += 1
         self._note_saves()
+
+    def _make_save_error(self, why: object) -> StorageError:
+        return StorageError(
+            f"The replica {self._path} could not be saved: {why}. Nothing is acknowledged"
+            " until it can be: make room on the disk, and ftweb goes on by itself."
+        )
 
     def _note_saves(self) -> None:
         """Write the count of saves and the time to the file beside the database."""

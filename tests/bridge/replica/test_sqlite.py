@@ -270,6 +270,7 @@ def test_a_full_disk_fails_the_save_and_keeps_what_was_there(path: Path) -> None
         assert saved is not None
         assert saved.entries == (entry(1),)
         storage.save(Saved(epoch=1, entries=[entry(2)]))
+        assert not storage.failed
     with SqliteStorage(path) as storage:
         saved = storage.load()
     assert saved is not None
