@@ -99,7 +99,7 @@ CODES: Final[dict[str, str]] = {
     "damaged": "The backup is damaged or incomplete; nothing was changed.",
     "other_app": "The backup holds the data of another app; nothing was changed.",
     "too_new": "A later version of ftweb or of the app wrote the backup; upgrade this laptop.",
-    "no_room": "The laptop's disk has no room for a temporary copy of the backup.",
+    "no_room": "The laptop's disk has no room for this write, or for a copy of the backup.",
     "file_missing": "The file or the set-aside data is not there, or is damaged.",
     "backup_closed": "The bridge has deleted its copy of the backup; open it again.",
     # starting

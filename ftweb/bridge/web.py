@@ -38,8 +38,11 @@ from ftweb.bridge.pages.sharing import shared_with_pages
 from ftweb.bridge.reading.endpoint import BackupReading
 from ftweb.bridge.sockets.clients import Sockets
 from ftweb.bridge.status.advice import Advice
+from ftweb.bridge.status.data_size import SizeWarnings
+from ftweb.bridge.status.free_space import FreeSpace
 from ftweb.bridge.status.health import Health
 from ftweb.bridge.status.metrics import Metrics
+from ftweb.bridge.status.readiness import Readiness
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.connection import Registry
 
@@ -67,7 +70,7 @@ class Web:
         backups: BackupDownload,
         playground: Playground | None,
     ) -> None:
-        self._relay = relay = member.relay
+        self._member, relay = member, member.relay
         self._serves_http, self._auditing = config.serves_http, auditing
         self.catch_up = CatchUp(config, member)
         self._sockets = Sockets(
@@ -100,10 +103,11 @@ class Web:
         self._archivist = Archivist(member, self._files.store, token)
         self._page_servers = PageServers(config, gate)
         self._reading = BackupReading(config, backups.guard, self._files)
+        self._space = FreeSpace(health.storage, member, config.data_dir)
+        self.readiness = Readiness(member, self._space, self.channels, config.serves_http)
         own = Starlette(
             routes=[
-                Route("/healthz", health.answer, methods=["GET"]),
-                *Metrics(member, registry, health).routes(assets),
+                *self._list_health_routes(health, Metrics(member, registry, health).routes(assets)),
                 Route("/ftweb/advice", Advice(config, hosts, relay).answer, methods=["GET"]),
                 Route("/ftweb/backup", backups, methods=["GET", "POST"]),
                 Route("/ftweb/backups/{action}", self._reading, methods=["POST"]),
@@ -115,10 +119,18 @@ class Web:
                 Mount("/", app=shared_with_pages(guard_bundle(assets, gate, verifier), hosts)),
             ]
         )
-        app: App = Front(own=own, tab=self._tab, assets=assets, serves_http=config.serves_http)
+        tab = self._space.guard(self._tab)
+        app: App = Front(own=own, tab=tab, assets=assets, serves_http=config.serves_http)
         if playground is not None:
             app = playground.wrap(app, assets, member.replica.machine)
         self.app = SecurityMiddleware(refuse_outdated_bridges(app), hosts)
+
+    def _list_health_routes(self, health: Health, metrics: list[Route]) -> list[Route]:
+        return [
+            Route("/healthz", health.answer, methods=["GET"]),
+            Route("/ftweb/ready", self.readiness.answer, methods=["GET"]),
+            *metrics,
+        ]
 
     def _list_socket_routes(self, links: LinkEndpoint) -> list[WebSocketRoute]:
         return [
@@ -133,10 +145,13 @@ class Web:
         """Look after sockets and files until cancelled."""
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(self._sockets.watch(), name="watch sockets")
-            tasks.create_task(Mirror(self._files).run(self._relay), name="files")
+            tasks.create_task(Mirror(self._files).run(self._member.relay), name="files")
             tasks.create_task(self._archivist.run(), name="archive")
             tasks.create_task(self._tab.run(), name="HTTP journal")
             tasks.create_task(self._reading.run(), name="open backups")
+            tasks.create_task(self.readiness.run(), name="readiness")
+            tasks.create_task(self._space.run(), name="free space")
+            tasks.create_task(SizeWarnings().run(self._member.replica), name="size of the data")
             if self._auditing is not None:
                 tasks.create_task(self._auditing.run(), name="audit")
             if self._serves_http:
@@ -145,6 +160,7 @@ class Web:
 
     async def close(self) -> None:
         """Close every socket with 1001, and the backups that pages are reading."""
+        self.readiness.is_stopping = True
         self.catch_up.close()
         self.channels.close()
         self._page_servers.close()

@@ -27,7 +27,7 @@ A bridge that has answered requests early adds its counts of them (:mod:`ftweb.r
 One with ``--nats`` adds ``nats_servers``, and ``nats_connected``: how many of them it can use now.
 
 The answer is 200, or 503 if ``status`` is ``failed``. Apart from counts it says no more than the
-mDNS record, so it needs no token.
+mDNS record, so it needs no token. A proxy asks :mod:`.readiness` instead.
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ class Health:
         self._name = name
         self._member = member
         self._registry = registry
-        self._storage = storage
+        self.storage = storage
         self._group = group
         self._hosts = hosts
 
@@ -69,7 +69,7 @@ class Health:
         """Return the fields that this module's docstring lists."""
         relay = self._member.relay
         hosting, early = relay.hosting, relay.early.report()
-        if self._member.replica.status.failed or self._storage.failed:
+        if self._member.replica.status.failed or self.storage.failed:
             status = "failed"
         elif not hosting.quorum:
             status = "no_quorum"
@@ -92,7 +92,7 @@ class Health:
             "reached": self._hosts.reached,
             "quorum": hosting.quorum,
             "spare": relay.reach.spare(),
-            "storage": "failed" if self._storage.failed else "ok",
+            "storage": "failed" if self.storage.failed else "ok",
             **self._group.report(),
         }
         return report if early is None else {**report, "early": early}
