@@ -1,8 +1,13 @@
 """What a native host takes for a database's changes, against the file itself."""
 
 import contextlib
+import ctypes
+import mmap
+import os
 import random
 import sqlite3
+import subprocess
+import sys
 
 import pytest
 
@@ -107,3 +112,52 @@ def test_files_are_found_whoever_writes_them(tmp_path, monkeypatch, platform):
     (tmp_path / "beside.txt").write_text("lost")
     assert host.workspace.is_changed()
     assert "beside.txt" in host.workspace.describe_loss()
+
+
+def make_host_with_counter(root):
+    host = Host(root)
+    host.db.close()
+    (root / "uploads" / "counter").write_bytes(b"0")
+    host.replicate()
+    return host
+
+
+@pytest.mark.parametrize("platform", ["linux", "darwin"])
+def test_writes_through_a_map_are_replicated_and_undone(tmp_path, monkeypatch, platform):
+    with monkeypatch.context() as patch:
+        patch.setattr(writes.sys, "platform", platform)
+        host = make_host_with_counter(tmp_path)
+    with open(os.open(tmp_path / "uploads" / "counter", os.O_RDWR), "r+b") as file:
+        host.replicate()
+        counter = mmap.mmap(file.fileno(), 1)
+    for digit in (b"1", b"2", b"3"):
+        counter[:] = digit
+        host.replicate()
+        assert host.disk.read("uploads/counter") == digit
+    assert not host.workspace.is_changed()
+    counter[:] = b"4"
+    host.workspace.revert()
+    assert counter[:] == b"3"
+    counter[:] = b"5"
+    counter.close()
+    host.replicate()
+    assert host.disk.read("uploads/counter") == b"5"
+
+
+def test_the_maps_of_compiled_code_and_of_programs_are_seen(tmp_path):
+    host, path = make_host_with_counter(tmp_path), tmp_path / "uploads" / "counter"
+    program = "import mmap, sys; f = open(sys.argv[1], 'r+b'); mmap.mmap(f.fileno(), 1)[:] = b'1'"
+    subprocess.run([sys.executable, "-c", program, path], check=True)
+    host.replicate()
+    assert host.disk.read("uploads/counter") == b"1"
+    libc = ctypes.CDLL(None)
+    libc.mmap.restype = ctypes.c_void_p
+    with path.open("r+b") as file:
+        host.replicate()
+        flags = mmap.PROT_READ | mmap.PROT_WRITE, mmap.MAP_SHARED
+        address = libc.mmap(None, ctypes.c_size_t(1), *flags, file.fileno(), ctypes.c_long(0))
+    for digit in (b"2", b"3"):
+        ctypes.memmove(address, digit, 1)
+        host.replicate()
+        assert host.disk.read("uploads/counter") == digit
+    libc.munmap(ctypes.c_void_p(address), ctypes.c_size_t(1))
