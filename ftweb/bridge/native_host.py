@@ -151,11 +151,11 @@ class _HostProcess:
     async def _spawn(self, port: int, output: int) -> asyncio.subprocess.Process:
         folder, relay, replica = self._folder, self._member.relay, self._member.replica
         process = await asyncio.create_subprocess_exec(
-            *make_child_command("ftweb.native.host", "main"),
+            *make_child_command("ftweb.native.host", "main", venv=folder.venv),
             stdin=asyncio.subprocess.PIPE,
             stdout=output,
             stderr=output,
-            env=make_child_environment(folder.scratch),
+            env=make_child_environment(folder.scratch, venv=folder.venv),
         )
         greeting = welcome(
             relay.info, self._supervisor.connection, node_id=replica.node_id, time=0, door=None

@@ -10,13 +10,16 @@ import importlib
 import os
 import sys
 import traceback
+from importlib.machinery import PathFinder
 from pathlib import Path
+from types import ModuleType
 from typing import Any, NoReturn
 
 import msgspec
 
 from ftweb.bridge.base.app_process import JOB_FILE, REFUSAL_FILE, RESULT_FILE
 from ftweb.bridge.base.escapes import escape_controls
+from ftweb.bridge.base.virtual_environment import VirtualEnvironment
 from ftweb.errors import FtwebError
 from ftweb.tab.patches import apply_patches
 
@@ -25,7 +28,7 @@ def main(module: str, name: str, *arguments: str) -> NoReturn:
     """Do what the arguments say, and end the process without waiting for the app's threads."""
     status = 0
     try:
-        entry = getattr(importlib.import_module(module), name)
+        entry = getattr(_import_entry(module), name)
         if isinstance(entry, type):
             _do_job(entry, *map(Path, arguments))
         else:
@@ -37,6 +40,23 @@ def main(module: str, name: str, *arguments: str) -> NoReturn:
         traceback.print_exc()
     finally:
         os._exit(status)
+
+
+def _import_entry(name: str) -> ModuleType:
+    """Import a module with ftweb's own packages. The app then gets its versions of them."""
+    venv, before = VirtualEnvironment(Path(sys.prefix)), set(sys.modules)
+    if not venv.read_pins():
+        return importlib.import_module(name)
+    path = sys.path.copy()
+    sys.path.sort(key=lambda entry: Path(entry) == venv.packages)
+    module = importlib.import_module(name)
+    sys.path[:] = path
+    tops = {one for one in sys.modules.keys() - before - sys.stdlib_module_names if "." not in one}
+    twice = {one for one in tops if PathFinder.find_spec(one, [str(venv.packages)])}
+    for one in list(sys.modules):
+        if one.partition(".")[0] in twice:
+            del sys.modules[one]
+    return module
 
 
 def _do_job(kind: type[Any], folder: Path, scratch: Path) -> None:

@@ -5,7 +5,7 @@ hangs can be stopped, and its output does not mix with ftweb's.
 
 - The child gets none of the shell's variables (:mod:`.environment`), and its temporary files are
   in a *scratch* folder. It ends without tidying up, so its parent deletes that.
-- Its entry point is :mod:`.app_child`.
+- Its entry point is :mod:`.app_child`. It runs in the app's virtual environment, if there is one.
 - Most children do one :class:`AppJob`, which they find in the scratch folder. They leave their
   result and their output there. The auditor and a native host run for longer, over links of their
   own, and take only :func:`make_child_command` and :func:`make_child_environment` from here.
@@ -28,6 +28,7 @@ import msgspec
 
 from ftweb.bridge.base.environment import make_app_environment
 from ftweb.bridge.base.escapes import escape_controls
+from ftweb.bridge.base.virtual_environment import VirtualEnvironment
 from ftweb.errors import AppLoadError
 
 PYTHON_OPTIONS: Final = ("-P", "-m", "ftweb.bridge.base.app_child")
@@ -70,14 +71,21 @@ class UnfinishedJobError(AppLoadError):
         self.status, self.last_words = status, last_words
 
 
-def make_child_command(module: str, name: str, *arguments: str | Path) -> list[str]:
+def make_child_command(
+    module: str, name: str, *arguments: str | Path, venv: Path | None = None
+) -> list[str]:
     """Return the command for a child that calls a function of a module, or does a class's job."""
-    return [sys.executable, *PYTHON_OPTIONS, module, name, *map(str, arguments)]
+    python = sys.executable if venv is None else str(VirtualEnvironment(venv).python)
+    return [python, *PYTHON_OPTIONS, module, name, *map(str, arguments)]
 
 
-def make_child_environment(scratch: Path) -> dict[str, str]:
-    """Return a child's variables."""
+def make_child_environment(scratch: Path, *, venv: Path | None = None) -> dict[str, str]:
+    """Return a child's variables, with those that activate a virtual environment."""
     fixed = {"PYTHONIOENCODING": "utf-8:backslashreplace", "PYTHONUNBUFFERED": "1"}
+    if venv is not None:
+        active = VirtualEnvironment(venv)
+        fixed["VIRTUAL_ENV"] = str(active.path)
+        fixed["PATH"] = os.pathsep.join([str(active.commands), *os.get_exec_path()])
     return make_app_environment() | fixed | {"PYTHONUTF8": "1", "TMPDIR": str(scratch)}
 
 
@@ -95,15 +103,17 @@ class JobProcess[R]:
     def __init__(self, folder: Path, job: AppJob[R], scratch: Path) -> None:
         self._scratch, self._result_type = scratch, get_type_hints(job.run)["return"]
         (scratch / JOB_FILE).write_bytes(msgspec.json.encode(job))
+        own = VirtualEnvironment.of_project(folder)
+        venv = own.path if own.is_usable() else None
         with (scratch / OUTPUT_FILE).open("wb") as output:
             self.child = subprocess.Popen(
                 make_child_command(
-                    type(job).__module__, type(job).__name__, folder.absolute(), scratch
+                    type(job).__module__, type(job).__name__, folder.absolute(), scratch, venv=venv
                 ),
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=output,
-                env=make_child_environment(scratch),
+                env=make_child_environment(scratch, venv=venv),
             )
 
     def close(self) -> None:

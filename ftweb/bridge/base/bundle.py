@@ -4,6 +4,7 @@
   no data. Of a database it has only the outline. The app's dependencies are in ``site-packages``.
 - Entries are sorted by path. Timestamps, permissions and the creating system are fixed. Nothing is
   compressed, since deflate's output depends on the version of zlib. HTTP compresses instead.
+  A native host tells programs by their content (:mod:`ftweb.native.folder`).
 - Its name is the SHA-256 of its bytes.
 - Tabs get a second zip, without the pages that the app lists in :data:`NOT_FOR_TABS`.
 - Names that differ only in case or Unicode form are refused, since some machines would take them
@@ -32,6 +33,7 @@ from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, Selection, select_fi
 from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.errors import AppLoadError
 from ftweb.limits import BUNDLE_BYTES
+from ftweb.native.folder import OWN_WHEELS
 
 PACKAGES: Final = f"{KEPT}/{TABS}/{SITE}"
 """The folder in an app's directory that holds its dependencies for tabs."""
@@ -40,6 +42,9 @@ DECLARED: Final = f"{KEPT}/folders.txt"
 """The file that lists what the app declares as its data, where no other rule would withhold that
 from phones. Only importing the app can tell, so a check writes the file.
 """
+
+TABS_LACK: Final = "They lack"
+"""How a native lock's reason begins if tabs cannot have all of the app's packages."""
 
 _ENTRIES: Final = ("app.py", WEB_APP_FILE)
 
@@ -171,7 +176,10 @@ def select_members(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     selection = select_files(files, lambda name: files[name].open("rb"), declared)
     members = {name: files[name] for name in selection.sent}
     members |= {name + schema.OUTLINE: files[name] for name in selection.outlined}
-    packages = {} if lock.pins else list_folder(app_dir / PACKAGES).files
+    packages = {} if lock.reason.startswith(TABS_LACK) else list_folder(app_dir / PACKAGES).files
+    if lock.pins:
+        wheels = (app_dir / KEPT / OWN_WHEELS).glob("*.whl")
+        packages |= {f"{OWN_WHEELS}/{path.name}": path for path in wheels}
     return members | {f"{SITE}/{name}": path for name, path in packages.items()}, selection
 
 

@@ -9,7 +9,9 @@ from __future__ import annotations
 import hashlib
 import http.client
 import os
+import ssl
 import urllib.request
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
@@ -20,6 +22,9 @@ from ftweb.limits import BUNDLE_BYTES
 MIRROR: Final = "FTWEB_PYODIDE_URL"
 
 STALL_SECONDS: Final = 20.0
+
+SYSTEM_ROOTS: Final = "/etc/ssl/cert.pem"
+"""macOS's root certificates. The Python from python.org has none until its user installs some."""
 
 
 class DownloadError(Exception):
@@ -71,9 +76,12 @@ class Distribution(msgspec.Struct, frozen=True):
 
     def _download(self, file_name: str) -> bytes:
         base = os.environ.get(MIRROR) or self.url
+        context = ssl.create_default_context()
+        with suppress(OSError):
+            context.load_verify_locations(SYSTEM_ROOTS)
         try:
             url = f"{base.rstrip('/')}/{file_name}"
-            with urllib.request.urlopen(url, timeout=STALL_SECONDS) as answer:
+            with urllib.request.urlopen(url, timeout=STALL_SECONDS, context=context) as answer:
                 data: bytes = answer.read(BUNDLE_BYTES)
         except (OSError, ValueError, http.client.HTTPException) as error:
             why = getattr(error, "reason", error)

@@ -1,38 +1,62 @@
-"""Installs an app's packages for a native host, whatever system it runs on.
+"""Gives a native host a virtual environment with the app's own versions, on any system.
 
-- Where tabs can have them all, the host runs the same versions. If none has compiled code, they
-  come from the bundle itself, so a second machine needs no package index.
-- Otherwise uv chooses versions for all systems at once (:mod:`ftweb.app.native_lock`), and each
-  machine fetches its own wheels.
+- uv chooses the versions for all systems at once, whatever tabs can run. They travel in the bundle
+  (:mod:`ftweb.app.native_lock`), and each machine fetches its own wheels.
+- A package from a folder or a file of this machine travels as a wheel.
+- The project has such an environment too, in which the app is checked and migrated.
+- A machine that cannot install them does without an environment, if the bundle has the same
+  versions for tabs and none has compiled code.
 """
 
 from __future__ import annotations
 
-import compileall
-import hashlib
 import io
 import re
 import shutil
 import sys
+import tempfile
 import zipfile
-from importlib.metadata import version
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
 import click
 
-from ftweb.app.api.loader import HERE, KEPT, SITE
+from ftweb.app.api.loader import KEPT, SITE, TABS
 from ftweb.app.native_lock import SAVED_NATIVE_LOCK, NativeLock
-from ftweb.bridge.base.bundle import Bundle
+from ftweb.bridge.base.bundle import TABS_LACK, Bundle
 from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.layout import NATIVE_FOLDER
-from ftweb.cli.checks.packages import LEFT_OUT, LOCK, Packages, prepare
-from ftweb.cli.checks.requirements import find_requirements, read_requirements
+from ftweb.bridge.base.virtual_environment import PINS, VirtualEnvironment
+from ftweb.cli.checks.packages import (
+    LEFT_OUT,
+    LOCK,
+    OWN_PINS,
+    WHEELS,
+    Packages,
+    has_current_lock,
+    prepare,
+)
+from ftweb.cli.checks.requirements import (
+    Requirements,
+    find_local,
+    find_requirements,
+    list_entries,
+    list_pins,
+    load_requirements,
+    normalise_name,
+)
 from ftweb.cli.checks.uv import UvError, run_uv
 from ftweb.errors import AppLoadError
-from ftweb.native.folder import HostFolder
+from ftweb.native.folder import OWN_WHEELS, HostFolder
 
-_STAMP: Final = "ftweb-stamp"
+_OLDEST_PYTHON: Final = "3.12"
+"""A further machine may have any Python that ftweb runs on."""
+
+_NEEDED_BY_HOST: Final = "msgspec>=0.20"
+
+_SAME_WHEELS: Final = {"SOURCE_DATE_EPOCH": "315532800"}
+"""Without a fixed time, each build of a local package would make another bundle."""
 
 
 def load_native_lock(app_dir: Path) -> NativeLock:
@@ -42,14 +66,15 @@ def load_native_lock(app_dir: Path) -> NativeLock:
 
 
 def save_native_lock(app_dir: Path, lock: NativeLock) -> None:
-    """Save a lock in the project. One without a reason removes the file.
+    """Save a lock's reason with the pins of the project's environment, or else remove the file.
 
     Raises:
         AppLoadError: it cannot be written.
     """
     path = app_dir / SAVED_NATIVE_LOCK
     try:
-        if lock.reason:
+        lock = lock._replace(pins=VirtualEnvironment.of_project(app_dir).read_pins())
+        if any(lock):
             path.parent.mkdir(exist_ok=True)
             path.with_name(".gitignore").write_text("*\n", "utf-8")
             path.write_bytes(lock.encode())
@@ -67,111 +92,205 @@ def prepare_for_native_host(app_dir: Path) -> tuple[Packages, NativeLock]:
     """
     if (listing := find_requirements(app_dir)) is None or getattr(sys, "frozen", False):
         return prepare(app_dir), NativeLock()
-    wanted = read_requirements(app_dir, listing)
-    stamp = f"# For requirements {hashlib.sha256(wanted.encode()).hexdigest()[:16]}\n"
-    lock = load_native_lock(app_dir)
-    if not lock.pins.startswith(stamp):
-        try:
-            packages = prepare(app_dir, only_if_complete=True)
-            if not packages.left_out:
-                return packages, NativeLock()
-            reason = f"They lack {', '.join(packages.left_out)}."
-        except AppLoadError as error:
-            reason = error.message
-        lock = NativeLock(reason, stamp + _choose_versions(app_dir, listing, wanted, lock.pins))
-    place = app_dir / KEPT / HERE
-    if not (place / LOCK).is_file() or (place / LOCK).read_text("utf-8") != lock.pins:
-        (place / LOCK).unlink(missing_ok=True)
-        _install(lock.pins, place / SITE, folder=app_dir)
-        (place / LOCK).write_text(lock.pins, "utf-8")
-    return Packages(tuple(re.findall(r"(?m)^[\w.-]+==[^\s;]+", lock.pins))), lock
+    app_dir, saved = app_dir.absolute(), load_native_lock(app_dir)
+    try:
+        pins = _prepare_project(app_dir, listing.absolute(), saved.pins)
+    except UvError as error:
+        if has_current_lock(app_dir, listing):  # so a site of 1.3 starts without the index
+            return prepare(app_dir), NativeLock()
+        message = f"Cannot install the packages in {listing}: {error.reason}"
+        raise AppLoadError(message, code="packages_failed") from None
+    except OSError as error:
+        message = f"The packages of the app cannot be kept in {app_dir}: {error.strerror}."
+        raise AppLoadError(message, code="packages_failed") from None
+    is_known = saved.pins == pins and saved.reason.startswith(TABS_LACK)
+    reason = saved.reason if is_known else _prepare_for_tabs(app_dir)
+    return Packages(tuple(list_pins(pins))), NativeLock(reason, pins)
 
 
-def _choose_versions(app_dir: Path, listing: Path, wanted: str, earlier: str) -> str:
+def _prepare_for_tabs(app_dir: Path) -> str:
+    """Install the packages for tabs. Return why they cannot have them all, if so."""
+    try:
+        packages = prepare(app_dir, only_if_complete=True)
+    except AppLoadError as error:
+        return f"{TABS_LACK} its packages. {error.message}"
+    if packages.left_out:
+        return f"{TABS_LACK} {', '.join(packages.left_out)}."
+    for new, old in packages.replaced.items():
+        if "==" in old and new != old:
+            click.echo(f"Note: Tabs get Pyodide's {new}. A native host has {old}.", err=True)
+    return ""
+
+
+def _prepare_project(app_dir: Path, listing: Path, earlier: str) -> str:
+    """Bring the project's environment up to date, and return its pins.
+
+    Raises:
+        UvError: no versions can be chosen.
+    """
+    asked, venv = load_requirements(app_dir, listing), VirtualEnvironment.of_project(app_dir)
+    pins = venv.read_pins() or earlier
+    if not pins.startswith(asked.native_stamp):
+        click.echo(f"Choosing versions for {listing.name} that run without a browser.", err=True)
+        (app_dir / KEPT).mkdir(exist_ok=True)
+        (app_dir / KEPT / ".gitignore").write_text("*\n", "utf-8")
+        pins = asked.native_stamp + _choose_versions(app_dir, asked, pins)
+    if not (venv.is_usable() and venv.read_pins() == pins):
+        click.echo("Fetching the app's packages for this machine.", err=True)
+        venv.create()
+        venv.link_packages()
+        _install(pins, venv, wheels=app_dir / KEPT / OWN_WHEELS, folder=app_dir)
+    return pins
+
+
+def _choose_versions(app_dir: Path, asked: Requirements, earlier: str) -> str:
     """Return pins with hashes that hold for all systems. The ``earlier`` ones stay if they can."""
-    click.echo(f"Choosing versions for {listing.name} that run without a browser.", err=True)
-    kept = app_dir / KEPT
-    kept.mkdir(exist_ok=True)
+    wanted, wheels = f"{asked.wanted}\n{asked.locked}", app_dir / KEPT / OWN_WHEELS
+    # uv keeps the versions and hashes that its output has already.
+    hashed = [one for one in list_entries(wanted) if " --hash" in one and list_pins(one)]
     files = {
         "wanted.txt": wanted,
-        "chosen.txt": earlier,
-        "constraints.txt": f"msgspec=={version('msgspec')}",
-        "excludes.txt": "\n".join(LEFT_OUT),
+        "chosen.txt": "\n".join(hashed or list_pins(earlier or _read_lock_of_tabs(app_dir))),
+        "constraints.txt": asked.constraints + _NEEDED_BY_HOST,
+        "excludes.txt": "ftweb",
     }
     for name, text in files.items():
-        (kept / name).write_text(text, "utf-8")
+        (app_dir / KEPT / name).write_text(text, "utf-8")
+    shutil.rmtree(wheels, ignore_errors=True)
+    wheels.mkdir()
+    for path in (app_dir / WHEELS).glob("*.whl"):
+        if not path.stem.endswith("wasm32"):
+            shutil.copyfile(path, wheels / path.name)
     command = (
         *("pip", "compile", f"{KEPT}/wanted.txt", "--output-file", f"{KEPT}/chosen.txt"),
         *("--constraints", f"{KEPT}/constraints.txt", "--excludes", f"{KEPT}/excludes.txt"),
         *("--universal", "--generate-hashes", "--no-header", "--no-annotate"),
-        *("--no-emit-package", "msgspec", "--python", sys.executable),
+        *("--python", sys.executable),
     )
-    try:
-        run_uv(command, folder=app_dir, wheels=(), environment={})
-    except UvError as error:
-        message = f"Cannot install the packages in {listing}: {error.reason}"
-        raise AppLoadError(message, code="packages_failed") from None
-    return (kept / "chosen.txt").read_text("utf-8")
+    chosen = _run_preferring(("--python-version", _OLDEST_PYTHON), command, app_dir, wheels)
+    return "".join(f"{_pack_if_local(app_dir, one, wheels)}\n" for one in list_entries(chosen))
+
+
+def _read_lock_of_tabs(app_dir: Path) -> str:
+    """Return the versions with which the app has run so far, unless Pyodide's are among them."""
+    paths = filter(Path.is_file, (app_dir / LOCK, app_dir / KEPT / TABS / LOCK))
+    text = next((path.read_text("utf-8") for path in paths), "")
+    return "" if "# Pyodide's " in text else text
+
+
+def _pack_if_local(app_dir: Path, entry: str, wheels: Path) -> str:
+    """Make a wheel of a package from a folder or a file, and return the entry that names it."""
+    if (source := find_local(app_dir, entry)) is None:
+        return entry
+    with tempfile.TemporaryDirectory(prefix="ftweb-") as built:
+        if source.suffix != ".whl":
+            command = ("build", "--wheel", str(source), "-o", built, "--python", sys.executable)
+            run_uv(command, folder=app_dir, environment=_SAME_WHEELS)
+            source = next(Path(built).glob("*.whl"))
+        shutil.copyfile(source, wheels / source.name)
+    marker = re.search(r" ;.*?(?= --hash|$)", entry)
+    return f"./{OWN_WHEELS}/{source.name}{marker[0] if marker else ''}"
 
 
 def install_for_host(data_dir: Path, bundle: Bundle) -> None:
     """Give the native host of a data directory the packages of this bundle.
 
+    A host that runs another bundle meanwhile keeps its own.
+
     Raises:
         AppLoadError: ``packages_failed``.
         StorageError: the directory cannot be written.
     """
-    target = HostFolder(data_dir.absolute() / NATIVE_FOLDER).packages
-    with zipfile.ZipFile(io.BytesIO(bundle.tab_data)) as archive:
-        members = [one for one in archive.infolist() if one.filename.startswith(f"{SITE}/")]
-        pins = bundle.native_lock.pins
-        if any(one.filename.endswith(".so") for one in members):
-            names = "\n".join(one.filename for one in members)
-            found = re.findall(rf"(?m)^{SITE}/([^/-]+)-([^/]+)\.dist-info/METADATA$", names)
-            pins = "".join(f"{name}=={number}\n" for name, number in found)
-        content = pins or "".join(f"{one.filename} {one.CRC}\n" for one in members)
-        stamp = hashlib.sha256(f"{HERE} {content}".encode()).hexdigest()
-        try:
-            if (target / _STAMP).is_file() and (target / _STAMP).read_text("ascii") == stamp:
-                return
-            shutil.rmtree(target, ignore_errors=True)
-            if pins:
-                _install(pins, target, folder=data_dir)
-            elif members:
-                archive.extractall(target.parent, members)
-            else:
-                return
-            compileall.compile_dir(target, quiet=2)  # or each start of the host would
-            (target / _STAMP).write_text(stamp, "ascii")
-        except OSError as error:
-            raise make_storage_error(data_dir, error) from error
+    folder = HostFolder(data_dir.absolute() / NATIVE_FOLDER)
+    venv = VirtualEnvironment(folder.locate_venv(bundle.tab_data))
+    try:
+        folder.remove_other_venvs(venv.path)
+        if not venv.is_usable():
+            with zipfile.ZipFile(io.BytesIO(bundle.tab_data)) as archive:
+                _install_from_bundle(archive, bundle.native_lock.pins, venv)
+    except OSError as error:
+        raise make_storage_error(data_dir, error) from error
+    finally:
+        if not venv.is_usable():  # or the host would take it
+            shutil.rmtree(venv.path, ignore_errors=True)
 
 
-def _install(pins: str, target: Path, *, folder: Path) -> None:
-    """Install pinned packages into an empty folder. The index is asked only if uv lacks some."""
-    if getattr(sys, "frozen", False):
-        raise AppLoadError(
-            "The standalone file cannot install the app's compiled packages. Install ftweb with "
-            "Python.",
-            code="packages_failed",
+def _install_from_bundle(archive: zipfile.ZipFile, pins: str, venv: VirtualEnvironment) -> None:
+    """Make the environment for a bundle, unless it has no packages or those for tabs will do."""
+    names = [name for name in archive.namelist() if name.startswith(f"{SITE}/")]
+    found = re.findall(rf"(?m)^{SITE}/([^/-]+)-([^/]+)\.dist-info/METADATA$", "\n".join(names))
+    of_tabs = [f"{normalise_name(name)}=={number}" for name, number in found]
+    is_pure = not any(name.endswith(".so") for name in names)
+    own = archive.read(name).decode().split() if (name := f"{SITE}/{OWN_PINS}") in names else []
+    if not pins:  # the first machine has no native host, or runs 1.3
+        if is_pure and (not found or any(name.endswith("/direct_url.json") for name in names)):
+            return  # the index may have another package of the same name
+        pins = "\n".join({normalise_name(pin): pin for pin in (*of_tabs, *own)}.values())
+    try:
+        if getattr(sys, "frozen", False):
+            raise AppLoadError(
+                "The standalone file cannot install the app's packages. Install ftweb with Python.",
+                code="packages_failed",
+            )
+        click.echo("Installing the app's packages for the native host.", err=True)
+        venv.create()
+        prefix = f"{SITE}/{OWN_WHEELS}"
+        archive.extractall(venv.path, [name for name in names if name.startswith(prefix)])
+        # There uv finds the project's settings, if this is the first machine.
+        _install(pins, venv, wheels=venv.path / prefix, folder=Path(), is_complete=not own)
+    except AppLoadError as error:
+        if not (is_pure and found and _has_all_pins(of_tabs, pins)):
+            raise
+        click.echo(
+            f"Note: {error.message}\nThe host takes the same versions from the app's bundle. Its "
+            "subprocesses will not find those.",
+            err=True,
         )
-    click.echo("Fetching the app's packages for this machine.", err=True)
-    shutil.rmtree(target, ignore_errors=True)
-    target.mkdir(parents=True)
-    listing = target.absolute() / LOCK
-    listing.write_text(pins, "utf-8")
+
+
+def _has_all_pins(of_tabs: Sequence[str], pins: str) -> bool:
+    """Return whether tabs have these versions, but for those that a host can do without."""
+    spared = {"msgspec", *LEFT_OUT}
+    names = set(map(normalise_name, of_tabs))
+    for entry in list_entries(pins):
+        for pin in set(list_pins(entry)).difference(of_tabs):
+            name = normalise_name(pin)
+            if name in names or not (name in spared or ";" in entry):
+                return False
+    return True
+
+
+def _install(
+    pins: str, venv: VirtualEnvironment, *, wheels: Path, folder: Path, is_complete: bool = True
+) -> None:
+    """Install pins into a new environment. The index is asked only if uv lacks some.
+
+    Args:
+        is_complete: the pins include all that they depend on.
+    """
+    wheels.mkdir(parents=True, exist_ok=True)
+    listing = venv.path / "requirements.txt"
+    listing.write_text(pins.replace(f"./{OWN_WHEELS}/", f"{wheels.as_uri()}/"), "utf-8")
     command = (
-        *("pip", "install", "--requirements", str(listing), "--no-deps", "--link-mode", "copy"),
-        *("--target", str(target.absolute()), "--python", sys.executable),
+        *("pip", "install", "--requirements", str(listing), "--python", str(venv.python)),
+        *("--compile-bytecode", *["--no-deps"] * is_complete),
     )
     try:
-        try:
-            run_uv((*command, "--offline"), folder=folder, wheels=(), environment={})
-        except UvError:
-            run_uv(command, folder=folder, wheels=(), environment={})
+        _run_preferring(("--offline",), command, folder, wheels)
     except UvError as error:
         raise AppLoadError(
             f"Cannot install the app's packages on this machine: {error.reason.strip()}\nFor its "
             "first start with --native it has to reach the package index.",
             code="packages_failed",
         ) from None
+    (venv.path / PINS).write_text(pins, "utf-8")
+
+
+def _run_preferring(
+    options: Sequence[str], command: Sequence[str], folder: Path, wheels: Path
+) -> str:
+    """Run uv with some further options, or if that fails without them. Return its output."""
+    try:
+        return run_uv((*command, *options), folder=folder, wheels=[wheels.as_uri()])
+    except UvError:
+        return run_uv(command, folder=folder, wheels=[wheels.as_uri()])

@@ -3,17 +3,20 @@
 - uv chooses the versions for Pyodide's platform and writes them to ``requirements.lock``, with
   their hashes. It does so again when the requirements have changed. Authors commit both files. A
   web app's lock is in ``.ftweb``, since its project is to stay as it is.
+- A native host's versions, or else those in ``uv.lock``, are taken where tabs can run them.
 - An older version with a wheel is better than a newer one without. But what the app itself asks
   for never falls behind by a major version, or by a minor one before 1.0.
 - The packages are kept in ``.ftweb`` in the app's directory, so later runs need no network.
   ``tabs`` travels with the app; another folder lets this machine import the app, to check it.
+  That one stays as it is while it is a native host's environment, and tabs lack no package.
 - ftweb and msgspec are left out, since tabs already have them. So is what only speeds up a server
   with sockets of its own.
 
 For a package without a wheel for tabs, the first of these that works is taken:
 
 1. A build without a compiler, since many C extensions have a Python fallback.
-2. The wheel of Pyodide's own distribution, in the version that it has there.
+2. The wheel of Pyodide's own distribution, in the version that it has there. That overrules the
+   app's own pin, but not what other packages need.
 3. A build by pyodide-build, whose wheels go to ``wheels`` and should be committed too. That takes
    long, so for a web app it is tried only once an import has missed the package, and no other
    version has a wheel.
@@ -22,12 +25,11 @@ For a package without a wheel for tabs, the first of these that works is taken:
 
 from __future__ import annotations
 
-import hashlib
 import json
 import re
 import shutil
 import sys
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -36,15 +38,26 @@ import click
 
 from ftweb.app.api.loader import HERE, KEPT, SHARED_LIBRARIES, SITE, TABS
 from ftweb.app.web_app import read_web_app
+from ftweb.bridge.base.virtual_environment import VirtualEnvironment
 from ftweb.bridge.pages.assets import find_runtime
 from ftweb.cli.checks.distribution import Distribution, DownloadError
-from ftweb.cli.checks.requirements import WANTED, find_requirements, read_requirements
+from ftweb.cli.checks.requirements import (
+    WANTED,
+    find_requirements,
+    list_entries,
+    list_pins,
+    load_requirements,
+    normalise_name,
+)
 from ftweb.cli.checks.uv import UvError, run_uv
 from ftweb.errors import AppLoadError
 
 LOCK: Final = "requirements.lock"
 WHEELS: Final = "wheels"
 FROM_PYODIDE: Final = f"{KEPT}/pyodide"
+
+OWN_PINS: Final = "ftweb-pins.txt"
+"""The file among the packages for tabs with the app's pins that Pyodide's versions replace."""
 
 NO_COMPILER: Final = {
     **dict.fromkeys(("CC", "CXX", "CARGO", "RUSTC"), "false"),
@@ -79,9 +92,9 @@ class Packages:
 
     def find_left_out(self, module: str) -> str | None:
         """Return the package that is left out and would probably have brought a module."""
-        top = _normalise(module.partition(".")[0])
+        top = normalise_name(module.partition(".")[0])
         for package in self.left_out:
-            name = _normalise(package)
+            name = normalise_name(package)
             if top in (name, _MODULES.get(name)) or top in name.split("-") or name == f"py{top}":
                 return package
         return None
@@ -120,6 +133,13 @@ def prepare(
         ) from error
 
 
+def has_current_lock(app_dir: Path, listing: Path) -> bool:
+    """Return whether tabs have all that the app now asks for, and none of it from Pyodide."""
+    lock = _read(app_dir / KEPT / TABS / LOCK)
+    digest = load_requirements(app_dir, listing).digest
+    return f" {digest} " in lock and not re.search(r"(?m)^# (?:Left out|Pyodide's) ", lock)
+
+
 class _Installer:
     """The packages of one app."""
 
@@ -134,15 +154,22 @@ class _Installer:
         self._python = tabs["info"]["python"].rpartition(".")[0]
         self._for_tabs = ("--python-version", self._python, "--python-platform", platform)
         self._msgspec = tabs["packages"]["msgspec"]["version"]
-        self._wanted = read_requirements(folder, listing)
-        digest = hashlib.sha256(self._wanted.encode()).hexdigest()
-        self._stamp = f"# Made by ftweb from {WANTED} {digest[:16]} for {platform}\n"
+        self._asked = asked = load_requirements(folder, listing)
+        self._stamp = f"# Made by ftweb from {WANTED} {asked.digest} for {platform}\n"
         lock = _read(self._lock)
-        self._is_locked = lock.startswith(self._stamp)
+        # Up to 1.3 a version that "stands for" another could overrule what other packages need.
+        is_doubtful = re.search(r"(?m)^# Pyodide's (\S+) stands for (?!\1$)", lock)
+        self._is_locked = lock.startswith(self._stamp) and not is_doubtful
         comments = lock if self._is_locked else ""
         self._left_out = dict(re.findall(r"(?m)^# Left out (\S+): (.*)$", comments))
-        self._replaced = dict(re.findall(r"(?m)^# Pyodide's (\S+) stands for (\S+)$", comments))
+        self._replaced: dict[str, str] = dict(
+            re.findall(r"(?m)^# Pyodide's (\S+) .* (\S+)$", comments)
+        )
         self._built: set[str] = set()
+        self._refused: set[str] = set()
+        """The packages whose version in Pyodide's distribution others do not allow."""
+        pins = VirtualEnvironment.of_project(folder).read_pins()
+        self._native_pins = pins if pins.startswith(asked.native_stamp) else ""
 
     def prepare(self, needed: str | None, *, only_if_complete: bool) -> Packages:
         """Resolve and install. If a package has no wheel, find a remedy and retry."""
@@ -161,20 +188,31 @@ class _Installer:
                 self._install(TABS, *self._for_tabs, environment=NO_COMPILER)
                 break
             except UvError as error:
-                if error.package is None or _normalise(error.package) in failed:
+                package = error.package
+                if package is None or normalise_name(package) in failed:
+                    package = self._take_back_replacement(error)
+                if package is None:
                     raise self._make_install_error(error) from None
-                failed.add(_normalise(error.package))
-                self._find_wheel(
-                    error.package, may_build=not (self._is_web_app or only_if_complete)
-                )
+                failed.add(normalise_name(package))
+                may_build = package == needed or not (self._is_web_app or only_if_complete)
+                self._find_wheel(package, may_build=may_build)
         # For a package built for tabs, the lock file has only that wheel's hash.
         options = ("--no-verify-hashes",) if self._list_wheel_folders() else ()
         try:
-            self._install(HERE, *options)
+            if self._left_out or not self._native_pins:
+                self._install(HERE, *options)
         except UvError as error:
             raise self._make_install_error(error) from None
-        installed = re.findall(r"^[\w.-]+==[^\s;]+", _read(self._lock), re.MULTILINE)
-        return Packages(tuple(installed), self._left_out, self._replaced)
+        return Packages(tuple(list_pins(_read(self._lock))), self._left_out, self._replaced)
+
+    def _take_back_replacement(self, error: UvError) -> str | None:
+        """Give up a version of Pyodide's that a conflict names. Return what it had replaced."""
+        named = set(map(normalise_name, re.findall(r"[\w.-]*\w", error.conflict)))
+        for new in reversed(self._replaced):
+            if normalise_name(new) in named:
+                self._refused.add(normalise_name(new))
+                return self._replaced.pop(new)
+        return None
 
     def _make_install_error(self, error: UvError) -> AppLoadError:
         old = (
@@ -182,7 +220,8 @@ class _Installer:
             if error.package
             else ""
         )
-        lines = dict(enumerate(self._wanted.splitlines(), 1))  # uv names a line of its own copy
+        # uv names a line of its own copy.
+        lines = dict(enumerate(_read(self._kept / "wanted.txt").splitlines(), 1))
         reason = re.sub(
             r"\S*wanted\.txt:(\d+):\d+", lambda found: lines.get(int(found[1]), ""), error.reason
         )
@@ -192,13 +231,18 @@ class _Installer:
 
     def _find_wheel(self, package: str, *, may_build: bool) -> None:
         """Get a wheel for tabs of a package that has none, or else leave the package out."""
-        name, self._is_locked = _normalise(package), False
+        name, self._is_locked = normalise_name(package), False
         self._left_out.pop(package, None)
         if _DRIVER.fullmatch(name):
             self._left_out[package] = _DRIVER_REASON
             return
         reason = "it has compiled code and no wheel for Pyodide"
-        if name in self._distribution.packages:
+        if name in self._refused:
+            reason = (
+                "it has compiled code. Pyodide has a wheel of version "
+                f"{self._distribution.packages[name].version}, which other packages do not allow"
+            )
+        elif name in self._distribution.packages:
             click.echo(f"Fetching {name} from Pyodide's distribution.", err=True)
             try:
                 self._distribution.fetch(name, self._folder / FROM_PYODIDE)
@@ -232,41 +276,49 @@ class _Installer:
     def _choose(self) -> None:
         if not (self._left_out or self._replaced or self._built):
             click.echo(f"Choosing versions for {self._listing.name} that run in tabs.", err=True)
-        msgspec = f"msgspec=={self._msgspec}\n"
-        excluded = [*LEFT_OUT, *map(_normalise, self._left_out)]
-        constraints = self._write("constraints.txt", msgspec)
+        given = [f"msgspec=={self._msgspec}", *self._replaced]
+        wanted = _unpin(self._asked.wanted, given)
+        fixed = _unpin(self._asked.constraints, given) + "".join(f"{pin}\n" for pin in given)
+        excluded = [*LEFT_OUT, *map(normalise_name, self._left_out)]
+        constraints = self._write("constraints.txt", fixed)
         command = [
-            *("pip", "compile", self._write("wanted.txt", self._wanted), "--no-header"),
+            *("pip", "compile", self._write("wanted.txt", wanted), "--no-header"),
             *("--no-emit-package", "msgspec", "--constraints", constraints),
             *("--excludes", self._write("excludes.txt", "\n".join(excluded))),
-            *("--overrides", self._write("overrides.txt", "\n".join(self._replaced))),
             *self._for_tabs,
         ]
-        for name in (*map(_normalise, self._replaced), *self._built):
+        for name in (*map(normalise_name, self._replaced), *self._built):
             command += ("--upgrade-package", name)  # or its old hashes would stay
         # uv keeps versions that are locked already.
-        asked, chosen = (
-            self._write(name, _read(self._lock)) for name in ("asked.txt", "chosen.txt")
-        )
+        own = list_pins(self._native_pins or self._asked.locked)
+        preferred = "\n".join(own) or _read(self._lock)
+        asked, chosen = (self._write(name, preferred) for name in ("asked.txt", "chosen.txt"))
         locking = [*command, "--output-file", chosen, "--generate-hashes", "--no-annotate"]
         try:
             self._uv(*command, "--no-deps", "--output-file", asked, environment=NO_COMPILER)
-            self._write("constraints.txt", msgspec + _floors(_read(self._folder / asked)))
+            self._write("constraints.txt", fixed + _floors(_read(self._folder / asked)))
         except UvError:
             pass  # its newest source cannot even be read here: only a wheel can help
-        if re.search(r"(?im)^django\b", _read(self._folder / asked) or self._wanted):
+        if re.search(r"(?im)^django\b", _read(self._folder / asked) or wanted):
             # Django asks for the time zones only on Windows, but tabs lack them too.
             locking.append(self._write("added.txt", "tzdata\n"))
         try:
             self._uv(*locking, "--only-binary", ":all:")
         except UvError:
-            self._write("constraints.txt", msgspec)
+            self._write("constraints.txt", fixed)
             self._uv(*locking, environment=NO_COMPILER)
         comments = [f"# Left out {name}: {why}\n" for name, why in self._left_out.items()]
-        comments += (f"# Pyodide's {new} stands for {old}\n" for new, old in self._replaced.items())
+        comments += (f"# Pyodide's {new} replaces {old}\n" for new, old in self._replaced.items())
         text = "".join([self._stamp, *comments, _read(self._folder / chosen)])
         self._lock.write_text(text, "utf-8")
         self._is_locked = True
+        names = set(map(normalise_name, own)) - set(map(normalise_name, self._replaced))
+        if other := [
+            pin for pin in list_pins(text) if normalise_name(pin) in names and pin not in own
+        ]:
+            click.echo(
+                f"Tabs cannot run all locked versions, and get {', '.join(other)}.", err=True
+            )
 
     def _write(self, name: str, text: str) -> str:
         """Write a file for uv, and return its path from the app's directory."""
@@ -290,6 +342,7 @@ class _Installer:
             *("--no-deps", "--target", f"{KEPT}/{name}/{SITE}", "--python", sys.executable),
             # Links would lead out of the app's directory.
             *("--link-mode", "copy", *options),
+            *["--no-cache"] * self._asked.has_local,  # uv's cache misses a change in their modules
             environment=environment,
         )
         for scripts in ("bin", "Scripts"):
@@ -297,11 +350,13 @@ class _Installer:
         if name == TABS:
             for path in [path for pattern in NOT_FOR_TABS for path in place.rglob(pattern)]:
                 path.unlink()
+            if own := [old for new, old in self._replaced.items() if "==" in old and old != new]:
+                (place / SITE / OWN_PINS).write_bytes("\n".join(sorted(own)).encode())
         (place / LOCK).write_text(lock, "utf-8")
 
     def _unpack_libraries(self, target: Path) -> None:
         """Fetch what the lock takes from Pyodide's distribution, and unpack its libraries."""
-        for name in map(_normalise, self._replaced):
+        for name in map(normalise_name, self._replaced):
             try:
                 _, *archives = self._distribution.fetch(name, self._folder / FROM_PYODIDE)
             except DownloadError as error:
@@ -326,9 +381,16 @@ class _Installer:
         run_uv(arguments, folder=self._folder, wheels=wheels, environment=environment)
 
 
-def _normalise(package: str) -> str:
-    """Return a package's name as registries compare it, without a version."""
-    return re.sub(r"[-_.]+", "-", package.partition("==")[0]).lower()
+def _unpin(requirements: str, packages: Sequence[str]) -> str:
+    """Return requirements in which these packages may have any version."""
+    names, text = set(map(normalise_name, packages)), ""
+    for entry in list_entries(requirements):
+        found = re.match(r"([\w.-]+)\s*(\[.*?\])?\s*\(?[<>=!~][^;]*(;.*?)?(?: --hash.*)?$", entry)
+        if found and normalise_name(found[1]) in names:
+            text += "".join(found.groups("")) + "\n"
+        else:
+            text += f"{entry}\n"
+    return text
 
 
 def _strip_reasons(lock: str) -> str:

@@ -26,12 +26,14 @@ class UvError(Exception):
 
     Attributes:
         reason: its error message.
+        conflict: its whole explanation, if no versions fit together; otherwise empty.
         package: the package that has no wheel and cannot be built, with its version if known.
     """
 
     def __init__(self, stderr: str) -> None:
         last = stderr.strip().rpartition("\n")[2]  # pyodide-build prints a traceback
         self.reason = (stderr.partition("error: ")[2] or last)[:SHOWN_CHARS]
+        self.conflict = stderr.partition("No solution found")[2]
         self.package: str | None = None
         if found := _NO_WHEEL.search(" ".join(stderr.split())):
             pin = found[3] or ""
@@ -39,9 +41,13 @@ class UvError(Exception):
 
 
 def run_uv(
-    arguments: Sequence[str], *, folder: Path, wheels: Sequence[str], environment: Mapping[str, str]
-) -> None:
-    """Run uv in a folder. It looks for packages in the subfolders ``wheels`` too.
+    arguments: Sequence[str],
+    *,
+    folder: Path,
+    wheels: Sequence[str] = (),
+    environment: Mapping[str, str] = {},
+) -> str:
+    """Run uv in a folder, and return its output. It looks for packages in ``wheels`` too.
 
     Raises:
         UvError: it has failed.
@@ -65,6 +71,7 @@ def run_uv(
     )
     if done.returncode != 0:
         raise UvError(done.stderr)
+    return done.stdout
 
 
 def _find_uv() -> str:

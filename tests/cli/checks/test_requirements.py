@@ -7,6 +7,7 @@ import hashlib
 import http.server
 import json
 import shutil
+import ssl
 import sysconfig
 import threading
 import zipfile
@@ -15,9 +16,10 @@ import pytest
 
 from ftweb.app.web_app import SAVED_WEB_APP
 from ftweb.bridge.pages.assets import find_runtime
-from ftweb.cli.checks import packages
+from ftweb.cli.checks import distribution, packages
 from ftweb.cli.checks.distribution import MIRROR, Distribution
 from ftweb.cli.checks.requirements import find_requirements, read_requirements
+from tests.bridge.certificates import make_certificate
 from tests.cli.checks.test_packages import Registry, registry
 from tests.cli.test_web_app import SITE
 
@@ -144,6 +146,7 @@ def mirror(tmp_path, monkeypatch, registry, project):
     registry.wheel("imaging", "FOR = 'this machine'", tag=here, version="2")
     (project / "requirements.txt").write_text("imaging==1\n")
     made = Mirror(tmp_path, monkeypatch)
+    made.here = here
     yield made
     made.close()
 
@@ -156,6 +159,38 @@ def test_a_compiled_package_comes_from_pyodide_and_is_kept(mirror, project):
     assert packages.prepare(project) == found
     assert (tabs / "site-packages" / "imaging.py").read_text() == "FOR = 'tabs'"
     assert (tabs / "site-packages" / "ftweb.libs" / "libjpeg.so").read_text() == "a library"
+
+
+def test_pyodides_version_is_taken_only_where_other_packages_allow_it(mirror, project, registry):
+    registry.wheel("gallery", "", "imaging==1")
+    (project / "requirements.txt").write_text("gallery==1\n")
+    found = packages.prepare(project)
+    assert (found.installed, found.replaced) == (("gallery==1",), {})
+    assert "version 2, which other packages do not allow" in found.left_out["imaging==1"]
+    assert packages.prepare(project, needed="imaging==1").installed == ("gallery==1",)
+
+    lock = project / ".ftweb" / "requirements.lock"
+    stamp = lock.read_text().splitlines()[0]
+    lock.write_text(f"{stamp}\n# Pyodide's imaging==2 stands for imaging==1\nimaging==2\n")
+    assert packages.prepare(project).installed == ("gallery==1",)  # 1.3 wrote such a lock
+
+    registry.wheel("gallery", "", "imaging>=1", version="1.1")
+    (project / "limits.txt").write_text("imaging==1\n")
+    (project / "requirements.txt").write_text("gallery\n-c limits.txt\n")
+    assert packages.prepare(project).installed == ("gallery==1.1", "imaging==2")
+
+
+def test_the_systems_root_certificates_count(mirror, tmp_path, monkeypatch):
+    certfile, keyfile = make_certificate(tmp_path, "127.0.0.1")
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    context.load_cert_chain(certfile, keyfile)
+    mirror.server.socket = context.wrap_socket(mirror.server.socket, server_side=True)
+    monkeypatch.setenv(MIRROR, f"https://127.0.0.1:{mirror.server.server_port}")
+    fetch = functools.partial(Distribution.load(packages.find_runtime()).fetch, "imaging", tmp_path)
+    with pytest.raises(distribution.DownloadError, match="CERTIFICATE_VERIFY_FAILED"):
+        fetch()
+    monkeypatch.setattr(distribution, "SYSTEM_ROOTS", str(certfile))
+    assert fetch()[0].read_bytes() == mirror.wheel.read_bytes()
 
 
 def test_a_wheel_with_another_hash_is_not_used(mirror, project):

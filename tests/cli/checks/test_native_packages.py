@@ -1,0 +1,209 @@
+"""A native host's virtual environment. A local folder serves as the registry."""
+
+import shutil
+import sys
+import zipfile
+
+import pytest
+
+from ftweb.bridge.base.bundle import make_bundle, read_bundle
+from ftweb.bridge.base.layout import NATIVE_FOLDER
+from ftweb.bridge.base.virtual_environment import VirtualEnvironment
+from ftweb.cli.checks import packages
+from ftweb.cli.checks.native_packages import (
+    install_for_host,
+    prepare_for_native_host,
+    save_native_lock,
+)
+from ftweb.cli.checks.uv import run_uv
+from ftweb.errors import AppLoadError
+from ftweb.native.folder import HostFolder
+from tests.cli.checks.test_packages import BACKEND, registry
+from tests.cli.checks.test_requirements import mirror, project
+from tests.cli.test_native import Site
+
+__all__ = ["mirror", "project", "registry"]
+
+RUNS_PROGRAMS = """
+import json, subprocess, sys
+import click
+
+assert click.IS_THE_APPS
+subprocess.run(["greet"], check=True)
+
+def wsgi(environ, start_response):
+    commands = ["./tool"], ["greet"], [sys.executable, "-c", "import greeter; greeter.main()"]
+    start_response("200 OK", [])
+    return [json.dumps([subprocess.check_output(one, text=True) for one in commands]).encode()]
+"""
+
+
+@pytest.fixture(autouse=True)
+def only_this_registry(registry, monkeypatch):
+    for name, value in registry.settings.items():
+        monkeypatch.setenv(name, value)
+
+
+def check(project):
+    """Prepare the packages as a check with --native does, and return the bundle."""
+    save_native_lock(project, prepare_for_native_host(project)[1])
+    return make_bundle(project)
+
+
+def join(bundle, data_dir):
+    """Return the folder of a host that has nothing but the bundle."""
+    install_for_host(data_dir, read_bundle(bundle.data, sha256=bundle.sha256))
+    (folder := HostFolder(data_dir / NATIVE_FOLDER)).unpack(bundle.tab_data)
+    return folder
+
+
+def list_installed(venv):
+    return sorted(path.stem for path in VirtualEnvironment(venv).packages.glob("*.dist-info"))
+
+
+def write_package(folder, source):
+    folder.mkdir(parents=True, exist_ok=True)
+    backend = BACKEND.format(name="own", tag="py3-none-any")
+    files = {
+        "PKG-INFO": "Metadata-Version: 2.2\nName: own\nVersion: 1\n",
+        "own.py": source,
+        "backend.py": backend.replace(
+            '"COMPILER = %r" % os.environ.get("CC")', 'open("own.py").read()'
+        ),
+        "pyproject.toml": '[project]\nname = "own"\nversion = "1"\n[build-system]\n'
+        'requires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n',
+    }
+    for name, text in files.items():
+        (folder / name).write_text(text)
+
+
+def test_subprocesses_find_the_packages_their_commands_and_the_projects_scripts(ftweb, registry):
+    registry.wheel("click", "IS_THE_APPS = True")  # ftweb has another
+    registry.wheel("greeter", "def main(): print('hello')")
+    with zipfile.ZipFile(next(registry.folder.glob("greeter*")), "a") as wheel:
+        wheel.writestr(
+            "greeter-1.dist-info/entry_points.txt", "[console_scripts]\ngreet = greeter:main"
+        )
+    (ftweb.home / "requirements.txt").write_text("greeter\nclick\n")
+    (ftweb.home / "tool").write_text("#!/usr/bin/env python\nimport greeter; greeter.main()\n")
+    (ftweb.home / "website.py").write_text(RUNS_PROGRAMS)
+    assert Site(ftweb, "run", "website:wsgi", **registry.settings)("") == ["hello\n"] * 3
+
+
+def test_programs_can_be_run_although_the_bundle_has_no_modes(project, tmp_path):
+    files = {"tool": b"#!/bin/sh\n", "bare.sh": b"true", "compiled": b"\x7fELF", "notes": b"# a"}
+    for name, content in files.items():
+        (project / name).write_bytes(content)
+    as_on_windows = make_bundle(project)
+    (project / "tool").chmod(0o755)
+    assert make_bundle(project).sha256 == as_on_windows.sha256
+    app = join(as_on_windows, tmp_path / "data").app
+    assert [name for name in files if not (app / name).stat().st_mode & 0o100] == ["notes"]
+
+
+def test_the_versions_are_those_of_uv_lock(project, registry, tmp_path):
+    for name, needs in {"web": ["helper"], "helper": [], "linter": []}.items():
+        registry.wheel(name, "", *needs)
+    write_package(project / "libs" / "own", "")
+    (project / "pyproject.toml").write_text(
+        '[project]\nname = "blog"\nversion = "1"\nrequires-python = ">=3.12"\n'
+        'dependencies = ["web", "own"]\n[dependency-groups]\ndev = ["linter"]\n'
+        '[tool.uv.sources]\nown = { path = "libs/own", editable = true }\n'
+    )
+    run_uv(["lock", "--python", sys.executable], folder=project)
+    registry.wheel("web", "", "helper", version="2")
+    registry.wheel("helper", version="2")
+    assert {"helper==1", "web==1"} <= set(packages.prepare(project).installed)
+    assert list_installed(join(check(project), tmp_path / "a").venv) == [
+        "helper-1",
+        "own-1",
+        "web-1",
+    ]
+    run_uv(["lock", "--upgrade-package", "helper", "--python", sys.executable], folder=project)
+    assert "helper-2" in list_installed(join(check(project), tmp_path / "a").venv)
+    assert (project / ".ftweb/tabs/site-packages/helper-2.dist-info").is_dir()
+    (project / "uv.lock").write_text("<<<<<<<")
+    with pytest.raises(AppLoadError, match=r"uv\.lock cannot be read"):
+        check(project)
+
+
+def test_constraints_count_and_leave_no_path_in_the_bundle(project, registry, tmp_path):
+    for version in "123":
+        registry.wheel("web", version=version)
+    registry.wheel("for_windows")
+    (project / "requirements.txt").write_text("web\nfor-windows; os_name == 'nt'\n-c limits.txt\n")
+    (project / "limits.txt").write_text("web<3\n")
+    elsewhere = shutil.copytree(project, tmp_path / "elsewhere")
+    bundle = check(project)
+    assert bundle.sha256 == check(elsewhere).sha256
+    assert "for-windows==1" in bundle.native_lock.pins
+    assert list_installed(join(bundle, tmp_path / "a").venv) == ["web-2"]
+    (project / "limits.txt").write_text("web<2\n")
+    assert list_installed(join(check(project), tmp_path / "a").venv) == ["web-1"]
+
+
+def test_a_hash_in_the_requirements_is_checked(project, registry):
+    registry.wheel("web")
+    (project / "requirements.txt").write_text(f"web==1 \\\n  --hash=sha256:{'0' * 64}\n")
+    with pytest.raises(AppLoadError, match=r"(?i)hash mismatch"):
+        check(project)
+
+
+def test_a_local_package_travels_and_follows_its_source(project, tmp_path):
+    (project / "requirements.txt").write_text("-e ../own\n")
+    for source in ("OLD = 1", "NEW = 1"):
+        write_package(tmp_path / "own", source)
+        bundle = check(project)
+        shutil.rmtree(tmp_path / "own")
+        venv = VirtualEnvironment(join(bundle, tmp_path / "data").venv)
+        assert (venv.packages / "own.py").read_text() == source
+        assert (project / ".ftweb/tabs/site-packages/own.py").read_text() == source
+
+
+def test_pyodides_version_never_changes_the_hosts(mirror, project, registry, tmp_path):
+    registry.wheel("imaging", tag=mirror.here)
+    (registry.folder / "imaging-1.tar.gz").unlink()
+    packages.prepare(project)
+    assert list_installed(join(make_bundle(project), tmp_path / "a").venv) == ["imaging-1"]
+    bundle = check(project)
+    assert not bundle.native_lock.reason
+    assert list_installed(join(bundle, tmp_path / "b").venv) == ["imaging-1"]
+    assert packages.prepare(project).installed == ("imaging==2",)  # as a data command does
+    assert list_installed(VirtualEnvironment.of_project(project).path) == ["imaging-1"]
+
+
+def test_a_running_host_keeps_its_packages_while_others_are_installed(project, registry, tmp_path):
+    bundles = []
+    for version in "123":
+        registry.wheel("web", version=version)
+        (project / "requirements.txt").write_text(f"web=={version}\n")
+        bundles.append(check(project))
+    folder = join(bundles[0], tmp_path / "data")
+    for bundle in bundles[1:]:
+        install_for_host(tmp_path / "data", bundle)
+    assert list_installed(folder.venv) == ["web-1"]
+    folder.unpack(bundles[2].tab_data)
+    assert list_installed(folder.venv) == ["web-3"]
+    assert len(list(folder.venv.parent.iterdir())) == 2
+
+
+@pytest.mark.parametrize("has_pins", [True, False])
+def test_without_the_index_pure_packages_come_from_the_bundle(
+    project, registry, tmp_path, has_pins
+):
+    registry.wheel("web")
+    (project / "requirements.txt").write_text("web\n")
+    (check if has_pins else packages.prepare)(project)  # 1.3 has left it without pins
+    next(registry.folder.iterdir()).unlink()
+    folder = join(check(project), tmp_path / "data")
+    assert (folder.venv, (folder.packages / "web.py").is_file()) == (None, True)
+
+
+def test_a_project_that_has_moved_gets_a_new_environment(project, registry, tmp_path):
+    registry.wheel("web")
+    (project / "requirements.txt").write_text("web\n")
+    check(project)
+    venv = VirtualEnvironment.of_project(moved := project.rename(tmp_path / "moved"))
+    assert not venv.is_usable()
+    check(moved)
+    assert venv.is_usable()
