@@ -16,9 +16,10 @@ from typing import Any, Final
 import click
 
 from ftweb.app.api.loader import SITE
-from ftweb.app.web_app import WebApp, read_web_app
+from ftweb.app.web_app import MANAGE, WebApp, read_web_app
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.escapes import escape_controls
+from ftweb.cli.checks.blocking_views import find_blocking_views
 from ftweb.cli.checks.check import NATIVE_ADVICE, AppFacts, ObstaclesError, check_app
 from ftweb.cli.checks.data_mistakes import data_mistakes
 from ftweb.cli.checks.notes import collect_notes
@@ -216,6 +217,8 @@ def _find_code_mistakes(
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(source)
         found += find_secret_key_mistakes(tree, given)
+        is_wsgi = web_app is not None and (web_app.target == MANAGE or "wsgi:" in web_app.target)
+        found += find_blocking_views(tree, is_wsgi=is_wsgi)
         found += dict.fromkeys(find_variable_mistakes(tree, given, is_web_app=web_app is not None))
     return found
 
