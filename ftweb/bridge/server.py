@@ -24,6 +24,7 @@ from ftweb.app.machine import door
 from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.access.started import Started, describe
+from ftweb.bridge.access.trusted_origins import read_trusted_origins
 from ftweb.bridge.auditing.service import Auditing
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.capacity import raise_client_capacity
@@ -166,7 +167,7 @@ class _Bridge:
         self._addresses = shown_addresses(config.host)
         self._started = started = describe(config, port, self._addresses, home=self._home)
         self._storage, registry = storage, Registry(raise_client_capacity())
-        self._hosts = _allow_hosts(config, started.port)
+        self._hosts = _allow_hosts(config, started.port, bundle)
         here = _relay_info(config, started, assets, bundle)
         verifier = Verifier(guid=config.guid, presenter_token=config.identity.presenter_token)
         self._member = Member(
@@ -294,7 +295,6 @@ class _Bridge:
 
     async def _run_native_host(self) -> None:
         if self._config.native:
-            await self.updater.install_packages()
             folder = HostFolder(self._config.data_dir / NATIVE_FOLDER)
             await run_native_host(folder, self._bundle, self._member, self._web.channels)
 
@@ -427,13 +427,14 @@ def _presenter_page(bundle: Bundle) -> str:
     return "/presenter.html" if "presenter.html" in bundle.pages else _home(bundle)
 
 
-def _allow_hosts(config: BridgeConfig, port: int) -> AllowedHosts:
+def _allow_hosts(config: BridgeConfig, port: int, bundle: Bundle) -> AllowedHosts:
     return AllowedHosts(
         port=port,
         names=_names(config),
         fronted=config.fronted,
         proxy=config.proxy,
         secure=config.certificate is not None,
+        trusted_origins=read_trusted_origins(bundle) if config.serves_http else frozenset(),
     )
 
 

@@ -158,6 +158,8 @@ def format_arguments(web_app: WebApp, folder: str = ".") -> str:
 
 
 def _describe(folder: Path, target: str, chosen: _Given) -> WebApp:
+    from ftweb.bridge.access.trusted_origins import parse_trusted_origins  # late, as above
+
     environment = _read_env_file(Path(chosen.env_file)) if chosen.env_file else {}
     typed = ["--env-file", chosen.env_file] if chosen.env_file else []
     for variable in chosen.variables:
@@ -166,6 +168,7 @@ def _describe(folder: Path, target: str, chosen: _Given) -> WebApp:
         if not name or not (has_value or name in os.environ):
             raise click.UsageError(f"--env: {name!r} is not set here. Give it as NAME=VALUE.")
         environment[name] = value if has_value else os.environ[name]
+    parse_trusted_origins(environment)  # so that a check finds a mistake, and not only a bridge
     requirements = chosen.requirements or ""
     if requirements and not Path(requirements).is_file():
         raise click.UsageError(f"--requirements: there is no file {requirements}.")

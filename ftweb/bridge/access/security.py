@@ -12,6 +12,8 @@
   Otherwise the answer is 403 (``bad_origin``). Under ``ftweb dev``
   another server on this machine, such as Vite's, may stand in front. Then any port is allowed,
   but a page may only ask the very Host that it came from.
+- **Trusted origins** (:mod:`.trusted_origins`) may send HTTP requests to the app's own addresses.
+  They get no WebSocket, and none of the bridge's routes.
 - **A public URL** adds its host and origin. Its proxy may also name the bridge in ``Host``, or drop
   the port. Proofs and apps then see the public host, as the browser did.
 - A pure ASGI middleware in front of everything checks both, using the parsed ``scope`` and never a
@@ -36,6 +38,7 @@ from collections.abc import Awaitable, Callable, Iterable, MutableMapping, Seque
 from typing import Any
 
 from ftweb.bridge.access.gate import Admission, Gate
+from ftweb.bridge.access.trusted_origins import TRUSTED_ORIGINS
 from ftweb.bridge.base.proxy import PROXIED, Proxy
 from ftweb.limits import HTTP_HEADER_BYTES
 from ftweb.mdns.address_watch import address_readings
@@ -67,6 +70,11 @@ FORMER_ORIGINS = 32
 """How many of this machine's former origins are remembered. A laptop has a few at a time."""
 
 
+def is_bridge_path(path: str) -> bool:
+    """Return whether a path belongs to the bridge itself, whatever the app is."""
+    return path == "/healthz" or path.startswith("/ftweb/")
+
+
 class AllowedHosts:
     """The exact names by which this bridge may be addressed.
 
@@ -76,6 +84,7 @@ class AllowedHosts:
         fronted: another server on this machine may stand in front, so any port is allowed.
         proxy: through which people may come too.
         secure: the port also speaks HTTPS.
+        trusted_origins: other sites whose pages may post to the app.
 
     Attributes:
         reached: a request has come from another machine.
@@ -89,8 +98,10 @@ class AllowedHosts:
         fronted: bool = False,
         proxy: Proxy | None = None,
         secure: bool = False,
+        trusted_origins: frozenset[bytes] = frozenset(),
     ) -> None:
         self.port = port
+        self.trusted_origins = trusted_origins
         self.fronted = fronted
         self.proxy = proxy
         self._secure = secure
@@ -228,8 +239,12 @@ class SecurityMiddleware:
                 allows = (b"http://" + hosts[0]).__eq__
             if origins == [b"null"] and (b"sec-fetch-site", b"same-origin") in scope["headers"]:
                 return None  # a form of a page with "no-referrer"
+            is_for_app = scope["type"] == "http" and not is_bridge_path(scope["path"])
+            if is_for_app and len(origins) == 1 and origins[0] in self._hosts.trusted_origins:
+                return None
             if len(origins) > 1 or not all(allows(origin) for origin in origins):
-                return 403, "bad_origin", "Pages of other origins may not connect."
+                advice = f" An app's owner can name some in {TRUSTED_ORIGINS}." * is_for_app
+                return 403, "bad_origin", f"Pages of other origins may not connect.{advice}"
         return None
 
     def _knows(self, host: bytes, scope: Scope) -> bool:

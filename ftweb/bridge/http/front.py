@@ -12,7 +12,7 @@
 
 from __future__ import annotations
 
-from ftweb.bridge.access.security import App, Receive, Scope, Send
+from ftweb.bridge.access.security import App, Receive, Scope, Send, is_bridge_path
 from ftweb.bridge.http.refusals import redirect
 from ftweb.bridge.pages.assets import Assets
 from ftweb.mdns.addresses import url
@@ -42,7 +42,7 @@ class Front:
 
     def _for_app(self, scope: Scope) -> bool:
         path = scope["path"]
-        if path == "/healthz" or path.startswith("/ftweb/"):
+        if is_bridge_path(path):
             return False
         reads = scope["type"] == "http" and scope["method"] in ("GET", "HEAD")
         return not (reads and self._assets.find(path) is not None)
