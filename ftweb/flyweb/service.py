@@ -16,7 +16,9 @@ import asyncio
 import contextlib
 import contextvars
 import logging
+import math
 import threading
+import time
 from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import Any, Final
@@ -25,6 +27,7 @@ from ftweb.app import Server, Source
 from ftweb.app.disk.workspace import CALLER
 from ftweb.errors import FrameError
 from ftweb.flyweb import timers, wire
+from ftweb.flyweb.dry_runs import run_dry
 from ftweb.flyweb.exchange import (
     WITHHELD,
     App,
@@ -133,6 +136,8 @@ class Service:
         self._server = server
         self._sender: Sender | None = None
         """For the latest socket."""
+        self._other_host_seen = -math.inf, ""
+        """When waiting work last saw another node host, and the app's versions then."""
         server.http_handler = self._handle
 
     def _serve(self, scope: Scope, receive: Receive, send: Send) -> Awaitable[None]:
@@ -153,29 +158,48 @@ class Service:
     async def run_timers(self) -> None:
         """Run each timer that is due once this tab hosts, until cancelled."""
         while True:
-            timer = await timers.due.get()
+            timer, due_at = await timers.due.get()
             while not timer.finished.is_set():
+                self._note_other_host()
                 if self.ready:
-                    await self._run_timer(timer)
+                    await self._run_timer(timer, due_at)
                 if not timer.finished.is_set():
                     await asyncio.sleep(STANDBY_SECONDS)
 
-    async def _run_timer(self, timer: threading.Timer) -> None:
+    async def _run_timer(self, timer: threading.Timer, due_at: float) -> None:
         """Run a timer. If the host changes first, it waits until this tab hosts again."""
         name = getattr(timer.function, "__name__", "function")
         try:
             await self._lifespan.start(self._serve)
-            await self.run_function(name, partial(timers.fire, timer))
+            await self.run_function(name, partial(timers.fire, timer), due_at)
         except Exception:
             _log.exception("The timer for %s has failed.", name)
 
-    async def run_function(self, name: str, function: Callable[[], None]) -> str:
+    def _note_other_host(self) -> None:
+        if self._submitter.has_other_host:
+            self._other_host_seen = time.monotonic(), self._submitter.app_versions
+
+    def _is_overdue(self, due_at: float) -> bool:
+        """Return whether another node has hosted since then. One with older code does not count."""
+        seen_at, versions = self._other_host_seen
+        return due_at <= seen_at and versions == self._submitter.app_versions
+
+    async def run_function(self, name: str, function: Callable[[], None], due_at: float) -> str:
         """Call a function as if it were a view, unless this node does not host.
+
+        Args:
+            due_at: since when it waits, by :func:`time.monotonic`. The caller must keep trying
+                meanwhile. If another node has hosted, it gets a dry run (:mod:`.dry_runs`).
 
         Returns:
             Why its writes may not last; empty once they are committed.
         """
         response = Response()
+        self._note_other_host()
+
+        def call() -> None:
+            with run_dry(due_at) if self._is_overdue(due_at) else contextlib.nullcontext():
+                function()
 
         async def send(message: Message) -> None:
             if message["type"] != WITHHELD:
@@ -184,7 +208,7 @@ class Service:
                 self._sender.send(wire.encode_part(Kind.WITHHELD, 0, message["part"]), now=True)
 
         try:
-            await self._app.run_function(name, function, send)
+            await self._app.run_function(name, call, send)
         except (HostingEndedError, RetryOnAnotherHostError):
             return HOST_CHANGED
         return response.body.decode()

@@ -75,6 +75,21 @@ class Submitter:
         return self._replica.status.hosting
 
     @property
+    def has_other_host(self) -> bool:
+        """Whether this node follows another that has run a view, a timer or a thread's turn.
+
+        Its session shows that. Leading alone does not, since a bridge leads until a host is ready.
+        """
+        if (leader := self._replica.status.leader_id) in (None, self._replica.node_id):
+            return False
+        return self._replica.machine.session_of(f"{HTTP_CLIENT}{leader}") is not None
+
+    @property
+    def app_versions(self) -> str:
+        """The versions of the app that the data has been migrated for."""
+        return self._replica.machine.disk.prepared_for
+
+    @property
     def is_provisional(self) -> bool:
         """Whether what this tab commits may have to be replayed."""
         return self._replica.machine.lineage.provisional
@@ -162,6 +177,8 @@ class Submitter:
                 self._count_key()
             await self._open(client_id)
         await self._open(self._shared)
+        if (current := f"{HTTP_CLIENT}{self._replica.node_id}") != self._shared:
+            await self._open(current)  # the node was renamed, and has_other_host looks for this
         return Ticket(epoch=status.epoch, term=status.term, keyed=client_id)
 
     def known_reply(self, ticket: Ticket) -> Replied | None:

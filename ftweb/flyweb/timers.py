@@ -1,7 +1,8 @@
 """Runs ``threading.Timer`` on the event loop, for apps that follow gunicorn's rules.
 
 A timer that is due waits in :data:`due`. The host runs its function like a request, so that it can
-write (:mod:`ftweb.flyweb.service`). A tab that only stands by keeps it until it hosts.
+write (:mod:`ftweb.flyweb.service`). A node that only stands by holds it until it hosts, and then
+gives it a dry run (:mod:`ftweb.flyweb.dry_runs`), since its function may start the next timer.
 """
 
 from __future__ import annotations
@@ -9,13 +10,16 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import threading
+import time
 from functools import partial
 from typing import Any, Final
 
 from ftweb.app.api.threadless import Patch
+from ftweb.flyweb.dry_runs import find_dry_run
 from ftweb.flyweb.streams import Inbox
 
-due: Final[Inbox[threading.Timer]] = Inbox()
+due: Final[Inbox[tuple[threading.Timer, float]]] = Inbox()
+"""Each with the time at which it became due."""
 
 
 def run_timers_on_loop(loop: asyncio.AbstractEventLoop | None = None) -> list[Patch]:
@@ -24,7 +28,10 @@ def run_timers_on_loop(loop: asyncio.AbstractEventLoop | None = None) -> list[Pa
 
     def start(timer: threading.Timer) -> None:
         if _mark_as_started(timer):
-            wait = partial(chosen.call_later, timer.interval, due.put, timer)
+            if (dry_run := find_dry_run()) is not None:
+                dry_run.has_started_timer = True
+            due_at = time.monotonic() + timer.interval
+            wait = partial(chosen.call_later, timer.interval, due.put, (timer, due_at))
             chosen.call_soon_threadsafe(wait, context=contextvars.Context())
 
     return _replace_start(start)
@@ -63,9 +70,17 @@ def _mark_as_started(timer: threading.Timer) -> bool:
 
 
 def fire(timer: threading.Timer) -> None:
-    """Call a timer's function, unless it was cancelled."""
+    """Call a timer's function, unless it was cancelled.
+
+    If a dry run fails before it has started the next timer, this one is started again.
+    """
     try:
         if not timer.finished.is_set():
             timer.function(*timer.args, **timer.kwargs)
+    except Exception:
+        if (dry_run := find_dry_run()) is not None and not dry_run.has_started_timer:
+            again = threading.Timer(timer.interval, timer.function, timer.args, timer.kwargs)
+            again.start()
+        raise
     finally:
         timer.finished.set()

@@ -18,6 +18,7 @@ In the child:
 
 - ``host``: its entry point
 - ``lending``: lets the app's threads use its databases and folders
+- ``pauses``: where a thread's dry run ends
 - ``connections``: SQLite connections that take part in that, and keep their journal
 - ``journal``: which pages a commit has changed
 - ``writes``: which files have changed

@@ -20,6 +20,7 @@ from ftweb.app.disk.workspace import Workspace
 from ftweb.errors import FtwebError
 from ftweb.flyweb.replicated import HOST_CHANGED
 from ftweb.native.lending import Lender
+from ftweb.native.pauses import watch_pauses
 from ftweb.native.writes import WriteTracker
 
 BROKEN_OFF_ERROR: Final = (
@@ -43,6 +44,7 @@ def install(lender: Lender, tracker: WriteTracker) -> None:
     """Make the app's new connections of this kind. Call it before the import."""
     Connection.ftweb_lender, Connection.ftweb_tracker = lender, tracker
     connections.use_class(Connection, _SYNC_PRAGMA)
+    watch_pauses(lender)
 
 
 class Cursor(connections.Cursor):

@@ -10,6 +10,9 @@ the loop waits meanwhile. A loan comes about in one of three ways:
    hosts, and its commit returns once it is replicated.
 3. If a view waits for the thread, no turn would ever come. So a thread joins a view that stands
    still, and its writes become that view's. Apps with atomic requests would undo them too readily.
+
+If another machine has hosted while a thread waited for its turn, that turn is a dry run
+(:mod:`ftweb.flyweb.dry_runs`). The loan then lasts until the thread pauses or its job ends.
 """
 
 from __future__ import annotations
@@ -27,6 +30,7 @@ from typing import Any, Final, Protocol
 from ftweb.app.disk.held_threads import STANDSTILL_SECONDS, Place, watch_main_thread
 from ftweb.app.disk.workspace import CALLER, ManagedConnection, Sharing, Workspace
 from ftweb.errors import FtwebError
+from ftweb.flyweb.dry_runs import DRY_RUN, DryRun, find_dry_run, find_due_time
 from ftweb.flyweb.reader import Reader
 from ftweb.flyweb.route import Route
 from ftweb.limits import HANDLER_SECONDS, VIEW_SECONDS
@@ -61,6 +65,8 @@ class BorrowingConnection(ManagedConnection, Protocol):
 @dataclass(kw_only=True, slots=True, eq=False)
 class _Loan:
     thread: threading.Thread = field(default_factory=threading.current_thread)
+    due_at: float
+    dry_run: DryRun | None = None
     has_begun: bool = False
     is_for_submitter: bool = False
     """The job's own request has the files, and may go on with a transaction that it leaves."""
@@ -71,10 +77,16 @@ class _Loan:
     """In a turn of its own: why that was undone; empty once it is replicated."""
 
 
+def _holds_transaction(loan: _Loan) -> bool:
+    return any(one.ftweb_holds_transaction() for one in loan.connections)
+
+
 class _ThreadState(threading.local):
     loan: _Loan | None = None
     job: contextvars.Context | None = None
     """While a job runs: the context in which it was submitted."""
+    due_at: float | None = None
+    """Since when its next loan counts as due, if not from when it asks."""
 
 
 class Lender(Sharing):
@@ -109,7 +121,8 @@ class Lender(Sharing):
 
         def submit_job(pool: Any, function: Any, /, *arguments: Any, **options: Any) -> Any:
             job = partial(function, *arguments, **options)
-            return submit(pool, self._run_job, self._own.job or contextvars.copy_context(), job)
+            context = self._own.job or contextvars.copy_context()
+            return submit(pool, self._run_job, context, find_due_time(), job)
 
         ThreadPoolExecutor.submit = submit_job  # type: ignore[method-assign]
 
@@ -159,7 +172,7 @@ class Lender(Sharing):
             result = "Its turn has failed."
             try:
                 result = await node.run_function(
-                    loan.thread.name, partial(self._lend, loan, failure=failure)
+                    loan.thread.name, partial(self._lend, loan, failure=failure), loan.due_at
                 )
             finally:
                 if loan.failure is failure:
@@ -175,6 +188,7 @@ class Lender(Sharing):
         with self.lock:
             if not loan.has_begun:  # it may have joined a view meanwhile
                 loan.is_for_submitter, loan.failure = is_for_submitter, failure
+                loan.dry_run = None if is_for_submitter else find_dry_run()
                 self._begin_loan(loan)
                 self.wait_for_return()
 
@@ -192,13 +206,15 @@ class Lender(Sharing):
 
     def _end_loan_if_done(self, loan: _Loan) -> bool:
         is_done = bool(loan.connections) and not (
-            loan.lasts_for_job or any(one.ftweb_holds_transaction() for one in loan.connections)
+            loan.lasts_for_job or loan.dry_run or _holds_transaction(loan)
         )
         if is_done:
             self._end_loan(loan)
         return is_done
 
     def _end_loan(self, loan: _Loan) -> None:
+        if loan.dry_run is not None:
+            loan.dry_run.is_over = True
         for connection in loan.connections:
             if not connection.ftweb_holds_transaction():
                 connection.ftweb_end_transaction()
@@ -237,12 +253,45 @@ class Lender(Sharing):
         with self.lock:
             self._borrow().lasts_for_job = True
 
-    def _run_job(self, submitted_in: contextvars.Context, job: Callable[[], Any]) -> Any:
-        self._own.job = submitted_in
+    def set_due_time(self, due_at: float | None) -> None:
+        """Have this thread's next loan count as due since then."""
+        self._own.due_at = due_at
+
+    def find_own_dry_run(self) -> DryRun | None:
+        """Return the dry run for which this thread has the files, if any."""
+        loan = self._own.loan
+        return loan.dry_run if loan is not None and loan is self._loan else None
+
+    def is_overdue(self) -> bool:
+        """Return whether this thread's work may be overdue, so that a pause matters."""
+        return self._own.due_at is not None or self.find_own_dry_run() is not None
+
+    def note_pause(self) -> None:
+        """Take what this thread does next for new work, unless it pauses inside a transaction."""
+        self._own.due_at = None
+        if self.find_own_dry_run() is not None:
+            with self.lock:
+                if (loan := self._own.loan) is not None and not _holds_transaction(loan):
+                    self.end_dry_run()
+
+    def end_dry_run(self) -> None:
+        """Return the files, if this thread has them for a dry run."""
+        with self.lock:
+            if (loan := self._own.loan) is not None and self.find_own_dry_run() is not None:
+                for connection in loan.connections:
+                    connection.ftweb_end_transaction()
+                self._end_loan(loan)
+                self._own.loan = None
+                CALLER.set(None)
+
+    def _run_job(
+        self, submitted_in: contextvars.Context, due_at: float, job: Callable[[], Any]
+    ) -> Any:
+        self._own.job, self._own.due_at = submitted_in, due_at
         try:
             return job()
         finally:
-            self._own.job = None
+            self._own.job = self._own.due_at = None
             if (loan := self._own.loan) is not None:
                 with self.lock:
                     if loan is self._loan:
@@ -272,9 +321,11 @@ class Lender(Sharing):
     def _borrow(self) -> _Loan:
         """With the lock held, return this thread's loan. Wait for a new one if it has none."""
         while (loan := self._own.loan) is None or loan is not self._loan:
-            loan = self._own.loan = _Loan()
+            loan = self._own.loan = _Loan(due_at=self._own.due_at or time.monotonic())
+            self._own.due_at = None
             self._wait_for_loan(loan, self._own.job or contextvars.Context())
         CALLER.set(loan.owner)
+        DRY_RUN.set(loan.dry_run)
         return loan
 
     def _wait_for_loan(self, loan: _Loan, context: contextvars.Context) -> None:

@@ -171,9 +171,9 @@ class TabNode(Listener):
         is_view = self._view_clock is not None and self._view_clock.is_in_view
         return VIEW_SECONDS if is_view else HANDLER_SECONDS
 
-    async def run_function(self, name: str, function: Callable[[], None]) -> str:
+    async def run_function(self, name: str, function: Callable[[], None], due_at: float) -> str:
         """See :meth:`ftweb.flyweb.service.Service.run_function`."""
-        return await self._service.run_function(name, function)
+        return await self._service.run_function(name, function, due_at)
 
     def send_output(self, line: str) -> None:
         """Pass a line that the app has printed to the terminal, if this tab serves HTTP."""

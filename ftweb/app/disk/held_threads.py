@@ -29,6 +29,9 @@ POLL_SECONDS: Final = 0.05
 _AWAITED: Final = frozenset({"aiosqlite", "anyio", "asgiref", "concurrent"})
 """Packages that start threads for an event loop, which then awaits their work."""
 
+before_start: Final[list[Callable[[threading.Thread], None]]] = []
+"""Called with each new thread, by the one that starts it (:mod:`ftweb.native.pauses`)."""
+
 _held: Final[WeakSet[threading.Thread]] = WeakSet()
 _released: Final = threading.Event()
 
@@ -52,6 +55,8 @@ def hold_new_threads() -> list[tuple[Any, str, Callable[..., Any]]]:
         is_from_import = starter is threading.main_thread() and not is_awaited
         if not _released.is_set() and (is_from_import or starter in _held):
             _held.add(self)
+        for prepare in before_start:
+            prepare(self)
         start(self)
 
     connections.before_use.append(wait_if_held)
@@ -84,6 +89,8 @@ def watch_main_thread() -> Iterator[tuple[Place, float]]:
 
 def _locate_main_thread() -> Place:
     frame = sys._current_frames()[threading.main_thread().ident or 0]
+    if frame.f_globals.get("__name__") == "ftweb.native.pauses":  # it stands in for time.sleep
+        frame = frame.f_back or frame
     module = str(frame.f_globals.get("__name__"))
     is_at_lock = dis.opname[frame.f_code.co_code[frame.f_lasti]] == "BEFORE_WITH"
     is_waiting = module == "threading" or (is_at_lock and not module.startswith("ftweb."))

@@ -1,0 +1,81 @@
+"""Keeps a timer's or a thread's work from counting again when its node takes over.
+
+Every node imports the app, so each has the same timers and threads. Their work is *overdue* if it
+has waited here while another node hosted, since that one has done it. It cannot be left out: the
+loop that would schedule the next round is the app's own code, and an error would end that or make
+it retry. So overdue work gets a *dry run*. It sees the live data, its writes are undone, and it
+cannot reach other servers or start programs, which nobody could undo.
+"""
+
+from __future__ import annotations
+
+import errno
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass
+from functools import cache
+from typing import Any, Final
+
+from ftweb.app.api.transaction import ON_DEMAND
+
+REFUSED: Final = (
+    "This work was due while another machine hosted, so it is only a dry run here: its writes are "
+    "undone, and it cannot reach other servers or start programs"
+)
+
+_OUTSIDE_EVENTS: Final = frozenset(
+    {"socket.connect", "socket.sendto", "http.client.send", "smtplib.send"}
+    | {"subprocess.Popen", "os.system", "os.posix_spawn", "os.spawn"}
+)
+
+
+@dataclass(kw_only=True, slots=True)
+class DryRun:
+    """One run of overdue work. ``due_at`` is by :func:`time.monotonic`."""
+
+    due_at: float
+    is_over: bool = False
+    has_started_timer: bool = False
+
+
+DRY_RUN: Final[ContextVar[DryRun | None]] = ContextVar("ftweb_dry_run", default=None)
+
+
+def find_dry_run() -> DryRun | None:
+    """Return the dry run that the calling code is part of, if any."""
+    dry_run = DRY_RUN.get()
+    return None if dry_run is None or dry_run.is_over else dry_run
+
+
+def find_due_time() -> float:
+    """Return since when new work counts as due. What overdue work hands on is overdue too."""
+    return time.monotonic() if (dry_run := find_dry_run()) is None else dry_run.due_at
+
+
+@contextmanager
+def run_dry(due_at: float) -> Iterator[None]:
+    """Make a block inside a view a dry run."""
+    _watch_outside_calls()
+    dry_run = DryRun(due_at=due_at)
+    token = DRY_RUN.set(dry_run)
+    try:
+        yield
+    finally:
+        dry_run.is_over = True
+        DRY_RUN.reset(token)
+        if (provide := ON_DEMAND.get()) is not None and (turn := provide(True)) is not None:
+            turn.undo()
+
+
+@cache
+def _watch_outside_calls() -> None:
+    """Add the audit hook, once. It cannot be removed, so apps without a dry run are spared it."""
+
+    def refuse(event: str, _: tuple[Any, ...]) -> None:
+        if event in _OUTSIDE_EVENTS and find_dry_run() is not None:
+            raise OSError(errno.ENETUNREACH, REFUSED)
+
+    sys.addaudithook(refuse)

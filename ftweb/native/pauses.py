@@ -1,0 +1,89 @@
+"""Finds the end of a thread's dry run (:mod:`ftweb.flyweb.dry_runs`).
+
+A worker does a round of work and then *pauses*: it sleeps, or waits for an event, a queue or its
+event loop. Only that round is overdue. A worker that fails in its dry run is started again.
+"""
+
+from __future__ import annotations
+
+import logging
+import selectors
+import sys
+import threading
+import time
+from collections.abc import Callable
+from functools import partial, update_wrapper
+from typing import Any, Final
+
+from ftweb.app.disk import held_threads
+from ftweb.flyweb.dry_runs import find_dry_run
+from ftweb.native.lending import Lender
+
+_log = logging.getLogger(__name__)
+
+_TARGET: Final = ("_target", "_args", "_kwargs")
+"""What ``Thread.run`` deletes when it ends."""
+
+
+def watch_pauses(lender: Lender) -> None:
+    """Tell the lender of each pause. Call it before the import, which may copy ``time.sleep``."""
+
+    def watch(wait: Callable[..., Any]) -> Callable[..., Any]:
+        def pause_and_wait(self: Any, timeout: float | None = None) -> Any:
+            if lender.is_overdue() and (timeout is None or timeout > 0) and not _is_starting():
+                lender.note_pause()
+            return wait(self, timeout)
+
+        return update_wrapper(pause_and_wait, wait)
+
+    time.sleep = _WatchedSleep(lender)
+    for owner, name in ((threading.Condition, "wait"), (selectors.DefaultSelector, "select")):
+        setattr(owner, name, watch(getattr(owner, name)))
+    held_threads.before_start.append(partial(_prepare_thread, lender))
+
+
+class _WatchedSleep:
+    """Stands in for ``time.sleep``. Like that, it is pickled by name and never becomes a method."""
+
+    def __init__(self, lender: Lender) -> None:
+        self._lender, self._sleep = lender, time.sleep
+        update_wrapper(self, time.sleep)
+
+    def __call__(self, seconds: Any, /) -> None:
+        if seconds:  # sched sleeps for no time between two jobs
+            self._lender.note_pause()
+        self._sleep(seconds)
+
+    def __reduce__(self) -> str:
+        return "sleep"
+
+
+def _is_starting() -> bool:
+    """Return whether the caller's wait is that of ``Thread.start``, which is no pause."""
+    return sys._getframe(3).f_code.co_qualname == "Thread.start"
+
+
+def _prepare_thread(lender: Lender, thread: threading.Thread) -> None:
+    """Make a new thread overdue if its starter is, and have it outlive an error in a dry run."""
+    run, inherited = thread.run, find_dry_run()
+    target = {name: value for name, value in vars(thread).items() if name in _TARGET}
+    if inherited is not None and isinstance(thread, threading.Timer):
+        inherited.has_started_timer = True
+
+    def run_until_done() -> None:
+        vars(thread).pop("run", None)  # it would keep the target alive
+        lender.set_due_time(None if inherited is None else inherited.due_at)
+        while True:
+            try:
+                return run()
+            except Exception as error:
+                if (dry_run := lender.find_own_dry_run()) is None:
+                    raise
+                if dry_run.has_started_timer and isinstance(thread, threading.Timer):
+                    raise  # the chain goes on, and must not become two
+                lender.end_dry_run()
+                _log.warning("The thread %s starts again after an error: %s", thread.name, error)
+            vars(thread).update(target)
+
+    if thread.ident is None:
+        vars(thread)["run"] = run_until_done
