@@ -116,3 +116,13 @@ def test_replicas_that_cannot_save_go_on_in_the_same_history(ftweb, count):
     for site in sites:
         assert set(site("rows")) >= {"after", "before", *["meanwhile"] * is_confirmed}
         assert site.health()["epoch"] == epoch
+
+
+@pytest.mark.release(part="variants")
+def test_every_machine_warns_of_the_size_limit_at_its_start(ftweb):
+    (ftweb.home / "uploads").mkdir()
+    (ftweb.home / "uploads" / "film").write_bytes(bytes(13 * 2**20))
+    first = Site(ftweb, "run", "website:wsgi", *KEPT)
+    second = Site(ftweb, "bridge", first.info["presenter_url"], "--data", "second")
+    for site in (first, second):
+        ftweb.until_it_says(site.process, "of 24 MiB ('uploads/' has 13.0 MiB")
