@@ -46,24 +46,31 @@ class Bug:
         caught_by: the invariants that may notice it first.
         within: so many schedules, from seed 0 on, are enough.
         aim: changes the plans, towards what the bug needs; None takes them as drawn.
+        costs: changes what simulated work costs, with the bug and without it.
     """
 
     plant: Callable[[Patch], None]
     caught_by: tuple[str, ...]
     within: int = 60
     aim: Callable[[Plan], Plan] | None = None
+    costs: Callable[[Patch], None] | None = None
 
 
 BUGS: dict[str, Bug] = {}
 
 
 def bug(
-    *caught_by: str, within: int = 60, aim: Callable[[Plan], Plan] | None = None
+    *caught_by: str,
+    within: int = 60,
+    aim: Callable[[Plan], Plan] | None = None,
+    costs: Callable[[Patch], None] | None = None,
 ) -> Callable[[Callable[[Patch], None]], Callable[[Patch], None]]:
     """Enter a bug in the list, under its function's name."""
 
     def enter(plant: Callable[[Patch], None]) -> Callable[[Patch], None]:
-        BUGS[plant.__name__] = Bug(plant=plant, caught_by=caught_by, within=within, aim=aim)
+        BUGS[plant.__name__] = Bug(
+            plant=plant, caught_by=caught_by, within=within, aim=aim, costs=costs
+        )
         return plant
 
     return enter

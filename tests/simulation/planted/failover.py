@@ -5,9 +5,11 @@ from dataclasses import replace
 from ftweb.rejoin.tab_epochs import TabEpochs
 from ftweb.relay import reach
 from ftweb.relay.relay import Relay
+from ftweb.simulation.actors import node_worker
 from ftweb.simulation.schedule import long_sleep, rough, whole_class
 from ftweb.tab.relay import TabRelay
 from ftweb.tab.storage import TabStorage
+from ftweb.timing import ELECTION_MS
 from tests.simulation.planted.bugs import bug
 from tests.simulation.planted.page_code import rewrite
 
@@ -46,7 +48,7 @@ def tabs_close(plan):
 
 @bug("one class", within=5, aim=finds)
 def a_new_address_is_not_passed_on(patch):
-    rewrite(patch, "    hear(peer, text) {", "    hear(peer, text) { return;")
+    rewrite(patch, "this.finder.hear(peer, text, !this.paths.withoutBridge);", "")
 
 
 @bug("exactly once", within=5, aim=tabs_close)
@@ -89,17 +91,30 @@ def a_member_that_is_sought_waits_for_another_member(patch):
 
 
 def slow_class(plan):
-    """Many pages, and all of them slow."""
+    """Many pages, and all of them slow, but not so slow that the winner's net worker is overloaded.
+
+    With more standbys at SLOWEST, heartbeats and beats alone can take all of its time. Pongs then
+    come too late whether or not there is a bug (docs/simulation.md).
+    """
     plan = whole_class.draw_whole_class(plan.seed + 1)
-    return replace(plan, tabs=24, slowness=whole_class.SLOWEST, slow_share=1.0, state_kilobytes=10)
+    return replace(plan, tabs=24, standbys=4, slowness=14.0, slow_share=1.0, state_kilobytes=10)
 
 
-def large_slow_class(plan):
-    """With slower pages or earlier seeds, a false alarm ends the schedule first."""
-    return replace(slow_class(replace(plan, seed=plan.seed + 3)), tabs=30, slowness=17.0)
+def large_class(plan):
+    """More than three batches of guests, on devices that are all equally quick."""
+    return replace(slow_class(plan), tabs=52, slowness=1.0)
 
 
-@bug("one election", within=5, aim=large_slow_class)
+def admitting_is_slow(patch):
+    """Two batches of guests take less than an election timeout, and the whole class more.
+
+    Slow phones would not do. Their net workers are slow too, and pass the guests on nearly as
+    slowly as the node admits them, so that hardly any wait there.
+    """
+    patch.setattr(node_worker, "GUEST", ELECTION_MS / 40)
+
+
+@bug("one election", within=1, aim=large_class, costs=admitting_is_slow)
 def consensus_waits_behind_all_guests(patch):
     rewrite(patch, "if (!this.unread) this.postBatch();", "this.post(this.waiting.pop());")
 
