@@ -17,6 +17,7 @@ import re
 import sys
 import threading
 import weakref
+from collections import Counter
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
@@ -34,8 +35,8 @@ _MAPS: Final = Path("/proc/self/maps")
 _SHARED_MAP: Final = re.compile(rb" rw.s \S+ \S+ \d+ +(/.*)")
 """Finds the path in a line of that file, if the map is shared and writable."""
 
-_mapped_by_python: Final[set[int]] = set()
-"""The inodes of the files that :mod:`mmap` has mapped for writing, where there is no ``/proc``."""
+_mapped_by_python: Final[Counter[int]] = Counter()
+"""How often :mod:`mmap` has mapped each inode for writing, where there is no ``/proc``."""
 
 
 class WriteTracker:
@@ -49,8 +50,9 @@ class WriteTracker:
         self._writes: list[Write] = []
         self._mapped: list[str] = []
         """The files in the declared folders that can be written to through a map."""
+        self._maps_seen = 0
         self._is_any_open = False
-        """Whether one is open in this process, which may then map it without any event."""
+        """Whether this process has a file there open, which it could map without an event."""
         self._has_proc = sys.platform == "linux" and _MAPS.exists()
         if not self._has_proc:
             _hear_of_maps()
@@ -103,7 +105,8 @@ class WriteTracker:
         if folders and self._has_proc:
             self._is_any_open = bool(self._select_declared(_list_open_paths()))
             paths += map(os.fsdecode, _SHARED_MAP.findall(_MAPS.read_bytes()))
-        elif _mapped_by_python:
+        elif self._mapped or _mapped_by_python.total() != self._maps_seen:
+            self._maps_seen = _mapped_by_python.total()
             for path in (path for folder in folders for path in (root / folder).rglob("*")):
                 with suppress(OSError):
                     paths += [str(path)] * (path.stat().st_ino in _mapped_by_python)
@@ -151,7 +154,7 @@ def _hear_of_maps() -> None:
 def _note_map(event: str, arguments: tuple[Any, ...]) -> None:
     if event == "mmap.__new__" and arguments[2] not in (mmap.ACCESS_READ, mmap.ACCESS_COPY):
         with suppress(OSError):  # it maps no file
-            _mapped_by_python.add(os.fstat(arguments[0]).st_ino)
+            _mapped_by_python[os.fstat(arguments[0]).st_ino] += 1
 
 
 class _Notifications:

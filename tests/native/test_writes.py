@@ -3,7 +3,6 @@
 import contextlib
 import ctypes
 import mmap
-import os
 import random
 import sqlite3
 import subprocess
@@ -127,7 +126,7 @@ def test_writes_through_a_map_are_replicated_and_undone(tmp_path, monkeypatch, p
     with monkeypatch.context() as patch:
         patch.setattr(writes.sys, "platform", platform)
         host = make_host_with_counter(tmp_path)
-    with open(os.open(tmp_path / "uploads" / "counter", os.O_RDWR), "r+b") as file:
+    with (tmp_path / "uploads" / "counter").open("r+b") as file:
         host.replicate()
         counter = mmap.mmap(file.fileno(), 1)
     for digit in (b"1", b"2", b"3"):
