@@ -96,9 +96,10 @@ def prepare_for_native_host(app_dir: Path) -> tuple[Packages, NativeLock]:
     try:
         pins = _prepare_project(app_dir, listing.absolute(), saved.pins)
     except UvError as error:
-        if has_current_lock(app_dir, listing):  # so a site of 1.3 starts without the index
-            return prepare(app_dir), NativeLock()
         message = f"Cannot install the packages in {listing}: {error.reason}"
+        if has_current_lock(app_dir, listing):  # so a site of 1.3 starts without the index
+            click.echo(f"Note: {message}\nThe host takes the versions that tabs have.", err=True)
+            return prepare(app_dir), NativeLock()
         raise AppLoadError(message, code="packages_failed") from None
     except OSError as error:
         message = f"The packages of the app cannot be kept in {app_dir}: {error.strerror}."

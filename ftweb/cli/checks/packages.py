@@ -285,7 +285,8 @@ class _Installer:
             *("pip", "compile", self._write("wanted.txt", wanted), "--no-header"),
             *("--no-emit-package", "msgspec", "--constraints", constraints),
             *("--excludes", self._write("excludes.txt", "\n".join(excluded))),
-            *self._for_tabs,
+            # Otherwise uv spends seconds on looking for the tabs' version of Python.
+            *("--python", sys.executable, *self._for_tabs),
         ]
         for name in (*map(normalise_name, self._replaced), *self._built):
             command += ("--upgrade-package", name)  # or its old hashes would stay
