@@ -131,6 +131,8 @@ class Work(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """Up to this index the history comes from a snapshot of ftweb 1.1 or earlier."""
     last_session: Count = 0
     """The newest session in that snapshot that had made a request."""
+    restored_at: Count = 0
+    """When a person last took a site back to a backup, in milliseconds since 1970."""
 
 
 class Fork(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -179,6 +181,8 @@ class Summary(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     voters: Count = 0
     bundles: Annotated[list[str], msgspec.Meta(max_length=64)] = []
     """How the hashes begin of the bundles that its databases were migrated for, latest first."""
+    site: bool = False
+    """It is the history of a site (:mod:`ftweb.raft.site`)."""
 
     def __post_init__(self) -> None:
         """Reject a history whose epochs do not increase. Also runs when a frame is decoded."""

@@ -83,6 +83,7 @@ CODES: Final[dict[str, str]] = {
     # nodes and storage
     "node_failed": "The tab's replica could not run; the page works, but this tab cannot host.",
     "not_leader": "The node does not lead, so it cannot accept proposals.",
+    "no_majority": "Too few of a site's machines answer, so its data cannot be changed.",
     "storage_failed": "The replica could not be saved; nothing is acknowledged until it can.",
     "storage_untrusted": "Saved data is damaged or incomplete; its files are kept as they are.",
     # files

@@ -82,6 +82,9 @@ DISK_NAME_BYTES: Final = 400
 WRITES_CHARS: Final = 2 * DISK_CHANGE_BYTES
 """One request's writes as the log has them: in base64, with names and block numbers."""
 
+REPLACEMENT_BYTES: Final = DISK_BYTES + STATE_BYTES_MOST + 4 * 1024 * 1024
+"""All that one migration or edit of a site can replace, with room for the names of the files."""
+
 PIECE_CHARS: Final = 64 * 1024
 """Longer writes take several log entries."""
 
@@ -179,6 +182,10 @@ BOOT_SECONDS: Final = 30.0
 
 VOTERS: Final = 16
 """Voters that a configuration may name. Honest leaders aim at five."""
+
+SITE_MACHINES: Final = 3
+"""With so many bridges, an app that waits is a site (:mod:`ftweb.raft.site`). Fewer voters survive
+no loss."""
 
 NAMED_CHANNELS: Final = 128
 """Clients that a member may name as the other ends of its data channels. It accepts fewer calls,

@@ -7,7 +7,8 @@ kind                  when
 ``open``              a client asks for a session; the entry's index becomes its number
 ``request``           a request was handled, or is answered with an error
 ``runs``              jobs have run, or devices have come or gone
-``piece``             a part of the writes of the request or run that comes next
+``piece``             a part of the writes of the request, run or replacement that comes next
+``replace``           a site's bridge has migrated or edited the data
 ``setup``             the host's app has other timers, or another ``leave_after``, than the log
 ``bridges``           a bridge joins the history, or a missing one returns or is overdue
 ``archived``          a bridge has saved a value that the app has archived
@@ -24,7 +25,7 @@ refused, since all replicas of a group run the same version.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Annotated, Any, Final, Literal
+from typing import Annotated, Any, Final, Literal, get_args
 
 import msgspec
 
@@ -174,6 +175,18 @@ class Piece(_Command, frozen=True, kw_only=True, tag="piece"):
 
     offset: Count
     text: str
+    replaces: bool = False
+    """It belongs to a :class:`Replace`, which may be longer than any request's writes."""
+
+
+class Replace(_Command, frozen=True, kw_only=True, tag="replace"):
+    """Replaces the app's data with the pieces before it (:mod:`ftweb.app.machine.replacement`)."""
+
+    bundle: Id
+    """The hash of the app's bundle that the data is for from now on."""
+    stamp: Stamp | None = None
+    """A person has edited the data. A migration has no stamp."""
+    ends_logins: bool = False
 
 
 class Setup(_Command, frozen=True, kw_only=True, tag="setup"):
@@ -210,12 +223,21 @@ class Tokens(_Command, frozen=True, kw_only=True, tag="tokens"):
 
 
 type Command = (
-    Genesis | Open | Request | Runs | Piece | Setup | Bridges | SetClock | Archived | Tokens
+    Genesis
+    | Open
+    | Request
+    | Runs
+    | Piece
+    | Replace
+    | Setup
+    | Bridges
+    | SetClock
+    | Archived
+    | Tokens
 )
 
 _KINDS: Final[dict[object, type[Command]]] = {
-    cls.__struct_config__.tag: cls
-    for cls in (Genesis, Open, Request, Runs, Piece, Setup, Bridges, SetClock, Archived, Tokens)
+    cls.__struct_config__.tag: cls for cls in get_args(Command.__value__)
 }
 _TYPES: Final = frozenset(_KINDS.values())
 
@@ -331,12 +353,17 @@ def in_pieces(command: Command) -> Sequence[Command]:
     found = results(command)
     if len(found) != 1 or not (text := found[0].writes) or payload.size(command) <= PIECE_CHARS:
         return (command,)
-    pieces = [
-        Piece(at=command.at, offset=offset, text=text[offset : offset + PIECE_CHARS])
+    rest = msgspec.structs.replace(found[0], writes=IN_PIECES)
+    last = Runs(at=command.at, runs=[rest]) if isinstance(rest, Run) else rest
+    return [*split_text(text, at=command.at), last]
+
+
+def split_text(text: str, *, at: int, replaces: bool = False) -> list[Piece]:
+    """Split encoded writes into the commands that carry them."""
+    return [
+        Piece(at=at, offset=offset, text=text[offset : offset + PIECE_CHARS], replaces=replaces)
         for offset in range(0, len(text), PIECE_CHARS)
     ]
-    rest = msgspec.structs.replace(found[0], writes=IN_PIECES)
-    return [*pieces, Runs(at=command.at, runs=[rest]) if isinstance(rest, Run) else rest]
 
 
 def to_json(command: Command) -> dict[str, Any]:

@@ -259,6 +259,9 @@ class Auditor:
         if type(command) is commands.Genesis:
             is_own = payload.same(command.state, self._server.initial_state)
             self._doubt = None if is_own else self._ledger.unknown
+        elif type(command) is commands.Replace:
+            self._begin_doubt("missed")
+            self._signed = None
         elif machine.version != self._server.version:
             if any(map(has_effect, commands.results(command))):
                 self._begin_doubt("earlier" if machine.version < self._server.version else "failed")

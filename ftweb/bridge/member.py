@@ -68,7 +68,8 @@ class Member(Listener):
         self._reported: dict[str, float] = {}
         """Until when each function's failures go unreported."""
         self.archive_changed = asyncio.Event()
-        start = prepare_startup(storage, records, keeper, has_app=config.app_dir is not None)
+        has_app = config.app_dir is not None
+        start = prepare_startup(storage, records, keeper, has_app=has_app, continues=here.continues)
         self.replica = Replica(
             node_id=start.node_id,
             storage=start.storage,

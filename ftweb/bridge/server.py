@@ -37,6 +37,7 @@ from ftweb.bridge.data.copies import Copier
 from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.data.hosting import load_order, save_order, sign_order
 from ftweb.bridge.data.set_aside import FolderKeeper
+from ftweb.bridge.data.site_editor import SiteEditor
 from ftweb.bridge.data.upgrade import open_records
 from ftweb.bridge.dev.playground import Playground
 from ftweb.bridge.group.group import BridgeGroup, local_names
@@ -194,14 +195,6 @@ class _Bridge:
             relay=self._member.relay,
             bundle=bundle.data,
         )
-        health = Health(
-            name=config.name,
-            member=self._member,
-            registry=registry,
-            storage=storage,
-            group=self._group,
-            hosts=self._hosts,
-        )
         self._web = Web(
             config=config,
             assets=assets,
@@ -211,7 +204,7 @@ class _Bridge:
             verifier=verifier,
             member=self._member,
             links=self._group.endpoint,
-            health=health,
+            health=self._make_health(registry),
             auditing=self._auditing,
             backups=BackupDownload(storage, config, self._hosts),
             playground=playground,
@@ -220,6 +213,16 @@ class _Bridge:
         routes, replica = self._member.relay.links.routes, self._member.replica
         self.updater = AppUpdater(config, bundle, routes=routes, replica=replica, install=install)
 
+    def _make_health(self, registry: Registry) -> Health:
+        return Health(
+            name=self._config.name,
+            member=self._member,
+            registry=registry,
+            storage=self._storage,
+            group=self._group,
+            hosts=self._hosts,
+        )
+
     async def run(
         self,
         listener: socket.socket,
@@ -227,12 +230,6 @@ class _Bridge:
         stop: asyncio.Event,
     ) -> bool:
         """Serve on a listening socket. Returns whether the bridge needs a new id."""
-
-        async def follow_addresses() -> None:
-            async for addresses in address_readings():
-                self._hosts.set_addresses(addresses)
-                self._move(shown_addresses(config.host, addresses))
-
         self._is_running = True
         self._describe_again()  # the saved door may have another join code
         self._save_hosting()
@@ -254,12 +251,13 @@ class _Bridge:
                 replica = tasks.create_task(self._member.run(), name="replica")
                 http = tasks.create_task(server.serve(sockets=[]), name="http")
                 web = tasks.create_task(self._web.run(), name="web")
-                moving = tasks.create_task(follow_addresses(), name="watch addresses")
+                moving = tasks.create_task(self._follow_addresses(), name="watch addresses")
                 links = tasks.create_task(self._group.run_links(), name="links")
                 mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
                 copying = tasks.create_task(copier.run(), name="dated copies")
                 telling = tasks.create_task(notices.run(), name="notices")
                 hosting = tasks.create_task(self._run_native_host(), name="native host")
+                deploying = tasks.create_task(self._deploy_app(), name="deploy")
                 events = (
                     stop.wait(),
                     self._group.needs_new_id.wait(),
@@ -273,10 +271,11 @@ class _Bridge:
                     if stop.is_set() or self.updater.next_config is config:
                         _log.info("Stopping." if stop.is_set() else "Restarting.")
                 finally:
+                    self._web.readiness.is_stopping = True
                     if self._config.native:
                         hosting.cancel()
                         await asyncio.wait([hosting])  # it hands over, while all else still works
-                    for task in (mdns, telling, *ends):
+                    for task in (mdns, telling, deploying, *ends):
                         task.cancel()
                     await asyncio.wait([mdns])  # the goodbye
                     await self._web.close()
@@ -292,6 +291,18 @@ class _Bridge:
                     self._member.close()
         self._web.catch_up.save(self._storage, self._keeper)
         return self._group.needs_new_id.is_set()
+
+    async def _follow_addresses(self) -> None:
+        async for addresses in address_readings():
+            self._hosts.set_addresses(addresses)
+            self._move(shown_addresses(self._config.host, addresses))
+
+    async def _deploy_app(self) -> None:
+        config, relay, replica = self._config, self._member.relay, self._member.replica
+        if config.app_dir is not None and config.on_quorum_loss == "wait":
+            bundle, storage = self._bundle.tab_sha256, self._storage
+            editor = SiteEditor(config, bundle, relay=relay, replica=replica, storage=storage)
+            await editor.deploy_app()
 
     async def _run_native_host(self) -> None:
         if self._config.native:

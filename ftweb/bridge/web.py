@@ -160,7 +160,6 @@ class Web:
 
     async def close(self) -> None:
         """Close every socket with 1001, and the backups that pages are reading."""
-        self.readiness.is_stopping = True
         self.catch_up.close()
         self.channels.close()
         self._page_servers.close()

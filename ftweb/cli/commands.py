@@ -504,9 +504,9 @@ def bridge(
 def continue_(address: str, token: str | None) -> None:
     """Let a bridge go on without the machines that it cannot reach.
 
-    Of two machines, the one that is left waits, since it cannot tell a lost partner from a broken
-    cable. Use this once you know that the other one is off. ADDRESS is the Presenter address of the
-    one that is left. Its terminal prints the whole command.
+    A machine that is left alone waits, since it cannot tell lost partners from a broken cable. Use
+    this once you know that the others are off. It first says what may be lost. ADDRESS is the
+    Presenter address of the one that is left. Its terminal prints the whole command.
 
     \b
     Examples:

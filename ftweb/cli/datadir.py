@@ -34,10 +34,11 @@ def user_data_dir(
     return Path.home() / ".local" / "share"
 
 
-def label_of(app_dir: Path, name: str) -> Label:
+def label_of(app_dir: Path, name: str, *, native: bool = False) -> Label:
     path = app_dir.resolve()
     built_in = built_in_apps().get(path.name) == path
-    return Label(name=name, app=path.name if built_in else str(path), built_in=built_in)
+    app = path.name if built_in else str(path)
+    return Label(name=name, app=app, built_in=built_in, native=native)
 
 
 def data_dir_of(label: Label) -> Path:

@@ -113,8 +113,8 @@ class Supervisor(Wire):
         self._heartbeats: dict[str, tuple[frames.Raft, str, float]] = {}
         """By member: the last ``append_entries`` that can be repeated, and when one was sent."""
         self._has_booted = self._is_handing_in = self._is_retiring = self._has_ended = False
-        self._versions: dict[str, float] = {}
-        """The bundles that the first machine has had, and when each was first heard of."""
+        self._versions: dict[str, tuple[str, float]] = {}
+        """By first machine: its other bundle, and when that was first heard of."""
         self._activity = Activity(0, 0, None)
         self._checked_at = loop.time()
         self._blocked_for = self._removed_for = 0.0
@@ -327,22 +327,39 @@ class Supervisor(Wire):
     def _follow_app(self) -> None:
         """Set the node's rank, and whether it may host, by the versions of the app.
 
-        While another machine has a later version, it ranks like a tab. Nor does it host until the
-        data has been migrated, since each write would make the first machine begin that again.
+        While there is a later version, it ranks like a tab. A site's bridges see to the rest.
+        Elsewhere it does not host until the data has been migrated, since each write would make the
+        first machine begin that again.
         """
-        info, connection, now = self._relay.info, self.connection, self._loop.time()
-        partners = self._relay.links.routes.partners
-        newer = {other.app for other in partners if not info.has_app} - {"", info.whole_bundle}
-        for bundle in newer:
-            self._versions.setdefault(bundle, now)
-        # That machine is silent while it migrates.
-        awaited = [one for one, at in self._versions.items() if now - at < MIGRATION_SECONDS]
-        awaited += [info.bundle] * (info.has_app and self._has_disk)
-        prepared = self._replica.machine.disk.prepared_for
+        info, connection, machine = self._relay.info, self.connection, self._replica.machine
+        if self._relay.life.is_site:
+            self._versions.clear()
+            is_latest, awaited = machine.bundle == info.bundle, list[str]()
+        else:
+            is_latest, awaited = self._review_versions()
+        prepared = machine.disk.prepared_for
         stands_down = self._is_retiring or any(prepared and one not in prepared for one in awaited)
-        if (not newer, stands_down) != (connection.native, connection.leaving):
-            connection.native, connection.leaving = not newer, stands_down
+        if (is_latest, stands_down) != (connection.native, connection.leaving):
+            connection.native, connection.leaving = is_latest, stands_down
             self._relay.announce(News.NODES | News.STATUS | News.URGENT)
+
+    def _review_versions(self) -> tuple[bool, list[str]]:
+        """Return whether no linked machine has a later version, and whose migrations to await."""
+        info, now = self._relay.info, self._loop.time()
+        if info.has_app:
+            return True, [info.bundle] * self._has_disk
+        is_latest = True
+        for other in self._relay.links.routes.partners:
+            if other.app in ("", info.whole_bundle):
+                self._versions.pop(other.bridge, None)  # as when its migration has failed
+                continue
+            is_latest = False
+            if self._versions.get(other.bridge, ("", 0.0))[0] != other.app:
+                self._versions[other.bridge] = other.app, now
+        # That machine is silent while it migrates.
+        return is_latest, [
+            one for one, at in self._versions.values() if now - at < MIGRATION_SECONDS
+        ]
 
     def _has_missed_removal(self) -> bool:
         """Return whether the node takes itself for a member. It would campaign for ever."""

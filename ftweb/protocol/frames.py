@@ -547,6 +547,10 @@ class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """As a member it had no data channel to a device other than its bridge's."""
     native: bool = False
     """It runs in the Python of its bridge's machine, not in a browser. Its ``kind`` is a tab's."""
+    durable: bool = False
+    """Bridges only: it saves its replica, its app waits, and its history has three bridges."""
+    wants_lead: bool = False
+    """Bridges only: it is about to replace the data, so no host is to lead meanwhile."""
 
 
 class Directory(_Frame, frozen=True, tag="directory"):

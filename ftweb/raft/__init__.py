@@ -93,6 +93,7 @@ Modules, in dependency order::
     state          what the other parts of a node share
     slow_hosts     who gave up the lead because it was slow
     presence       which nodes are reachable, according to the bridges
+    site           chooses the voters among machines that come back
     upkeep         chooses the next single change of the configuration
     speed          whether another tab would serve clearly better
     transfer       hands the lead over on purpose

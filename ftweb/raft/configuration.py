@@ -25,7 +25,7 @@ def to_data(configuration: Configuration) -> Json:
         "learners": list(configuration.learners),
         "successors": list(configuration.successors),
         "first_host": configuration.first_host,
-    }
+    } | ({"site": True} if configuration.site else {})
 
 
 def from_data(data: Json) -> Configuration:

@@ -330,6 +330,7 @@ class Node(NodeView):
         self._election.deadline = math.inf
         state.role = Role.LEADER
         state.leader_id = state.node_id
+        self._presence.drop_requests_for_lead(state.node_id)
         self._leadership = Leadership(state, self._presence)
 
     # --- messages -------------------------------------------------------------------------

@@ -18,6 +18,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from collections.abc import Set as AbstractSet
 
+from msgspec.structs import replace
+
 from ftweb.raft.settings import Settings
 from ftweb.raft.slow_hosts import SlowHosts
 from ftweb.raft.types import Milliseconds, NodeId, NodeKind, PeerInfo
@@ -87,6 +89,13 @@ class PeerPresence:
             there = self.infos.get(node)
             if there is None or _sign_of_life(there) != life:
                 del self._shunned[node]
+
+    def drop_requests_for_lead(self, own: NodeId) -> None:
+        """Forget which others ask for the lead. Only leaders get news, so that may be long over."""
+        self.infos = {
+            node: replace(info, wants_lead=False) if info.wants_lead and node != own else info
+            for node, info in self.infos.items()
+        }
 
     def report_lost(self, node: NodeId, now: Milliseconds) -> None:
         """Record a hint that a node has just gone."""

@@ -11,7 +11,7 @@
 - PROBE: one message at a time, to find where the logs agree. REPLICATE: ``next_index`` runs
   ahead of ``match_index`` (pipelining, section 10.2.1), up to a window of messages and bytes.
   SNAPSHOT: chunks, and heartbeats that nobody can refuse.
-- ``match_index`` never decreases: answers may come late, twice and in any order.
+- No answer lowers ``match_index`` here, since answers may come late, twice and in any order.
 - A refusal of a message that was sent before the last step back is old, and is ignored.
 - ``answered_at`` is the time, by the leader's clock, at which the latest *answered* message was
   sent. The peer still followed then, and a quorum of such peers lets the leader carry on (section

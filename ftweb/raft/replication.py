@@ -237,6 +237,9 @@ class Replication:
                 self._advance_if_counted(message.sender)
             return
         next_index = message.conflict_index
+        is_shorter = not message.conflict_term and next_index <= progress.match_index
+        if is_shorter and state.configuration.site:
+            progress.match_index = 0  # somebody has put an earlier copy of its disk back
         if message.conflict_term:
             known = log.last_index_of(message.conflict_term)
             if known is not None:

@@ -14,6 +14,7 @@
   within a class, since each hand-over causes a pause.
 - While a bridge returns, some nodes are there and others are still guests of the leader's tab. Only
   the leader reaches both. So a target must be where most voters are, or it could not win.
+- A bridge that asks for the lead gets it at once, and keeps it for as long as it asks.
 - After a failed hand-over the same target is not tried again for ``transfer_retry``.
 """
 
@@ -54,7 +55,7 @@ def better_host(
 ) -> NodeId | None:
     """Choose a better leader; None if there is none or the leader is not listed."""
     own = presence.infos.get(leader)
-    if own is None:
+    if own is None or own.wants_lead:
         return None
     own_class = rank_class(own, first_host) if own.ready else BRIDGE + 1
     urgent = own_class >= REMOTE_HIDDEN
@@ -67,15 +68,15 @@ def better_host(
         found = rank_class(info, first_host)
         failed_at = tried.get(node)
         outranks = found < own_class and (urgent or quick_enough(node))
+        is_better = outranks or (found < REMOTE_HIDDEN and node in clearly_quicker)
         if (
-            (outranks or (found < REMOTE_HIDDEN and node in clearly_quicker))
-            and presence.settled_for(node, now) >= settle
+            (info.wants_lead or (is_better and presence.settled_for(node, now) >= settle))
             and (failed_at is None or now - failed_at >= settings.transfer_retry)
             and caught_up(node)
             and quorum.holds(voters, {leader, *_reachable_from(info, presence)})
         ):
-            fit.append((found, info.since, info.rtt, node))
-    return min(fit)[3] if fit else None
+            fit.append((not info.wants_lead, found, info.since, info.rtt, node))
+    return min(fit)[-1] if fit else None
 
 
 def _reachable_from(node: PeerInfo, presence: PeerPresence) -> list[NodeId]:

@@ -14,8 +14,8 @@ import msgspec
 from ftweb.limits import ID_CHARS
 
 NodeId = NewType("NodeId", str)
-"""128 random bits as 32 hex digits, minted per page load or bridge start, never reused: a node
-that lost its log is a new node, so its old vote can never be cast twice."""
+"""128 random bits as 32 hex digits, minted per page load or bridge start. Only a site's bridge
+keeps its id, with its log: a node that lost its log is a new node, so that it never votes twice."""
 
 DeviceId = NewType("DeviceId", str)
 """Shared by nodes that fail together: one phone, or one laptop with its bridge."""
@@ -76,6 +76,9 @@ class Configuration(Record, frozen=True, kw_only=True):
     """The id of the first presenter's device that could host; empty until there is one. It is
     preferred as host. Like ``successors``, it has no part in elections or commits."""
 
+    site: bool = False
+    """The voters are machines that come back (:mod:`ftweb.raft.site`)."""
+
     @property
     def members(self) -> tuple[NodeId, ...]:
         """Voters, then learners."""
@@ -90,7 +93,7 @@ class Entry(Record, frozen=True, kw_only=True):
     kind: EntryKind
     data: Json = None
     """COMMAND: the app layer's command. CONFIGURATION: ``{"voters", "learners",
-    "successors"}``, lists of node ids, and ``"first_host"``. NOOP: None."""
+    "successors"}``, lists of node ids, ``"first_host"`` and perhaps ``"site"``. NOOP: None."""
 
 
 class HardState(Record, frozen=True, kw_only=True):
@@ -142,3 +145,7 @@ class PeerInfo(Record, frozen=True, kw_only=True):
     """It is a process of its bridge, and needs no browser."""
     guest: bool = False
     """It is at the relay in this tab and at no bridge, so nodes at a bridge cannot reach it."""
+    durable: bool = False
+    """It is a bridge that can be a site's voter (:mod:`ftweb.raft.site`)."""
+    wants_lead: bool = False
+    """It is a bridge that is to lead in place of any host, so that the data stands still."""

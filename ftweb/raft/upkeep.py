@@ -13,7 +13,8 @@ The goals, in order (the package docstring gives the reasons):
    - else three, one on each of three devices, or with two devices bridge, tab and the other;
    - else one, a bridge if there is one.
 
-   So with three devices or more, the loss of any one leaves a majority.
+   So with three devices or more, the loss of any one leaves a majority. A site has its own rule
+   for voters (:mod:`ftweb.raft.site`).
 3. *Successors*: members that are caught up, by class of rank, then uptime, then round trip. Bridges
    are last.
 4. The *first host* is the first bridge laptop or presenter's device to have a member tab. It is
@@ -33,7 +34,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 
-from ftweb.raft import quorum
+from ftweb.limits import SITE_MACHINES
+from ftweb.raft import quorum, site
 from ftweb.raft.presence import PRESENTER, REMOTE_HIDDEN, rank_class
 from ftweb.raft.settings import Settings
 from ftweb.raft.types import (
@@ -78,11 +80,12 @@ def next_configuration(situation: Situation) -> Configuration | None:
         learners=learners,
         successors=_successors(situation, set(voters + learners)),
         first_host=old.first_host or _first_host(situation, members),
+        site=site.is_site(old, voters, situation.infos),
     )
     same_members = set(new.voters) == set(old.voters) and set(new.learners) == set(old.learners)
-    if same_members and new.first_host == old.first_host:
-        waiting = any(node not in situation.infos for node in old.members)
-        if waiting or new.successors == old.successors:
+    if same_members and (new.first_host, new.site) == (old.first_host, old.site):
+        awaited = set(old.members) - situation.dead if old.site else set(old.members)
+        if not awaited <= situation.infos.keys() or new.successors == old.successors:
             return None
     return new
 
@@ -139,9 +142,15 @@ def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeI
     """The voters after adding or removing at most one."""
     voters = situation.configuration.voters
     dead = [node for node in voters if node in situation.dead and node != situation.leader]
+    are_known = all(node in situation.infos or node in dead for node in voters)
+    machines = _list_machines(situation, members)
+    if situation.configuration.site or len(machines) >= SITE_MACHINES:
+        most = situation.settings.max_voters
+        chosen = site.choose_site_voters(voters, machines, situation.alive, most=most)
+        return chosen if are_known else voters
     adds: list[NodeId] = []
     drops: list[NodeId] = []
-    if all(node in situation.infos or node in dead for node in voters):
+    if are_known:
         wanted = wanted_voters(situation, members, situation.caught_up)
         adds = [node for node in wanted if node not in voters]
         # The leader joins last: were it lost with only two voters, the other would be stuck.
@@ -163,6 +172,14 @@ def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeI
         if choice and quorum.holds(choice, situation.alive):
             return choice
     return voters
+
+
+def _list_machines(situation: Situation, members: Sequence[NodeId]) -> list[NodeId]:
+    """Return the durable members that can vote now, the present voters first."""
+    voters, infos = situation.configuration.voters, situation.infos
+    durable = [node for node in members if node in infos and infos[node].durable]
+    newcomers = [node for node in durable if node in situation.caught_up and node not in voters]
+    return [*(node for node in durable if node in voters), *newcomers]
 
 
 def _removal_order(situation: Situation, node: NodeId) -> tuple[bool, bool, bool]:

@@ -15,6 +15,7 @@
    may be given from another device.
 6. The shared clock is put back if it is far ahead of this bridge's. Hosts only move it forward, so
    one with a wrong date would otherwise set the time for good.
+7. A site stays one (:mod:`ftweb.raft.site`), and its data stays that of the same bundle.
 
 :mod:`ftweb.bridge.replica.bootstrap` uses this, and explains why nothing is lost.
 """
@@ -100,8 +101,12 @@ def build_epoch(
     snapshot: Snapshot | None = None
     entries: tuple[Entry, ...] = ()
     if machine.guid:
-        machine.guid, machine.name, machine.bundle = genesis.guid, genesis.name, genesis.bundle
         assert saved is not None
+        machine.guid, machine.name = genesis.guid, genesis.name
+        if is_site(saved):
+            configuration = msgspec.structs.replace(configuration, site=True)
+        else:
+            machine.bundle = genesis.bundle
         if upgrade is not None:
             upgrade(machine)
         term, index = end_of(saved)
@@ -206,11 +211,21 @@ def unsent_messages(replica: Replica) -> list[Sent]:
 
 def last_configurations(saved: Saved) -> list[Configuration]:
     """Return the last two configurations, since the newest may never be committed."""
+    return list_configurations(saved)[-2:]
+
+
+def list_configurations(saved: Saved) -> list[Configuration]:
+    """Return the configurations of the snapshot and the log, oldest first."""
     found = [saved.snapshot.configuration] if saved.snapshot is not None else []
     found += [
         from_data(entry.data) for entry in saved.entries if entry.kind is EntryKind.CONFIGURATION
     ]
-    return found[-2:]
+    return found
+
+
+def is_site(saved: Saved) -> bool:
+    """Return whether a replica is that of a site (:mod:`ftweb.raft.site`)."""
+    return any(configuration.site for configuration in last_configurations(saved)[-1:])
 
 
 def open_epoch_of(

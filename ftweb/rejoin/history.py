@@ -38,7 +38,7 @@ class ReplicaHistory:
         self._cache: tuple[tuple[int, ...], Lineage] = ((), Lineage())
         """The replica's position when the lineage was last computed, and that lineage."""
 
-    def summary(self, *, quorum: bool) -> Summary:
+    def summary(self, *, quorum: bool, site: bool = False) -> Summary:
         """Summarize the history with its work, for other bridges."""
         replica, lineage = self._replica, self._compute_lineage()
         return msgspec.structs.replace(
@@ -48,6 +48,7 @@ class ReplicaHistory:
             version=replica.machine.version,
             voters=len(replica.node.configuration.voters),
             bundles=[bundle[:12] for bundle in replica.machine.disk.prepared_for.split()[:32]],
+            site=site,
         )
 
     def journal(self) -> list[Replayable]:

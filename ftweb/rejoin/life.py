@@ -36,6 +36,10 @@ running without it (:mod:`ftweb.app.machine.lineage`). Besides the cases above, 
 4. To replace false results, when a presenter says so (:mod:`ftweb.audit`).
 
 Of several linked bridges only one begins, and the others join it.
+
+A site's bridge (:mod:`ftweb.raft.site`) waits for its majority however long that takes. It begins
+an epoch only on a presenter's word, to overrule a leader, or for a bridge that a presenter has let
+go on and that now wants to join it. It follows no tab, and a join that fails leaves it as it was.
 """
 
 from __future__ import annotations
@@ -62,6 +66,7 @@ from ftweb.limits import (
     LISTEN_SECONDS,
     QUORUM_LOSS_SECONDS,
     SETTLE_SECONDS,
+    SITE_MACHINES,
 )
 from ftweb.protocol import frames
 from ftweb.rejoin import resignation
@@ -70,7 +75,7 @@ from ftweb.rejoin.genesis import unsent_messages
 from ftweb.rejoin.history import ReplicaHistory
 from ftweb.rejoin.recall import RecallSource, RequestRecovery
 from ftweb.rejoin.replay import Replay
-from ftweb.rejoin.restart import Startup
+from ftweb.rejoin.restart import Startup, resume_node
 from ftweb.rejoin.set_aside import Conflict, OwnWork
 from ftweb.rejoin.verdict import (
     Verdict,
@@ -79,6 +84,7 @@ from ftweb.rejoin.verdict import (
     is_behind,
     is_contained,
     is_plausible,
+    is_taken_back,
     judge,
     own_work,
     should_begin_epoch,
@@ -143,6 +149,8 @@ class Joining:
     """The old replica's work, if it must be set aside because no journal has all of it."""
     replays: bool = True
     """The old replica's requests are to be replayed."""
+    resumes: bool = False
+    """If the join fails, the old replica goes on in its epoch."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -232,6 +240,7 @@ class EpochLife:
         self._replica = replica
         self._loop = loop
         self._continues = continues
+        self._is_newcomer = startup.is_newcomer
         self.replay = Replay(self._storage.durable, replica, verifier, startup.keeper)
         self._keeper = startup.keeper
         self._history = ReplicaHistory(replica, bridge)
@@ -280,6 +289,24 @@ class EpochLife:
         return type(self.phase) is not Joining
 
     @property
+    def is_site(self) -> bool:
+        """Whether this bridge is one of a site's machines (:mod:`ftweb.raft.site`)."""
+        return self._replica.node.configuration.site and not self._continues
+
+    @property
+    def is_durable(self) -> bool:
+        """Whether this bridge can be a site's voter."""
+        # After a restart the log is not applied yet, so the list of bridges may be an old one.
+        are_enough = len(self._replica.machine.lineage.bridges) >= SITE_MACHINES
+        are_enough |= self.is_site and isinstance(self.phase, Listening)
+        return are_enough and self.saves and not self._continues
+
+    @property
+    def cannot_upgrade(self) -> bool:
+        """Whether this bridge has given up bringing the data to its version of the app."""
+        return self._records.has_failed_upgrade()
+
+    @property
     def replaying(self) -> bool:
         """Whether this bridge is joining an epoch or has requests left to replay."""
         return isinstance(self.phase, Joining) or bool(self.replay.backlog)
@@ -295,7 +322,7 @@ class EpochLife:
         has_history = isinstance(self.phase, Listening) or self._replica.machine.guid
         if isinstance(self.phase, Joining) or not has_history:
             return Summary(bridge=self._bridge, epoch=0)
-        return self._history.summary(quorum=self._has_quorum())
+        return self._history.summary(quorum=self._has_quorum(), site=self.is_site)
 
     # --- events -------------------------------------------------------------------------------
 
@@ -387,6 +414,8 @@ class EpochLife:
             self._set_phase(self._advance_phase(self.phase, now))
         except FtwebError as error:
             _log.error("Could not change the epoch: %s", error)
+            if self.cannot_upgrade:
+                self._relay.announce_history()  # the others have paused for the upgrade
             self._alarm.set(QUORUM_LOSS_SECONDS)
             return
         if not isinstance(self.phase, Running) or self._firm_by is not None:
@@ -405,7 +434,7 @@ class EpochLife:
         if rivals or self._replica.machine.lineage.provisional:
             self._review_within(WATCH_SECONDS)
         apart = [other for other in rivals if judge(mine, other) is Verdict.APART]
-        for other in apart:
+        for other in (*apart, *(one for one in rivals if is_taken_back(one, by=mine))):
             self.recovery.ignore(_list_own_epochs(other, mine))
         conflicts = [
             Conflict(
@@ -436,7 +465,7 @@ class EpochLife:
         self._watch_rivals(mine)
         if (goal := choose_goal(mine, others) or self._find_chosen_history(mine)) is not None:
             return self._start_join(mine, goal, now)
-        if self._replica.machine.guid and self._records.is_outdated(self._replica.machine):
+        if self._must_upgrade():
             return self._begin_epoch()
         if (resigned := self._gather_resignations(mine, others)) is not None:
             _log.info("Enough voters have resigned; continuing in a new epoch.")
@@ -449,8 +478,13 @@ class EpochLife:
             return phase
         if not mine.quorum:
             return phase if isinstance(phase, NoQuorum) else NoQuorum(now)
-        self._forced_epoch = 0
+        self._forced_epoch, self._is_newcomer = 0, False
         return Replaying() if self.replay.backlog else Running()
+
+    def _must_upgrade(self) -> bool:
+        """Whether to begin an epoch with upgraded data. A site is upgraded in its log instead."""
+        machine = self._replica.machine
+        return bool(machine.guid) and not self.is_site and self._records.is_outdated(machine)
 
     def _set_phase(self, phase: Phase) -> None:
         """Set the phase, and tell the relay and the other bridges what follows from it."""
@@ -458,7 +492,8 @@ class EpochLife:
         if isinstance(phase, Joining) or not self.replaying:
             self._withhold_until = math.inf
         replays = self.replaying and self._loop.time() < self._withhold_until
-        self._relay.withhold_state(isinstance(phase, Listening) or replays)
+        has_old_shape = self.is_site and self._records.has_older_state(self._replica.machine)
+        self._relay.withhold_state(isinstance(phase, Listening) or replays or has_old_shape)
         before, self._announced_status = (
             self._announced_status,
             (self._has_quorum(), self.replaying),
@@ -481,7 +516,7 @@ class EpochLife:
         """Return the histories of other bridges, and the tabs' claims that can be believed."""
         claims = [
             claim
-            for claim in (() if self._ignores_claims else self._relay.claims())
+            for claim in (() if self._ignores_claims or self.is_site else self._relay.claims())
             if is_plausible(claim, mine)
             and (
                 claim.epoch == mine.epoch
@@ -515,6 +550,10 @@ class EpochLife:
 
     # --- beginning an epoch -------------------------------------------------------------------
 
+    @property
+    def _waits_for_good(self) -> bool:
+        return self.is_site or self._is_newcomer
+
     def _gather_resignations(
         self, mine: Summary, others: list[Summary]
     ) -> list[frames.FinalPosition] | None:
@@ -524,7 +563,7 @@ class EpochLife:
         """
         reach, own = self._relay.reach, self._replica.position()
         resigned = self._relay.departures.list_resignations(own.epoch)
-        if not any(left.node in own.voters for left in resigned):
+        if self._waits_for_good or not any(left.node in own.voters for left in resigned):
             return None
         is_led = any(one.epoch == mine.epoch and one.quorum for one in others)
         if is_led and isinstance(self.phase, Listening):
@@ -553,6 +592,11 @@ class EpochLife:
         reach = self._relay.reach
         if mine.quorum:
             return False
+        if self._waits_for_good and mine.epoch != self._forced_epoch:
+            since = phase.since if isinstance(phase, Listening | NoQuorum) else now
+            is_due = now - since >= QUORUM_LOSS_SECONDS and not reach.has_quorum()
+            awaited = is_due and is_awaited(mine, self._bridge_histories())
+            return awaited and self._should_begin_epoch(mine, others)
         if isinstance(phase, Listening):
             waits_longer = reach.tabs_reach_majority() or is_behind(mine, self._bridge_histories())
             patience = LISTEN_LONGER_SECONDS if waits_longer else LISTEN_SECONDS
@@ -635,6 +679,7 @@ class EpochLife:
         """
         verdict, work = judge(mine, goal), own_work(mine, goal)
         is_recent = abs(self._replica.clock.wall() - work.last) <= 1000 * SETTLE_SECONDS
+        is_recent &= not (is_restore := is_taken_back(mine, by=goal))
         phase = Joining(
             goal,
             claimed=goal not in self._bridge_histories(),
@@ -642,10 +687,12 @@ class EpochLife:
             seen=now,
             copies=not is_contained(mine, goal),
             aside=None if verdict is Verdict.JOIN else work,
-            replays=verdict is Verdict.JOIN or (verdict is Verdict.ASIDE and is_recent),
+            replays=(verdict is Verdict.JOIN and not is_restore)
+            or (verdict is Verdict.ASIDE and is_recent),
+            resumes=self._waits_for_good,
         )
         node_id, backlog = self._records.new_node_id(), self.replay.backlog
-        if verdict is Verdict.APART:
+        if verdict is Verdict.APART or is_restore:
             self.recovery.ignore(_list_own_epochs(mine, goal))
         self.recovery.stop_ignoring(goal.epoch)
         if phase.replays:
@@ -698,14 +745,14 @@ class EpochLife:
         ):
             self._firm_by = now + FIRM_SECONDS
         self.phase, self._decision = Replaying(), (0, 0)
-        if self._records.is_outdated(self._replica.machine):
+        if self._must_upgrade():
             return self._begin_epoch()  # at once, so that no page is sent the old shape
         self._relay.announce_history()
         self.review_soon()
         return self.phase
 
     def _abort_join(self, phase: Joining) -> Phase:
-        """Discard the new replica, and begin an epoch from the old one.
+        """Discard the new replica, and resume the old one or begin an epoch from it.
 
         Tabs that continued without this bridge follow it after a while, and hand in what they have.
         """
@@ -713,11 +760,20 @@ class EpochLife:
         self._storage.abort_switch()
         self._ignores_claims |= phase.claimed
         self.replay.reload()  # the restored machine has the requests of its own journal
-        following = self._begin_epoch()
+        following = self._resume_epoch() if phase.resumes else self._begin_epoch()
         # Tabs that went on by themselves have the only logs, and keep them if they follow.
         self._relay.replace_nodes(only_later=phase.claimed)
         self._relay.announce_history()
         return following
+
+    def _resume_epoch(self) -> Phase:
+        """Go on from the saved replica, as after a restart."""
+        saved = self._storage.load()
+        assert saved is not None
+        node_id = resume_node(self._storage.durable, saved, self._records)
+        self.phase = Listening(self._loop.time())
+        self._replica.begin(self._storage.load() or saved, node_id=node_id)
+        return self.phase
 
 
 def _list_own_epochs(one: Summary, other: Summary) -> list[int]:

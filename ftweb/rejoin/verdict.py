@@ -15,6 +15,8 @@ it cannot simply be replayed.
 - **An upgrade is not work**, since a bridge with the newer app can repeat it. But the older version
   gives way if that costs nothing, or if the upgrade has only just split off from it. Running
   a changed app's migrations is an upgrade too.
+- **A site has no remnants.** A majority has confirmed its firm work, however little that is. Only
+  a restore overrules it: the history with the latest one survives, whatever the other has.
 - **Nothing to lose.** A bridge may simply join if it lacks a quorum and its log of an ancestor ends
   before the other branch left it.
 - **Only an epoch with a quorum can be joined.** Until it has one, both wait. If only the side that
@@ -78,13 +80,24 @@ def judge(mine: Summary, theirs: Summary) -> Verdict:
         return Verdict.TOGETHER
     if not theirs.epoch:
         return Verdict.STAY
-    if not mine.epoch or is_contained(mine, theirs):
+    if is_taken_back(theirs, by=mine):
+        return Verdict.STAY
+    if is_taken_back(mine, by=theirs):
+        verdict = Verdict.ASIDE if stake(mine, theirs) else Verdict.JOIN
+    elif not mine.epoch or is_contained(mine, theirs):
         verdict = Verdict.JOIN
     elif mine.work is None or theirs.work is None:
         verdict = _judge_by_journals(mine, theirs)
     else:
         verdict = _by_work(mine, theirs)
     return Verdict.WAIT if verdict in LEAVES and not theirs.quorum else verdict
+
+
+def is_taken_back(one: Summary, *, by: Summary) -> bool:
+    """Whether a person has restored a site's backup in place of the history ``one``."""
+    if one.work is None or by.work is None or not (one.site or by.site):
+        return False
+    return one.work.restored_at < by.work.restored_at
 
 
 def _judge_by_journals(mine: Summary, theirs: Summary) -> Verdict:
@@ -184,7 +197,7 @@ def _recorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
     shared = _last_shared_work(one, other)
     few = firm.count - shared.count <= REMNANT_CHANGES
     soon = abs(firm.at - shared.at) <= 1000 * REMNANT_SECONDS
-    return Stake.REMNANT if few and soon else Stake.SETTLED
+    return Stake.REMNANT if few and soon and not one.site else Stake.SETTLED
 
 
 def _unrecorded_stake(work: Work, one: Summary, other: Summary) -> Stake:

@@ -37,6 +37,7 @@ from ftweb.relay import redundancy as cover
 from ftweb.relay import signaling
 from ftweb.relay.balance import Balance
 from ftweb.relay.connection import CLOSE_CODES, SILENT, Registry, RelayConnection
+from ftweb.relay.directory import Standing
 from ftweb.relay.disputes import Disputes
 from ftweb.relay.early import EarlyReplies
 from ftweb.relay.host_watch import HostWatch
@@ -89,6 +90,7 @@ class BridgeRelay(Relay, LinkListener):
         self.on_verdicts: Callable[[frames.LinkVerdicts], None] = lambda frame: None
         self.open_kept: Callable[[frames.Kept], frames.Kept] = lambda frame: frame
         """Decrypts the requests that a browser has stored."""
+        self._wants_lead = False
         self._ways = WaysBack(registry)
         self._survivors = SurvivorCount(registry, self._ways)
         self._survivors_due = 0.0
@@ -131,6 +133,7 @@ class BridgeRelay(Relay, LinkListener):
             continues=info.continues,
         )
         self._disputes = self._make_disputes()
+        self._review_standing()
         self.life.start()
 
     def _make_disputes(self) -> Disputes | None:
@@ -164,6 +167,18 @@ class BridgeRelay(Relay, LinkListener):
             self.info, urls=urls, join_url=join_url, join_code=join_code
         )
         self.announce(News.NODES | News.URGENT | News.STATUS)
+
+    def ask_for_lead(self, wanted: bool) -> None:
+        """Have this bridge lead in place of any host, or end that (:mod:`ftweb.raft.transfer`)."""
+        self._wants_lead = wanted
+        self._review_standing()
+        self.announce(News.NODES | News.URGENT)
+
+    def set_disk_full(self, is_full: bool) -> None:
+        """Say whether this machine's disk is full, which lowers its native host's rank."""
+        if is_full != self._directory.is_disk_full:
+            self._directory.is_disk_full = is_full
+            self.announce(News.NODES | News.URGENT)
 
     @property
     def audience(self) -> int:
@@ -280,6 +295,8 @@ class BridgeRelay(Relay, LinkListener):
 
     def _check_silence(self) -> None:
         self._silence_alarm.set(CHECK_SECONDS)
+        if self._review_standing():
+            self.announce(News.NODES | News.URGENT)
         for node_id in self._host_watch.check(self._loop.time()):
             if self._registry.with_node(node_id) is not None:  # only this bridge can know
                 self.links.broadcast(frames.Lost(node_id=node_id))
@@ -301,6 +318,29 @@ class BridgeRelay(Relay, LinkListener):
                 self.announce(News.STATUS)
             if mark_isolated_nodes(self._registry, self._loop.time()):
                 self.announce(News.NODES)
+
+    def _review_standing(self) -> bool:
+        """Update what the directory says about this bridge. Return whether that has changed."""
+        before = self._directory.standing
+        self._directory.standing = Standing(
+            durable=self.life.is_durable,
+            wants_lead=self._wants_lead,
+            has_other_code=self.has_other_code,
+        )
+        return self._directory.standing != before
+
+    @property
+    def has_other_code(self) -> bool:
+        """Whether the data is for another version of the app, which this one might damage.
+
+        A site's data names its bundle. A state alone is protected by its version number, except
+        from a first machine that has yet to upgrade it.
+        """
+        info, machine = self.info, self._replica.machine
+        if info.bundle in machine.disk.prepared_for.split():
+            return machine.has_outgrown(info.bundle)
+        is_bound = self.life.is_site and (info.has_app or machine.disk.prepared_for)
+        return bool(is_bound) and machine.bundle != info.bundle
 
     def _count_survivors(self, fallback: cover.Fallback | None) -> None:
         now, survivors = self._loop.time(), self._survivors
@@ -338,6 +378,7 @@ class BridgeRelay(Relay, LinkListener):
         self.life.on_applied(effects)
 
     def on_restored(self) -> None:
+        self._review_standing()
         super().on_restored()
         self._recall_from_all()  # first: a node keeps the entries of one epoch only
         if self._replica.epoch != self._entered:
@@ -505,7 +546,9 @@ class BridgeRelay(Relay, LinkListener):
             history=self.life.summary(),
             left=self.departures.list_needed([]),
             laptop=self.info.laptop,
-            app=self.info.whole_bundle if self.info.has_app else "",
+            app=self.info.whole_bundle
+            if self.info.has_app and not self.life.cannot_upgrade
+            else "",
             notices=self.board.own,
             live=True,
             http=True,

@@ -20,6 +20,7 @@ from __future__ import annotations
 import asyncio
 from collections import Counter
 from collections.abc import Collection
+from dataclasses import dataclass
 from typing import Final
 
 from ftweb.limits import CLAIMANTS, DIRECTORY_TABS, GROUP_NODES, LINK_NODES
@@ -38,6 +39,17 @@ CLOCK_SECONDS: Final = 60.0
 
 SINCE_BASE: Final = 1e9
 """The ``since`` clock starts here, so that the nodes of older bridges get no negative times."""
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Standing:
+    """What a bridge reports about itself, and about all nodes at its sockets."""
+
+    durable: bool = False
+    wants_lead: bool = False
+    """As in :class:`ftweb.protocol.frames.NodeInfo`."""
+    has_other_code: bool = False
+    """Its version of the app does not fit the data, so no node here may host."""
 
 
 class NodeDirectory:
@@ -60,6 +72,9 @@ class NodeDirectory:
         self._started_at = loop.time()
         self._sent_at = float("-inf")
         self._banned_until: dict[str, float] = {}
+        self.standing = Standing()
+        self.is_disk_full = False
+        """A native host here then ranks like a tab, so that one which can write takes over."""
 
     def ban(self, device_id: str, seconds: float) -> None:
         """Leave a device out of the directory for a while."""
@@ -158,6 +173,8 @@ class NodeDirectory:
             rtt=0.0,
             bridge=self._info.bridge,
             replaying=replaying,
+            durable=self.standing.durable,
+            wants_lead=self.standing.wants_lead,
         )
 
     def _describe(self, connection: RelayConnection) -> frames.NodeInfo:
@@ -173,8 +190,8 @@ class NodeDirectory:
             rtt=connection.rtt,
             client=connection.client_id,
             sockets=node.sockets,
-            leaving=node.leave_by is not None or connection.leaving,
+            leaving=node.leave_by is not None or connection.leaving or self.standing.has_other_code,
             isolated=node.isolated,
-            native=connection.native,
+            native=connection.native and not self.is_disk_full,
             presenter=connection.presenter and bool(self._info.bridge),
         )

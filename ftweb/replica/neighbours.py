@@ -87,4 +87,6 @@ def _peer(info: frames.NodeInfo, *, guest: bool) -> PeerInfo:
         isolated=info.isolated,
         native=info.native,
         guest=guest,
+        durable=info.durable,
+        wants_lead=info.wants_lead,
     )

@@ -489,6 +489,9 @@ class Replica:
         if len(self.machine.lineage.bridges) != bridges:
             self._tell_peers()
         self.runner.on_applied(entry)
+        if type(command) is commands.Replace:
+            self._tell_restored()  # no patch describes it
+            return
         if self.witness is not None:
             self.witness.on_applied(entry)
         self.listener.on_applied(entry.index, effects)

@@ -113,6 +113,7 @@ class TabNode(Listener):
         self._replica = make_replica(
             node_id=node_id, storage=storage, clock=clock, listener=self, server=server
         )
+        self._replica.runner.bundle = welcome.bundle
         self._epochs: tab_epochs.TabEpochs | None = None
         if server.on_quorum_loss == "continue":
             self._epochs = tab_epochs.TabEpochs(
@@ -302,6 +303,7 @@ class TabNode(Listener):
                 if self._port is not None and server.web is not None:
                     await self._service.reload_app(server)
                 self._replica.runner.reload_app(server)
+                self._replica.runner.bundle = ""  # an author may go back to an earlier version
                 self._server, self._bundle = server, bundle
         except Exception as error:  # the waiting requests must be answered in any case
             _log.error("The new app does not run in this tab, so the old one stays: %s", error)

@@ -3,6 +3,7 @@
 import os
 import resource
 import shutil
+import signal
 import subprocess
 
 import httpx
@@ -43,7 +44,7 @@ def disk(tmp_path):
 def start_three(ftweb, *data):
     first = Site(ftweb, "run", "website:wsgi", *KEPT, "--data", data[0])
     others = [Site(ftweb, "bridge", first.info["presenter_url"], "--data", one) for one in data[1:]]
-    until(lambda: first.health()["spare"] == 2)
+    until(lambda: (health := first.health())["spare"] == 1 and health["standbys"] == 2)
     return first, *others
 
 
@@ -91,11 +92,36 @@ def test_a_further_machine_catches_up_once_it_has_room(disk, ftweb):
     first("add", "meanwhile")
     assert [ask_ready(site) for site in (first, second, full)] == ["ok", "ok", "disk_full"]
     (disk / "filler").unlink()
-    until(lambda: ask_ready(full) == "ok" and first.health()["spare"] == 2)
+    until(lambda: ask_ready(full) == "ok" and first.health()["spare"] == 1)
     first.process.kill()
     until(lambda: full.request("rows").status_code == 200)
     assert full("rows") == sorted([*rows, "meanwhile"])
     assert full.health()["epoch"] == epoch
+
+
+@pytest.mark.lan
+@pytest.mark.release(part="variants")
+def test_a_host_without_room_hands_over(disk, ftweb):
+    full, second, third = start_three(ftweb, disk / "data", "second", "third")
+    full("add", "before")
+    fill(disk)
+    until(lambda: second.health()["hosts_here"] or third.health()["hosts_here"])
+    rows = [os.urandom(2_000).hex() for _ in range(20)]
+    for row in rows:
+        second("add", row)
+    assert ask_ready(full) == "disk_full"
+    (disk / "filler").unlink()
+    until(lambda: ask_ready(full) == "ok" and full.health()["spare"] == 1)
+    full("add", "after")
+    assert third("rows") == sorted([*rows, "after", "before"])
+
+
+def test_a_machine_is_not_ready_once_it_is_told_to_stop(ftweb):
+    site = Site(ftweb, "run", "website:wsgi", *KEPT)
+    os.kill(site("pid"), signal.SIGSTOP)  # so that the stop has to wait for it
+    site.process.terminate()
+    ftweb.until_it_says(site.process, "Stopping.")
+    assert ask_ready(site) == "stopping"
 
 
 @pytest.mark.release(part="variants")

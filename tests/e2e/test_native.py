@@ -107,7 +107,9 @@ async def test_a_visitor_keeps_writing_while_each_of_three_machines_is_unplugged
 
         async def all_take_part():
             reports = [await bridge.healthz() for bridge in bridges]
-            return all(one["native"] and one["spare"] == 2 for one in reports)
+            return all(
+                one["native"] and (one["spare"], one["standbys"]) == (1, 2) for one in reports
+            )
 
         async with async_playwright() as playwright, contextlib.AsyncExitStack() as stack:
             await stack.enter_async_context(diagnosed(describe))

@@ -108,6 +108,9 @@ class Rerun:
         elif type(command) is commands.Setup and not self._is_apps_setup(command):
             reason = "its timers or its leave_after are not the app's"
             finding = UnconfirmedResult(index=index, command=None, wrong=True, reason=reason)
+        elif type(command) is commands.Replace:
+            reason = "it replaces the data, as a migration or an edit does"
+            finding = UnconfirmedResult(index=index, command=None, wrong=False, reason=reason)
         if finding is not None:
             self._host = None  # its estimate of the state's size is now stale
         return finding

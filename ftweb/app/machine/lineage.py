@@ -295,6 +295,9 @@ class Lineage:
                     self.work = replace(work, last=last, finished=finished)
             case commands.Runs() if any(run.change or run.writes for run in command.runs):
                 self.work = replace(work, runs=increment_count(work.runs))
+            case commands.Replace() if command.stamp is not None:
+                last = work.last.followed_by(position, command.at)
+                self.work = replace(work, last=last, finished=last)  # no merge could replay it
             case commands.Genesis():
                 self.work = Work(last=WorkMark(position, command.at))
                 self.apply_bridges(command.bridges, [])

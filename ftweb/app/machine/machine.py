@@ -34,12 +34,14 @@ from ftweb.app.machine.effects import (
     SessionOpened,
 )
 from ftweb.app.machine.lineage import Lineage
+from ftweb.app.machine.replacement import AppData, apply_difference
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
 from ftweb.app.state import patch, payload
 from ftweb.epochs import Position, Work, WorkMark
 from ftweb.errors import CODES, FrameError, StorageError
-from ftweb.limits import WRITES_CHARS
+from ftweb.limits import REPLACEMENT_BYTES, WRITES_CHARS
 from ftweb.protocol.frames import Failure, Helper
+from ftweb.protocol.stamps import Stamp
 from ftweb.raft.types import Index, Json
 
 _log = logging.getLogger(__name__)
@@ -47,6 +49,8 @@ _log = logging.getLogger(__name__)
 _BAD_CHANGE: Final = Failure(code="bad_change", message=CODES["bad_change"])
 
 _BASE64: Final = f"{string.ascii_letters}{string.digits}+/=".encode()
+
+_REPLACEMENT_CHARS: Final = REPLACEMENT_BYTES * 4 // 3
 
 _READABLE_VERSIONS = (1, 2, 3, 4, 5)
 """The versions of snapshots that can be restored.
@@ -103,6 +107,20 @@ class Machine:
         """Milliseconds since 1970, as stamped by leaders; goes back only to correct it."""
         return self.sessions.clock
 
+    @property
+    def data(self) -> AppData:
+        """The state, its version and the disk. They are not copied."""
+        return AppData(state=self.state, version=self.version, disk=self.disk)
+
+    @data.setter
+    def data(self, new: AppData) -> None:
+        self.state, self.version, self.disk = new.state, new.version, new.disk
+
+    def has_outgrown(self, bundle: str) -> bool:
+        """Return whether the disk was migrated for this bundle, and since then for another."""
+        prepared = self.disk.prepared_for.split()
+        return bundle in prepared and bundle != prepared[0]
+
     # --- applying -----------------------------------------------------------------------------
 
     def apply(
@@ -143,6 +161,9 @@ class Machine:
                 effects = self._apply_runs(index, command)
             case commands.Piece():
                 self._add_piece(command)
+                effects = []
+            case commands.Replace():
+                self._replace_data(index, command)
                 effects = []
             case commands.Setup():
                 self.sessions.advance(command.at)
@@ -245,9 +266,33 @@ class Machine:
 
     def _add_piece(self, piece: commands.Piece) -> None:
         del self._pieces[piece.offset :]
-        fits = len(self._pieces) + len(piece.text) <= WRITES_CHARS
-        if fits and self.disk.prepared_for and not piece.text.encode().translate(None, _BASE64):
+        room = _REPLACEMENT_CHARS if piece.replaces else WRITES_CHARS * bool(self.disk.prepared_for)
+        fits = len(self._pieces) + len(piece.text) <= room
+        if fits and not piece.text.encode().translate(None, _BASE64):
             self._pieces += piece.text.encode()
+
+    def _replace_data(self, index: Index, command: commands.Replace) -> None:
+        self.sessions.advance(command.at)
+        self.written += len(self._pieces)
+        try:
+            self.data = apply_difference(self.data, self._pieces)
+        except FrameError as error:
+            _log.error("Entry %d replaces nothing: %s", index, error)
+            return
+        self.bundle = command.bundle
+        if command.stamp is not None:
+            self.note_edit(command.stamp, ends_logins=command.ends_logins)
+
+    def note_edit(self, stamp: Stamp, *, ends_logins: bool) -> None:
+        """Record that a person has changed the disk.
+
+        Args:
+            ends_logins: it is another database, in which the same ids may name other users.
+        """
+        if ends_logins:
+            self.ancestry = Ancestry(exact={}, tokens=self.ancestry.tokens)
+            self.sessions.forget_replies()  # a repeated request would get its login back
+        self.ancestry.add_stamp(stamp)
 
     def _apply_archived(self, index: Index, command: commands.Archived) -> list[Effect]:
         self.sessions.advance(command.at)
@@ -424,6 +469,8 @@ class Machine:
         if self.disk.prepared_for:
             content |= {"disk": self.disk.to_json(), "pieces": self._pieces.decode()}
             content["ancestry"] = msgspec.to_builtins(self.ancestry)
+        elif self._pieces:
+            content["pieces"] = self._pieces.decode()
         if self.agenda or self.version > 1 or self.door.latest or self.disk.prepared_for:
             content |= {"agenda": self.agenda.to_json(), "app_version": self.version}
         return content

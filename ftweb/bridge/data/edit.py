@@ -2,6 +2,7 @@
 
 ``ftweb database`` uses this. A change is accepted only if the app starts on the result. The old
 data is then copied, and the result is saved in one transaction, as the start of a new epoch.
+A site takes another way (:mod:`ftweb.bridge.site_edit`).
 """
 
 from __future__ import annotations
@@ -13,7 +14,8 @@ from pathlib import Path
 from ftweb.app import Machine
 from ftweb.app.api.upgrade import check_not_newer
 from ftweb.app.disk.image import DiskImage
-from ftweb.app.machine.ancestry import Ancestry, name_writer
+from ftweb.app.machine.ancestry import name_writer
+from ftweb.app.machine.replacement import AppData
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE, make_private
@@ -50,22 +52,14 @@ def edit_disk(
     with SqliteStorage(config.data_dir / DATABASE_FILE) as storage:
         old = Machine()
         if (saved := storage.load()) is not None:
-            check_not_newer(apply_log(saved, old).version, config.version)
-        disk = change(old.disk.copy())
-        if disk.files == old.disk.files:
+            apply_log(saved, old)
+        data = old.data
+        if not change_data(config, identity.bundle, change, data):
             return False, None
-        disk = run_migrations(config.app_dir, disk)
-        disk.prepared_for = " ".join(
-            dict.fromkeys([identity.bundle, *old.disk.prepared_for.split()])
-        )
 
         def replace(machine: Machine) -> None:
-            machine.disk = disk
-            if ends_logins:
-                machine.ancestry = Ancestry(exact={}, tokens=machine.ancestry.tokens)
-                machine.sessions.forget_replies()  # a repeated request would get its login back
-            writer = name_writer(time.time_ns() // 1_000_000, machine.applied_index)
-            machine.ancestry.add_stamp(Stamp(id=f"{writer}.0"))
+            machine.disk = data.disk
+            machine.note_edit(make_edit_stamp(machine.applied_index), ends_logins=ends_logins)
 
         records = RecordFiles(storage, identity, config.data_dir, replace)
         copy = save_upgrade_copy(storage, config) if old.guid else None
@@ -73,3 +67,22 @@ def edit_disk(
             storage.save(records.build_next_epoch(records.new_node_id()))
         storage.save(mark_as_settled_work(records.build_next_epoch(records.new_node_id())))
         return True, copy
+
+
+def change_data(
+    config: BridgeConfig, bundle: str, change: Callable[[DiskImage], DiskImage], data: AppData
+) -> bool:
+    """Give ``data`` the changed disk, if the app starts on that. Return whether it differs."""
+    assert config.app_dir is not None
+    check_not_newer(data.version, config.version)
+    old = data.disk
+    if (disk := change(old.copy())).files == old.files:
+        return False
+    data.disk = run_migrations(config.app_dir, disk)
+    data.disk.prepared_for = " ".join(dict.fromkeys([bundle, *old.prepared_for.split()]))
+    return True
+
+
+def make_edit_stamp(index: int) -> Stamp:
+    """Return the id of a person's edit, which comes after about this log index."""
+    return Stamp(id=f"{name_writer(time.time_ns() // 1_000_000, index)}.0")

@@ -16,7 +16,7 @@ from ftweb.bridge.base.private import write_private
 LABEL_FILE: Final = "ftweb-app.json"
 
 
-class Label(msgspec.Struct, frozen=True, kw_only=True):
+class Label(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The content of ``ftweb-app.json``."""
 
     name: str
@@ -24,6 +24,8 @@ class Label(msgspec.Struct, frozen=True, kw_only=True):
     app: str
     """The name of a built-in app, or the path of any other."""
     built_in: bool
+    native: bool = False
+    """It was last run with ``--native``."""
 
 
 def read_label(data_dir: Path) -> Label | None:

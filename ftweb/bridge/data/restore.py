@@ -23,6 +23,7 @@ from ftweb.bridge.data.backup import open_backup
 from ftweb.bridge.data.copies import COPIES
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.label import Label, save_label
+from ftweb.bridge.data.site_restore import fit_backup_to_site
 from ftweb.bridge.data.survey import list_required_files, survey_files
 from ftweb.bridge.replica.bootstrap import EPOCH_FILE, START_FILE, last_epoch
 from ftweb.bridge.replica.chunks import Chunks
@@ -64,6 +65,7 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
                 )
                 if label := label or backup.about.label:
                     save_label(unpacked, label)
+                fit_backup_to_site(unpacked, data_dir)
                 aside = move_to_replaced(data_dir) if has_data(data_dir) else None
                 delete_paths(find_paths(data_dir, lambda row: row.restore is OnRestore.DELETED))
                 _move_in(unpacked, data_dir)

@@ -7,6 +7,8 @@ app.
 
 Databases and folders are upgraded by importing the app (:mod:`.migrate`), once for each bundle.
 Their first content is made in the same way, since it does not fit in the first log entry.
+
+A site's data is upgraded in its log instead, once a majority is there (:mod:`.site_editor`).
 """
 
 from __future__ import annotations
@@ -24,6 +26,8 @@ from msgspec.structs import replace
 from ftweb.app import Machine
 from ftweb.app.api.loader import uses_disk
 from ftweb.app.api.upgrade import check_not_newer, upgrade_state
+from ftweb.app.disk.image import DiskImage
+from ftweb.app.machine.replacement import AppData
 from ftweb.bridge.base.app_in_bridge import confine_app
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.disk import make_storage_error
@@ -35,7 +39,7 @@ from ftweb.bridge.data.migrate import run_migrations, run_upgrades
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft.snapshot import checksum
-from ftweb.rejoin.genesis import apply_log
+from ftweb.rejoin.genesis import apply_log, is_site
 from ftweb.replica.storage import Saved
 
 _log = logging.getLogger(__name__)
@@ -57,7 +61,7 @@ def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> R
     if config.app_dir is None:
         return RecordFiles(storage, identity, config.data_dir)
     disk_for = bundle if uses_disk(config.app_dir) else ""
-    upgrade = partial(_upgrade, storage, config, disk_for)
+    upgrade = partial(_upgrade, storage, config, bundle)
     records = RecordFiles(storage, identity, config.data_dir, upgrade, disk_for=disk_for)
     saved = storage.load()
     if disk_for and not (saved and (saved.snapshot or saved.entries)):
@@ -69,36 +73,63 @@ def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> R
                 "The data has a database or a folder that the app does not declare. It is kept, "
                 "and every standby is sent it."
             )
-        if records.is_outdated(old) or not old.disk.prepared_for.startswith(disk_for):
+        is_due = records.is_outdated(old) or not old.disk.prepared_for.startswith(disk_for)
+        if is_due and not _is_site(saved, config):
             storage.save(records.build_next_epoch(records.new_node_id()))
     return records
 
 
-def _upgrade(storage: SqliteStorage, config: BridgeConfig, disk_for: str, machine: Machine) -> None:
-    """Upgrade the state and the disk of ``machine`` in place, and back up what that replaces.
+def _is_site(saved: Saved | None, config: BridgeConfig) -> bool:
+    return saved is not None and is_site(saved) and config.on_quorum_loss == "wait"
 
-    ``disk_for`` is the hash of the bundle to migrate the disk for; empty if the app has no disk.
-    """
+
+def _upgrade(storage: SqliteStorage, config: BridgeConfig, bundle: str, machine: Machine) -> None:
+    """Upgrade the data of ``machine`` in place, and back up what that replaces."""
     assert config.app_dir is not None
-    old, disk, changes = machine.version, machine.disk, []
-    if old < config.version:
-        if config.checks is None:
-            machine.state = run_upgrades(config.app_dir, machine.state, old)
-        else:
-            with confine_app():
-                machine.state = upgrade_state(config.checks, machine.state, old)
-        machine.version = config.version
-        changes.append(f"Upgraded the data from version {old} to {config.version}.")
-    if not disk.prepared_for.startswith(disk_for) and old <= config.version:
-        machine.disk = run_migrations(config.app_dir, disk)
-        machine.disk.prepared_for = " ".join([disk_for, *disk.prepared_for.split()[:BUNDLES]])
-        if disk.files and disk.files != machine.disk.files:
-            changes.append("The app's import has changed its database or files.")
+    if _is_site(storage.load(), config):
+        return
+    data = machine.data
+    changes = upgrade_data(config, find_disk_bundle(config.app_dir, bundle, data.disk), data)
+    machine.data, machine.bundle = data, bundle
     if changes:
         copy = save_upgrade_copy(storage, config)
         _log.info(
             "%s For %d days the old data is kept in %s.", " ".join(changes), COPY_EXPIRY_DAYS, copy
         )
+
+
+def find_disk_bundle(app_dir: Path, bundle: str, disk: DiskImage) -> str:
+    """Return the bundle that a disk has to be prepared for; empty if there is no disk."""
+    return bundle if disk.prepared_for or uses_disk(app_dir) else ""
+
+
+def upgrade_data(config: BridgeConfig, disk_for: str, data: AppData) -> list[str]:
+    """Upgrade the state and migrate the disk, in place. Return sentences on what has changed.
+
+    Args:
+        disk_for: from :func:`find_disk_bundle`.
+
+    Raises:
+        AppLoadError: ``upgrade_failed``, with the cause.
+        LimitError: there is no room for the result.
+    """
+    assert config.app_dir is not None
+    old, disk, changes = data.version, data.disk, []
+    if old < config.version:
+        if config.checks is None:
+            data.state = run_upgrades(config.app_dir, data.state, old)
+        else:
+            with confine_app():
+                data.state = upgrade_state(config.checks, data.state, old)
+        data.version = config.version
+        changes.append(f"Upgraded the data from version {old} to {config.version}.")
+    if not disk.prepared_for.startswith(disk_for) and old <= config.version:
+        is_declared = uses_disk(config.app_dir)
+        data.disk = run_migrations(config.app_dir, disk) if is_declared else disk.copy()
+        data.disk.prepared_for = " ".join([disk_for, *disk.prepared_for.split()[:BUNDLES]])
+        if disk.files and disk.files != data.disk.files:
+            changes.append("The app's import has changed its database or files.")
+    return changes
 
 
 def mark_as_settled_work(first: Saved, change: Callable[[Machine], None] | None = None) -> Saved:
@@ -127,17 +158,19 @@ def save_upgrade_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
 
     It lasts a month, however many dated copies follow.
     """
-    name = time.strftime(f"before-version-{config.version}-%Y-%m-%d-%H%M%S.zip")
-    path = config.data_dir / COPIES / name
     try:
-        path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
         with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
-            database = Path(folder, DATABASE_FILE)
-            storage.copy_to(database)
-            write_backup(
-                path, config.data_dir, database=database, saves=storage.saves, shared=False
-            )
-        start_expiry(path)
+            storage.copy_to(database := Path(folder, DATABASE_FILE))
+            return write_upgrade_copy(config, database, storage.saves)
     except OSError as error:
         raise make_storage_error(config.data_dir, error) from error
+
+
+def write_upgrade_copy(config: BridgeConfig, database: Path, saves: int) -> Path:
+    """Do what :func:`save_upgrade_copy` does, with a copy of the database. May raise OSError."""
+    name = time.strftime(f"before-version-{config.version}-%Y-%m-%d-%H%M%S.zip")
+    path = config.data_dir / COPIES / name
+    path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
+    write_backup(path, config.data_dir, database=database, saves=saves, shared=False)
+    start_expiry(path)
     return path

@@ -14,7 +14,7 @@ that may have such a copy joins only after it has offered it.
 
 The bridge does not collect if it has just been restarted amid its own class, which it rejoins. Nor
 does it once another bridge has linked, which is a better source than a tab, or with active
-replication, which trusts no tab's results.
+replication, which trusts no tab's results, or in a site, which takes its data from a majority.
 """
 
 from __future__ import annotations
@@ -81,7 +81,7 @@ class CatchUp(ReplicaCollector):
     @property
     def is_collecting(self) -> bool:
         relay = self._member.relay
-        if self._config.checks or relay.links.routes.ever:
+        if self._config.checks or relay.links.routes.ever or relay.life.is_site:
             return False
         return self._may_lack_class and relay.life.saves
 

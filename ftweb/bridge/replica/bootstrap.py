@@ -5,6 +5,7 @@
   No acknowledged request is lost, since a bridge saves an entry before it releases the reply.
   It may be unknown whether the last entries were committed. They count as committed, and a client
   that repeats such a request gets the reply from them.
+  A site's bridge instead goes on as the same node (:mod:`ftweb.rejoin.restart`).
 - A running bridge does the same when its voters are gone (:mod:`ftweb.rejoin.life`).
 - Epochs only rise, even if a replica was lost or restored, so the last number has a separate
   file. Another file has the ids of this bridge's last nodes: voters with these ids cannot go on
@@ -26,6 +27,7 @@ from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import SALTS, next_epoch
+from ftweb.errors import AppLoadError, LimitError
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import NodeId
 from ftweb.rejoin.genesis import AppIdentity, build_epoch
@@ -62,14 +64,19 @@ class RecordFiles(Records):
     ) -> None:
         self._storage = storage
         self._upgrade = upgrade
+        self._has_failed = False
         self._disk_for = disk_for
         self._genesis = genesis
         self._data_dir = data_dir
 
     def new_node_id(self) -> NodeId:
         node_id = NodeId(secrets.token_hex(16))
-        _write(self._data_dir, NODES_FILE, "\n".join([*self.own_nodes(), node_id][-OWN_NODES:]))
+        self.reuse_node_id(node_id)
         return node_id
+
+    def reuse_node_id(self, node_id: NodeId) -> None:
+        others = [one for one in self.own_nodes() if one != node_id]
+        _write(self._data_dir, NODES_FILE, "\n".join([*others, node_id][-OWN_NODES:]))
 
     def own_nodes(self) -> list[str]:
         return own_nodes(self._data_dir)
@@ -96,13 +103,28 @@ class RecordFiles(Records):
             own=self.own_nodes(),
             left=left,
             running=running,
-            upgrade=self._upgrade,
+            upgrade=None if self._has_failed else self._upgrade_once,
         )
         _write(self._data_dir, EPOCH_FILE, str(epoch))
         return first
 
+    def _upgrade_once(self, machine: Machine) -> None:
+        """Upgrade the data. After a failure the machines with the old version go on instead."""
+        try:
+            if self._upgrade is not None:
+                self._upgrade(machine)
+        except (AppLoadError, LimitError):
+            self._has_failed = True
+            raise
+
+    def has_older_state(self, machine: Machine) -> bool:
+        return self._upgrade is not None and machine.version < self._genesis.version
+
+    def has_failed_upgrade(self) -> bool:
+        return self._has_failed
+
     def is_outdated(self, machine: Machine) -> bool:
-        if self._upgrade is None or machine.version > self._genesis.version:
+        if self._upgrade is None or self._has_failed or machine.version > self._genesis.version:
             return False
         # Not only the latest, or two laptops with different bundles would take turns for ever.
         is_prepared = self._disk_for in machine.disk.prepared_for

@@ -57,6 +57,7 @@ class FreeSpace:
             _log.info("The disk has room again.")
         if self._storage.failed and not self._member.replica.status.failed:
             self._storage.try_saving()  # without visitors no other save might ever come
+        self._member.relay.set_disk_full(self.is_full)
 
     def guard(self, app: App) -> App:
         """Wrap the app's routes, so that they refuse a write that might not fit."""

@@ -10,14 +10,18 @@ from pathlib import Path
 import click
 
 from ftweb.app.web_app import read_web_app
+from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup, write_backup
 from ftweb.bridge.data.check import DataLostError, load_keys, make_data_lost_error, quote_for_shell
-from ftweb.bridge.data.database import format_time, is_in_use, read_database
+from ftweb.bridge.data.database import Database, format_time, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.restore import has_data, restore
 from ftweb.bridge.data.set_aside import dismiss_restored_records
+from ftweb.bridge.data.site_restore import read_site
 from ftweb.bridge.data.survey import describe_earlier_data, survey_directory
+from ftweb.bridge.group.join import SERVER_FILE
+from ftweb.bridge.replica.bootstrap import own_nodes
 from ftweb.bridge.replica.chunks import how_to_mend
 from ftweb.bridge.replica.inventory import describe_files, printable
 from ftweb.cli.builtin import built_in_apps, find_app
@@ -30,10 +34,22 @@ from ftweb.cli.data.second_laptop import find_joined_data
 from ftweb.cli.datadir import label_of, user_data_dir
 from ftweb.cli.web_app import format_arguments
 from ftweb.errors import StorageError
+from ftweb.rejoin.genesis import is_site
 
 LOG_IN_AGAIN = (
     "have to log in again: the app no longer gets their cookies and tokens. API keys that are in "
     "its files, settings or database go on working."
+)
+
+_OTHERS_FOLLOW = (
+    "This machine is one of a site's. Once you start it, the others go back to the backup too. "
+    "They set aside all that came later, also what they confirm until then."
+)
+
+_CATCHES_UP = (
+    "This is the data of a site on several machines. Once started, it takes the newer data of the "
+    "others, or waits for `ftweb continue` if they are lost. To take the site back to this backup "
+    "instead, restore it over the data of one of its machines."
 )
 
 
@@ -90,6 +106,7 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
         )
     if earlier := describe_earlier_data(data_dir):
         click.echo(earlier)
+    warn_of_stopped_site(data_dir, database)
     private = "Keep the file private: it holds the presenter's keys."
     if written.lost:
         stays = "" if written.path == file else f" {file} was not replaced."
@@ -105,6 +122,16 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
     if written.missing:
         click.echo(
             f"Missing, damaged or not yet uploaded: {describe_files(written.missing)}.", err=True
+        )
+
+
+def warn_of_stopped_site(data_dir: Path, database: Database) -> None:
+    """Say so if what was just read may lack rows that a site's other machines have."""
+    if database.saved is not None and is_site(database.saved) and not is_in_use(data_dir):
+        click.echo(
+            "Note: This machine is stopped, so it lacks whatever the site's other machines have "
+            "confirmed since. For current data, use one that is running.",
+            err=True,
         )
 
 
@@ -154,7 +181,8 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     label = about.label
     if label is not None and options.data is None:
         app_dir, name = app_here(label, options.app), options.name or label.name
-        label, options = label_of(app_dir, name), DataOptions(data=None, app=app_dir, name=name)
+        label = label_of(app_dir, name, native=label.native)
+        options = DataOptions(data=None, app=app_dir, name=name)
     data_dir = options.directory()
     if data_dir is None:
         raise click.UsageError("The backup does not name its app. Give --app or --data.")
@@ -162,6 +190,8 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
         own_app = find_app(options.app) if options.app else find_own_app(data_dir)
         if dropped := describe_dropped_work(file, data_dir, own_app):
             click.echo(dropped, err=True)
+        if read_site(data_dir):
+            click.echo(_OTHERS_FOLLOW, err=True)
     question = f"{data_dir} has data. Set it aside, and restore the backup?"
     if has_data(data_dir) and not force and not _confirm(question):
         raise StorageError(
@@ -180,14 +210,26 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     if aside is not None:
         click.echo(f"What was there is kept in {aside}.")
     _tell_of_ended_logins(data_dir)
-    if label is not None:
-        where = () if options.data is None else ("--data", data_dir)
-        arguments, place = quote_for_shell(label.app), ""
-        if not label.built_in and (web_app := read_web_app(Path(label.app))) is not None:
-            arguments, place = format_arguments(web_app), f" in {label.app}"
-        is_native = not label.built_in and load_native_lock(Path(label.app)).reason
-        named = quote_for_shell("--name", label.name, *where) + " --native" * bool(is_native)
-        click.echo(f"Start it{place}: ftweb run {arguments} {named}")
+    if (site := read_site(data_dir)) and not own_nodes(data_dir):
+        click.echo(_CATCHES_UP, err=True)
+    if site and (data_dir / SERVER_FILE).exists() and read_label(data_dir) is None:
+        native = ["--native"] * (data_dir / NATIVE_FOLDER).exists()
+        click.echo(f"Start it: {quote_for_shell('ftweb', 'bridge', *native, '--data', data_dir)}")
+    elif label is not None:
+        click.echo(_describe_start(label, data_dir, is_chosen=options.data is not None))
+
+
+def _describe_start(label: Label, data_dir: Path, *, is_chosen: bool) -> str:
+    """Return the line with the command that starts an app on restored data."""
+    where = ("--data", data_dir) if is_chosen else ()
+    arguments, place = quote_for_shell(label.app), ""
+    if not label.built_in and (web_app := read_web_app(Path(label.app))) is not None:
+        arguments, place = format_arguments(web_app), f" in {label.app}"
+    # The labels of ftweb 1.3 do not say so.
+    was_native = label.native or (data_dir / NATIVE_FOLDER).exists()
+    is_native = was_native or (not label.built_in and load_native_lock(Path(label.app)).reason)
+    named = quote_for_shell("--name", label.name, *where) + " --native" * bool(is_native)
+    return f"Start it{place}: ftweb run {arguments} {named}"
 
 
 def app_here(label: Label, given: Path | None) -> Path:

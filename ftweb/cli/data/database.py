@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import re
 import subprocess
@@ -26,7 +27,9 @@ from ftweb.bridge.data.edit import edit_disk
 from ftweb.bridge.data.export import write_zip
 from ftweb.bridge.data.label import read_label, save_label
 from ftweb.bridge.data.migrate import run_migrations
+from ftweb.bridge.data.site_restore import read_site
 from ftweb.bridge.replica.inventory import printable
+from ftweb.bridge.site_edit import edit_site
 from ftweb.cli.builtin import find_app
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.data.adopt import find_data_dir
@@ -36,12 +39,18 @@ from ftweb.cli.data.backup import (
     app_here,
     check_replaceable,
     only_data_dir,
+    warn_of_stopped_site,
 )
 from ftweb.cli.datadir import label_of
 from ftweb.errors import AppLoadError, StorageError
 
 _FOR_COMMANDS = ("DJANGO_SUPERUSER_", "FLASK_APP")
 """Variables that stand for the arguments of a framework's command, and are no app's settings."""
+
+_START_SOON = (
+    "The app's files here differ from those that the site was running, and the data is now for "
+    "these. The site answers again once you have started this machine."
+)
 
 
 def export_database(file: Path, options: DataOptions, *, of: str | None, force: bool) -> None:
@@ -71,6 +80,7 @@ def export_database(file: Path, options: DataOptions, *, of: str | None, force: 
         raise StorageError(f"{file} cannot be written: {error.strerror or error}.") from error
     how = " as a zip archive" if name.endswith("/") else ""
     click.echo(f"Saved {printable(name)} to {file}{how}, from {data_dir}.")
+    warn_of_stopped_site(data_dir, saved)
 
 
 def import_database(file: Path, options: DataOptions, *, of: str | None) -> None:
@@ -171,7 +181,8 @@ class _StoppedApp:
 
     def edit(self, change: Callable[[DiskImage], DiskImage], *, ends_logins: bool = False) -> None:
         load_keys(self._data)
-        save_label(self._data, label_of(self.folder, self._name))
+        was_native = (before := read_label(self._data)) is not None and before.native
+        save_label(self._data, label_of(self.folder, self._name, native=was_native))
         config = BridgeConfig.create(
             name=self._name,
             app_dir=self.folder,
@@ -179,7 +190,14 @@ class _StoppedApp:
             initial_state=self.facts.state,
             version=self.facts.version,
         )
-        changed, copy = edit_disk(config, change, ends_logins=ends_logins)
+        if read_site(self._data) and self.facts.options["on_quorum_loss"] == "wait":
+            click.echo("The site's visitors wait until this has ended.", err=True)
+            outcome = asyncio.run(edit_site(config, change, ends_logins=ends_logins))
+            changed, copy = outcome.is_changed, outcome.copy
+            if outcome.has_other_bundle:
+                click.echo(_START_SOON, err=True)
+        else:
+            changed, copy = edit_disk(config, change, ends_logins=ends_logins)
         # Not on stdout, which belongs to the program.
         click.echo(f"Saved in {self._data}." if changed else "The data is unchanged.", err=True)
         if copy is not None and ends_logins:

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+import sys
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from typing import Final
 from urllib.parse import urlsplit
 
@@ -17,6 +20,12 @@ from ftweb.protocol.proof import Prover
 
 PATIENCE_SECONDS: Final = 15.0
 
+WHAT_MAY_BE_LOST: Final = (
+    "This machine will go on from its own copy of the data. That lacks whatever the others have "
+    "confirmed without it. If they are still running, both sides take writes. When they meet "
+    "again, what cannot be merged is set aside, or you are asked which side to keep."
+)
+
 
 def continue_alone(address: str, token: str | None) -> None:
     """Run the command.
@@ -26,7 +35,13 @@ def continue_alone(address: str, token: str | None) -> None:
     """
     presenter = parse_presenter(address, token=token)
     try:
-        click.echo(asyncio.run(asyncio.wait_for(_ask(presenter), PATIENCE_SECONDS)))
+        if not asyncio.run(_is_waiting(presenter)):
+            click.echo("That bridge waits for nobody, so nothing was changed.")
+            return
+        click.echo(WHAT_MAY_BE_LOST, err=True)
+        if sys.stdin is not None and sys.stdin.isatty():
+            click.confirm("Go on?", abort=True, err=True)
+        click.echo(asyncio.run(_order(presenter)))
     except TimeoutError:
         raise ConnectError(
             f"The bridge at {presenter.origin} has not gone on within {PATIENCE_SECONDS:g} s. Its "
@@ -34,22 +49,36 @@ def continue_alone(address: str, token: str | None) -> None:
         ) from None
 
 
-async def _ask(presenter: Presenter) -> str:
-    """Send the order if the bridge waits, and return what has come of it."""
-    prover = Prover(device_key=secrets.token_hex(16), presenter_token=presenter.token)
-    address, has_waited = urlsplit(presenter.origin).netloc, False
-    async with ClientSocket(f"ws{presenter.origin.removeprefix('http')}/ftweb/socket") as socket:
-        proof = prover.hello("socket", address.removesuffix(":80"), socket.nonce)
-        socket.send(frames.Hello(version=frames.PROTOCOL_VERSION, client="python", proof=proof))
-        while True:
-            frame = await socket.receive()
-            if isinstance(frame, frames.Error) and frame.fatal:
-                raise ConnectError(frame.message, code=frame.code)
-            if isinstance(frame, frames.Status) and frame.quorum:
-                break
-            if isinstance(frame, frames.Status):
-                has_waited = True
-                socket.send(frames.Continue())
-    if not has_waited:
-        return "That bridge waits for nobody, so nothing was changed."
+async def _is_waiting(presenter: Presenter) -> bool:
+    async with _connect(presenter) as socket:
+        return not (await _receive_status(socket)).quorum
+
+
+async def _order(presenter: Presenter) -> str:
+    """Send the order if the bridge still waits, and return what has come of it."""
+    async with _connect(presenter) as socket:
+        if (await _receive_status(socket)).quorum:
+            return "The other machines are back, so nothing was changed."
+        socket.send(frames.Continue())
+        while not (await _receive_status(socket)).quorum:
+            socket.send(frames.Continue())
     return "That bridge goes on without the others. When they return, they join it."
+
+
+@asynccontextmanager
+async def _connect(presenter: Presenter) -> AsyncIterator[ClientSocket]:
+    """Join a bridge as a presenter, for PATIENCE_SECONDS at most."""
+    prover = Prover(device_key=secrets.token_hex(16), presenter_token=presenter.token)
+    address = urlsplit(presenter.origin).netloc.removesuffix(":80")
+    url = f"ws{presenter.origin.removeprefix('http')}/ftweb/socket"
+    async with asyncio.timeout(PATIENCE_SECONDS), ClientSocket(url) as socket:
+        proof = prover.hello("socket", address, socket.nonce)
+        socket.send(frames.Hello(version=frames.PROTOCOL_VERSION, client="python", proof=proof))
+        yield socket
+
+
+async def _receive_status(socket: ClientSocket) -> frames.Status:
+    while not isinstance(frame := await socket.receive(), frames.Status):
+        if isinstance(frame, frames.Error) and frame.fatal:
+            raise ConnectError(frame.message, code=frame.code)
+    return frame

@@ -98,7 +98,7 @@ def _run(options: RunOptions) -> None:
             "--hosting anyone: this app lets only trusted devices host, and no flag undoes that.",
             click.get_current_context(silent=True),
         )
-    label = label_of(app_dir, name)
+    label = label_of(app_dir, name, native=options.native)
     data_dir = (options.data or find_data_dir(app_dir, name, facts.state)).absolute()
     if is_in_use(data_dir):
         raise make_in_use_error(data_dir)

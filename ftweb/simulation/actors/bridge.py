@@ -211,7 +211,8 @@ class Bridge(Listener, Place, Records, Keeper):
     def _prepare(self) -> Startup:
         self.starts += 1
         self._load()
-        return prepare_startup(self.disk, self, self, has_app=not self._number)
+        continues = self._setting.continues
+        return prepare_startup(self.disk, self, self, has_app=not self._number, continues=continues)
 
     def _info(self, server: Server) -> RelayInfo:
         setting = self._setting

@@ -123,7 +123,8 @@ class _Replica(Replica):
     def begin(
         self, beginning: Saved, *, node_id: NodeId | None = None, retain: bool = False
     ) -> None:
-        self.listener.begins(beginning.epoch, node_id or self.node_id)
+        resumes = beginning == self.listener.storage.load()
+        self.listener.begins(beginning.epoch, node_id or self.node_id, resumes=resumes)
         super().begin(beginning, node_id=node_id, retain=retain)
 
     def restart(self, node_id: NodeId) -> None:
@@ -195,8 +196,8 @@ class SimulatedNode(Listener, Wakeups):
         self._checks.record_rename(self.id, node_id, self.replica.epoch)
         self.id = self.storage.node = node_id
 
-    def begins(self, epoch: int, node_id: NodeId) -> None:
-        if (node_id, epoch) in self._been:
+    def begins(self, epoch: int, node_id: NodeId, *, resumes: bool = False) -> None:
+        if (node_id, epoch) in self._been and not resumes:
             raise Violation(
                 "election safety",
                 f"{node_id} comes back to epoch {epoch} without what it had promised there",
