@@ -144,6 +144,7 @@ def test_a_machine_without_native_follows_a_web_app(ftweb):
     ftweb.until_it_says(second, SWITCHED)
 
 
+@pytest.mark.release(part="variants")
 def test_a_second_laptop_in_a_class_is_not_restarted(ftweb, app):
     here = ("--host", "127.0.0.1", "--no-mdns", "--json", "--port")
     first = ftweb.start("run", app, "--no-browser", *here, "0")

@@ -21,6 +21,7 @@ def ask(host, method, path):
 
 
 @pytest.mark.lan
+@pytest.mark.release(part="http")
 def test_a_first_machine_with_an_empty_disk_is_told_how_to_join(lan, ftweb, tmp_path):
     survivor, renewed = lan.host("survivor"), lan.host("renewed")
 

@@ -2,7 +2,7 @@
 
 - The data only says *when* to switch, since a tab that leads can write anything into it. Code and
   settings come from a bridge that runs them and has proved the presenter token (:mod:`.join`).
-- What a first machine announces is fetched at once, and its packages are tried out beside the
+- What a first machine announces is fetched at once, and its packages are installed beside the
   running host's. So it is here even if that machine is lost just after its migration. If the
   migration fails, the data never names it, and nothing changes.
 - Further machines switch in the order of their ids, because the others are the majority meanwhile.
@@ -15,7 +15,6 @@ import asyncio
 import contextlib
 import dataclasses
 import logging
-import shutil
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
@@ -24,7 +23,6 @@ from typing import Final
 
 from ftweb.bridge.base.bundle import Bundle, read_bundle
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.bridge.group.join import (
     Presenter,
     ask,
@@ -41,7 +39,7 @@ from ftweb.replica.replica import Replica
 _log = logging.getLogger(__name__)
 
 type Installer = Callable[[Path, Bundle], Awaitable[None]]
-"""Installs a bundle's packages for a data directory's native host, or raises ``FtwebError``."""
+"""Installs a bundle's packages beside those of the running host, or raises ``FtwebError``."""
 
 LOOK_SECONDS: Final = 0.2
 
@@ -56,6 +54,9 @@ CATCH_UP_SECONDS: Final = 2.0
 
 SAVED_LOG_SECONDS: Final = 10.0
 """How long after a start to wait until the saved log is applied. That takes a leader."""
+
+UNNAMED_SECONDS: Final = 30.0
+"""If data without a database has not named an announced version by then, it may never do so."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -89,33 +90,25 @@ class AppUpdater:
         self._routes, self._replica, self._install = routes, replica, install
         self._offers: dict[str, Offer] = {}
         """By bridge. One outlasts its link, but not its bridge's next start."""
-        self._tried = ""
-        """The bundle whose packages could be installed."""
+        self._installed = ""
+        """The other bundle whose packages are ready."""
         self._reported = ""
         """The version whose failure the terminal has been told of."""
+        self._agreed_at = asyncio.get_running_loop().time()
+        """When there last was no announced version that the data does not name."""
         self.next_config = config
         """What the bridge should start again with."""
 
     @property
-    def is_active(self) -> bool:
-        """Whether this bridge changes its version by itself."""
+    def needs_restart_by_hand(self) -> bool:
+        """Whether only a person can bring this bridge to the version that is announced."""
+        waited = asyncio.get_running_loop().time() - self._agreed_at
+        has_disk = bool(self._replica.machine.disk.prepared_for)
+        return not self._is_active() or (not has_disk and waited > UNNAMED_SECONDS)
+
+    def _is_active(self) -> bool:
         is_site = self._config.native or bool(self._replica.machine.disk.prepared_for)
         return is_site and self._install is not None
-
-    async def install_packages(self) -> None:
-        """Give the native host this version's packages, however many attempts that takes.
-
-        The bridge is running by then, so the others have its vote meanwhile.
-        """
-        pause = FIRST_PAUSE_SECONDS
-        while self._install is not None:
-            try:
-                await self._install(self._config.data_dir, self._own)
-                return
-            except FtwebError as error:
-                self._report(error)
-            await asyncio.sleep(pause)
-            pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
 
     async def run(self) -> None:
         """Return when another version has been saved, and it is time to switch to it."""
@@ -125,8 +118,10 @@ class AppUpdater:
         pause = FIRST_PAUSE_SECONDS
         while self.next_config is self._config:
             await asyncio.sleep(LOOK_SECONDS)
-            if not self.is_active:
+            if not self._is_active():
                 continue
+            if not self._list_announcers() or self._find_wanted() != self._own.tab_sha256:
+                self._agreed_at = asyncio.get_running_loop().time()
             circumstances = self._describe_circumstances()
             try:
                 await self._update()
@@ -192,7 +187,7 @@ class AppUpdater:
     # --- getting it ---------------------------------------------------------------------------
 
     async def _update(self) -> None:
-        """Fetch and try out what may be needed, and switch if the data is for it."""
+        """Fetch and install what may be needed, and switch if the data is for it."""
         sources = self._list_announcers()
         if self._find_wanted() != self._own.tab_sha256:
             sources += [one for one in self._routes.partners if not one.app]
@@ -204,13 +199,13 @@ class AppUpdater:
             except FtwebError as error:
                 failure = failure or error
         if (due := self._find_due_offer()) is not None:
-            await self._try_packages(due.bundle)
+            await self._install_packages(due.bundle)
             await self._wait_for_turn(due.bundle)
             if (still := self._find_due_offer()) is not None and still.bundle is due.bundle:
                 self._switch(still)
             return
         for offer in self._list_offers(self._list_announcers())[:1]:
-            await self._try_packages(offer.bundle)
+            await self._install_packages(offer.bundle)
         if failure is not None:
             raise failure
 
@@ -241,16 +236,11 @@ class AppUpdater:
         bundle = await asyncio.to_thread(read_bundle, data, sha256=welcome.bundle)
         return Offer(welcome=welcome, data=data, bundle=bundle)
 
-    async def _try_packages(self, bundle: Bundle) -> None:
-        """Install the packages aside. After that the host's own come from this machine's cache."""
-        if self._install is None or not self._config.native or self._tried == bundle.sha256:
-            return
-        trial = self._config.data_dir / NATIVE_FOLDER / "trial"
-        try:
-            await self._install(trial, bundle)
-        finally:
-            await asyncio.to_thread(shutil.rmtree, trial, ignore_errors=True)
-        self._tried = bundle.sha256
+    async def _install_packages(self, bundle: Bundle) -> None:
+        if self._install is not None and self._config.native and self._installed != bundle.sha256:
+            self._installed = ""  # even an attempt that fails removes those of a third version
+            await self._install(self._config.data_dir, bundle)
+            self._installed = bundle.sha256
 
     def _report(self, error: FtwebError) -> None:
         version = next((one.app for one in self._list_announcers()), self._find_wanted())

@@ -153,8 +153,8 @@ class Notices:
         info, sources = self._relay.info, [other for other in others if other.app]
         if info.has_app or not sources or any(one.app == info.whole_bundle for one in sources):
             return []
-        if self._updater is not None and self._updater.is_active:
-            return []  # nobody has to restart it
+        if self._updater is not None and not self._updater.needs_restart_by_hand:
+            return []
         text = wording.describe_other_app(
             self._laptop(info.bridge), self._laptop(sources[0].bridge)
         )

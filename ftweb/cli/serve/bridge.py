@@ -35,7 +35,7 @@ from ftweb.cli.checks.native_packages import install_for_host
 from ftweb.cli.data.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, list_joined_data_dirs
 from ftweb.cli.network import NetworkOptions, check_nats
-from ftweb.cli.serve.installer import ChildInstaller
+from ftweb.cli.serve.installer import install_in_child
 from ftweb.cli.serve.run import serve_and_print
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background
@@ -106,7 +106,7 @@ async def _run(options: BridgeOptions) -> None:
         presenter_page=joined.presenter_page,
         as_json=options.as_json,
         open_browser=False,
-        install=ChildInstaller(data_dir, bundle).install,
+        install=install_in_child,
     )
 
 

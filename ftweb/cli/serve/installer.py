@@ -1,7 +1,7 @@
 """Installs a native host's packages while its bridge runs.
 
-A child process does that. A thread would slow the bridge down while it compiles the packages, and
-could not be ended when the bridge is told to stop.
+A child process does that. A thread could not be ended when the bridge is told to stop, and would
+print the same lines at each attempt.
 """
 
 from __future__ import annotations
@@ -18,31 +18,15 @@ from ftweb.cli.checks.native_packages import install_for_host
 from ftweb.errors import AppLoadError, FtwebError
 
 
-class ChildInstaller:
-    """Installs packages, given that ``data_dir`` has those of ``bundle`` already."""
+async def install_in_child(data_dir: Path, bundle: Bundle) -> None:
+    """Give the native host of a data directory the packages of this bundle.
 
-    def __init__(self, data_dir: Path, bundle: Bundle) -> None:
-        self._data_dir, self._installed = data_dir, bundle.sha256
-
-    async def install(self, data_dir: Path, bundle: Bundle) -> None:
-        """Give the native host of a data directory the packages of this bundle.
-
-        Raises:
-            FtwebError: they cannot be installed.
-        """
-        if data_dir != self._data_dir:
-            await _run_child(data_dir, bundle)
-        elif bundle.sha256 != self._installed:
-            self._installed = ""  # an attempt that is broken off leaves neither version's
-            await _run_child(data_dir, bundle)
-            self._installed = bundle.sha256
-
-
-async def _run_child(data_dir: Path, bundle: Bundle) -> None:
+    Raises:
+        FtwebError: they cannot be installed.
+    """
     command = make_child_command(__name__, "install_from_stdin", data_dir, bundle.sha256)
     pipe = asyncio.subprocess.PIPE
     try:
-        data_dir.mkdir(parents=True, exist_ok=True)  # noqa: ASYNC240
         child = await asyncio.create_subprocess_exec(*command, stdin=pipe, stdout=pipe, stderr=pipe)
     except OSError as error:
         raise make_storage_error(data_dir, error) from error
