@@ -74,7 +74,7 @@ def test_further_machines_get_the_new_code_even_if_they_were_off(ftweb):
     said = ftweb.until_it_says(second.process, SWITCHED)
     assert "`ftweb bridge` command" not in said
     until(lambda: read(second) == [2, 1])
-    wait_for_standbys(first, 1)
+    until(lambda: (health := first.health())["quorum"] and health["standbys"] == 1)
     ftweb.stop(first.process)
 
     third = Site(ftweb, "bridge", "--data", "../third", port=third.info["port"])
