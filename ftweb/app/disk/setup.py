@@ -94,7 +94,9 @@ def _copy_app(
             if outlined and not has_rows_for_tabs and schema.is_database(path):
                 schema.write_outline(target / path.name, schema.make_outline(path))
             elif path.is_file() and not (outlined and path.name.endswith(SIDE_FILES)):
-                shutil.copyfile(path, target / path.name)
+                copy = Path(shutil.copyfile(path, target / path.name))
+                if may_run := path.stat().st_mode & 0o111:
+                    copy.chmod(copy.stat().st_mode | may_run)
     if (web_app := read_web_app(directory)) is not None:
         (root / WEB_APP_FILE).write_bytes(msgspec.json.encode(web_app))
     _expand_outlines(root)  # the app may have come from a tab

@@ -113,7 +113,7 @@ def check_app(
 
     Args:
         native: it is enough if a native host can run it. By default that is so if the last check
-            has found that only one can.
+            has found that only one can, or has chosen versions for one.
 
     Raises:
         AppLoadError: ``app_missing``, ``app_broken`` (with file and line) and so on.
@@ -132,7 +132,7 @@ def check_app(
     from ftweb.cli.checks.native_packages import load_native_lock, save_native_lock
 
     job, lock = _CheckJob(typescript=typescript), NativeLock()
-    if load_native_lock(app_dir).reason if native is None else native:
+    if any(load_native_lock(app_dir)) if native is None else native:
         found, packages, lock = _check_for_native_host(app_dir, job, timeout)
     else:
         found, packages = _check_for_tabs(app_dir, job, timeout)

@@ -21,6 +21,7 @@ from ftweb.bridge import BridgeConfig
 from ftweb.bridge.base.environment import make_app_environment
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import writing_private
+from ftweb.bridge.base.virtual_environment import VirtualEnvironment
 from ftweb.bridge.data.check import load_keys, make_data_lost_error
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.edit import edit_disk
@@ -143,9 +144,13 @@ def _python(arguments: Sequence[str], app_dir: Path, copy: Path) -> int:
     paths = os.pathsep.join(str(path) for path in (copy, *own, packages_of(app_dir)) if path)
     answers = {name: text for name, text in os.environ.items() if name.startswith(_FOR_COMMANDS)}
     environment = make_app_environment() | answers | given | {"PYTHONPATH": paths}
+    python, venv = sys.executable, VirtualEnvironment.of_project(app_dir)
+    if venv.is_usable():
+        python = str(venv.python)
+        environment["PATH"] = os.pathsep.join([str(venv.commands), *os.get_exec_path(environment)])
     if web_app is not None and web_app.target == MANAGE == arguments[0]:
         arguments = ["-m", "ftweb.flyweb.manage", *arguments[1:]]
-    return subprocess.call([sys.executable, *arguments], cwd=copy, env=environment)
+    return subprocess.call([python, *arguments], cwd=copy, env=environment)
 
 
 def _choose_database(given: str | None, databases: Sequence[str], folders: Sequence[str]) -> str:

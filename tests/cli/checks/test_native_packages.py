@@ -207,3 +207,21 @@ def test_a_project_that_has_moved_gets_a_new_environment(project, registry, tmp_
     assert not venv.is_usable()
     check(moved)
     assert venv.is_usable()
+
+
+def test_a_data_command_has_the_hosts_environment(ftweb, registry):
+    registry.wheel("web")
+    (ftweb.home / "requirements.txt").write_text("web\n")
+    (ftweb.home / "tool").write_text("#!/usr/bin/env python\nimport sys, web; print(sys.prefix)\n")
+    (ftweb.home / "tool").chmod(0o755)
+    (ftweb.home / "website.py").write_text("def wsgi(environ, start_response): ...\n")
+    assert (
+        ftweb(
+            "check", "website:wsgi", "--database", "a.db", "--native", **registry.settings
+        ).returncode
+        == 0
+    )
+    (ftweb.home / "requirements.txt").write_text("web==1\n")
+    (ftweb.home / "job.py").write_text("import subprocess; subprocess.run('./tool', check=True)")
+    done = ftweb("database", "run", "--app", ".", "job.py", **registry.settings)
+    assert str(VirtualEnvironment.of_project(ftweb.home).path) in done.stdout, done.stderr
