@@ -73,7 +73,7 @@ class RequestRunner:
     ``server`` is the app. It is None on a bridge, which never hosts.
 
     Attributes:
-        bundle: the hash of the app's bundle. It hosts no data that was migrated for a later one.
+        bundle: the hash of the app's bundle. It hosts no site that was migrated for a later one.
         time: the shared clock.
         given_up: the runs of jobs or presence that have brought a host down, by id, each with the
             error that hosts log instead of running it again.
@@ -184,7 +184,7 @@ class RequestRunner:
         if node.role is not Role.LEADER:
             self.stop()
         elif self._term is None and has_applied_own_term(node):
-            if machine.has_outgrown(self.bundle):
+            if node.configuration.site and machine.has_outgrown(self.bundle):
                 return  # its bridge has the lead passed on
             if self._copy is None or not self._copy.is_of(machine):
                 self._copy = StateCopy(machine)
