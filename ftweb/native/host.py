@@ -13,7 +13,6 @@ import asyncio
 import faulthandler
 import gc
 import importlib
-import importlib.util
 import logging
 import os
 import random
@@ -113,15 +112,28 @@ def _import_app(folder: Path, loop: asyncio.AbstractEventLoop, lender: Lender) -
     threading.excepthook = partial(_restart_if_cut_off, threading.excepthook)
     held_threads.release_threads()
     replace_adapters()
-    if importlib.util.find_spec("anyio") and server.web is not None:
+    if server.web is not None and _can_import("anyio._backends._asyncio"):
         is_web_app = read_web_app(folder) is not None
         threadless.run_anyio_in_place(_call_for_route if is_web_app else threadless.call_in_place)
-    if server.has_disk and importlib.util.find_spec("aiosqlite"):
+    if server.has_disk and _can_import("aiosqlite"):
         importlib.import_module("aiosqlite").Connection._execute = _execute_in_place
     if read_web_app(folder) and (server.web_kind or kind_of(server.web)) == "wsgi":
         app: Any = server.web
         server.web, server.web_kind = partial(_call_without_loop, app), "wsgi"
     return server
+
+
+def _can_import(module: str) -> bool:
+    """Return whether a module imports. If not, the app cannot use it, so it needs no patch.
+
+    One that is installed beside ftweb gets the project's versions of what it depends on, and may
+    fail with those in any way.
+    """
+    try:
+        importlib.import_module(module)
+    except Exception:
+        return False
+    return True
 
 
 def _restart_if_cut_off(report: Callable[[Any], object], ended: threading.ExceptHookArgs) -> None:

@@ -90,6 +90,20 @@ def test_subprocesses_find_the_packages_their_commands_and_the_projects_scripts(
     assert Site(ftweb, "run", "website:wsgi", **registry.settings)("") == ["hello\n"] * 3
 
 
+def test_a_version_that_breaks_one_of_ftwebs_packages_does_not_stop_the_host(ftweb, registry):
+    registry.wheel("typing_extensions", "NAME = b'1'")  # too old for ftweb's anyio
+    registry.wheel("aiosqlite", "raise AttributeError")  # the host patches this one too
+    (ftweb.home / "requirements.txt").write_text("typing_extensions\naiosqlite\n")
+    (ftweb.home / "website.py").write_text(
+        "from typing_extensions import NAME\n"
+        "def wsgi(environ, start_response):\n"
+        "    start_response('200 OK', [])\n"
+        "    return [NAME]\n"
+    )
+    site = Site(ftweb, "run", "website:wsgi", "--database", "site.db", **registry.settings)
+    assert site("") == 1
+
+
 def test_programs_can_be_run_although_the_bundle_has_no_modes(project, tmp_path):
     files = {"tool": b"#!/bin/sh\n", "bare.sh": b"true", "compiled": b"\x7fELF", "notes": b"# a"}
     for name, content in files.items():
