@@ -132,6 +132,12 @@ def _describe_https() -> Iterator[str]:
 
 
 def _describe_uploads() -> Iterator[str]:
+    folder = _get_django_settings().MEDIA_ROOT
+    if folder and not Path(folder).resolve().is_relative_to(Path.cwd().resolve()):
+        yield (
+            "MEDIA_ROOT is outside the project, so uploads are not kept: the next host and a "
+            "backup will lack them. Set it to a folder inside the project."
+        )
     if address := django_files.find_public_uploads():
         yield (
             f"Anybody can fetch the uploads at {address}, unless the project guards that very "

@@ -98,6 +98,15 @@ def test_a_guard_at_another_address_than_the_uploads_is_warned_of(
     assert ("Anybody can fetch the uploads at /media/" in done.stdout) == is_noted
 
 
+@pytest.mark.parametrize("folder, is_noted", [("../data/media", True), ("media", False)])
+def test_uploads_outside_the_project_are_warned_of(ftweb, project, folder, is_noted):
+    with (project / "club" / "settings.py").open("a") as settings:
+        settings.write(f"\nMEDIA_ROOT = BASE_DIR / {folder!r}\n")
+    done = ftweb("check", project)
+    assert done.returncode == 0, done.stderr
+    assert ("MEDIA_ROOT is outside the project" in done.stdout) == is_noted
+
+
 def test_uploads_in_a_static_folder_are_warned_of(ftweb, project):
     (project / "assets").mkdir()
     (project / "assets" / "site.css").touch()
