@@ -15,7 +15,8 @@
    may be given from another device.
 6. The shared clock is put back if it is far ahead of this bridge's. Hosts only move it forward, so
    one with a wrong date would otherwise set the time for good.
-7. A site stays one (:mod:`ftweb.raft.site`), and its data stays that of the same bundle.
+7. A site (:mod:`ftweb.raft.site`) stays one unless it forgets its other bridges. Its data stays
+   that of the same bundle.
 
 :mod:`ftweb.bridge.replica.bootstrap` uses this, and explains why nothing is lost.
 """
@@ -33,7 +34,7 @@ from ftweb.app.machine.lineage import OpenEpoch, Replayable
 from ftweb.app.machine.machine import make_sent_effects
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
-from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS
+from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS, SITE_MACHINES
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId, Snapshot
 from ftweb.raft.configuration import from_data, to_data
@@ -103,25 +104,20 @@ def build_epoch(
     if machine.guid:
         assert saved is not None
         machine.guid, machine.name = genesis.guid, genesis.name
-        if is_site(saved):
-            configuration = msgspec.structs.replace(configuration, site=True)
-        else:
-            machine.bundle = genesis.bundle
+        machine.bundle = machine.bundle if is_site(saved) else genesis.bundle
         if upgrade is not None:
             upgrade(machine)
         term, index = end_of(saved)
         base = machine.applied_index = first_index(index, epoch)
         machine.sessions.reissue(range(index - len(saved.entries) + 1, index + 1), base + 1)
         is_dead = at - machine.clock > 1000 * SETTLE_SECONDS
-        if not is_dead and (before := last_configurations(saved)):
-            configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
         fork = Fork(epoch=saved.epoch, term=term, index=index, base=base, at=int(at))
         old = None if is_dead else open_epoch_of(saved, own=own, left=left)
         _record_fork(machine, fork, genesis.bridge, old, running=running)
         snapshot = build(
             last_index=base,
             last_term=_FIRST_TERM,
-            configuration=configuration,
+            configuration=_carry_over(configuration, saved, machine, is_dead=is_dead),
             data=machine.snapshot(),
         )
     else:
@@ -131,6 +127,18 @@ def build_epoch(
         hard_state=HardState(term=_FIRST_TERM, vote=None),
         snapshot=snapshot,
         entries=entries,
+    )
+
+
+def _carry_over(
+    first: Configuration, saved: Saved, machine: Machine, *, is_dead: bool
+) -> Configuration:
+    """Return an epoch's first configuration, with what it inherits from the saved one."""
+    before = last_configurations(saved)
+    return msgspec.structs.replace(
+        first,
+        first_host=before[-1].first_host if before and not is_dead else "",
+        site=is_site(saved) and len(machine.lineage.bridges) >= SITE_MACHINES,
     )
 
 

@@ -108,6 +108,10 @@ def machines(ftweb):
 def test_a_data_command_and_a_restore_act_on_the_whole_site(ftweb, machines):
     first, second, third = machines
     assert ftweb("backup", "../one.zip", "--app", ".").returncode == 0
+    opened = ftweb.start("open", "../one.zip", "--json", "--no-browser")
+    copy = f"http://127.0.0.1:{ftweb.first_line(opened)['port']}/healthz"
+    until(lambda: httpx.get(copy, verify=False).json()["quorum"])
+    ftweb.stop(opened)
     first.stop()
     second.order("two")
     assert "This machine is stopped" in ftweb("backup", "../stale.zip", "--app", ".").stderr

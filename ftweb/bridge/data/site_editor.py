@@ -94,7 +94,8 @@ class SiteEditor:
         checked = 0
         while True:
             await self._sleep(IDLE_SECONDS)
-            if self._replica.epoch == checked or not self._is_current():
+            is_due = self._relay.life.is_site and self._replica.epoch != checked
+            if not (is_due and self._is_current()):
                 continue
             epoch = self._replica.epoch
             try:
@@ -188,7 +189,7 @@ class SiteEditor:
 
     def _is_current(self) -> bool:
         life, replica = self._relay.life, self._replica
-        is_running = life.is_site and isinstance(life.phase, Running | Replaying)
+        is_running = isinstance(life.phase, Running | Replaying)
         return is_running and replica.status.quorum and replica.node.is_current
 
     def _leads_in(self, term: tuple[int, int]) -> bool:
