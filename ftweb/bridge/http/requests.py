@@ -179,9 +179,7 @@ class _Request:
                 return False
             self._upload.rewind()
             # That tab is not the host now, and this bridge has yet to learn who is.
-            with contextlib.suppress(TimeoutError):
-                async with asyncio.timeout(REFUSED_SECONDS):
-                    await self._channels.changes()
+            await self._wait_for_change(REFUSED_SECONDS)
             return True
         if self._length == b"%d" % self._progress.sent:
             # The client has it all, and may have sent its next request on this connection.
@@ -199,9 +197,17 @@ class _Request:
             return False
         if self._safe_again and self._upload.replayable:
             self._upload.rewind()
+            if len(set(self._lost_at)) < len(self._lost_at):
+                # The news of its loss is still on its way, and each attempt counts as a death.
+                await self._wait_for_change(HTTP_MOVED_SECONDS)
             return True
         await self._refuse(503)
         return False
+
+    async def _wait_for_change(self, seconds: float) -> None:
+        with contextlib.suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                await self._channels.changes()
 
     # --- towards the tab --------------------------------------------------------------------
 

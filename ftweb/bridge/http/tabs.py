@@ -219,6 +219,7 @@ class Channels:
         self._relay = relay
         self._channels: dict[str, Channel] = {}
         self._changed = asyncio.Event()
+        self._is_closed = False
 
     # --- finding the host -------------------------------------------------------------------
 
@@ -233,7 +234,7 @@ class Channels:
         try:
             async with asyncio.timeout(seconds):
                 while (channel := self.find_host_channel()) is None:
-                    if reach.find_bridge_of(reach.host()) is not None:
+                    if self._is_closed or reach.find_bridge_of(reach.host()) is not None:
                         break
                     self._changed.clear()
                     await self._changed.wait()
@@ -342,7 +343,9 @@ class Channels:
         return Channel(hello.node_id, socket)
 
     def close(self) -> None:
-        """Close every socket: the bridge is stopping."""
+        """Close every socket, and have waiting requests refused: the bridge is stopping."""
+        self._is_closed = True
+        self._changed.set()
         for channel in list(self._channels.values()):
             channel.socket.close(GOING_AWAY, "the bridge is stopping")
 
