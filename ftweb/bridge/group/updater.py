@@ -52,9 +52,6 @@ TURN_SECONDS: Final = 10.0
 CATCH_UP_SECONDS: Final = 2.0
 """How long a machine that has just switched gets to become a voter again."""
 
-SAVED_LOG_SECONDS: Final = 10.0
-"""How long after a start to wait until the saved log is applied. That takes a leader."""
-
 UNNAMED_SECONDS: Final = 30.0
 """If data without a database has not named an announced version by then, it may never do so."""
 
@@ -114,11 +111,11 @@ class AppUpdater:
         """Return when another version has been saved, and it is time to switch to it."""
         if self._install is None:
             await asyncio.Event().wait()
-        await self._wait_for_saved_log()
         pause = FIRST_PAUSE_SECONDS
         while self.next_config is self._config:
             await asyncio.sleep(LOOK_SECONDS)
-            if not self._is_active():
+            # After a restart the replica shows its snapshot, which may be for an earlier version.
+            if not (self._is_active() and self._replica.node.is_current):
                 continue
             if not self._list_announcers() or self._find_wanted() != self._own.tab_sha256:
                 self._agreed_at = asyncio.get_running_loop().time()
@@ -132,11 +129,6 @@ class AppUpdater:
                     self._report(error)
                 await self._wait_until(partial(self._has_changed, circumstances), pause)
                 pause = min(2 * pause, LONGEST_PAUSE_SECONDS)
-
-    async def _wait_for_saved_log(self) -> None:
-        """Wait for the end of the saved log, since its snapshot may be for an earlier version."""
-        replica, end = self._replica, self._replica.node.last_index
-        await self._wait_until(lambda: replica.machine.applied_index >= end, SAVED_LOG_SECONDS)
 
     async def _wait_until(self, condition: Callable[[], bool], seconds: float) -> None:
         with contextlib.suppress(TimeoutError):
@@ -190,7 +182,7 @@ class AppUpdater:
         """Fetch and install what may be needed, and switch if the data is for it."""
         sources = self._list_announcers()
         if self._find_wanted() != self._own.tab_sha256:
-            sources += [one for one in self._routes.partners if not one.app]
+            sources += [one for one in self._routes.partners if one.urls and not one.app]
         failure = None
         for state in sources:
             try:

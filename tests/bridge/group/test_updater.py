@@ -36,7 +36,8 @@ class FurtherMachine:
         self.routes = SimpleNamespace(partners=[self.first], ever=[self.first])
         self.machine = Machine()
         self.attempts, self.failures = [], 0
-        replica = SimpleNamespace(machine=self.machine, node=SimpleNamespace(last_index=0))
+        self.node = SimpleNamespace(is_current=True)
+        replica = SimpleNamespace(machine=self.machine, node=self.node)
         self.updater = AppUpdater(
             self.config, self.old, routes=self.routes, replica=replica, install=self.install
         )
@@ -69,6 +70,15 @@ async def test_it_gets_ready_at_once_but_switches_only_with_the_data(bridge):
     joined, bundle = load_joined(further.config.data_dir)
     assert (bundle, len(further.attempts)) == (further.new, 1)
     assert joined.standbys == further.updater.next_config.standbys == bridge.config.standbys
+
+
+async def test_a_replica_that_is_behind_brings_no_change_of_code(bridge):
+    further = FurtherMachine(bridge)
+    further.node.is_current = False
+    further.prepare_for(further.new)
+    assert not await further.switches(1)
+    further.node.is_current = True
+    assert await further.switches()
 
 
 async def test_the_data_alone_brings_no_code(bridge):
