@@ -19,6 +19,7 @@ import socket
 from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
+from typing import Literal
 
 from ftweb.app.machine import door
 from ftweb.bridge.access.gate import Gate
@@ -67,6 +68,9 @@ from ftweb.relay.news import News
 
 _log = logging.getLogger(__name__)
 
+type _Twin = Literal["none", "stays", "may have yielded"]
+"""What has become of a bridge with this one's id (:mod:`ftweb.bridge.group.twins`)."""
+
 
 async def serve(
     config: BridgeConfig,
@@ -95,15 +99,17 @@ async def serve(
     """
     stop = stop or asyncio.Event()
     with _stop_on_signals(stop) as signalled:
+        has_insisted = False
         while True:
             inherited = own_nodes(config.data_dir)
-            config, is_twin = await _serve_once(
-                config, on_ready, on_moved, playground, stop, install
-            )
+            config, twin = await _serve_once(config, on_ready, on_moved, playground, stop, install)
             if stop.is_set():
                 return signalled.is_set()
-            bridge_id = renew_bridge_id(config.data_dir, inherited) if is_twin else config.bridge_id
-            config = dataclasses.replace(config, bridge_id=bridge_id)
+            if twin == "may have yielded" and not has_insisted:
+                has_insisted = True
+            elif twin != "none":
+                bridge_id = renew_bridge_id(config.data_dir, inherited)
+                config = dataclasses.replace(config, bridge_id=bridge_id)
             on_ready = _ignore
 
 
@@ -118,9 +124,9 @@ async def _serve_once(
     playground: Playground | None,
     stop: asyncio.Event,
     install: Installer | None,
-) -> tuple[BridgeConfig, bool]:
+) -> tuple[BridgeConfig, _Twin]:
     """Run until told to stop, or until the bridge has to start again. Returns the configuration
-    for that, and whether it needs a new id."""
+    for that, and what it knows of a twin."""
     bundle = config.bundle or make_bundle(config.app_dir or Path())
     assets = Assets(runtime_dir=config.runtime_dir or find_runtime(), bundle=bundle)
     make_private(config.data_dir)
@@ -140,8 +146,8 @@ async def _serve_once(
             playground=playground,
             install=install,
         )
-        is_twin = await bridge.run(listener, on_ready, stop)
-        return dataclasses.replace(bridge.updater.next_config, port=port), is_twin
+        twin = await bridge.run(listener, on_ready, stop)
+        return dataclasses.replace(bridge.updater.next_config, port=port), twin
 
 
 class _Bridge:
@@ -228,8 +234,8 @@ class _Bridge:
         listener: socket.socket,
         on_ready: Callable[[Started], None],
         stop: asyncio.Event,
-    ) -> bool:
-        """Serve on a listening socket. Returns whether the bridge needs a new id."""
+    ) -> _Twin:
+        """Serve on a listening socket. Returns what the bridge knows of a twin."""
         self._is_running = True
         self._describe_again()  # the saved door may have another join code
         self._save_hosting()
@@ -290,7 +296,9 @@ class _Bridge:
                         connection.transport.abort()  # downloads that outlasted STOP_SECONDS
                     self._member.close()
         self._web.catch_up.save(self._storage, self._keeper)
-        return self._group.needs_new_id.is_set()
+        if self._group.is_superseded and self._member.relay.life.is_site:
+            return "may have yielded"
+        return "stays" if self._group.needs_new_id.is_set() else "none"
 
     async def _follow_addresses(self) -> None:
         async for addresses in address_readings():

@@ -756,7 +756,7 @@ class EpochLife:
 
         Tabs that continued without this bridge follow it after a while, and hand in what they have.
         """
-        _log.warning("The others cannot be joined; continuing from this bridge's own data.")
+        _log.warning("The others cannot be joined; this bridge keeps its own data.")
         self._storage.abort_switch()
         self._ignores_claims |= phase.claimed
         self.replay.reload()  # the restored machine has the requests of its own journal

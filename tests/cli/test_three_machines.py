@@ -1,7 +1,9 @@
 """A site on three machines keeps one history through administration: real processes."""
 
 import contextlib
+import shutil
 import signal
+import socket
 import threading
 
 import httpx
@@ -168,6 +170,44 @@ def test_a_machine_that_is_alone_writes_nothing_until_it_is_told_to(ftweb, machi
     second.start()
     wait_for_all(machines)
     assert third.read_orders() == ["one", "two", "three", "four"]
+
+
+@pytest.mark.release(part="variants")
+@pytest.mark.parametrize("way", ["backup", "copy"])
+def test_one_machines_data_on_anothers_empty_disk_takes_no_vote_away(ftweb, machines, way):
+    first, second, third = machines
+    if way == "backup":
+        assert ftweb("backup", "../third.zip", "--data", third.data).returncode == 0
+    else:
+        third.stop()
+        shutil.copytree(third.data, ftweb.home.parent / "copy", symlinks=True)
+        third.start()
+    first.order("two")
+    second.process.kill()
+    second.process.wait()
+    shutil.rmtree(second.data)
+    if way == "backup":
+        assert ftweb("restore", "../third.zip", "--data", second.data).stdout.endswith("--native\n")
+    else:
+        (ftweb.home.parent / "copy").rename(second.data)
+    second.start()
+    wait_for_all(machines)
+    first.process.kill()
+    second.order("three")
+    assert third.read_orders() == ["one", "two", "three"]
+
+
+@pytest.mark.release(part="variants")
+def test_a_request_that_waits_for_a_host_is_refused_when_its_machine_stops(ftweb, machines):
+    first, *others = machines
+    for machine in others:
+        machine.process.kill()
+    until(lambda: first.read_health()["host"] is None)
+    with socket.create_connection(("127.0.0.1", first.port)) as visitor:
+        visitor.sendall(b"GET / HTTP/1.1\r\nHost: 127.0.0.1:%d\r\n\r\n" % first.port)
+        first.read_health()  # by its answer the request has been read
+        assert "Traceback" not in first.stop()
+        assert visitor.recv(12) == b"HTTP/1.1 503"
 
 
 def test_a_broken_deploy_is_tried_once_and_a_good_one_outlives_the_first_machine(ftweb, machines):

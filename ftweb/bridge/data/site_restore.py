@@ -6,7 +6,7 @@ What a restore means depends on what it replaces:
   other machines follow (:mod:`ftweb.rejoin.verdict`). The machine stays who it is, whichever one
   the backup came from.
 - **Anywhere else**, it stands in for a lost disk, or is a trial of the backup. Neither may cost the
-  live site a row. So it becomes a new node, which has no vote and catches up with the others.
+  live site a row. So it becomes a new bridge, which has no vote and catches up with the others.
 """
 
 from __future__ import annotations
@@ -69,7 +69,8 @@ def fit_backup_to_site(unpacked: Path, data_dir: Path) -> None:
         write_private(unpacked / EPOCH_FILE, b"%d\n" % latest)
         _begin_restored_epoch(unpacked, machine, present.machine.lineage, present.saved.epoch)
     elif is_site(saved):
-        (unpacked / NODES_FILE).unlink(missing_ok=True)
+        for name in (BRIDGE_ID_FILE, NODES_FILE):
+            (unpacked / name).unlink(missing_ok=True)
 
 
 def _copy_files(patterns: Iterable[str], source: Path, target: Path) -> None:

@@ -111,6 +111,8 @@ class BridgeGroup:
         )
         self.needs_new_id = self.endpoint.needs_new_id
         """Set when this bridge has met its twin (:mod:`.twins`)."""
+        self.is_superseded = False
+        """It has not met its twin itself, but a third bridge has heard of that one."""
         self._dialer = Dialer(
             links=relay.links,
             contexts=contexts,
@@ -158,7 +160,8 @@ class BridgeGroup:
 
     def links_changed(self) -> None:
         """Something about the other bridges has changed."""
-        if self._links.routes.own_start > self._here.start:
+        if self._links.routes.own_start > self._here.start and not self.needs_new_id.is_set():
+            self.is_superseded = True
             self.needs_new_id.set()
         known = self._links.routes.ever
         self._note_subnet({rival.origin for rival in self._rivals})

@@ -5,6 +5,9 @@ id the copy would wait for it. When they do meet, one of them takes a new id and
 
 - If one dials the other, it is the one that started later, which is less likely to have a class.
 - If both link with a third bridge, it is the earlier one, since the third ignores its reports.
+
+Both may happen at once, and a site would then lose that machine's vote. So there the earlier one
+first starts again as itself, and takes a new id only if the other is still there.
 """
 
 from __future__ import annotations

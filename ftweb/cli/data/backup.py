@@ -42,8 +42,9 @@ LOG_IN_AGAIN = (
 )
 
 _OTHERS_FOLLOW = (
-    "This machine is one of a site's. Once you start it, the others go back to the backup too. "
-    "They set aside all that came later, also what they confirm until then."
+    "This machine is one of a site's. Once you start it, or run `ftweb database` on it, the "
+    "others go back to the backup too. They set aside all that came later, also what they confirm "
+    "until then."
 )
 
 _CATCHES_UP = (
@@ -213,8 +214,9 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     if (site := read_site(data_dir)) and not own_nodes(data_dir):
         click.echo(_CATCHES_UP, err=True)
     if site and (data_dir / SERVER_FILE).exists() and read_label(data_dir) is None:
-        native = ["--native"] * (data_dir / NATIVE_FOLDER).exists()
-        click.echo(f"Start it: {quote_for_shell('ftweb', 'bridge', *native, '--data', data_dir)}")
+        command = quote_for_shell("ftweb", "bridge", "--data", data_dir)
+        doubt = "" if (data_dir / NATIVE_FOLDER).exists() else ", with --native if it is to host"
+        click.echo(f"Start it{doubt}: {command} --native")
     elif label is not None:
         click.echo(_describe_start(label, data_dir, is_chosen=options.data is not None))
 

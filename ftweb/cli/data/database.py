@@ -206,6 +206,7 @@ class _StoppedApp:
         # Not on stdout, which belongs to the program.
         click.echo(f"Saved in {self._data}." if changed else "The data is unchanged.", err=True)
         if copy is not None and ends_logins:
+            click.echo("Rows that the file lacks are gone, however new they were.", err=True)
             click.echo(f"All visitors {LOG_IN_AGAIN}", err=True)
         if copy is not None:
             click.echo(f"For {COPY_EXPIRY_DAYS} days the old data is kept in {copy}.", err=True)

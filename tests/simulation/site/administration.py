@@ -151,18 +151,17 @@ class Operator:
         self.world.skipped += self.draw.randint(2, 9) * DAY
 
     def replace_disk(self):
-        """Give a machine an empty disk. It joins again, or gets its last backup."""
+        """Give a machine an empty disk. It joins again, or gets any backup."""
         machine = self._pick()
         other = self._pick(lambda one: one is not machine and one.is_serving)
         if not (self._was_whole and other):
             return
         self._stop(machine)
         self._was_whole = False
-        own = [file for file, owner in self._backups if owner == machine.device]
-        if own and self.draw.random() < 0.5:
+        if self.draw.random() < 0.5:
             self._tell("backup on an empty disk", machine)
             shutil.rmtree(machine.folder)
-            restore(own[-1], machine.folder)
+            restore(self.draw.choice(self._backups), machine.folder)
         else:
             self._tell("empty disk", machine)
             machine.join(other)
@@ -239,7 +238,7 @@ class Operator:
             self._tell("backup", machine)
             file = self.shop.root / f"backup-{len(self._backups)}.zip"
             machine.back_up(file)
-            self._backups.append((file, machine.device))
+            self._backups.append(file)
 
     def restore(self):
         """Go back to any backup on any machine, with the others stopped or running."""
@@ -250,7 +249,7 @@ class Operator:
             return
         self._tell("restore", machine)
         self.shop.is_overruled, self._was_whole = True, False
-        restore(self.draw.choice(self._backups)[0], machine.folder)
+        restore(self.draw.choice(self._backups), machine.folder)
         saved = machine.read_saved()
         self._restored_at, self._restored = saved.lineage.work.restored_at, set(list_rows(saved))
         if self.draw.random() < 0.7:
