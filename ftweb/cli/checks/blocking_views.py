@@ -17,6 +17,7 @@ _POLLING_SERVERS: Final = re.compile(
 _SIGNALS: Final = re.compile(r"threading\.(Event|Condition)|queue\.\w*Queue")
 _RESPONSES: Final = re.compile(r"Response$|\b(make_response|response_class|stream_with_context)$")
 _WSGI_RESPONSES: Final = re.compile(r"(flask|werkzeug)\.|django\..*StreamingHttpResponse")
+_DRAINS: Final = re.compile(r"not .+\.empty\(\)")
 _ROUTES: Final = re.compile(r"\.(route|get|post)$")
 
 _HOLDS: Final = "Views run one at a time, so all other visitors wait"
@@ -129,11 +130,15 @@ class _BlockingViews:
 
     def _find_long_polls(self, body: list[ast.AST]) -> list[int]:
         """Return the lines such as ``while not news: sleep(1)`` and ``changed.wait(25)``."""
-        looped = [one for node in body if isinstance(node, ast.While) for one in _walk_own(node)]
+        loops = [node for node in body if isinstance(node, ast.While)]
+        looped = [one for loop in loops for one in _walk_own(loop)]
+        draining = (loop for loop in loops if _DRAINS.fullmatch(ast.unparse(loop.test)))
+        harmless = [one for loop in draining for one in _walk_own(loop)]
         return sorted(
             node.lineno
             for node in body
             if isinstance(node, ast.Call)
+            and node not in harmless
             and (self._is_signal_wait(node) or (self._is_sleep(node) and node in looped))
         )
 

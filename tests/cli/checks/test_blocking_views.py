@@ -52,6 +52,8 @@ def poll():
 @app.get("/quick")
 def quick():
     inbox.get(block=False)
+    while not inbox.empty():
+        inbox.get()
     process.wait(timeout=5)
     return requests.get(URL, timeout=5).text
 
