@@ -15,7 +15,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache
 from typing import Any, Final
 
@@ -26,6 +26,10 @@ REFUSED: Final = (
     "undone, and it cannot reach other servers or start programs"
 )
 
+ROUNDS: Final = 100
+ROUNDS_SECONDS: Final = 0.3
+"""How many further rounds of a loop one dry run takes in, and for how long. Visitors wait."""
+
 _OUTSIDE_EVENTS: Final = frozenset(
     {"socket.connect", "socket.sendto", "http.client.send", "smtplib.send"}
     | {"subprocess.Popen", "os.system", "os.posix_spawn", "os.spawn"}
@@ -34,11 +38,28 @@ _OUTSIDE_EVENTS: Final = frozenset(
 
 @dataclass(kw_only=True, slots=True)
 class DryRun:
-    """One run of overdue work. ``due_at`` is by :func:`time.monotonic`."""
+    """One run of overdue work. Times are by :func:`time.monotonic`."""
 
     due_at: float
+    until: float
+    """When another node was last seen to host. What is due after that is not overdue."""
     is_over: bool = False
     has_started_timer: bool = False
+    skipped: list[tuple[float, float]] = field(default_factory=list)
+    """The pauses that were left out: when, and their seconds."""
+
+    def skip_pause(self, seconds: float) -> bool:
+        """Leave out a pause if it would have ended while the other node hosted. Return whether.
+
+        The round after it is then overdue too. A loop that reads the clock has caught up after one
+        such round, so there is no need to go through all that it has missed.
+        """
+        now, skipped = time.monotonic(), self.skipped
+        is_spent = len(skipped) >= ROUNDS or (skipped and now - skipped[0][0] > ROUNDS_SECONDS)
+        if is_spent or self.due_at + sum(one for _, one in skipped) + seconds > self.until:
+            return False
+        skipped.append((now, seconds))
+        return True
 
 
 DRY_RUN: Final[ContextVar[DryRun | None]] = ContextVar("ftweb_dry_run", default=None)
@@ -56,10 +77,10 @@ def find_due_time() -> float:
 
 
 @contextmanager
-def run_dry(due_at: float) -> Iterator[None]:
+def run_dry(due_at: float, until: float) -> Iterator[None]:
     """Make a block inside a view a dry run."""
     _watch_outside_calls()
-    dry_run = DryRun(due_at=due_at)
+    dry_run = DryRun(due_at=due_at, until=until)
     token = DRY_RUN.set(dry_run)
     try:
         yield

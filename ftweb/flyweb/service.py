@@ -198,7 +198,8 @@ class Service:
         self._note_other_host()
 
         def call() -> None:
-            with run_dry(due_at) if self._is_overdue(due_at) else contextlib.nullcontext():
+            until = self._other_host_seen[0]
+            with run_dry(due_at, until) if self._is_overdue(due_at) else contextlib.nullcontext():
                 function()
 
         async def send(message: Message) -> None:

@@ -10,6 +10,7 @@ anyio runs, and aiosqlite's statements.
 from __future__ import annotations
 
 import asyncio
+import errno
 import faulthandler
 import gc
 import importlib
@@ -18,6 +19,7 @@ import os
 import random
 import secrets
 import select
+import shutil
 import signal
 import socket
 import sys
@@ -42,7 +44,7 @@ from ftweb.flyweb.replicated import HOST_CHANGED
 from ftweb.flyweb.route import Route
 from ftweb.flyweb.streams import Inbox
 from ftweb.flyweb.wsgi import WsgiApp, kind_of, replace_adapters
-from ftweb.limits import HTTP_STREAMS, VIEW_SECONDS
+from ftweb.limits import DISK_CHANGE_BYTES, HTTP_STREAMS, VIEW_SECONDS
 from ftweb.native import connections
 from ftweb.native.activity import ActivityFile
 from ftweb.native.folder import HostFolder
@@ -137,9 +139,16 @@ def _can_import(module: str) -> bool:
 
 
 def _restart_if_cut_off(report: Callable[[Any], object], ended: threading.ExceptHookArgs) -> None:
-    """End the process if a change of host has ended a thread, which it would lack from now on."""
+    """End the process if a change of host or a full disk has ended a thread, which it would lack.
+
+    After a full disk that waits until there is room, since the process still serves reads.
+    """
     report(ended)
-    if HOST_CHANGED in str(ended.exc_value):
+    cause = str(ended.exc_value)
+    was_full = "disk is full" in cause or os.strerror(errno.ENOSPC) in cause
+    while was_full and shutil.disk_usage(".").free < DISK_CHANGE_BYTES:
+        time.sleep(STEP_SECONDS)
+    if was_full or HOST_CHANGED in cause:
         os._exit(1)
 
 

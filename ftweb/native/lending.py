@@ -21,13 +21,13 @@ import asyncio
 import contextvars
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, Final, Protocol
 
-from ftweb.app.disk.held_threads import STANDSTILL_SECONDS, Place, watch_main_thread
+from ftweb.app.disk.held_threads import STANDSTILL_SECONDS, Place, watch_main_thread, watch_thread
 from ftweb.app.disk.workspace import CALLER, ManagedConnection, Sharing, Workspace
 from ftweb.errors import FtwebError
 from ftweb.flyweb.dry_runs import DRY_RUN, DryRun, find_dry_run, find_due_time
@@ -67,6 +67,7 @@ class _Loan:
     thread: threading.Thread = field(default_factory=threading.current_thread)
     due_at: float
     dry_run: DryRun | None = None
+    places: Iterator[tuple[Place, float]] | None = None
     has_begun: bool = False
     is_for_submitter: bool = False
     """The job's own request has the files, and may go on with a transaction that it leaves."""
@@ -79,6 +80,14 @@ class _Loan:
 
 def _holds_transaction(loan: _Loan) -> bool:
     return any(one.ftweb_holds_transaction() for one in loan.connections)
+
+
+def _is_idle(loan: _Loan) -> bool:
+    """Return whether a dry run's thread stands still, as in a wait that no patch reports."""
+    if loan.dry_run is None or _holds_transaction(loan):
+        return False
+    loan.places = loan.places or watch_thread(loan.thread)
+    return next(loan.places)[1] > STANDSTILL_SECONDS
 
 
 class _ThreadState(threading.local):
@@ -148,7 +157,7 @@ class Lender(Sharing):
         """With the lock held, wait until no thread has a loan, unless it shares this connection."""
         deadline = time.monotonic() + self._seconds
         while (loan := self._loan) and connection not in loan.connections:
-            if time.monotonic() > deadline or not loan.thread.is_alive():
+            if time.monotonic() > deadline or not loan.thread.is_alive() or _is_idle(loan):
                 loan.is_for_submitter = False
                 self._end_loan(loan)
             elif not self._end_loan_if_done(loan):
@@ -266,6 +275,10 @@ class Lender(Sharing):
         """Return whether this thread's work may be overdue, so that a pause matters."""
         return self._own.due_at is not None or self.find_own_dry_run() is not None
 
+    def skip_pause(self, seconds: float) -> bool:
+        """Return whether this thread's dry run goes on at once, in place of a pause."""
+        return (dry_run := self.find_own_dry_run()) is not None and dry_run.skip_pause(seconds)
+
     def note_pause(self) -> None:
         """Take what this thread does next for new work, unless it pauses inside a transaction."""
         self._own.due_at = None
@@ -352,7 +365,7 @@ class Lender(Sharing):
         if self._workspace is not None and isinstance(self._workspace.owner, Reader):
             # A start-up, whose writes have taken effect on the laptop and are undone here.
             return still_for > STANDSTILL_SECONDS or (place.is_waiting and place == self._joined_at)
-        if not self._joins_any_view:
+        if not self._joins_any_view or place.awaits_program:  # which may hold SQLite's lock
             return False
         has_own_request = isinstance(submitter, Route) and submitter.is_running
         return (is_awaited and not has_own_request) or (

@@ -1,25 +1,33 @@
 """Finds the end of a thread's dry run (:mod:`ftweb.flyweb.dry_runs`).
 
 A worker does a round of work and then *pauses*: it sleeps, or waits for an event, a queue or its
-event loop. Only that round is overdue. A worker that fails in its dry run is started again.
+event loop. That ends the dry run, unless the pause would have been over while the other node
+hosted. So does an item from a queue that is not overdue itself. A worker that fails in its dry run
+is started again.
 """
 
 from __future__ import annotations
 
 import logging
+import queue
 import selectors
 import sys
 import threading
 import time
+from collections import deque
 from collections.abc import Callable
 from functools import partial, update_wrapper
 from typing import Any, Final
 
 from ftweb.app.disk import held_threads
-from ftweb.flyweb.dry_runs import find_dry_run
+from ftweb.flyweb.dry_runs import find_dry_run, find_due_time
 from ftweb.native.lending import Lender
 
 _log = logging.getLogger(__name__)
+
+_DUE_TIMES: Final = "ftweb_due_times"
+_ITEMS: Final = 1024
+"""A queue notes the times of so many of its latest items."""
 
 _TARGET: Final = ("_target", "_args", "_kwargs")
 """What ``Thread.run`` deletes when it ends."""
@@ -30,8 +38,13 @@ def watch_pauses(lender: Lender) -> None:
 
     def watch(wait: Callable[..., Any]) -> Callable[..., Any]:
         def pause_and_wait(self: Any, timeout: float | None = None) -> Any:
-            if lender.is_overdue() and (timeout is None or timeout > 0) and not _is_starting():
-                lender.note_pause()
+            if lender.is_overdue() and (timeout is None or timeout > 0):
+                callers = [sys._getframe(depth).f_code.co_qualname for depth in (1, 2)]
+                # Other waits read the clock, or take an early end for a failure.
+                if callers[0] == "Event.wait" and timeout and lender.skip_pause(timeout):
+                    return False
+                if callers[1] != "Thread.start":
+                    lender.note_pause()
             return wait(self, timeout)
 
         return update_wrapper(pause_and_wait, wait)
@@ -39,7 +52,40 @@ def watch_pauses(lender: Lender) -> None:
     time.sleep = _WatchedSleep(lender)
     for owner, name in ((threading.Condition, "wait"), (selectors.DefaultSelector, "select")):
         setattr(owner, name, watch(getattr(owner, name)))
+    queue.SimpleQueue = _SimpleQueue  # type: ignore[misc]
+    for kind in (queue.Queue, _SimpleQueue):
+        _watch_items(kind, lender)
     held_threads.before_start.append(partial(_prepare_thread, lender))
+
+
+class _SimpleQueue(queue.SimpleQueue[Any]):
+    """Stands in for ``queue.SimpleQueue``, whose methods cannot be replaced."""
+
+    def put_nowait(self, item: Any) -> None:
+        self.put(item)
+
+    def get_nowait(self) -> Any:
+        return self.get(block=False)
+
+
+def _watch_items(kind: Any, lender: Lender) -> None:
+    """Have a class of queues note since when each item is due."""
+    put, get = kind.put, kind.get
+
+    def put_item(self: Any, item: Any, block: bool = True, timeout: float | None = None) -> None:
+        vars(self).setdefault(_DUE_TIMES, deque(maxlen=_ITEMS)).append(find_due_time())
+        put(self, item, block, timeout)
+
+    def get_item(self: Any, block: bool = True, timeout: float | None = None) -> Any:
+        if lender.is_overdue():
+            dry_run, times = lender.find_own_dry_run(), vars(self).get(_DUE_TIMES, ())
+            waiting = self.qsize()
+            is_new = dry_run and 0 < waiting <= len(times) and times[-waiting] > dry_run.until
+            if is_new or (block and not waiting):
+                lender.note_pause()
+        return get(self, block, timeout)
+
+    kind.put, kind.get = update_wrapper(put_item, put), update_wrapper(get_item, get)
 
 
 class _WatchedSleep:
@@ -51,16 +97,13 @@ class _WatchedSleep:
 
     def __call__(self, seconds: Any, /) -> None:
         if seconds:  # sched sleeps for no time between two jobs
+            if self._lender.skip_pause(seconds):
+                return
             self._lender.note_pause()
         self._sleep(seconds)
 
     def __reduce__(self) -> str:
         return "sleep"
-
-
-def _is_starting() -> bool:
-    """Return whether the caller's wait is that of ``Thread.start``, which is no pause."""
-    return sys._getframe(3).f_code.co_qualname == "Thread.start"
 
 
 def _prepare_thread(lender: Lender, thread: threading.Thread) -> None:

@@ -49,6 +49,17 @@ def start_three(ftweb, *data):
 
 
 @pytest.mark.lan
+@pytest.mark.release(part="variants")
+def test_a_worker_that_a_full_disk_has_ended_goes_on(disk, ftweb):
+    site = Site(ftweb, "run", "website:with_grower()", *KEPT, "--data", disk / "data")
+    fill(disk)
+    ftweb.until_it_says(site.process, "Exception in thread")
+    (disk / "filler").unlink()
+    count = len(until(lambda: site.request("rows").is_success and site("rows")))
+    until(lambda: (response := site.request("rows")).is_success and response.json()[count + 5 :])
+
+
+@pytest.mark.lan
 def test_one_machine_goes_on_reading_and_heals(disk, ftweb):
     site = Site(ftweb, "run", "website:wsgi", *KEPT, "--data", disk / "data")
     site("add", "before")

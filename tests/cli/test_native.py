@@ -205,6 +205,8 @@ def test_a_worker_outlives_a_change_of_host_and_lets_a_migration_finish(ftweb):
 
     first = Site(ftweb, *arguments)
     goes_on(first)
+    first("slow_program", "with pipes")
+    goes_on(first)
     host = psutil.Process(first("pid"))
     first.process.send_signal(signal.SIGSTOP)  # the host loses its only voter
     until(lambda: has_ended(host.pid))

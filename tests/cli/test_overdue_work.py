@@ -11,6 +11,7 @@ from tests.cli.conftest import SECONDS
 from tests.cli.test_native import Site, until
 
 LOOPS = ("loop", "mail", "sched", "asyncio", "timer", "pool-a", "pool-b", "queue-a", "queue-b")
+LOOPS += ("second",)
 
 
 def test_a_fee_is_billed_once_and_workers_go_on_at_each_takeover(ftweb, tmp_path_factory):
@@ -39,8 +40,9 @@ def test_a_fee_is_billed_once_and_workers_go_on_at_each_takeover(ftweb, tmp_path
         (clock / f"slow{(pid := site('pid'))}").touch()
         site("post", letter)
         os.kill(pid, signal.SIGKILL)
-        assert mail.recv(99).decode() == letter
         pid = until(lambda: (answer := site.request("pid")).is_success and answer.json())
+        assert mail.recv(99).decode() == letter
+        until(lambda: site("letters").count([pid]) == 2)
         until(lambda: list_jobs(pid, "ran") >= set(LOOPS))
         assert count_fees() == expected
 

@@ -15,7 +15,10 @@ import dis
 import sys
 import threading
 import time
+import traceback
 from collections.abc import Callable, Iterator
+from itertools import islice
+from types import FrameType
 from typing import Any, Final, NamedTuple
 from weakref import WeakSet
 
@@ -25,6 +28,9 @@ STANDSTILL_SECONDS: Final = 2.0
 """Code that stands still for this long is taken to wait for a thread."""
 
 POLL_SECONDS: Final = 0.05
+
+_PROGRAM_FRAMES: Final = 5
+"""``subprocess`` waits at most so many calls deep, in a selector or for its own threads."""
 
 _AWAITED: Final = frozenset({"aiosqlite", "anyio", "asgiref", "concurrent"})
 """Packages that start threads for an event loop, which then awaits their work."""
@@ -37,11 +43,12 @@ _released: Final = threading.Event()
 
 
 class Place(NamedTuple):
-    """Where the main thread is. ``is_waiting``: that is at a lock, or in a wait for a thread."""
+    """Where a thread is. ``is_waiting``: that is at a lock, or in a wait for a thread."""
 
     frame: int
     instruction: int
     is_waiting: bool
+    awaits_program: bool
 
 
 def hold_new_threads() -> list[tuple[Any, str, Callable[..., Any]]]:
@@ -79,19 +86,30 @@ def wait_if_held() -> None:
 
 
 def watch_main_thread() -> Iterator[tuple[Place, float]]:
-    """Yield where the main thread is now, and for how many seconds it has been seen there."""
+    """Call :func:`watch_thread` for the main thread."""
+    return watch_thread(threading.main_thread())
+
+
+def watch_thread(thread: threading.Thread) -> Iterator[tuple[Place, float]]:
+    """Yield where a thread is now, and for how many seconds it has been seen there."""
     before, since = None, 0.0
     while True:
-        if (place := _locate_main_thread()) != before:
+        if (place := _locate_thread(thread)) != before:
             before, since = place, time.monotonic()
         yield place, time.monotonic() - since
 
 
-def _locate_main_thread() -> Place:
-    frame = sys._current_frames()[threading.main_thread().ident or 0]
-    if frame.f_globals.get("__name__") == "ftweb.native.pauses":  # it stands in for time.sleep
+def _locate_thread(thread: threading.Thread) -> Place:
+    if (frame := sys._current_frames().get(thread.ident or 0)) is None:
+        return Place(0, 0, is_waiting=False, awaits_program=False)
+    if _name_module(frame) == "ftweb.native.pauses":  # it stands in for time.sleep
         frame = frame.f_back or frame
-    module = str(frame.f_globals.get("__name__"))
+    module, callers = _name_module(frame), (one for one, _ in traceback.walk_stack(frame))
+    awaits_program = "subprocess" in map(_name_module, islice(callers, _PROGRAM_FRAMES))
     is_at_lock = dis.opname[frame.f_code.co_code[frame.f_lasti]] == "BEFORE_WITH"
     is_waiting = module == "threading" or (is_at_lock and not module.startswith("ftweb."))
-    return Place(id(frame), frame.f_lasti, is_waiting)
+    return Place(id(frame), frame.f_lasti, is_waiting, awaits_program)
+
+
+def _name_module(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__"))

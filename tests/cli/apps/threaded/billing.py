@@ -15,6 +15,7 @@ import threading
 import time
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 PAUSE = 0.05
@@ -37,6 +38,8 @@ def report(*words):
 
 run("CREATE TABLE IF NOT EXISTS fees (job, day)")
 run("CREATE TABLE IF NOT EXISTS outbox (text)")
+run("CREATE TABLE IF NOT EXISTS letters (text)")
+inboxes = queue.Queue(), queue.SimpleQueue()
 pool, days, first_day = ThreadPoolExecutor(1), queue.Queue(), today()
 done = defaultdict(lambda: first_day)
 
@@ -77,6 +80,28 @@ def loop():
         if is_due("loop"):
             bill("loop")
         time.sleep(PAUSE)
+
+
+def loop_with_cleanup():
+    """A standby waits in the cleanup, so the fee is overdue in the round after that."""
+    while True:
+        if is_due("second"):
+            bill("second")
+        report("due", "second")
+        run("DELETE FROM fees WHERE job = 'none'")
+        time.sleep(PAUSE)
+
+
+def work_off(letters):
+    """A standby waits in the query, and then finds what views have queued since the takeover."""
+    run("SELECT * FROM fees")
+    while True:
+        run("INSERT INTO letters VALUES (?)", letters.get())
+
+
+def wait_unseen():
+    run("SELECT * FROM fees")
+    os.read(os.pipe()[0], 1)
 
 
 def loop_with_mail():
@@ -139,6 +164,8 @@ def outbox():
 
 for work in (once, work_first, loop, loop_with_mail, scheduled, submitting, consuming, outbox):
     threading.Thread(target=work, daemon=True).start()
+for work in (loop_with_cleanup, wait_unseen, *(partial(work_off, one) for one in inboxes)):
+    threading.Thread(target=work, daemon=True).start()
 threading.Thread(target=lambda: asyncio.run(awaiting()), daemon=True).start()
 threading.Timer(PAUSE, timer).start()
 
@@ -146,6 +173,10 @@ threading.Timer(PAUSE, timer).start()
 def wsgi(environ, start_response):
     if environ["PATH_INFO"] == "/post":
         run("INSERT INTO outbox VALUES (?)", environ["QUERY_STRING"])
-    result = os.getpid() if environ["PATH_INFO"] == "/pid" else run("SELECT * FROM fees")
+    if environ["PATH_INFO"] == "/pid":
+        for inbox in inboxes:
+            inbox.put(os.getpid())
+    table = "letters" if environ["PATH_INFO"] == "/letters" else "fees"
+    result = os.getpid() if environ["PATH_INFO"] == "/pid" else run(f"SELECT * FROM {table}")
     start_response("200 OK", [("Content-Type", "application/json")])
     return [json.dumps(result).encode()]

@@ -113,6 +113,15 @@ def program_file(name):
     subprocess.run([sys.executable, "-c", f"open({name!r}, 'w').write('x')"], check=True)
 
 
+def slow_program(text):
+    """Hold SQLite's lock for longer than a thread waits for a view that stands still."""
+    program = (
+        "import sqlite3, time; db = sqlite3.connect('notes.db'); "
+        "db.execute('BEGIN IMMEDIATE'); time.sleep(3); db.commit()"
+    )
+    subprocess.run([sys.executable, "-c", program], check=True, capture_output=bool(text))
+
+
 def fetched(url):
     with urllib.request.urlopen(url) as response:
         return response.read().decode()
@@ -160,6 +169,15 @@ def with_ticker():
             add(f"tick {len(rows())}")
 
     threading.Thread(target=tick, daemon=True).start()
+    return wsgi
+
+
+def with_grower():
+    def grow():
+        while not threading.Event().wait(0.05):
+            add(os.urandom(4_000).hex())
+
+    threading.Thread(target=grow, daemon=True).start()
     return wsgi
 
 
