@@ -210,6 +210,26 @@ def test_a_request_that_waits_for_a_host_is_refused_when_its_machine_stops(ftweb
         assert visitor.recv(12) == b"HTTP/1.1 503"
 
 
+def test_a_data_command_on_one_of_two_machines_keeps_the_others_rows(ftweb):
+    write_site(ftweb)
+    first = Machine(ftweb, *RUN)
+    second = Machine(ftweb, "bridge", first.info["presenter_url"], "--data", "../second")
+    until(lambda: (health := first.read_health()).get("spare") == health.get("standbys") == 1)
+    first.stop()
+    second.order("one")
+    command = ("database", "run", "--app", ".", "--", "-c", ADD_ADMIN)
+    assert ftweb(*command).stdout == "1\n"
+    second.order("two")
+    first.start()
+    until(lambda: (health := first.read_health()).get("spare") == health.get("standbys") == 1)
+    second.stop()
+    first.stop()
+    assert ftweb(*command).stdout == "3\n"
+    second.start()
+    first.start()
+    until(lambda: second.read_orders() == ["one", "admin", "two", "admin"])
+
+
 def test_a_broken_deploy_is_tried_once_and_a_good_one_outlives_the_first_machine(ftweb, machines):
     first, second, third = machines
     confirmed, statuses, is_over = ["one"], set(), threading.Event()

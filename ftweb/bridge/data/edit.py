@@ -2,7 +2,7 @@
 
 ``ftweb database`` uses this. A change is accepted only if the app starts on the result. The old
 data is then copied, and the result is saved in one transaction, as the start of a new epoch.
-A site takes another way (:mod:`ftweb.bridge.site_edit`).
+With other machines an app that waits takes another way (:mod:`ftweb.bridge.site_edit`).
 """
 
 from __future__ import annotations

@@ -23,12 +23,11 @@ from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import writing_private
 from ftweb.bridge.base.virtual_environment import VirtualEnvironment
 from ftweb.bridge.data.check import load_keys, make_data_lost_error
-from ftweb.bridge.data.database import is_in_use, read_database
+from ftweb.bridge.data.database import is_in_use, read_database, read_machine
 from ftweb.bridge.data.edit import edit_disk
 from ftweb.bridge.data.export import write_zip
 from ftweb.bridge.data.label import read_label, save_label
 from ftweb.bridge.data.migrate import run_migrations
-from ftweb.bridge.data.site_restore import read_site
 from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.site_edit import edit_site
 from ftweb.cli.builtin import find_app
@@ -195,8 +194,10 @@ class _StoppedApp:
             initial_state=self.facts.state,
             version=self.facts.version,
         )
-        if read_site(self._data) and self.facts.options["on_quorum_loss"] == "wait":
-            click.echo("The site's visitors wait until this has ended.", err=True)
+        saved = read_machine(self._data)
+        has_others = saved is not None and len(saved.lineage.bridges) > 1
+        if has_others and self.facts.options["on_quorum_loss"] == "wait":
+            click.echo("Visitors at the other machines wait until this has ended.", err=True)
             outcome = asyncio.run(edit_site(config, change, ends_logins=ends_logins))
             changed, copy = outcome.is_changed, outcome.copy
             if outcome.has_other_bundle:
