@@ -302,6 +302,14 @@ class EpochLife:
         return are_enough and self.saves and not self._continues
 
     @property
+    def is_catching_up(self) -> bool:
+        """Whether this bridge lacks a quorum only because it has yet to catch up with others."""
+        epoch, histories = self._replica.epoch, self._bridge_histories()
+        is_behind_others = any(one.quorum and epoch in (0, one.epoch) for one in histories)
+        is_waiting = not self._relay.reach.has_quorum()
+        return is_waiting and (is_behind_others or isinstance(self.phase, Joining))
+
+    @property
     def cannot_upgrade(self) -> bool:
         """Whether this bridge has given up bringing the data to its version of the app."""
         return self._records.has_failed_upgrade()
@@ -388,7 +396,7 @@ class EpochLife:
 
     def stop_waiting(self) -> None:
         """Continue without the voters that cannot be reached, because a presenter says so."""
-        if not self._relay.reach.has_quorum():
+        if not (self._relay.reach.has_quorum() or self.is_catching_up):
             self._forced_epoch = self._replica.epoch
             self.review_soon()
 

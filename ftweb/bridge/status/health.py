@@ -19,10 +19,11 @@ field           meaning
 ``reached``     whether any other machine has sent a request to the present address
 ``quorum``      whether requests can be acknowledged
 ``spare``       how many voters can fail without losing the quorum; lost voters are replaced
-                within about a second
+                within about a second, in a site only by another machine
 ``storage``     ``ok`` or ``failed``
 ==============  ================================================================================
 
+A bridge that lacks a quorum only until it has caught up with the others adds ``catching_up``.
 A bridge that has answered requests early adds its counts of them (:mod:`ftweb.relay.early`).
 One with ``--nats`` adds ``nats_servers``, and ``nats_connected``: how many of them it can use now.
 
@@ -95,6 +96,7 @@ class Health:
             "storage": "failed" if self.storage.failed else "ok",
             **self._group.report(),
         }
+        report |= {"catching_up": True} if relay.life.is_catching_up else {}
         return report if early is None else {**report, "early": early}
 
     async def answer(self, request: Request) -> Response:

@@ -57,12 +57,13 @@ async def _is_waiting(presenter: Presenter) -> bool:
 async def _order(presenter: Presenter) -> str:
     """Send the order if the bridge still waits, and return what has come of it."""
     async with _connect(presenter) as socket:
-        if (await _receive_status(socket)).quorum:
-            return "The other machines are back, so nothing was changed."
-        socket.send(frames.Continue())
-        while not (await _receive_status(socket)).quorum:
+        status = before = await _receive_status(socket)
+        while not status.quorum:
             socket.send(frames.Continue())
-    return "That bridge goes on without the others. When they return, they join it."
+            status = await _receive_status(socket)
+    if before.epoch in (0, status.epoch):
+        return "That bridge has reached the others, so nothing was changed."
+    return "That bridge goes on without the others. When they return, the two sides merge."
 
 
 @asynccontextmanager

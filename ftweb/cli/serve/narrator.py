@@ -32,6 +32,7 @@ class _Facts:
     storage: str
     native: bool
     is_here: bool
+    is_catching_up: bool
 
 
 class Narrator:
@@ -62,6 +63,7 @@ class Narrator:
             storage=str(report.get("storage", "ok")),
             native=bool(report.get("native")),
             is_here=bool(report.get("hosts_here")),
+            is_catching_up=bool(report.get("catching_up")),
         )
         last, self._last = self._last, facts
         lines = []
@@ -99,7 +101,8 @@ class Narrator:
         ]
 
     def _waiting_line(self, facts: _Facts, now: float) -> list[str]:
-        if facts.quorum or facts.storage != "ok" or not self._continue_command:
+        is_stuck = not (facts.quorum or facts.is_catching_up) and facts.storage == "ok"
+        if not (is_stuck and self._continue_command):
             self._waits_since = None
             return []
         self._waits_since = now if self._waits_since is None else self._waits_since

@@ -78,3 +78,12 @@ def test_problems_are_reported_immediately_and_only_once() -> None:
     (full,) = narrator.take(report("a" * 32, quorum=True, storage="failed"), 0.4)
     assert "cannot be saved" in full
     assert narrator.take(report("a" * 32, quorum=True, storage="failed"), 0.5) == []
+
+
+def test_a_machine_that_is_catching_up_is_not_told_to_go_on_alone():
+    def list_lines(**more):
+        narrator = Narrator(now=0.0, continue_command="ftweb continue")
+        return [line for now in (0, 60) for line in narrator.take({"quorum": False, **more}, now)]
+
+    assert list_lines()[-1].endswith("ftweb continue")
+    assert list_lines(catching_up=True) == []
