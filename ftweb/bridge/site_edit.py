@@ -10,7 +10,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable
 
 from ftweb.app.disk.image import DiskImage
 from ftweb.bridge.access.security import AllowedHosts
@@ -37,19 +37,35 @@ async def edit_site(
     Raises:
         FtwebError: the change cannot be made, or too few machines answer (``no_majority``).
     """
+    async with _take_part(config) as (editor, member):
+        outcome = await editor.edit_disk(change, ends_logins=ends_logins)
+        await _pass_lead_on(member)
+        return outcome
+
+
+async def leave_other_machines(config: BridgeConfig) -> None:
+    """Get a site's current data, and take the other machines' votes, before its token is replaced.
+
+    They could not link with this one any more, and would go on as a second site.
+
+    Raises:
+        FtwebError: too few machines answer (``no_majority``).
+    """
+    async with _take_part(config) as (editor, _):
+        await editor.take_all_votes()
+
+
+@contextlib.asynccontextmanager
+async def _take_part(config: BridgeConfig) -> AsyncIterator[tuple[SiteEditor, Member]]:
     assert config.app_dir is not None
     bundle = make_bundle(config.app_dir).tab_sha256
     check_database(config.data_dir)
     with SqliteStorage(config.data_dir / DATABASE_FILE) as storage:
         member, group = _make_member(config, bundle, storage)
-        editor = SiteEditor(
-            config, bundle, relay=member.relay, replica=member.replica, storage=storage
-        )
+        relay, replica = member.relay, member.replica
         tasks = [asyncio.create_task(one) for one in (member.run(), group.run_links())]
         try:
-            outcome = await editor.edit_disk(change, ends_logins=ends_logins)
-            await _pass_lead_on(member)
-            return outcome
+            yield SiteEditor(config, bundle, relay=relay, replica=replica, storage=storage), member
         finally:
             for task in tasks:
                 task.cancel()

@@ -6,6 +6,7 @@ their disks. So a site follows plain Raft:
 - Only *durable* nodes vote: bridges that keep their node id, log and vote over a restart. What is
   committed is then on a majority of disks, whoever hosts.
 - A voter that has gone keeps its place, unless another machine takes it or three others remain.
+- The voters stay as they are while a bridge holds the lead, since it may be taking them away.
 - A group becomes a site with the entry that leaves only such voters, and at least three.
 - It ceases to be one when no voter is durable any more: the app has stopped waiting, or its
   history has forgotten the machines that a person went on without.

@@ -147,7 +147,8 @@ def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeI
     if situation.configuration.site or len(machines) >= SITE_MACHINES:
         most = situation.settings.max_voters
         chosen = site.choose_site_voters(voters, machines, situation.alive, most=most)
-        return chosen if are_known else voters
+        leader = situation.infos.get(situation.leader)
+        return chosen if are_known and not (leader and leader.wants_lead) else voters
     adds: list[NodeId] = []
     drops: list[NodeId] = []
     if are_known:

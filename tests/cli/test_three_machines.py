@@ -125,8 +125,6 @@ def test_a_data_command_and_a_restore_act_on_the_whole_site(ftweb, machines):
 
     for machine in machines:
         machine.stop()
-    refused = ftweb(*RUN, *HERE, "--port", "0", "--new-presenter-token")
-    assert "the others may have rows that it lacks" in refused.stderr
     restored = ftweb("restore", "../one.zip", "--force")
     assert "the others go back to the backup too" in restored.stderr
     assert restored.stdout.endswith(" --native\n")
@@ -208,6 +206,27 @@ def test_a_request_that_waits_for_a_host_is_refused_when_its_machine_stops(ftweb
         first.read_health()  # by its answer the request has been read
         assert "Traceback" not in first.stop()
         assert visitor.recv(12) == b"HTTP/1.1 503"
+
+
+@pytest.mark.release(part="variants")
+def test_a_new_token_keeps_all_rows_and_leaves_no_second_site(ftweb, machines):
+    first, second, third = machines
+    first.stop()
+    second.order("two")
+    first.start(*RUN, "--new-presenter-token")
+    first.order("three")
+    assert first.read_orders() == ["one", "two", "three"]
+    for machine in (second, third):
+        machine.stop()
+        machine.start()
+    for machine in (second, third):
+        assert machine.get("/?lost", timeout=SECONDS, method="POST").status_code == 503
+    for machine in (second, third):
+        machine.stop()
+        shutil.rmtree(machine.data)
+        machine.start("bridge", first.info["presenter_url"], "--data", machine.data)
+    wait_for_all(machines)
+    third.order("four")
 
 
 def test_a_data_command_on_one_of_two_machines_keeps_the_others_rows(ftweb):

@@ -18,9 +18,6 @@ from ftweb.bridge.data.check import check_database
 from ftweb.bridge.replica.audit_log import AuditLogStorage
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
-from ftweb.errors import FtwebError
-from ftweb.rejoin.genesis import is_site, last_configurations
-from ftweb.replica.storage import Saved
 
 
 def replace_presenter_token(config: BridgeConfig, bundle: str) -> BridgeConfig:
@@ -33,13 +30,11 @@ def replace_presenter_token(config: BridgeConfig, bundle: str) -> BridgeConfig:
 
     Raises:
         StorageError: the data is damaged, or cannot be written.
-        FtwebError: ``no_majority``: other machines of a site vote on the data.
     """
     check_database(config.data_dir)
     open_storage = AuditLogStorage if config.audit else SqliteStorage
     with open_storage(config.data_dir / DATABASE_FILE) as storage:
-        if (saved := storage.load()) is not None:
-            _refuse_site(saved)
+        if storage.load() is not None:
             # A new epoch has no log, whose old signatures other bridges would now refuse.
             genesis = make_app_identity(config, bundle)
             records = RecordFiles(storage, genesis, config.data_dir, _revoke_orders)
@@ -51,18 +46,8 @@ def replace_presenter_token(config: BridgeConfig, bundle: str) -> BridgeConfig:
     return replace(config, identity=identity)
 
 
-def _refuse_site(saved: Saved) -> None:
-    """Refuse a site's data while others vote. They would go on without this machine."""
-    if is_site(saved) and len(last_configurations(saved)[-1].voters) > 1:
-        raise FtwebError(
-            "This machine is one of a site's, and the others may have rows that it lacks. To "
-            "replace the token, start it without that flag, stop the others, and run `ftweb "
-            "continue`. Then start it with the flag, and join the others anew.",
-            code="no_majority",
-        )
-
-
 def _revoke_orders(machine: Machine) -> None:
     """Forget who may join and host: whoever had the old token may have decided that."""
     machine.door = DoorState()
     machine.helpers = {}
+    machine.lineage.bridges = []  # none of the others can return, so none is awaited

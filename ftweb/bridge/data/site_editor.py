@@ -185,6 +185,35 @@ class SiteEditor:
         copy = None if is_same else write_upgrade_copy(self._config, database, saves)
         return text, copy
 
+    async def take_all_votes(self) -> None:
+        """Become the only voter, so that the others can confirm nothing more. Stop right after.
+
+        Raises:
+            FtwebError: ``no_majority``.
+        """
+        term, replica = await self._take_lead(), self._replica
+        own = replica.node_id
+
+        def remove_next() -> bool:
+            """Remove a voter if the last change is committed. Return whether all is over."""
+            if not self._leads_in(term):
+                raise _make_lost_error("Nothing was changed. Try again.")
+            old = replica.node.configuration
+            if old.voters == (own,):
+                return True
+            # The unreachable ones first, since those who remain must commit each step.
+            answering = self._relay.reach.list_answering_voters()
+            others = sorted((one for one in old.voters if one != own), key=answering.__contains__)
+            voters = (own, *others[1:]) if own in old.voters else (own, *others)
+            learners = tuple(one for one in old.members if one not in voters)
+            new = msgspec.structs.replace(old, voters=voters, learners=learners)
+            replica.node.change_configuration(new, replica.clock.monotonic())
+            replica.wakeups.need_turn()
+            return False
+
+        if not await self._wait_until(remove_next, MAJORITY_SECONDS):
+            raise _make_lost_error("Nothing was changed. Try again.")
+
     # --- the lead -----------------------------------------------------------------------------
 
     def _is_current(self) -> bool:

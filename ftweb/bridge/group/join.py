@@ -163,7 +163,8 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
     if saved.guid == identity.guid and saved.presenter_token != identity.presenter_token:
         raise StorageError(
             f"{data_dir} has another presenter token for {welcome.name!r}. The token may have been"
-            " replaced with --new-presenter-token. If so, delete that directory and join again.",
+            " replaced with --new-presenter-token. If so, move that directory away and join"
+            " again. Keep it until you are sure that it has nothing that the others lack.",
             code="storage_untrusted",
         )
     if saved.guid != identity.guid:

@@ -29,9 +29,11 @@ from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.data.hosting import load_order, restrict_hosting
 from ftweb.bridge.data.label import save_label
 from ftweb.bridge.data.presenter_token import replace_presenter_token
+from ftweb.bridge.data.site_restore import read_site
 from ftweb.bridge.group.updater import Installer
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.replica.sqlite import make_in_use_error
+from ftweb.bridge.site_edit import leave_other_machines
 from ftweb.cli.checks.check import AppFacts
 from ftweb.cli.checks.native_packages import install_for_host
 from ftweb.cli.checks.notes import collect_notes
@@ -132,6 +134,8 @@ def _run(options: RunOptions) -> None:
         **network,
     )
     if options.new_presenter_token:
+        if config.on_quorum_loss == "wait" and read_site(data_dir):
+            asyncio.run(leave_other_machines(config))
         config = replace_presenter_token(config, bundle.tab_sha256)
     if options.audit:
         note_app(data_dir, app_dir)
