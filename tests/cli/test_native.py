@@ -346,3 +346,26 @@ def test_check_suggests_native_and_says_what_the_site_survives(ftweb, app):
     assert found["runs_in_tabs"]
     assert "Tabs stand by as usual" in found["notes"][-1]
     assert not (app / ".ftweb").exists()
+
+
+CONNECTS_LATE = """
+import os, sqlite3, threading
+
+def connect_outside_the_copy(copy=os.getcwd()):
+    while os.getcwd() == copy:
+        pass
+    sqlite3.connect("notes.db").close()
+
+sqlite3.connect("notes.db").close()
+threading.Thread(target=connect_outside_the_copy, daemon=True).start()
+
+def wsgi(environ, start_response):
+    start_response("200 OK", [])
+    return []
+"""
+
+
+def test_a_thread_leaves_no_database_in_the_project_which_would_count_as_new_code(ftweb):
+    (ftweb.home / "website.py").write_text(CONNECTS_LATE)
+    assert ftweb("check", "website:wsgi", "--database", "notes.db", "--native").returncode == 0
+    assert not (ftweb.home / "notes.db").exists()

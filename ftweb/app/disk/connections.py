@@ -70,10 +70,10 @@ def use_class(managed: type[Connection], pragmas: re.Pattern[str]) -> None:
 def connect(database: Any, *more: Any, **options: Any) -> Any:
     """Open a database as ``sqlite3.connect`` does, and manage it if it is in a workspace."""
     arguments = dict(zip(_PARAMETERS, more, strict=False)) | options
+    for wait in before_use:  # first: after an import, a relative path leads into the project
+        wait()
     if (found := locate(_path_of(database))) is None:
         return _REAL_CONNECT(database, *more, **options)
-    for wait in before_use:
-        wait()
     if not isinstance(arguments.get("factory", object), type):
         # No class can be mixed into what a function makes. The file system still sees its writes.
         return _REAL_CONNECT(database, *more, **options)
