@@ -21,7 +21,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any, Final
 
-from ftweb.app import Effect, Replied, SessionOpened
+from ftweb.app import Effect, Replied
 from ftweb.app.api.server import HTTP_CLIENT
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.disk.head import DiskHead
@@ -128,10 +128,12 @@ class Submitter:
                 for reply in self._requests.pop((effect.client_id, effect.serial), ()):
                     if not reply.done():
                         reply.set_result(effect)
-            elif isinstance(effect, SessionOpened):
-                for opening in self._openings.pop(effect.client_id, ()):
+        # Not by the effects: a replayed request adopts its session, which is then never opened.
+        for client_id in list(self._openings):
+            if (opened := self._replica.machine.session_of(client_id)) is not None:
+                for opening in self._openings.pop(client_id):
                     if not opening.done():
-                        opening.set_result(effect.session)
+                        opening.set_result(opened.session)
 
     def _wake_readers(self) -> None:
         if not self._replica.runner.leads:
