@@ -84,6 +84,11 @@ class Site:
     def health(self):
         return httpx.get(f"{self.url}/healthz", verify=False).json()
 
+    def is_listening(self):
+        with contextlib.suppress(httpx.TransportError):
+            return bool(self.health())
+        return False
+
     def has_standby(self):
         health = self.health()
         return health["spare"] == health["standbys"] == 1
@@ -219,7 +224,10 @@ def test_a_worker_outlives_a_change_of_host_and_lets_a_migration_finish(ftweb):
     goes_on(second)
     with (ftweb.home / "website.py").open("a") as source:
         source.write('shared.execute("CREATE TABLE IF NOT EXISTS more (text)")\n')
+    start = Path(second.info["data"], "start")
+    started = start.read_text()
     first = Site(ftweb, *arguments, port=first.info["port"])
+    until(lambda: start.read_text() != started and second.is_listening())  # with the new code
     until(
         lambda: first.health()["hosts_here"] and first.health()["epoch"] == second.health()["epoch"]
     )
