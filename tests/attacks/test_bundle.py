@@ -90,7 +90,7 @@ async def test_a_second_laptop_is_told_that_the_token_was_replaced(bridge: Bridg
     identity, data_dir = bridge.config.identity, bridge.config.data_dir.with_name("second")
     save_identity(data_dir, old := replace(identity, presenter_token="x" * 22))
     first = Presenter(origin=bridge.origin, token=identity.presenter_token)
-    with pytest.raises(StorageError, match=r"may have been replaced.*delete"):
+    with pytest.raises(StorageError, match=r"may have been replaced.*move that directory away"):
         await join(first, await ask(first), data_dir)
     assert load_identity(data_dir) == old
 

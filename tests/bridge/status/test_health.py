@@ -11,10 +11,13 @@ from ftweb.relay.connection import Registry
 from ftweb.relay.identity import Hosting
 
 
-def report(host: str | None, quorum: bool, failed: bool, storage_failed: bool) -> dict:
+def report(
+    host: str | None, quorum: bool, failed: bool, storage_failed: bool, catching_up: bool = False
+) -> dict:
     relay = SimpleNamespace(
         hosting=Hosting(epoch=3, term=9, host=host, quorum=quorum),
         reach=SimpleNamespace(spare=lambda: 2, standbys=lambda: 4, list_native_nodes=set),
+        life=SimpleNamespace(is_catching_up=catching_up),
         early=SimpleNamespace(report=lambda: None),
     )
     replica = SimpleNamespace(status=SimpleNamespace(failed=failed))
@@ -48,10 +51,12 @@ def test_status(
     assert found["storage"] == ("failed" if storage_failed else "ok")
     assert (found["nodes"], found["clients"], found["spare"]) == (1, 0, 2)
     assert found["standbys"] == 4
+    assert "catching_up" not in found
 
 
 def test_every_field_is_documented() -> None:
-    found = report(None, quorum=True, failed=False, storage_failed=False)
+    found = report(None, quorum=True, failed=False, storage_failed=False, catching_up=True)
+    assert found["catching_up"] is True
     assert health.__doc__ is not None
     for field in found:
         assert f"``{field}``" in health.__doc__, field
