@@ -19,6 +19,7 @@ import psutil
 import pytest
 
 import ftweb as library
+from ftweb.app.disk.held_threads import STANDSTILL_SECONDS
 from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.native.activity import ActivityFile
 from ftweb.native.supervisor import IDLE_SECONDS
@@ -199,6 +200,17 @@ def test_a_thread_of_the_import_works_only_on_the_live_data(ftweb):
 
 
 @pytest.mark.usefixtures("project")
+def test_a_worker_outlives_a_views_program_that_holds_the_databases_lock(ftweb):
+    site = Site(ftweb, "run", "website:with_ticker()", *KEPT)
+    until(lambda: site("rows"))
+    # A worker that joined the view would fail once sqlite3's default timeout had passed too.
+    sqlite_timeout = 5
+    site("slow_program", str(STANDSTILL_SECONDS + sqlite_timeout + 1))
+    count = len(site("rows"))
+    until(lambda: len(site("rows")) > count)
+
+
+@pytest.mark.usefixtures("project")
 def test_a_worker_outlives_a_change_of_host_and_lets_a_migration_finish(ftweb):
     arguments = ("run", "website:with_ticker()", *KEPT)
 
@@ -209,8 +221,6 @@ def test_a_worker_outlives_a_change_of_host_and_lets_a_migration_finish(ftweb):
         )
 
     first = Site(ftweb, *arguments)
-    goes_on(first)
-    first("slow_program", "with pipes")
     goes_on(first)
     host = psutil.Process(first("pid"))
     first.process.send_signal(signal.SIGSTOP)  # the host loses its only voter
@@ -356,16 +366,14 @@ def test_check_suggests_native_and_says_what_the_site_survives(ftweb, app):
     assert not (app / ".ftweb").exists()
 
 
-CONNECTS_LATE = """
-import os, sqlite3, threading
-
-def connect_outside_the_copy(copy=os.getcwd()):
-    while os.getcwd() == copy:
-        pass
-    sqlite3.connect("notes.db").close()
+CONNECTS_IN_PROJECT = """
+import sqlite3, threading
 
 sqlite3.connect("notes.db").close()
-threading.Thread(target=connect_outside_the_copy, daemon=True).start()
+# A check imports a copy of the project. After that, a relative path would lead here too.
+thread = threading.Thread(target=sqlite3.connect, args=[{path!r}], daemon=True)
+thread.start()
+thread.join({seconds})  # ends at once unless the thread is held
 
 def wsgi(environ, start_response):
     start_response("200 OK", [])
@@ -374,6 +382,8 @@ def wsgi(environ, start_response):
 
 
 def test_a_thread_leaves_no_database_in_the_project_which_would_count_as_new_code(ftweb):
-    (ftweb.home / "website.py").write_text(CONNECTS_LATE)
+    database = ftweb.home / "notes.db"
+    source = CONNECTS_IN_PROJECT.format(path=str(database), seconds=STANDSTILL_SECONDS / 4)
+    (ftweb.home / "website.py").write_text(source)
     assert ftweb("check", "website:wsgi", "--database", "notes.db", "--native").returncode == 0
-    assert not (ftweb.home / "notes.db").exists()
+    assert not database.exists()

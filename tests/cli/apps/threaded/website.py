@@ -113,13 +113,13 @@ def program_file(name):
     subprocess.run([sys.executable, "-c", f"open({name!r}, 'w').write('x')"], check=True)
 
 
-def slow_program(text):
-    """Hold SQLite's lock for longer than a thread waits for a view that stands still."""
+def slow_program(seconds):
+    """Run a program that holds SQLite's lock. Its sleep is the slow work under test."""
     program = (
         "import sqlite3, time; db = sqlite3.connect('notes.db'); "
-        "db.execute('BEGIN IMMEDIATE'); time.sleep(3); db.commit()"
+        f"db.execute('BEGIN IMMEDIATE'); time.sleep({float(seconds)}); db.commit()"
     )
-    subprocess.run([sys.executable, "-c", program], check=True, capture_output=bool(text))
+    subprocess.run([sys.executable, "-c", program], check=True, capture_output=True)
 
 
 def fetched(url):
