@@ -229,6 +229,22 @@ def test_a_new_token_keeps_all_rows_and_leaves_no_second_site(ftweb, machines):
     third.order("four")
 
 
+@pytest.mark.release(part="variants")
+def test_a_new_token_is_refused_while_the_other_machines_are_off(ftweb, machines):
+    first, second, _ = machines
+    presenter_url = first.info["presenter_url"]
+    for machine in machines:
+        machine.stop()
+    refused = ftweb(*RUN, *HERE, "--port", "0", "--new-presenter-token")
+    assert refused.returncode != 0
+    assert "no_majority" in refused.stdout + refused.stderr
+    for machine in machines:
+        machine.start()
+    assert first.info["presenter_url"] == presenter_url
+    second.order("two")
+    assert first.read_orders() == ["one", "two"]
+
+
 def test_a_data_command_on_one_of_two_machines_keeps_the_others_rows(ftweb):
     write_site(ftweb)
     first = Machine(ftweb, *RUN)
