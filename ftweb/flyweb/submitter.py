@@ -128,7 +128,7 @@ class Submitter:
                 for reply in self._requests.pop((effect.client_id, effect.serial), ()):
                     if not reply.done():
                         reply.set_result(effect)
-        # Not by the effects: a replayed request adopts its session, which is then never opened.
+        # Look sessions up, since one that a replayed request adopts has no SessionOpened effect.
         for client_id in list(self._openings):
             if (opened := self._replica.machine.session_of(client_id)) is not None:
                 for opening in self._openings.pop(client_id):

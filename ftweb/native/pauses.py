@@ -27,7 +27,7 @@ _log = logging.getLogger(__name__)
 
 _DUE_TIMES: Final = "ftweb_due_times"
 _ITEMS: Final = 1024
-"""A queue notes the times of so many of its latest items."""
+"""For how many of its latest items a queue remembers when they were due."""
 
 _TARGET: Final = ("_target", "_args", "_kwargs")
 """What ``Thread.run`` deletes when it ends."""
