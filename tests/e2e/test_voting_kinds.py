@@ -99,7 +99,8 @@ async def test_each_kind_is_written_answered_and_shown(hall):  # noqa: F811
             await expect(stage).to_contain_text("Right: 4 of 5")
             await expect(stage).to_contain_text("<b>Lima</b>")
         elif kind == "number":
-            await expect(stage.get_by_test_id("histogram")).to_contain_text("≥ 10.1")
+            columns = stage.get_by_test_id("histogram").locator("li")
+            await expect(columns).to_contain_text(["9.7: 1", "9.81: 2 ✓", "10: 2", "1000000000: 1"])
             for page in (stage, phone):
                 await expect(page.get_by_test_id("explanation")).to_contain_text("is the same for")
         else:

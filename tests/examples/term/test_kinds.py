@@ -1,7 +1,6 @@
 """Short answers, numbers, matching and ordering, from the teacher's draft to the marks."""
 
 import json
-import random
 from collections import Counter
 
 import pytest
@@ -158,22 +157,6 @@ def test_a_tolerance_may_be_in_percent(school):
     assert school.page("readRange", ["-9,8", "5 %"], "m")["range"] == "-9.8±0.49"
     assert school.page("readRange", ["21", "1%"], "%")["range"] == "21±1"
     assert school.page("readRange", ["1,500"]) == {"range": "", "problem": "twoReadings"}
-
-
-def test_a_histogram_has_every_number_once_in_a_few_columns(tmp_path):
-    chance = random.Random(1)
-    wild = [0, 5e-324, 1e308, -1e308, 0.1 + 0.2, 0.3, 1e15, 1e15 + 1, 1969]
-    cases = [chance.choices(wild, k=chance.randint(1, 6)) for _ in range(300)]
-    script = """
-        import { chooseBins } from "./web/present/bins";
-        const count = (all) => chooseBins(all, []).map(({ from, to }) =>
-            all.filter((one) => one >= from && one < to).length);
-        console.log(JSON.stringify(given.map(count)));
-    """
-    first, *others = run(tmp_path, script, [[9.5, 9.7, 9.8, 9.8, 9.81, 10, 1e9], *cases])
-    assert first == [0, 1, 0, 1, 3, 0, 1, 1]
-    assert list(map(sum, others)) == list(map(len, cases))
-    assert max(map(len, others)) <= 12
 
 
 def test_a_ballot_that_does_not_fit_is_refused(school):
