@@ -139,6 +139,31 @@ def test_the_finale_marks_what_was_answered_but_never_revealed(lesson):
     assert "right" not in lesson.teacher.state["polls"][skipped]
 
 
+def test_no_step_after_the_finale_shows_a_key_that_was_skipped(lesson):
+    first, second, third, last = (lesson.add_quiz() for _ in range(4))
+    for poll_id in (first, second, third, last):
+        lesson.teacher.send({"type": "open_poll", "poll_id": poll_id})
+        lesson.vote()
+        if poll_id in (first, third):
+            lesson.press("next")
+    lesson.teacher.send({"type": "show_finale", "keys": {second: KEY, last: KEY}})
+    assert lesson.press("next") is None
+    assert [lesson.press(button) for button in ("previous", "previous", "next", "next")] == [
+        (third, "revealed"),
+        (first, "revealed"),
+        (third, "revealed"),
+        "finale",
+    ]
+
+
+def test_a_lesson_whose_keys_were_all_skipped_leads_back_to_its_finale(lesson):
+    quiz = lesson.add_quiz()
+    lesson.press("next")
+    lesson.vote()
+    lesson.teacher.send({"type": "show_finale", "keys": {quiz: KEY}})
+    assert [lesson.press(button) for button in ("previous", "next")] == ["lobby", "finale"]
+
+
 def test_rounds_are_one_question(lesson):
     quiz, rating = lesson.add_quiz(), lesson.add("rating")
     lesson.press("next")

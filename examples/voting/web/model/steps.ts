@@ -69,11 +69,15 @@ function planActionsForOrder(state: VotingState, all: string[]): Actions {
   const latest = (id: string): string => listRounds(polls, id).pop() ?? id;
   const order = all.filter((id) => isPage(state, id) || latest(id) === id);
   const at = current === null ? order.length : order.indexOf(latest(current));
-  const [before, after] = [order.slice(0, at), order.slice(at + 1)];
+  // The finale has marked these without a reveal, so phones would show their keys on arrival.
+  const isSkipped = (id: string): boolean => !!polls[id]?._skipped;
+  const [before = [], after = []] = [order.slice(0, at), order.slice(at + 1)].map((ids) =>
+    ids.filter((id) => !isSkipped(id)),
+  );
   before.reverse(); // the nearest first
   // Going back never gives away a question that has not been asked.
   const asked = before.find((id) => polls[id] ?? (current !== null && isPage(state, id))) ?? null;
-  const previous = planBack(state, asked, after);
+  const previous = planBack(state, asked, order.slice(at + 1));
   const poll = polls[current ?? ""];
 
   if (current !== null && poll) {
@@ -86,10 +90,14 @@ function planActionsForOrder(state: VotingState, all: string[]): Actions {
   if (isPage(state, current))
     return { previous, next: planGoTo(state, "next", findNextQuestion(state, before, after)) };
   // One press too many must not end the finale. A question that was added since can still be asked.
-  if (run.finale)
-    return { previous, next: planStart(state, order[order.indexOf(asked ?? "") + 1]) };
+  if (run.finale) {
+    const last = order.map((id) => id in polls).lastIndexOf(true);
+    return { previous, next: planStart(state, order[last + 1]) };
+  }
   const due = order.find((id) => (id === asked ? isUnfinished(polls[id]) : !polls[id]));
-  return { previous, next: planResume(state) ?? planStart(state, current ?? due ?? order[0]) };
+  const first = current ?? due ?? order.find((id) => !isSkipped(id));
+  const finale = order.length > 0 ? planGoTo(state, "next", undefined) : undefined;
+  return { previous, next: planResume(state) ?? planStart(state, first) ?? finale };
 }
 
 /**
