@@ -91,6 +91,21 @@ async def hand_out_codes(school):
 
 
 @chapter.add_step
+async def sort_by_last_name(school):
+    register = ["Sabine L.", "Eva Roth", "Tom", "Uma W."]
+    switch = school.page.get_by_label("Sort by last name")
+    await switch.click()
+    await expect_students(school, *register)
+    await school.reload()
+    await school.show_class("view-students", "6a")
+    await expect_students(school, *register)
+    (sheet,) = await school.save_sheets("export-codes")
+    assert [name for name, _ in sheet[1:]] == register
+    await switch.click()
+    await expect_students(school, *sorted(register))
+
+
+@chapter.add_step
 async def show_a_long_list(school):
     get = school.get
     pupils = "\n".join(f"Pupil {number}" for number in range(47))

@@ -7,9 +7,10 @@ import { askToAddStudents } from "../classes/add-students";
 import { hasList, isInProgress, loadClass } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
 import { cleanName } from "../classes/list-edits";
+import { chooseNameOrder, sortsByLastName } from "../model/name-order";
 import { chosenClass } from "../model/results-tab";
 import { send } from "../model/server";
-import { Button } from "../ui/controls";
+import { Button, Switch } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 import { Loader } from "./loading";
@@ -63,6 +64,11 @@ function Roster({ group }: { group: LoadedClass }): VNode {
               {t("renameClass")}
             </Button>
           </>
+        )}
+        {all.length > 1 && (
+          <Switch on={sortsByLastName.value} onSwitch={chooseNameOrder}>
+            {t("byLastName")}
+          </Switch>
         )}
         {search}
       </div>
