@@ -77,9 +77,30 @@ async def move_and_delete_questions(school):
 
 
 @chapter.add_step
+async def duplicate_a_question(school):
+    get = school.get
+    listed = get("edit-poll")
+    await get("up-poll").last.click()
+    await expect(listed).to_have_text(["Ice floats.", "Is steam wet?"])
+    await listed.first.click()
+    await school.press_label("Duplicate")
+    await expect(get("new-question")).to_be_focused()
+    await get("new-question").fill("Wood floats.")
+    await school.press("save-poll")
+    await expect(listed).to_have_text(["Ice floats.", "Wood floats.", "Is steam wet?"])
+    saved = await school.save("export-lesson")
+    assert all(b"## %s floats.\n- [x] True" % one in saved for one in (b"Ice", b"Wood"))
+    # With equal commitments, the first reveal would give the second key away.
+    ice, wood, _ = await school.read(
+        "c.state.lessons[c.state.lesson]._order.map(id => c.state._questions[id].commitment)"
+    )
+    assert ice != wood
+
+
+@chapter.add_step
 async def look_at_another_lesson(school):
     get = school.get
     await get("lessons").select_option(label="Sample: the solar system")
     await expect(get("edit-poll")).to_have_count(6)
     await school.press_label("Ice", school.page.locator("#elsewhere"))
-    await expect(get("edit-poll")).to_have_count(2)
+    await expect(get("edit-poll")).to_have_count(3)

@@ -12,6 +12,7 @@ import { isLive, countVotes } from "../model/lessons";
 import { state } from "../model/server";
 import { useAttempt } from "../ui/controls";
 import { describeExcessLength } from "../ui/text";
+import { duplicateQuestion } from "./after-slide";
 import {
   changeFields,
   discarded,
@@ -115,6 +116,11 @@ export function Composer(): VNode {
         <button id="save" class="primary" data-testid="save-poll" {...busy}>
           {t("save")}
         </button>
+        {editing.value && (
+          <button type="button" class="quiet" onClick={duplicateQuestion}>
+            {t("duplicate")}
+          </button>
+        )}
         <DiscardButtons />
       </div>
     </form>
