@@ -60,6 +60,58 @@ async def test_a_typed_class_stays_until_a_class_starts(hall):  # noqa: F811
     await expect(get("today-class")).to_have_value("10a")
 
 
+async def test_a_page_that_opens_during_a_question_shows_it(hall):  # noqa: F811
+    await hall.ask("rating", "How was it?")
+    page = await hall.open(presenter=True)
+    await is_in(page, "present")
+    await page.get_by_test_id("to-start").click()
+    await page.reload()
+    await is_in(page, "start")
+    await hall.do("show_finale")
+    await page.goto(hall.bridge.origin + "/presenter.html")
+    await expect(page.get_by_test_id("to-start")).to_have_attribute("aria-current", "page")
+
+
+async def test_start_holds_back_a_code_that_it_may_replace(hall):  # noqa: F811
+    page = await hall.open(presenter=True)
+    get = page.get_by_test_id
+
+    async def expect_code(*, is_shown):
+        for part in (get("join-qr").locator("svg"), get("shown-code")):
+            await expect(part).to_have_css("opacity", str(int(is_shown)))
+
+    await expect_code(is_shown=True)
+    await get("today-class").fill("9a")
+    await expect_code(is_shown=False)
+    await check_page(page, "voting-code-held-back", LAPTOP)
+    before = await get("shown-code").inner_text()
+    await get("start-now").click()
+    await expect_code(is_shown=True)
+    assert await get("shown-code").inner_text() != before
+    for name in ("9b", "9a"):
+        await get("today-class").fill(name)
+        await expect_code(is_shown=name == "9a")
+    await hall.ask("rating", "How was it?")
+    await hall.do("start_run", lesson_id="l0")
+    await expect_code(is_shown=False)
+
+
+async def test_the_folded_settings_open_for_a_script_and_for_tab(hall):  # noqa: F811
+    page = await hall.open(presenter=True)
+    fold = page.get_by_role("button", name="Settings", exact=True)
+    await expect(fold).to_have_attribute("aria-expanded", "false")
+    switches = [*await page.get_by_test_id("setting").all(), page.get_by_test_id("own-devices")]
+    assert len(switches) == 6
+    for switch in switches:
+        await expect(switch).not_to_be_in_viewport(ratio=0.5)
+        was_on = await switch.is_checked()
+        await switch.click()
+        await expect(switch).to_be_checked(checked=not was_on)
+        await fold.click()
+    await page.keyboard.press("Tab")
+    await expect(switches[0]).to_be_in_viewport(ratio=0.99)
+
+
 async def test_a_class_that_starts_while_the_sample_is_added_gets_it(hall):  # noqa: F811
     page = await hall.open(presenter=True)
     await page.get_by_test_id("today-class").fill("9a")

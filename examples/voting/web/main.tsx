@@ -19,10 +19,12 @@ import { AddNotices } from "./exchange/add-controls";
 import { AddDialog } from "./exchange/add-dialog";
 import { LateVotesBox } from "./exchange/late-box";
 import { watchSetAside } from "./exchange/set-aside";
+import { runHasBegun, runIsOver } from "./handover/current-run";
 import { watchHandover } from "./handover/pending";
 import { Header } from "./header";
 import { watchFlags } from "./model/flags";
-import { attachConnection } from "./model/server";
+import { setFirstPlace } from "./model/place";
+import { attachConnection, state } from "./model/server";
 import { watchMissingFiles } from "./model/stored-files";
 import { Places } from "./places";
 import { watchAhead } from "./slides/ahead";
@@ -74,6 +76,12 @@ function preloadModules(connection: VotingConnection): void {
   void loadText(connection);
 }
 
+/** Whether the class is at a question or slide, or works at its own pace. */
+const isTeaching = (): boolean =>
+  (state.value.current !== null || !!state.value.run.paced) &&
+  runHasBegun.value &&
+  !runIsOver.value;
+
 async function startPage(connection: VotingConnection): Promise<void> {
   connection.onStatus((status) => showStatus(status, words));
   if (!connection.presenter) return showRefusal({ code: "bad_token" });
@@ -92,6 +100,7 @@ async function startPage(connection: VotingConnection): Promise<void> {
   watchMissingFiles();
   watchSetAside();
   watchAhead();
+  if (isTeaching()) setFirstPlace("present");
   ready.value = true;
 }
 

@@ -17,6 +17,10 @@ async def change_the_settings(school):
     get = school.get
     await school.begin_lesson("Space")
     await school.press("to-start")
+    await expect(school.page.locator(".settings > p")).to_have_text(
+        "Leaderboard · Points for right answers"
+    )
+    await school.press_label("Settings")
     wanted = {"names": True, "board": False, "moderated": True, "points": False, "at_end": True}
     for name, value in wanted.items():
         await school.page.locator(f"#settings [name={name}]").click()
@@ -46,9 +50,12 @@ async def run_a_quick_poll(school):
         await school.wait_for(f"{POLL}.status === '{status}'")
         await expect(phone.get_by_test_id("tally").first).to_be_visible(visible=is_shown)
     votes = get("tally").first.locator(".votes")
-    await expect(votes).to_be_hidden()
+    track = get("tally").first.locator(".track")
+    for part in (votes, track):
+        await expect(part).to_be_hidden()
     await school.press("cover")
-    await expect(votes).to_be_visible()
+    for part in (votes, track):
+        await expect(part).to_be_visible()
     await school.press("ask-again")
     await expect(school.page.locator("#kicker")).to_contain_text("Round 2")
     await expect(phone.get_by_test_id("my-vote")).to_have_count(0)

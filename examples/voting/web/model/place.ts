@@ -29,6 +29,13 @@ export function goTo(wanted: Place): void {
   place.value = wanted;
 }
 
+/** Opens the page in a place, unless its address names one. */
+export function setFirstPlace(wanted: Place): void {
+  if (new URLSearchParams(location.search).has("place")) return;
+  history.replaceState(null, "", buildPlaceUrl(wanted));
+  place.value = wanted;
+}
+
 /** Whether the stage fills the window. The other places are then hidden. */
 export const stageOnly = signal(false);
 

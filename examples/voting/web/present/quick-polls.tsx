@@ -7,6 +7,7 @@ import { goTo } from "../model/place";
 import { createTag, sendInRun } from "../model/server";
 import { leavePaced } from "../paced/running";
 import { Button } from "../ui/controls";
+import { useHandle } from "./handles";
 
 async function startQuickPoll(poll: object): Promise<void> {
   if (!(await confirmClass()) || !(await leavePaced())) return;
@@ -14,8 +15,8 @@ async function startQuickPoll(poll: object): Promise<void> {
   await sendInRun("quick_poll", { tag: createTag(), question: t("quick"), ...poll });
 }
 
-/** Draws the buttons. Two places have them, and one at a time has the `handles`. */
-export function QuickPolls({ handles }: { handles: boolean }): VNode {
+export function QuickPolls(): VNode {
+  const handle = useHandle();
   const polls = [
     { name: `${t("yes")} / ${t("no")}`, kind: "single", options: [t("yes"), t("no")] },
     { name: "A–D", kind: "single", options: ["A", "B", "C", "D"] },
@@ -24,7 +25,7 @@ export function QuickPolls({ handles }: { handles: boolean }): VNode {
   return (
     <div class="row quick" role="group" aria-label={t("quick")}>
       {polls.map(({ name, ...poll }) => (
-        <Button data-testid={handles ? "quick" : undefined} onPress={() => startQuickPoll(poll)}>
+        <Button data-testid={handle("quick")} onPress={() => startQuickPoll(poll)}>
           {name}
         </Button>
       ))}

@@ -42,7 +42,7 @@ export function Tools(): VNode {
       </div>
       <div class="row asking">
         <h2>{t("quick")}</h2>
-        <QuickPolls handles={only} />
+        <QuickPolls />
       </div>
       <Button
         data-testid="start-paced"

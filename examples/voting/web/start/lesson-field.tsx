@@ -13,7 +13,7 @@ import { Button } from "../ui/controls";
 import { showNotice } from "../ui/notice";
 
 const lessons = computed(() => state.value.lessons);
-const hasLesson = computed(() =>
+export const hasLesson = computed(() =>
   Object.keys(lessons.value).some((id) => !isBlankLesson(state.value, id)),
 );
 
