@@ -22,6 +22,7 @@ import awaiting  # noqa: F401
 import ballots
 import catch_up  # noqa: F401
 import classes
+import collecting  # noqa: F401
 import digest
 import erasing  # noqa: F401
 import filing  # noqa: F401 - this and the others that are unused have further handlers
@@ -57,16 +58,16 @@ from ftweb import Refusal, Source
 
 
 @server.on("vote")
-def vote(source: Source, poll_id: str, choice: Choice, run: str | None = None) -> Reply:
-    """Record a device's ballot, in place of its earlier one."""
+def vote(
+    source: Source, poll_id: str, choice: Choice, run: str | None = None, unfinished: bool = False
+) -> Reply:
+    """Record a device's ballot, in place of its earlier one.
+
+    One that is ``unfinished`` was sent by the phone, while its student may have been typing.
+    """
     with server.change() as state:
-        runs.check_current(state, run)
-        poll = find_poll(state, poll_id, presenter=False)
-        if poll["status"] != "open" and not (source.replayed and was_in_time(poll)):
-            raise Refusal("poll_closed", "This poll is not open for votes.")
-        classes.note_activity(state, server.accepted_at())
-        attending.note_vote(state, source.device_id, poll_id)
-        ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice))
+        poll = begin_vote(state, source, poll_id, run)
+        ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice), unfinished)
         rounds.note_vote(poll, server.accepted_at())
         tell_soon(poll_id, poll)
         if "first" in poll and poll["voters"] == 1:
@@ -77,6 +78,19 @@ def vote(source: Source, poll_id: str, choice: Choice, run: str | None = None) -
         if "_opened_after_reveal" in poll:
             scores.publish(state)  # no further reveal need follow
     return {"accepted": True}
+
+
+@server.on("withdraw_vote")
+def withdraw_vote(source: Source, poll_id: str, run: str | None = None) -> None:
+    """Take a device's ballot back, for as long as it could be changed."""
+    with server.change() as state:
+        poll = begin_vote(state, source, poll_id, run)
+        if source.device_id in poll["_of"]:
+            ballots.withdraw(poll, source.device_id)
+            rounds.note_vote(poll, server.accepted_at())
+            tell_soon(poll_id, poll)
+            if "first" in poll or "_opened_after_reveal" in poll:
+                scores.publish(state)
 
 
 @server.on("tally")
@@ -181,9 +195,12 @@ def show_finale(keys: dict[str, str] | None = None) -> None:
     """End on the podium. Selecting a question goes back.
 
     ``keys`` are those of questions that were never revealed, which count in the exports too.
+    Without that member, the keys of a self-paced lesson stay withheld if they are.
     """
     with server.change() as state:
         lessons.present(server, state, None)
+        if keys is not None:
+            state["run"].pop("withheld", None)
         for poll_id, key in (keys or {}).items():
             if "commitment" in (poll := find_poll(state, poll_id, presenter=False)):
                 if "right" not in poll:
@@ -317,6 +334,17 @@ def renew_digest(poll_id: str) -> None:
     with server.change() as state:
         if poll_id in state["polls"]:
             digest.renew(state["polls"][poll_id])
+
+
+def begin_vote(state: Any, source: Source, poll_id: str, run: str | None) -> Any:
+    """Return the poll in which a device changes its ballot, or refuse if it is too late."""
+    runs.check_current(state, run)
+    poll = find_poll(state, poll_id, presenter=False)
+    if poll["status"] != "open" and not (source.replayed and was_in_time(poll)):
+        raise Refusal("poll_closed", "This poll is not open for votes.")
+    classes.note_activity(state, server.accepted_at())
+    attending.note_vote(state, source.device_id, poll_id)
+    return poll
 
 
 def was_in_time(poll: Any) -> bool:

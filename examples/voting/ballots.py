@@ -10,6 +10,7 @@
 4. Where students ask questions, a ballot lists the questions that the device supports. Asking and
    upvoting are the same message.
 5. Written answers with the same fold (``folds.py``) are one answer.
+6. Free text that a phone has sent unfinished waits for approval, until its student sends it.
 """
 
 from __future__ import annotations
@@ -36,6 +37,9 @@ POLL_BYTES: Final = 300_000
 
 UNMATCHED: Final = "-"
 """In a matching ballot, an option that the student has not matched."""
+
+UNFINISHED: Final = "unfinished"
+"""In ``_held``, a device that is held back for one ballot only."""
 
 ANSWER: Final = "="
 """The prefix of a written answer in ``counts``. A leading underscore would hide the answer."""
@@ -97,7 +101,7 @@ def check_number(text: str) -> str:
     return number
 
 
-def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
+def cast(poll: Any, device_id: str, choice: str | list[str], unfinished: bool = False) -> None:
     """Put a ballot into the box, in place of the device's earlier one."""
     box = poll["_of"]
     earlier = box.get(device_id)
@@ -107,13 +111,44 @@ def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
             raise Refusal("poll_full", "This question has no room for more answers.")
     if poll["kind"] == "questions" and poll.get("named"):
         note_upvotes(poll, device_id, listed(choice))
+    before = Counter[str]() if earlier is None else weigh(poll, device_id, earlier)
+    if unfinished and poll["kind"] in ("text", "cloud"):
+        hold_unfinished(poll, device_id)
+    elif poll.get("_held", {}).get(device_id) == UNFINISHED:
+        del poll["_held"][device_id]
     change = weigh(poll, device_id, choice)
+    change.subtract(before)
     if earlier is None:
         poll["voters"] += 1
-    else:
-        change.subtract(weigh(poll, device_id, earlier))
     box[device_id] = choice
     add(poll[counted_in(poll)], change)
+
+
+def hold_unfinished(poll: Any, device_id: str) -> None:
+    """Make a device's next ballot wait for approval. What it has sent before stays public."""
+    approve_public(poll, device_id)
+    poll.setdefault("_held", {}).setdefault(device_id, UNFINISHED)
+
+
+def approve_public(poll: Any, device_id: str) -> None:
+    """Approve those of a device's answers that the class can see."""
+    fold, approved = choose_fold(poll), poll.setdefault("_approved", [])
+    texts = listed(poll["_of"].get(device_id, []))
+    staying = [fold(text) for text in texts if is_public(poll, device_id, text)]
+    approved.extend([text for text in staying if text not in approved])
+
+
+def withdraw(poll: Any, device_id: str) -> None:
+    """Take a device's ballot out of the box."""
+    earlier = listed(poll["_of"][device_id])
+    change = Counter[str]()
+    change.subtract(weigh(poll, device_id, earlier))
+    add(poll[counted_in(poll)], change)
+    poll["voters"] -= 1
+    if poll["kind"] in WRITTEN:
+        poll["_bytes"] = poll.get("_bytes", 0) - size(earlier)
+    for member in ("_of", "_left", "_upvoted"):
+        poll.get(member, {}).pop(device_id, None)
 
 
 def note_upvotes(poll: Any, device_id: str, texts: list[str]) -> None:
@@ -178,8 +213,7 @@ def judge(poll: Any, answer: str, *, show: bool) -> None:
     texts = {device: listed(choice) for device, choice in poll["_of"].copy().items()}
     authors = [device for device in texts if key in map(fold, texts[device])]
     if not show and len(authors) == 1:
-        staying = [fold(text) for text in texts[authors[0]] if is_public(poll, authors[0], text)]
-        approved.extend([text for text in staying if text not in approved])
+        approve_public(poll, authors[0])
         poll.setdefault("_held", {})[authors[0]] = True
     recount(poll)
 

@@ -4,9 +4,9 @@
    their order. Each phone knows where its student is.
 2. A long lesson does not fit into one change. So a presenter's page sends ``fill_paced`` until the
    phones have all of it, and again when the lesson is edited.
-3. ``collect_paced`` has the phones send what is filled in, and ``end_paced`` closes everything.
-   Only then does that page reveal the keys, one by one, and show the finale. Until the finale, any
-   presenter's page can take over from there.
+3. ``end_paced`` closes everything, after the page has collected what is filled in
+   (``collecting.py``). Only then does it reveal the keys, one by one, and show the finale. Until
+   the finale, any presenter's page can take over from there, unless the keys are ``withheld``.
 4. Putting anything on the screen interrupts it (``lessons.present``). Its polls keep ``_paced``,
    also in the archive, and starting again continues.
 5. A catch-up (``catch_up.py``) has its own steps. It cannot be led, and ending it archives it.
@@ -46,6 +46,7 @@ def start_paced(run: str | None = None) -> Reply:
             _check(state)
             lessons.present(server, state, None)
             state["run"].pop("review", None)
+            state["run"].pop("withheld", None)
             state["run"]["paced"] = {"order": []}
             state["lessons"][state["lesson"]]["quiz"] = True  # phones ask for a name
     return fill_paced()
@@ -69,17 +70,8 @@ def fill_paced() -> Reply:
         return {"left": len(steps) - len(paced["order"])}
 
 
-@server.on("collect_paced", presenter=True)
-def collect_paced(run: str | None = None) -> None:
-    """Tell the phones to send what is filled in, since the lesson is about to end."""
-    with server.change() as state:
-        runs.check_current(state, run)
-        if (paced := state["run"].get("paced")) is not None:
-            paced["collected"] = paced.get("collected", 0) + 1
-
-
 @server.on("end_paced", presenter=True)
-def end_paced(run: str | None = None) -> None:
+def end_paced(run: str | None = None, withhold: bool = False) -> None:
     """Close all questions at once. In the finale, phones can then look through them."""
     with server.change() as state:
         runs.check_current(state, run)
@@ -92,6 +84,8 @@ def end_paced(run: str | None = None) -> None:
         if (paced := state["run"].get("paced")) is None:
             raise Refusal("not_paced", "This lesson is not self-paced now.")
         paced["ended"] = True
+        if withhold:
+            state["run"]["withheld"] = True
         state["run"]["review"] = list(paced["order"])
         for poll_id, poll in state["polls"].items():
             poll.pop("_paced", None)

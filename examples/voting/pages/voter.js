@@ -2,9 +2,9 @@
 
 import { connect, loadModule } from "/ftweb/client.js";
 import { byId, guardClicks, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
-import { createBallot } from "./lib/ballot.js";
+import { createBallot, image } from "./lib/ballot.js";
 import { INPUTS } from "./lib/inputs.js";
-import { describe, same } from "./lib/polls.js";
+import { describe, listOf, same } from "./lib/polls.js";
 import { createTimer } from "./lib/timer.js";
 import { explain, explainOutcome, t, words } from "./lib/words.js";
 
@@ -12,32 +12,36 @@ import { explain, explainOutcome, t, words } from "./lib/words.js";
 const REPLY_LEADS_MS = 3000;
 
 /** The ballots that the student can go back to. @type {Map<string, ReturnType<typeof open>>} */
-let ballots = new Map();
+const ballots = new Map();
 /** @type {ReturnType<typeof open> | undefined} */
 let shown;
 /** Whether the class's questions are shown instead of the lesson. */
 let aside = false;
 let step = "";
 let loading = 0;
-let couldDisown = false;
+/** The run in which this phone was last taken for a student. */
+let knownIn = "";
+/** The run that the notice is about, if it is to go with that. @type {string | undefined} */
+let noticeRun;
 /** @type {PhoneHooks} */
 const late = {};
 const [toggle, quiz] = [byId("toggle"), byId("quiz")];
 
-/** @param {string} run @param {string} poll_id @param {Poll} poll @param {MakeInputs} make */
-function open(run, poll_id, poll, make) {
+/** @param {string} run @param {string} poll_id @param {string} key @param {Poll} poll @param {MakeInputs} make */
+function open(run, poll_id, key, poll, make) {
   /** @type {Mine} */
   const mine = { recorded: undefined, sending: undefined, problem: "" };
   let attempts = 0;
-  const inputs = make(poll, async (choice) => {
+  /** @param {Choice} choice @param {object} message */
+  async function request(choice, message) {
     const attempt = ++attempts;
     /** @param {Partial<Mine>} news */
     const note = (news) => attempt === attempts && Object.assign(mine, news) && render();
     note({ sending: choice, problem: "" });
     warn(""); // it would seem to be about this answer
     try {
-      await connection.send({ type: "vote", poll_id, choice, run });
-      note({ sending: undefined, recorded: choice });
+      await connection.send({ ...message, poll_id, run });
+      note({ sending: undefined, recorded: choice, edited: !!mine.edited && !same(choice, inputs.draft?.()) });
       setTimeout(() => note({ recorded: undefined }), REPLY_LEADS_MS);
       return true;
     } catch (error) {
@@ -45,8 +49,33 @@ function open(run, poll_id, poll, make) {
       if (shown?.mine !== mine) warn(explain(error));
       return false;
     }
-  }, { connection, poll_id });
-  return { mine, inputs, ballot: createBallot(poll, inputs) };
+  }
+  /** @type {Inputs} */
+  const inputs = make(poll, (choice) => request(choice, { type: "vote", choice, ...(mine.unfinished && { unfinished: true }) }), { connection, poll_id });
+  const ballot = createBallot(poll, inputs, image(poll), () => {
+    mine.edited = false;
+    void request([], { type: "withdraw_vote" });
+  });
+  ballot.element.addEventListener("input", () => (mine.edited = true));
+  return { run, id: poll_id, key, poll, mine, inputs, ballot };
+}
+
+/** The next class reuses ids, and so does a server that was reset. @param {string} id */
+function identifyBallot(id) {
+  const poll = connection.state?.polls[id];
+  return poll && [connection.state?.run.id, id, poll.kind, poll.question, poll.options, poll.picture?.id, poll.named, poll.targets, poll.unit, poll.shuffled].join();
+}
+
+/** @param {string} id */
+function findBallot(id) {
+  const [state, key] = [connection.state, identifyBallot(id)];
+  const poll = state?.polls[id];
+  const make = poll && INPUTS[poll.kind];
+  if (!make || !key) return undefined;
+  const one = ballots.get(key) ?? open(state.run.id, id, key, poll, make);
+  ballots.delete(key); // makes it the latest
+  ballots.set(key, one);
+  return one;
 }
 
 function render() {
@@ -54,33 +83,30 @@ function render() {
   const { run, polls, lessons, lesson } = connection.state;
   const names = lessons[lesson]?.names;
   const card = names?.cards?.mine;
+  const isKnown = card ?? names?.mine;
   // "Not me": the next student gets no draft and no notice.
-  if (couldDisown && !card) {
+  if (knownIn === run.id && !isKnown) {
     ballots.clear();
     warn("");
   }
-  couldDisown = !!card?.canDisown;
+  knownIn = isKnown ? run.id : "";
+  if (noticeRun && noticeRun !== run.id) warn("");
   const current = late.step?.(connection.state) ?? connection.state.current;
   loading ||= setTimeout(loadRest);
   const kept = run.kept_open !== current && run.kept_open;
   // A new question calls everybody back, but for those who are writing.
   if (!kept || (step !== run.id + current + run.finale && !shown?.ballot.element.querySelector("input")?.value)) aside = false;
   step = run.id + current + run.finale;
-  const [before, earlier] = [shown, ballots];
-  // The latest ballots stay, since a question goes on after an interruption.
-  [shown, ballots] = [undefined, new Map(run.paced ? (current ? earlier : []) : [...earlier].slice(-6))];
+  const before = shown;
+  shown = undefined;
+  // The latest ballots stay, and any with a draft, since a question goes on after an interruption.
+  for (const [key, one] of [...ballots].slice(0, -6)) if (!(one.inputs.send && one.mine.edited) && !(run.paced && one.run === run.id)) ballots.delete(key);
   for (const id of [current, kept]) {
     const poll = id && polls[id];
-    const make = poll && INPUTS[poll.kind];
-    if (!make) continue;
-    // The next class reuses ids, and so does a server that was reset.
-    const key = [run.id, id, poll.kind, poll.question, poll.options, poll.picture?.id, poll.named, poll.targets, poll.unit, poll.shuffled].join();
-    const one = earlier.get(key) ?? open(run.id, id, poll, make);
-    ballots.delete(key); // makes it the latest
-    ballots.set(key, one);
-    if (id !== (aside ? kept : current)) continue;
+    const one = poll && findBallot(id);
+    if (!one || id !== (aside ? kept : current)) continue;
     const { mine, ballot } = (shown = one);
-    if (same(mine.recorded, poll.mine)) mine.recorded = undefined;
+    if (same(listOf(mine.recorded), listOf(poll.mine))) mine.recorded = undefined;
     ballot.update(late.restrict?.(connection.state, id, poll) ?? poll, { ...mine, recorded: mine.recorded ?? poll.mine });
     if (shown !== before) setText(byId("aloud"), poll.question);
   }
@@ -100,11 +126,12 @@ function render() {
 }
 
 function loadRest() {
-  /** @type {Load} */ (loadModule)("/lib/later.js").then(({ completePhone }) => completePhone(connection, render, late), () => setTimeout(loadRest, 5000));
+  /** @type {Load} */ (loadModule)("/lib/later.js").then(({ completePhone }) => completePhone(connection, { render, warn, identifyBallot, findBallot, listBallots: () => [...ballots.values()] }, late), () => setTimeout(loadRest, 5000));
 }
 
-/** @param {string} text */
-function warn(text) {
+/** @param {string} text @param {string} [run] */
+function warn(text, run) {
+  noticeRun = run;
   setText(byId("notice-text"), text);
   byId("notice").hidden = !text;
 }
@@ -129,9 +156,13 @@ try {
   connection.onState(render);
   connection.onStatus((status) => showStatus(status, words));
   connection.onOutcome(({ request, error, outOfReach }) => {
-    const { poll_id, choice, name, run } = Object(request);
-    const poll = run === connection.state?.run.id && connection.state?.polls[poll_id];
-    if (choice ?? name) warn(explainOutcome(poll ? describe(poll, choice) : (name ?? "…"), error, outOfReach));
+    const { type, poll_id, choice, name, run } = Object(request);
+    // The phone may be in another student's hands by the next class.
+    if (run !== connection.state?.run.id) return;
+    const poll = connection.state?.polls[poll_id] ?? [...ballots.values()].find((one) => one.run === run && one.id === poll_id)?.poll;
+    const what = type === "withdraw_vote" ? t("takeBack") : choice ? poll && describe(poll, choice) : name;
+    if (what) warn(explainOutcome(what, error, outOfReach), run);
+    else if (choice && error) warn(explain(error), run);
   });
   byId("status").before(createTimer(connection));
 } catch (error) {

@@ -142,7 +142,16 @@ async def count_what_is_only_filled_in(school):
     await press_enter(phone, "paced-next")
     await phone.get_by_test_id("text-answer").fill("2/6")
 
-    await school.confirm("end-paced")
+    await press_enter(school.page, "end-paced")
+    await school.get("paced-keys").uncheck()
+    await school.check_access("end-paced", always=True)
+    await press_enter(school.page, "confirm-delete")
+    await expect(phone.get_by_test_id("handed-in")).to_be_visible()
+    await expect_listed(phone, "Answered", "Answered")
+    await check_buttons(school.page)
+
+    await school.confirm("show-keys")
+    await expect(phone.get_by_test_id("my-mark")).to_have_text("1.5 of 2")
     await expect(phone.get_by_test_id("final-score")).to_contain_text("1,500 points")
     await phone.get_by_test_id("paced-step").first.press("Enter")
     await expect(phone.get_by_test_id("my-vote")).to_contain_text("Peru = Lima, Norway = -")

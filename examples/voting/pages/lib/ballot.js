@@ -23,8 +23,8 @@ const isRight = ({ mine, right }) => (typeof mine === "string" ? !!right?.includ
 
 let ballots = 0;
 
-/** @param {Poll} poll @param {Inputs} inputs */
-export function createBallot(poll, inputs, picture = image(poll)) {
+/** @param {Poll} poll @param {Inputs} inputs @param {() => void} [withdraw] */
+export function createBallot(poll, inputs, picture = image(poll), withdraw) {
   const question = Object.assign(heading(poll), { id: `ballot-${++ballots}` });
   // A fieldset can be disabled, but does not stretch what it holds. So another box does that.
   const fields = h("fieldset", { role: "none" }, ...inputs.elements);
@@ -35,10 +35,13 @@ export function createBallot(poll, inputs, picture = image(poll)) {
   const hint = h("span");
   const words = h("p", { role: "status" });
   const submit = h("button", { class: "primary", "data-testid": "submit-vote" }, t("send"));
+  const takeBack = h("button", { type: "button", class: "take-back", "data-testid": "take-back", "aria-label": t("takeBack"), title: t("takeBack") }, "✕");
+  takeBack.onclick = () => withdraw?.();
   const element = h("form", { class: "ballot", "data-kind": poll.kind, "data-written": isWritten(poll) }, question, picture, poll.page && h(/** @type {"div"} */ ("slide-page"), { "data-page": poll.page.deck + poll.page.number }));
   if (poll.kind !== "slide") {
-    element.prepend(h("p", { class: "soft task" }, t(poll.kind), poll.named ? ` · ${t("named")}` : ""));
-    element.append(group, explanation, inputs.below ?? "", h("div", { class: "receipt" }, words, submit));
+    const naming = poll.named ? t("named") : poll.named === false && isWritten(poll) ? t("nameless") : "";
+    element.prepend(h("p", { class: "soft task" }, t(poll.kind), naming && " · ", h(isWritten(poll) ? "b" : "span", {}, naming)));
+    element.append(group, explanation, inputs.below ?? "", h("div", { class: "receipt" }, words, takeBack, submit));
   }
   element.onsubmit = (event) => {
     event.preventDefault();
@@ -64,9 +67,11 @@ export function createBallot(poll, inputs, picture = image(poll)) {
     if (!poll.explanation || !explanation.firstChild) explanation.replaceChildren(...(poll.explanation ? rich(poll.explanation, true) : []));
     sent = mine.problem ? undefined : (mine.sending ?? sent);
     const voted = listOf(mine.recorded).length > 0;
+    // Pressing an upvote again takes it back.
+    takeBack.hidden = fields.disabled || !voted || poll.kind === "questions";
     const draft = edited && !fields.disabled && inputs.draft?.();
     const unsent = voted && draft !== false && draft !== undefined && !same(draft, mine.recorded) && !same(draft, sent);
-    const next = fields.disabled ? "ended" : !voted ? "notVoted" : unsent ? "unsent" : poll.moderated ? "toApprove" : "canChange";
+    const next = poll.isKeySeen ? "keySeen" : fields.disabled ? "ended" : !voted ? "notVoted" : unsent ? "unsent" : poll.moderated ? "toApprove" : "canChange";
     setText(hint, mine.problem || t(next));
     hint.className = mine.problem || unsent ? "problem" : "soft";
     setAttribute(hint, "data-testid", unsent && "unsent");

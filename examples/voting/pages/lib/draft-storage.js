@@ -1,44 +1,47 @@
-// Keeps one ballot that is filled in but not sent through a reload. It goes when the tab is closed.
+// Saves what is filled in but not sent, for a reload. It goes when the tab is closed.
 
-const STORED = "voting-draft";
+const STORED = "voting-drafts";
+
+/**
+ * @typedef {object} StoredDraft
+ * @property {string} id The poll.
+ * @property {string} key Its ballot's, which changes with the class and with the question.
+ * @property {string} student Empty if the phone had no name.
+ * @property {string[]} values
+ */
 
 /** @param {ShownBallot} shown */
 const listControls = ({ ballot }) =>
   /** @type {HTMLInputElement[]} */ ([...ballot.element.querySelectorAll("input, select")]);
 
-/**
- * Returns what a draft belongs to. Ids alone would not do: the next student may get the same tablet,
- * and the teacher may edit the question.
- * @param {VotingState} state @param {Poll} poll
- */
-export function identifyDraft({ run, lessons, lesson }, poll) {
-  const { kind, question, options, targets, round } = poll;
-  const student = lessons[lesson]?.names.mine;
-  return JSON.stringify([run.id, student, kind, question, options, targets, round]);
-}
+/** Returns what a ballot's fields hold. A tapped option is sent at once. @param {ShownBallot} shown */
+export const readValues = (shown) =>
+  listControls(shown)
+    .filter(({ type, checked }) => type !== "radio" && (type !== "checkbox" || checked))
+    .map(({ value }) => value);
 
-/** Stores a ballot's draft, or removes the stored one. @param {string} owner @param {ShownBallot | undefined} shown */
-export function storeDraft(owner, shown) {
-  const filled =
-    shown && listControls(shown).filter((one) => one.type !== "checkbox" || one.checked);
-  const values = filled?.map(({ value }) => value);
+/** Whether no field says that its text is too long. @param {ShownBallot} shown */
+export const isWithinLimits = (shown) =>
+  listControls(shown).every(({ validity }) => !validity.customError);
+
+/** @param {StoredDraft[]} drafts */
+export function storeDrafts(drafts) {
   try {
-    if (values) sessionStorage.setItem(STORED, JSON.stringify({ owner, values }));
+    if (drafts.length > 0) sessionStorage.setItem(STORED, JSON.stringify(drafts));
     else sessionStorage.removeItem(STORED);
   } catch {
     // Storage is blocked.
   }
 }
 
-/** Removes the stored draft, and returns it. */
-export function takeDraft() {
+/** @returns {StoredDraft[]} */
+export function loadDrafts() {
   try {
     /** @type {unknown} */
-    const draft = JSON.parse(sessionStorage.getItem(STORED) ?? "null");
-    sessionStorage.removeItem(STORED);
-    return /** @type {{owner: string, values: string[]} | null} */ (draft);
+    const drafts = JSON.parse(sessionStorage.getItem(STORED) ?? "[]");
+    return /** @type {StoredDraft[]} */ (drafts);
   } catch {
-    return null;
+    return [];
   }
 }
 

@@ -29,8 +29,9 @@ export async function loadText(connection) {
   await insist(loadMaths);
 }
 
-/** Adds the rest of a phone's page. @param {VotingConnection} connection @param {() => void} render @param {PhoneHooks} hooks */
-export function completePhone(connection, render, hooks) {
+/** Adds the rest of a phone's page. @param {VotingConnection} connection @param {PhonePage} page @param {PhoneHooks} hooks */
+export function completePhone(connection, page, hooks) {
+  const { render } = page;
   // Better unstyled than missing.
   const styled = loadStyles("/kinds.css").catch(() => {});
   void Promise.all([load("/lib/lists.js"), styled]).then(([{ LISTS, listAnswers }]) => {
@@ -42,7 +43,7 @@ export function completePhone(connection, render, hooks) {
     Object.assign(words, more.default),
   );
   void Promise.all([load("/lib/quiz.js"), worded]).then(async ([{ addQuiz }]) => {
-    Object.assign(hooks, await addQuiz(connection, render));
+    Object.assign(hooks, await addQuiz(connection, page));
     return render();
   });
   void worded.then(async () => {

@@ -4,6 +4,7 @@
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { dress } from "./inputs.js";
 import { listRightParts } from "./marks.js";
+import { readPlainText } from "./plain-text.js";
 import { letter, listOf } from "./polls.js";
 import { rich } from "./rich.js";
 
@@ -36,7 +37,7 @@ function createOption(text, at, targets) {
   const name = h("span", { dir: "auto" }, ...rich(text));
   const element = h("div", { class: "option", "data-testid": "match-option" });
   element.append(drawShape(at), h("span", {}, name, match), select);
-  return { element: dress(element, at), select, match };
+  return { element: dress(element, at), select, match, name };
 }
 
 /** @param {string} text */
@@ -44,14 +45,32 @@ function createTarget(text) {
   const shapes = h("span", { class: "shapes" });
   const attributes = { type: "button", tabindex: -1, class: "option", "data-repeat": true };
   const element = h("button", { ...attributes, "data-testid": "match-target" });
-  element.append(h("span", { dir: "auto" }, ...rich(text)), shapes);
-  return { element, shapes };
+  const name = h("span", { dir: "auto" }, ...rich(text));
+  element.append(name, shapes);
+  return { element, shapes, name };
+}
+
+/**
+ * Labels the drop-down lists with the texts as they are drawn, which happens once their code is there.
+ * @param {ReturnType<typeof createOption>[]} options @param {ReturnType<typeof createTarget>[]} targets
+ */
+function labelLists(options, targets) {
+  const observer = new MutationObserver(() => {
+    const labels = targets.map(({ name }) => readPlainText(name));
+    for (const { select, name } of options) {
+      setAttribute(select, "aria-label", readPlainText(name));
+      [...select.options].slice(1).forEach((one, id) => setText(one, labels[id] ?? ""));
+    }
+  });
+  for (const { name } of [...options, ...targets])
+    observer.observe(name, { childList: true, subtree: true });
 }
 
 /** @type {MakeInputs} */
 export function matching({ options: texts, targets: targetTexts = [], mine }, cast) {
   const options = texts.map((text, at) => createOption(text, at, targetTexts));
   const targets = targetTexts.map(createTarget);
+  labelLists(options, targets);
   const columns = [options, targets].map((all) => h("div", {}, ...all.map((one) => one.element)));
   const isLong = [...texts, ...targetTexts].some((text) => LONG.test(text));
   const board = h("div", { class: "pairs", "data-long": isLong }, ...columns);
@@ -90,7 +109,10 @@ export function matching({ options: texts, targets: targetTexts = [], mine }, ca
     const select = options[picked.option]?.select;
     if (select && picked.target >= 0) {
       select.value = String(picked.target);
-      setText(byId("aloud"), `${texts[picked.option]} = ${targetTexts[picked.target]}`);
+      setText(
+        byId("aloud"),
+        `${select.getAttribute("aria-label")} = ${select.selectedOptions[0]?.text}`,
+      );
       picked.option = picked.target = -1;
       select.dispatchEvent(new Event("input", { bubbles: true }));
     }

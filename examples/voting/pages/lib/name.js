@@ -3,7 +3,7 @@
 // A tablet changes hands. So the name is on the page whatever else is, and when the phone stops
 // being somebody's, nothing of that student stays behind. voter.js drops the drafts.
 
-import { h, setChildren, setText } from "/ftweb/kit.js";
+import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { createBadge } from "./name-badge.js";
 import { NameForm } from "./name-form.js";
 import { STORED as STORED_STEP } from "./paced.js";
@@ -17,6 +17,7 @@ export function createName(connection) {
   const send = (message) => connection.send({ ...message, run: connection.state?.run.id });
   const news = h("p", { class: "claim", role: "status", "data-testid": "claim-state" });
   const badge = createBadge(send, (text) => setText(news, text));
+  const title = h("h1", { class: "ask-name" }, t("whoAreYou"));
   const element = h("div");
   let form = new NameForm(send);
   /** @type {Seen} */
@@ -46,7 +47,9 @@ export function createName(connection) {
     before = now;
 
     const isAsked = hasGivenUp || wantsName(state);
-    setChildren(element, isKnown ? [badge.element, news] : isAsked ? [form.element, news] : [news]);
+    const parts = isKnown ? [badge.element] : isAsked ? [title, form.element] : [];
+    setChildren(element, [...parts, news]);
+    setAttribute(document.body, "data-nameless", !isKnown && isAsked);
   });
   return element;
 }

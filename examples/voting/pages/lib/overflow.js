@@ -37,12 +37,14 @@ export function watchOverflow() {
   function fit() {
     shrinkFormulas();
     measure();
+    // A formula's font loads once it is laid out. iOS fires no `loadingdone`.
+    if (document.fonts.status === "loading") void document.fonts.ready.then(fitLater);
   }
   // In the next frame, since fitting may change the size again.
-  new ResizeObserver(() => requestAnimationFrame(fit)).observe(place);
+  const fitLater = () => requestAnimationFrame(fit);
+  new ResizeObserver(fitLater).observe(place);
   for (const part of [place, byId("quiz")])
     new MutationObserver(fit).observe(part, { childList: true, subtree: true });
-  document.fonts.addEventListener("loadingdone", fit);
   addEventListener("resize", fit);
   addEventListener("scroll", measure);
   fit();

@@ -2,9 +2,7 @@
 interface Paced {
   /** The polls. One that has just been deleted may still be listed. */
   order: string[];
-  /** How often the phones were told to send what is filled in. */
-  collected?: number;
-  /** All is closed, and the keys are on their way. */
+  /** All is closed, and the keys are on their way unless they are withheld. */
   ended?: true;
 }
 
@@ -20,17 +18,37 @@ interface Poll {
 
 /** A question on the phone's screen. */
 interface ShownBallot {
+  run: string;
+  /** Its poll's id. */
+  id: string;
+  /** It changes with the run, and when the question is edited. */
+  key: string;
+  poll: Poll;
   mine: Mine;
   inputs: Inputs;
   ballot: { element: HTMLFormElement };
 }
 
+/** What voter.js offers the late modules. */
+interface PhonePage {
+  render: () => void;
+  /** Shows a notice. One about a run goes when that run does. */
+  warn(text: string, run?: string): void;
+  listBallots(): ShownBallot[];
+  /** Returns the key that a poll's ballot has now. */
+  identifyBallot(id: string): string | undefined;
+  /** Returns a poll's ballot, which is made if need be, once the code for its kind has loaded. */
+  findBallot(id: string): ShownBallot | undefined;
+}
+
+/** Returns a poll as this phone may show it. */
+type Restrict = (state: VotingState, id: string, poll: Poll) => Poll;
+
 /** What the late modules add to each drawing of the phone's page. */
 interface PhoneHooks {
   /** Where the student is, if that is their own choice. */
   step?(state: VotingState): string | undefined;
-  /** The poll as this phone may show it. */
-  restrict?(state: VotingState, id: string, poll: Poll): Poll;
+  restrict?: Restrict;
   draw?(
     state: VotingState,
     current: string | null,

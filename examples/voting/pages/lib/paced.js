@@ -64,16 +64,12 @@ export class Pace {
   #at = 0;
   /** The run and the student, while they can answer. */
   #visit = "";
-  /** @type {Map<string, ShownBallot>} */
-  #ballots = new Map();
   #unsent;
-  /** How often the teacher has asked for all that is filled in. */
-  #collected = 0;
   /** @type {ShownBallot | undefined} */
   #shown;
   /** @type {unknown} */
   #listed;
-  #render;
+  #page;
 
   #back = button("paced-back", () => this.#go(this.#at - 1), t("stepBack"));
   #next = button("paced-next", () => this.#go(this.#at + 1), t("stepNext"));
@@ -84,11 +80,10 @@ export class Pace {
   #list = h("ol");
   #overview = h("section", { class: "overview" }, this.#title, this.#hint, this.#list);
 
-  /** @param {() => void} render @param {import("./unsent.js").UnsentBallots} unsent */
-  constructor(render, unsent) {
-    this.#render = render;
+  /** @param {PhonePage} page @param {import("./unsent.js").UnsentBallots} unsent */
+  constructor(page, unsent) {
+    this.#page = page;
     this.#unsent = unsent;
-    document.addEventListener("visibilitychange", () => document.hidden && this.#send());
   }
 
   /** @param {VotingState} state */
@@ -99,15 +94,9 @@ export class Pace {
     const running = run.paced && !run.paced.ended;
     const steps = (this.#steps = running && !name ? [] : stepsOf(state));
     const visit = running && steps.length > 0 ? `${run.id} ${name} ` : "";
-    if (visit !== this.#visit || steps.length === 0) {
-      this.#ballots.clear();
+    if (visit !== this.#visit || steps.length === 0)
       this.#id = visit ? resume(steps, visit) : OVERVIEW;
-    }
     this.#visit = visit;
-    const collected = run.paced?.collected ?? 0;
-    // Sending draws the page again, which must not happen in the middle of this drawing.
-    if (collected > this.#collected) setTimeout(() => this.#handIn());
-    this.#collected = collected;
     // A question that was deleted gives way to the one that has its place now.
     const ids = [...steps.map(({ id }) => id), OVERVIEW];
     if (!ids.includes(this.#id)) this.#id = ids[this.#at] ?? OVERVIEW;
@@ -125,7 +114,6 @@ export class Pace {
     if (!active || step) this.#overview.remove();
     if (!active) return;
     byId("waiting").hidden = true;
-    if (shown) this.#ballots.set(this.#id, shown);
     const asked = steps.filter(wantsAnswer);
     const done = asked.filter(({ poll }) => isGiven(poll.mine)).length;
     if (step) return this.#drawBar(step, done / asked.length || 0);
@@ -140,9 +128,9 @@ export class Pace {
   }
 
   /** @param {VotingState["run"]} run */
-  #advice({ finale, paced }) {
+  #advice({ finale, paced, withheld }) {
     if (finale) return "stepsReview";
-    if (paced?.ended) return "stepsEnded";
+    if (paced?.ended) return withheld ? "stepsWithheld" : "stepsEnded";
     if (this.#steps.length === 0) return "stepsName";
     const left = this.#steps.some((one) => isLeft(one) || this.#standing(one) === "notSent");
     return left ? "stepsLeft" : "stepsDone";
@@ -183,29 +171,18 @@ export class Pace {
 
   /** The key of a word. @param {Step} step */
   #standing(step) {
-    const [{ poll }, shown] = [step, this.#ballots.get(step.id)];
+    const [{ poll }, key] = [step, this.#page.identifyBallot(step.id)];
+    const shown = this.#page.listBallots().find((one) => one.key === key);
     if (!wantsAnswer(step)) return "";
     if (poll.right) return verdictOf(poll);
-    if (shown && (shown.mine.problem || this.#unsent.has(shown))) return "notSent";
     if (shown?.mine.sending) return "sending";
+    if (shown && (shown.mine.problem || this.#unsent.has(shown))) return "notSent";
     return isGiven(shown?.mine.recorded ?? poll.mine) ? "answered" : "noAnswer";
-  }
-
-  #send() {
-    if (this.#visit && this.#shown) this.#unsent.send(this.#shown);
-  }
-
-  /** Hands in every step's ballot, since the lesson is about to end. */
-  #handIn() {
-    for (const { id, poll } of this.#visit ? this.#steps.filter(wantsAnswer) : []) {
-      const ballot = this.#ballots.get(id);
-      if (ballot) this.#unsent.handIn(ballot, poll);
-    }
   }
 
   /** @param {number} at */
   #go(at) {
-    this.#send();
+    if (this.#shown) this.#unsent.send(this.#shown);
     const step = this.#steps[at];
     this.#id = step?.id ?? OVERVIEW;
     try {
@@ -214,7 +191,7 @@ export class Pace {
       // A reload then resumes by the answers.
     }
     const leafing = at > 0 && this.#bar.isConnected && step?.poll.kind === "slide";
-    this.#render();
+    this.#page.render();
     if (leafing) return;
     const start = this.#shown?.ballot.element ?? this.#overview;
     start.tabIndex = -1;

@@ -1,8 +1,9 @@
-// What names and quizzes add to a phone's page: the name, the verdict and the final score. No vote
+// What names and quizzes add to a phone's page: the name, the verdict and the last screen. No vote
 // waits for this module, so it is not part of the first download.
 
 import { loadStyles } from "/ftweb/client.js";
-import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
+import { describeScore, LastScreen } from "./last-screen.js";
 import { listMarkedRounds, rightAnswer } from "./marks.js";
 import { describePairs } from "./matching.js";
 import { createName } from "./name.js";
@@ -14,34 +15,34 @@ import { watchKeys } from "./seen-keys.js";
 import { UnsentBallots } from "./unsent.js";
 import { t } from "./words.js";
 
-/** @param {VotingConnection} connection @param {() => void} render @returns {Promise<PhoneHooks>} */
-export async function addQuiz(connection, render) {
+/** @param {VotingConnection} connection @param {PhonePage} page @returns {Promise<PhoneHooks>} */
+export async function addQuiz(connection, page) {
   // Better unstyled than missing.
   await Promise.all(["/name.css", "/quiz.css", "/verdict.css"].map((path) => loadStyles(path).catch(() => {})));
-  const unsent = new UnsentBallots(connection);
-  const [verdict, pace] = [createVerdict(), new Pace(render, unsent)];
-  byId("quiz").append(verdict.element, verdict.note, createName(connection), createFinalScore(connection));
+  const restrict = watchKeys(connection);
+  const unsent = new UnsentBallots(connection, page, restrict);
+  const [verdict, pace, last] = [createVerdict(), new Pace(page, unsent), new LastScreen(page.render, unsent)];
+  byId("quiz").append(verdict.element, verdict.note, last.element, createName(connection));
   return {
     step: (state) => pace.step(state),
-    restrict: watchKeys(connection),
+    restrict,
     draw(state, current, shown, aside) {
-      unsent.follow(shown, aside ? undefined : state.polls[current ?? ""]);
+      unsent.follow(state);
       verdict.draw(state, current);
+      last.draw(state);
       pace.draw(state, shown, aside);
+      const poll = state.polls[current ?? ""];
+      setAttribute(document.body, "data-key-seen", poll && restrict(state, current ?? "", poll).isKeySeen);
     },
   };
 }
-
-/** @param {Score} score */
-const standing = ({ points, place }) =>
-  t("points", points) + (place ? ` · ${t("place", place)}` : "");
 
 /**
  * Finds out whether a round counts and, if this phone has left it out, which earlier answer does.
  *
  * @param {Record<string, Poll>} polls
  * @param {string} id
- * @param {Lesson["scores"] & {chosen?: Record<string, string>} | undefined} scores
+ * @param {Lesson["scores"] | undefined} scores
  */
 function findStanding(polls, id, scores) {
   const marked = listMarkedRounds(polls, id, scores?.chosen ?? {});
@@ -80,7 +81,7 @@ function createVerdict() {
         t(verdict),
         scores?.mine && gained?.poll_id === current ? t("gained", gained.mine ?? 0) : "",
         verdict === "correct" ? "" : `${t("rightAnswer")}:${describeKey(poll, poll.right)}`,
-        scores?.mine ? t("total", standing(scores.mine)) : "",
+        scores?.mine ? t("total", describeScore(scores.mine)) : "",
       ];
       setAttribute(element, "data-verdict", verdict);
       setAttribute(byId("place"), "data-verdict", verdict);
@@ -96,23 +97,4 @@ function createVerdict() {
     drawn = lines;
   }
   return { element, note, draw };
-}
-
-/** @param {VotingConnection} connection */
-function createFinalScore(connection) {
-  const [medal, line] = [h("b", { class: "medal", "aria-hidden": "true" }), h("p")];
-  const title = h("h2", {}, t("finalScore"));
-  const element = h("div", { class: "card final", role: "status", "data-testid": "final-score" });
-  connection.onState(({ run, lessons, lesson }) => {
-    const score = run.finale && lessons[lesson]?.scores.mine;
-    setChildren(
-      element,
-      !score ? [] : score.place && score.points ? [medal, title, line] : [title, line],
-    );
-    if (!score) return;
-    setText(medal, score.place ?? "");
-    setAttribute(medal, "data-place", score.place);
-    setText(line, standing(score));
-  });
-  return element;
 }

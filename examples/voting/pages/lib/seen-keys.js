@@ -26,7 +26,7 @@ function storeKeys(seen) {
 
 /**
  * Notes the keys that arrive without a bridge. Returns a function that closes such a poll.
- * @param {VotingConnection} connection @returns {NonNullable<PhoneHooks["restrict"]>}
+ * @param {VotingConnection} connection @returns {Restrict}
  */
 export function watchKeys(connection) {
   const seen = new Set(loadKeys());
@@ -41,5 +41,7 @@ export function watchKeys(connection) {
   });
   // A poll that the teacher has opened again still has its right answer.
   return (state, id, poll) =>
-    !poll.right && seen.has(identifyKey(state, id, poll)) ? { ...poll, status: "closed" } : poll;
+    !poll.right && seen.has(identifyKey(state, id, poll))
+      ? { ...poll, status: "closed", isKeySeen: true }
+      : poll;
 }

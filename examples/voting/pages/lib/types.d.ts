@@ -64,6 +64,8 @@ interface Poll extends Question {
   explanation?: string;
   /** Only the results have `right`, from the sealed key. */
   unrevealed?: true;
+  /** This phone has seen its right answer, though the state lacks that (seen-keys.js). */
+  isKeySeen?: true;
   mine?: Choice;
   _of?: Record<string, Choice>;
   _hidden?: string[];
@@ -91,7 +93,7 @@ interface Lesson {
   names: Names;
   /** The points of the question that was revealed last. A device without any is not listed. */
   gained?: { poll_id: string; mine?: number };
-  scores: { leaders: (Score & { name: string })[]; mine?: Score; _of?: Record<string, Score> };
+  scores: { leaders: (Score & { name: string })[]; mine?: Score; chosen?: Record<string, string>; _of?: Record<string, Score> };
   quiz?: true;
   /** A question may have a formula. */
   maths?: true;
@@ -127,9 +129,9 @@ interface ArchiveItem {
 interface VotingState {
   /**
    * `kept_open` is the poll that takes questions from the class during the whole lesson. `review` has
-   * the steps of a self-paced lesson that has ended. ahead.py describes `locked`.
+   * the steps of a self-paced lesson that has ended, and its keys may be `withheld`. ahead.py describes `locked`.
    */
-  run: { id: string; finale?: true; paced?: Paced; review?: string[]; pages?: Record<string, SharedPage>; locked?: string[]; _locked?: Record<string, import("/ftweb/files.js").Manifest>; kept_open?: string; _name: string; _class: string; _date: number | null; _active?: number };
+  run: { id: string; finale?: true; paced?: Paced; review?: string[]; withheld?: true; pages?: Record<string, SharedPage>; locked?: string[]; _locked?: Record<string, import("/ftweb/files.js").Manifest>; kept_open?: string; _name: string; _class: string; _date: number | null; _active?: number };
   _classes: Record<string, SchoolClass>;
   /** By lesson. */
   _paused: Record<string, Run>;
@@ -166,6 +168,10 @@ interface Mine {
   recorded: Choice | undefined;
   sending: Choice | undefined;
   problem: string;
+  /** The fields have changed since the class last confirmed them. */
+  edited?: boolean;
+  /** What is being sent now is sent by the phone, not by its student. */
+  unfinished?: boolean;
 }
 
 /** The part of a ballot that depends on its kind. `choice` is the latest one that was sent. */

@@ -1,103 +1,166 @@
-// Knows which ballots a student has filled in but not sent, and sends them before it is too late.
+// Looks after what a student has filled in but not sent. It is saved for a reload, and handed in
+// when the teacher collects it (collecting.py) or the time ends. If that fails, she is told.
 
 import { byId } from "/ftweb/kit.js";
-import { identifyDraft, restoreDraft, storeDraft, takeDraft } from "./draft-storage.js";
+import {
+  isWithinLimits,
+  loadDrafts,
+  readValues,
+  restoreDraft,
+  storeDrafts,
+} from "./draft-storage.js";
 import { listOf, same } from "./polls.js";
+import { t } from "./words.js";
 
 /** @param {Choice | undefined} choice */
 export const isGiven = (choice) => listOf(choice).some(Boolean);
 
-export class UnsentBallots {
-  /** Those that were changed since they were last sent. @type {WeakSet<ShownBallot>} */
-  #changed = new WeakSet();
-  /** @type {ShownBallot | undefined} */
-  #shown;
-  /** The poll on the screen, while its timer runs. @type {Poll | undefined} */
-  #timed;
-  #timeout = 0;
-  /** Whose draft the ballot on the screen is, while its poll is open. */
-  #owner = "";
-  /** The draft from before a reload, until its ballot is on the screen. */
-  #reloaded = takeDraft();
-  #connection;
+/** Returns who a phone is taken for, or nothing. @param {VotingState} state */
+function identifyStudent({ lessons, lesson }) {
+  const names = lessons[lesson]?.names;
+  return names?.cards?.mine?.id ?? names?.mine ?? "";
+}
 
-  /** @param {VotingConnection} connection */
-  constructor(connection) {
+export class UnsentBallots {
+  /** The drafts from before a reload, until their kind of ballot has loaded. */
+  #reloaded = loadDrafts();
+  /** The ballots that she has been told were too late. @type {Set<ShownBallot>} */
+  #missed = new Set();
+  /** The tags of the last collection that was heard of, and of the last that is finished. */
+  #tags = { heard: "", finished: "" };
+  /** @type {string | null} */
+  #announced = null;
+  #timeout = 0;
+  #connection;
+  #page;
+  #restrict;
+
+  /** @param {VotingConnection} connection @param {PhonePage} page @param {Restrict} restrict */
+  constructor(connection, page, restrict) {
     this.#connection = connection;
-    const place = byId("place");
-    place.addEventListener(
-      "input",
-      () => this.#shown?.inputs.draft && this.#changed.add(this.#shown),
-    );
-    place.addEventListener("submit", () => this.#shown && this.#noteSent(this.#shown));
-    document.addEventListener("visibilitychange", () => {
-      if (document.hidden) this.#prepareToLeave();
-      else takeDraft(); // the page was not reloaded, so the stored copy would go stale
+    this.#page = page;
+    this.#restrict = restrict;
+    byId("place").addEventListener("input", () => this.#record());
+    connection.onReceive((message) => {
+      const { type, tag } = /** @type {{type: string, tag: string}} */ (message);
+      if (type !== "collect") return;
+      this.#handInAll();
+      this.#tags.heard = tag;
+      this.#record();
     });
+    document.addEventListener("visibilitychange", () => document.hidden && this.#prepareToLeave());
     // Safari before 14.1 has no visibilitychange at a reload.
     addEventListener("pagehide", () => this.#prepareToLeave());
   }
 
-  /**
-   * Follows the ballot on the screen, and hands it in when its poll's time ends.
-   * @param {ShownBallot | undefined} shown @param {Poll | undefined} poll
-   */
-  follow(shown, poll) {
+  /** Call this after each drawing. @param {VotingState} state */
+  follow(state) {
+    this.#restore(state);
+    this.#reportMissed(state);
+    this.#record();
     clearTimeout(this.#timeout);
-    this.#shown = shown;
-    const { state } = this.#connection;
-    const open = poll?.status === "open" ? poll : undefined;
-    this.#owner = state && open ? identifyDraft(state, open) : "";
-    if (shown && this.#reloaded?.owner === this.#owner) {
-      const { values } = this.#reloaded;
-      this.#reloaded = null;
-      restoreDraft(shown, values);
-    }
-    this.#timed = open?.ends && open.kind !== "questions" ? open : undefined;
-    if (!this.#timed?.ends) return;
-    const seconds = this.#timed.ends - this.#connection.time();
-    this.#timeout = setTimeout(() => this.#handInTimed(), 1000 * seconds);
+    const { ends, status } = state.polls[state.current ?? ""] ?? {};
+    if (!ends || status !== "open") return;
+    const seconds = ends - this.#connection.time();
+    this.#timeout = setTimeout(() => this.#handInAll(), 1000 * seconds);
   }
 
-  /** @param {ShownBallot} ballot */
-  has(ballot) {
-    return this.#changed.has(ballot);
+  /** Whether a ballot holds something that the class has not confirmed. @param {ShownBallot} shown */
+  has(shown) {
+    const { mine, inputs, id } = shown;
+    if (!mine.edited || !readValues(shown).some((value) => value.trim())) return false;
+    const known = mine.sending ?? mine.recorded ?? this.#connection.state?.polls[id]?.mine;
+    return !inputs.draft || !!mine.sending || !same(inputs.draft(), known);
   }
 
-  /** Sends what was filled in, if that is an answer. @param {ShownBallot} shown */
-  send(shown) {
-    if (!this.has(shown)) return;
-    if (isGiven(shown.inputs.draft?.()) && shown.ballot.element.checkValidity())
-      shown.inputs.send?.();
-    this.#noteSent(shown);
+  /** Whether an answer of this run is filled in or on its way. @param {string} run */
+  hasAny(run) {
+    return this.#page
+      .listBallots()
+      .some((one) => one.run === run && !!one.inputs.draft && this.has(one));
   }
 
-  /** Sends what was filled in, unless the class has it already. @param {ShownBallot} shown @param {Poll} poll */
-  handIn(shown, poll) {
-    const { inputs, mine } = shown;
-    const draft = inputs.draft?.();
+  /**
+   * Sends what was filled in, if that is an answer. Text that is `unfinished` was not sent by the
+   * student herself, so the teacher sees it before the class does.
+   * @param {ShownBallot} shown
+   */
+  send(shown, unfinished = false) {
+    const { mine, inputs } = shown;
     // Sending the same answer again would cost the points for speed.
-    const isNew = isGiven(draft) && !same(draft, mine.sending ?? mine.recorded ?? poll.mine);
-    if (!this.has(shown) || poll.status !== "open" || !isNew) return;
-    this.send(shown);
-    this.#changed.delete(shown);
-  }
-
-  /** A phone that goes to sleep runs no timer, and its browser may load the page again. */
-  #prepareToLeave() {
-    this.#handInTimed();
-    const shown = this.#owner ? this.#shown : undefined;
-    // What is sent as the page unloads may never leave it.
-    const isUnsent = shown?.inputs.draft && (this.has(shown) || shown.mine.sending);
-    storeDraft(this.#owner, isUnsent ? shown : undefined);
-  }
-
-  #handInTimed() {
-    if (this.#shown && this.#timed) this.handIn(this.#shown, this.#timed);
+    if (!this.#canSend(shown) || same(inputs.draft?.(), mine.sending)) return;
+    mine.unfinished = unfinished;
+    inputs.send?.();
+    mine.unfinished = false;
   }
 
   /** @param {ShownBallot} shown */
-  #noteSent(shown) {
-    if (same(shown.mine.sending, shown.inputs.draft?.())) this.#changed.delete(shown);
+  #canSend(shown) {
+    const isAnswer = isGiven(shown.inputs.draft?.()) && isWithinLimits(shown);
+    return isAnswer && this.has(shown) && this.#isOpen(shown);
+  }
+
+  /** @param {ShownBallot} shown */
+  #isOpen({ id, key }) {
+    const { state } = this.#connection;
+    const poll = state?.polls[id];
+    if (!state || !poll || this.#page.identifyBallot(id) !== key) return false;
+    return this.#restrict(state, id, poll).status === "open";
+  }
+
+  #handInAll() {
+    for (const shown of this.#page.listBallots()) this.send(shown, true);
+  }
+
+  /** A phone that goes to sleep runs no timer, and may not wake before a test ends. */
+  #prepareToLeave() {
+    const { run, polls, current } = this.#connection.state ?? {};
+    if (run?.paced ?? polls?.[current ?? ""]?.ends) this.#handInAll();
+    this.#record();
+  }
+
+  /** Saves the drafts, and lets the teacher's page know whether to wait for this phone. */
+  #record() {
+    const { state } = this.#connection;
+    if (!state) return;
+    const student = identifyStudent(state);
+    const unsent = this.#page.listBallots().filter((one) => this.has(one));
+    storeDrafts([
+      ...this.#reloaded,
+      ...unsent
+        .filter(({ run }) => run === state.run.id)
+        .map((one) => ({ id: one.id, key: one.key, student, values: readValues(one) })),
+    ]);
+    const due = unsent.filter((one) => this.#canSend(one));
+    if (!due.some(({ mine }) => mine.sending)) this.#tags.finished = this.#tags.heard;
+    const value = due.length > 0 ? this.#tags.finished : null;
+    if (value !== this.#announced) this.#connection.live("unsent", value);
+    this.#announced = value;
+  }
+
+  /** @param {VotingState} state */
+  #restore(state) {
+    const drafts = this.#reloaded.filter(
+      ({ id, key, student }) =>
+        key === this.#page.identifyBallot(id) && ["", identifyStudent(state)].includes(student),
+    );
+    this.#reloaded = drafts.filter(({ id }) => !this.#page.findBallot(id));
+    for (const { id, values } of drafts) {
+      const shown = this.#page.findBallot(id);
+      if (shown && !shown.mine.edited) restoreDraft(shown, values);
+    }
+  }
+
+  /** Says once that a question has closed without her draft. @param {VotingState} state */
+  #reportMissed({ run }) {
+    const missed = this.#page.listBallots().filter((one) => {
+      // The reply to a vote says what became of it.
+      const isSilent = one.inputs.draft && !one.mine.sending && !one.mine.problem;
+      const isEdited = (this.#page.identifyBallot(one.id) ?? one.key) !== one.key;
+      return one.run === run.id && isSilent && !isEdited && this.has(one) && !this.#isOpen(one);
+    });
+    if (missed.some((one) => !this.#missed.has(one))) this.#page.warn(t("notInTime"), run.id);
+    else if ([...this.#missed].some((one) => this.#isOpen(one))) this.#page.warn("");
+    this.#missed = new Set(missed);
   }
 }

@@ -71,6 +71,7 @@ function followRequests(
     const { type, device, presenter, message } = request;
     if (presenter) questions.follow(request);
     seats.follow(request);
+    if (type === "withdraw_vote") found.get(device)?.delete(readText(message.poll_id));
     if (presenter && type !== "vote") continue;
     const votes = found.get(device) ?? new Map<string, LateBallot>();
     found.set(device, votes);

@@ -4,8 +4,9 @@
 import { computed, signal } from "@preact/signals";
 import { explain } from "/lib/words.js";
 import { showNotice } from "../ui/notice";
+import { collectTyped } from "./collecting";
 import { openSolution, openKey } from "./keys";
-import { lesson, createTag, sendInRun, state } from "./server";
+import { lesson, createTag, send, state } from "./server";
 import { planActions, listUnmarkedPolls } from "./steps";
 import type { Message, Step } from "./steps";
 
@@ -14,6 +15,9 @@ import type { Message, Step } from "./steps";
  * asked.
  */
 const BOUNCE_MS = 700;
+
+/** The messages that leave an open question open. */
+const NOT_CLOSING = new Set(["show_results", "hide_results"]);
 
 export const actions = computed(() => planActions(state.value, lesson.value));
 
@@ -29,10 +33,11 @@ export async function takeStep(step: Step, byKey: boolean): Promise<void> {
   busySteps.value = [...busySteps.value, step];
   if (stepError.value) showNotice("");
   stepError.value = "";
+  const run = state.value.run.id;
   try {
     for (const message of messages) {
       // oxlint-disable-next-line no-await-in-loop -- each needs the one before
-      await sendStepMessage(message);
+      await sendStepMessage(message, run);
     }
     if (byKey && step === "next" && messages.some(startsVoting)) {
       await new Promise((resolve) => setTimeout(resolve, BOUNCE_MS));
@@ -45,8 +50,14 @@ export async function takeStep(step: Step, byKey: boolean): Promise<void> {
   }
 }
 
-export const sendStepMessage = async (message: Message): Promise<unknown> =>
-  sendInRun(message.type, { ...message, ...(await buildExtraMembers(message)) });
+/** Sends a message to the class of the press, once the phones have sent what it would cut off. */
+export async function sendStepMessage(
+  message: Message,
+  run = state.value.run.id,
+): Promise<unknown> {
+  if (!NOT_CLOSING.has(message.type)) await collectTyped();
+  return send(message.type, { run, ...message, ...(await buildExtraMembers(message)) });
+}
 
 const startsVoting = ({ type, poll_id }: Message): boolean =>
   type === "open_poll" && state.value._questions[poll_id ?? ""]?.kind !== "slide";
@@ -60,12 +71,17 @@ async function buildExtraMembers({ type, poll_id }: Message): Promise<object> {
   if (type === "ask_again") return { tag: createTag() };
   const poll = state.value.polls[poll_id ?? ""];
   if (type === "reveal" && poll) return openSolution(poll);
-  if (type !== "show_finale") return {};
+  const needsKeys = type === "show_finale" && !state.value.run.withheld;
+  return needsKeys ? { keys: await openUnmarkedKeys() } : {};
+}
+
+/** Returns the keys of the questions that were answered but never revealed, by their ids. */
+export async function openUnmarkedKeys(): Promise<Record<string, string>> {
   // A key that was sealed for somebody else must not keep the lesson from ending.
   const keys = await Promise.all(
     listUnmarkedPolls(state.value).map(
       async (id) => [id, await openPollKey(id).catch(() => "")] as const,
     ),
   );
-  return { keys: Object.fromEntries(keys.filter(([, key]) => key)) };
+  return Object.fromEntries(keys.filter(([, key]) => key));
 }

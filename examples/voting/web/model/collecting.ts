@@ -1,13 +1,49 @@
 // Has the phones send what their students have filled in, before something closes the questions.
+// collecting.py has the rules.
 
-import { sendInRun, state } from "./server";
+import { signal } from "@preact/signals";
+import { waitUntil } from "../ui/wait-until";
+import { connection, createTag, sendInRun, state } from "./server";
 
-const COLLECTING_MS = 2000;
+/** A phone that has fallen asleep never answers, and the class must go on. */
+const LONGEST_WAIT_MS = 3000;
 
-/** Resolves once the phones have sent what is filled in, or at once if nothing could be. */
+/** A tap sends the first two at once. A question to the teacher is asked on purpose or not at all. */
+const NEVER_COLLECTED = new Set<Kind>(["single", "rating", "questions", "slide"]);
+
+/** The devices that have something unsent, each with the last collection that it has finished. */
+const unsentDevices = signal(new Map<string, unknown>());
+
+/** The collection that is under way. Further presses wait for it, and so stay in order. */
+let collection: Promise<void> | undefined;
+
+/** Follows which phones have something unsent. Returns a function that stops this. */
+export const watchUnsent = (): (() => void) =>
+  connection.onLive("unsent", (value, device) => {
+    const devices = new Map(unsentDevices.peek());
+    if (value === null) devices.delete(device);
+    else devices.set(device, value);
+    unsentDevices.value = devices;
+  });
+
+const isAnythingTyped = (): boolean =>
+  unsentDevices.value.size > 0 &&
+  Object.values(state.value.polls).some(
+    ({ status, kind }) => status === "open" && !NEVER_COLLECTED.has(kind),
+  );
+
+async function collect(): Promise<void> {
+  const [tag, isLate] = [createTag(), signal(false)];
+  await sendInRun("collect", { tag });
+  const timer = setTimeout(() => (isLate.value = true), LONGEST_WAIT_MS);
+  await waitUntil(
+    () => isLate.value || [...unsentDevices.value.values()].every((done) => done === tag),
+  );
+  clearTimeout(timer);
+}
+
+/** Resolves once the phones have sent what is filled in, or at once if none has anything. */
 export async function collectTyped(): Promise<void> {
-  const { paced } = state.value.run;
-  if (!paced || paced.ended) return;
-  await sendInRun("collect_paced");
-  await new Promise((resolve) => setTimeout(resolve, COLLECTING_MS));
+  if (isAnythingTyped()) collection ??= collect().finally(() => (collection = undefined));
+  await collection;
 }

@@ -2,7 +2,8 @@
 
 import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
-import { sendStepMessage } from "../model/actions";
+import { openUnmarkedKeys } from "../model/actions";
+import { collectTyped } from "../model/collecting";
 import { openSolution } from "../model/keys";
 import { endedRunId, showResults } from "../model/results-tab";
 import { send, sendInRun, state } from "../model/server";
@@ -12,13 +13,10 @@ import { showDialog } from "../ui/dialog";
 import { showNotice } from "../ui/notice";
 import { isCatchUp, paced, progress } from "./state";
 
-/** The news has to reach thirty phones, and their answers have to come back. */
-const COLLECTING_MS = 2000;
-
 /**
- * Asks, and then interrupts a self-paced lesson. Call it before putting anything on the screen.
- * Resolves to false if the students are to go on. A catch-up can only be ended, and then leaves no
- * class to show anything to.
+ * Collects what is typed, and interrupts a self-paced lesson after asking. Call it before putting
+ * anything on the screen. Resolves to false if the students are to go on. A catch-up can only be
+ * ended, and then leaves no class to show anything to.
  */
 export async function leavePaced(): Promise<boolean> {
   if (isCatchUp.value) {
@@ -26,10 +24,16 @@ export async function leavePaced(): Promise<boolean> {
     return false;
   }
   const run = state.value.run.id;
-  return (
-    !paced.value ||
-    showDialog(t("pacedStopSure"), t("pacedStop"), () => send("stop_paced", { run }))
-  );
+  const stop = (): Promise<void> => collectAndSend("stop_paced", { run });
+  if (paced.value && !paced.value.ended)
+    return showDialog(t("pacedStopSure"), t("pacedStop"), stop);
+  await (paced.value ? stop() : collectTyped());
+  return state.value.run.id === run;
+}
+
+async function collectAndSend(type: string, members: object): Promise<void> {
+  await collectTyped();
+  await send(type, members);
 }
 
 const EndFields = (): VNode => (
@@ -39,35 +43,52 @@ const EndFields = (): VNode => (
   </>
 );
 
-/** Closes all questions, once the phones have had time to send what is filled in. */
-async function collectAndEnd(run: string): Promise<void> {
-  await send("collect_paced", { run });
-  await new Promise((resolve) => setTimeout(resolve, COLLECTING_MS));
-  await send("end_paced", { run });
-}
+const KeysField = (): VNode => (
+  <>
+    <label class="switch">
+      <input type="checkbox" name="keys" data-testid="paced-keys" defaultChecked />
+      {t("pacedShowKeys")}
+    </label>
+    <p class="soft">{t("pacedKeysLater")}</p>
+  </>
+);
 
 async function endCatchUp(): Promise<void> {
   const run = state.value.run.id;
-  if (!(await showDialog(<EndFields />, t("catchUpEnd"), () => collectAndEnd(run)))) return;
+  const end = (): Promise<void> => collectAndSend("end_paced", { run });
+  if (!(await showDialog(<EndFields />, t("catchUpEnd"), end))) return;
   endedRunId.value = run; // or Results would show the class that was ended before
   showResults("lesson");
 }
 
 async function endPaced(): Promise<void> {
   const run = state.value.run.id;
+  let withhold = false;
   if (!paced.value?.ended) {
-    if (!(await showDialog(<EndFields />, t("pacedEnd")))) return;
-    await collectAndEnd(run);
+    const read = (form: FormData): unknown => (withhold = !form.has("keys"));
+    if (!(await showDialog([<EndFields />, <KeysField />], t("pacedEnd"), read))) return;
+    await collectAndSend("end_paced", { run, withhold });
   }
-  for (const id of paced.value?.order ?? []) {
-    // oxlint-disable-next-line no-await-in-loop -- each may fill a state change
-    if (isEnding(run)) await revealPoll(id);
-  }
-  if (isEnding(run)) await sendStepMessage({ type: "show_finale" });
+  // Another presenter's page may have gone on meanwhile.
+  if (!withhold) await revealKeys(run, () => !!paced.value);
 }
 
-/** Whether this run is still self-paced. Another presenter's page may have gone on meanwhile. */
-const isEnding = (run: string): boolean => state.value.run.id === run && !!paced.value;
+async function showWithheldKeys(): Promise<void> {
+  const run = state.value.run.id;
+  if (!(await showDialog(t("pacedKeysSure"), t("pacedShowKeys")))) return;
+  await collectTyped();
+  await revealKeys(run, () => !!state.value.run.withheld);
+}
+
+/** Reveals each step and shows the finale, for as long as that is due in this run. */
+async function revealKeys(run: string, isDue: () => boolean): Promise<void> {
+  const goesOn = (): boolean => state.value.run.id === run && isDue();
+  for (const id of paced.value?.order ?? state.value.run.review ?? []) {
+    // oxlint-disable-next-line no-await-in-loop -- each may fill a state change
+    if (goesOn()) await revealPoll(id);
+  }
+  if (goesOn()) await send("show_finale", { run, keys: await openUnmarkedKeys() });
+}
 
 async function revealPoll(poll_id: string): Promise<void> {
   const poll = state.value.polls[poll_id];
@@ -77,8 +98,19 @@ async function revealPoll(poll_id: string): Promise<void> {
   if (opened) await sendInRun("reveal", { poll_id, ...opened });
 }
 
-/** The buttons that stand in place of Back and Next, which a clicker would press. */
-export function PacedButtons(): VNode {
+/**
+ * The buttons that stand in place of Back and Next, which a clicker would press. Keys that were
+ * withheld can be shown until the class ends.
+ */
+export function PacedButtons(): VNode | null {
+  if (state.value.run.withheld) {
+    return (
+      <Button data-testid="show-keys" onPress={showWithheldKeys}>
+        {t("pacedShowKeys")}
+      </Button>
+    );
+  }
+  if (!paced.value) return null;
   if (isCatchUp.value) {
     return (
       <Button class="primary" data-testid="end-catch-up" onPress={endCatchUp}>

@@ -10,7 +10,6 @@ import { state } from "../model/server";
 import { isPage } from "../model/steps";
 import type { Step } from "../model/steps";
 import { PacedButtons } from "../paced/running";
-import { paced } from "../paced/state";
 import { focusStage, setPresenting } from "./full-screen";
 import { useHandle } from "./handles";
 import { Turnout } from "./progress";
@@ -79,7 +78,7 @@ function leaveForResults(): void {
  * put the marks on the projector.
  */
 const ResultsButton = (): VNode | null =>
-  inFinale.value ? (
+  inFinale.value || state.value.run.withheld ? (
     <button
       class={actions.value.next ? "plain" : "primary"}
       data-testid="finale-results"
@@ -101,7 +100,7 @@ export const Controls = (): VNode => (
     <div class="steps">
       <StepButton step="previous" />
       <StepButton step="next" look="primary" />
-      {paced.value && <PacedButtons />}
+      <PacedButtons />
     </div>
   </>
 );

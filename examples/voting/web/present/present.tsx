@@ -2,6 +2,7 @@
 
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { watchUnsent } from "../model/collecting";
 import { watchScene } from "../model/scene";
 import { watchPaced } from "../paced/state";
 import { watchClicker } from "./clicker";
@@ -15,6 +16,7 @@ import { Tools } from "./tools";
 export function Present(): VNode {
   useLayoutEffect(watchScene, []);
   useLayoutEffect(watchPaced, []);
+  useLayoutEffect(watchUnsent, []);
   useLayoutEffect(watchPresenting, []);
   useLayoutEffect(() => watchClicker(document), []);
   return (
