@@ -23,6 +23,16 @@ ADVICE: Final = (
 NAMED_QUESTIONS: Final = 5
 QUESTION_CHARS: Final = 80
 
+_ASPECTS: Final = {
+    "question": "in its text",
+    "picture": "in its picture",
+    **dict.fromkeys(("options", "targets"), "in its options"),
+    **dict.fromkeys(("commitment", "_sealed", "_explanation"), "in its right answer"),
+}
+_MATERIAL: Final = ("_title", "_decks", "_files", "_handouts")
+_UNPREPARED: Final = {"quick", "first"}
+"""A quick poll and a further round come into a lesson while it is given."""
+
 
 class Poll(TypedDict):
     """The members of a question or a poll that are named."""
@@ -149,18 +159,57 @@ def list_parts(state: Any) -> Iterator[Part]:
         version = [item, get_list(about.get("class_id"))]
         yield Part(key=run_id, version=version, verdict=about.get("verdict"))
     for run in state["_paused"].values():
-        yield Part(key=run["id"], version=[run, get_list(run.get("class_id"))])
+        version = [run, get_list(run.get("class_id"))]
+        sources = _list_used_sources(state, run["lesson_id"], run["polls"], run.get("class_id"))
+        yield Part(key=run["id"], version=version, sources=sources)
     run, lesson, roll = state["run"], state["lessons"][state["lesson"]], get_roll(state)
     yield Part(
         key=run["id"],
         version=[run, state["polls"], roll, lesson.get("scores"), get_list(run["_class"])],
         current=True,
         blank=not (state["polls"] or roll["_of"] or roll.get("_seats")),
+        sources=_list_used_sources(state, state["lesson"], state["polls"], run["_class"]),
     )
 
 
+def list_sources(state: Any) -> Iterator[object]:
+    """List what later runs build on: the questions, their order, and the classes' lists."""
+    yield from map(_get_content, state["_questions"].values())
+    for lesson_id in state["lessons"]:
+        yield _get_order(state, lesson_id)
+    for class_id in state["_classes"]:
+        yield from _list_edits(state, class_id)
+
+
+def _list_used_sources(
+    state: Any, lesson_id: str, polls: Mapping[str, object], class_id: str | None
+) -> list[object]:
+    """Return the sources of a run, once it has asked something."""
+    if not polls:
+        return []
+    asked = [_get_content(state["_questions"][one]) for one in polls if one in state["_questions"]]
+    return [*asked, _get_order(state, lesson_id), *_list_edits(state, class_id)]
+
+
+def _get_content(question: Any) -> dict[str, object]:
+    """Return what a question has in common with its copies. Clearing a flag is no edit."""
+    return {name: question.get(name) for name in (*lessons.WRITTEN_DOWN, "page") if name != "_flag"}
+
+
+def _get_order(state: Any, lesson_id: str) -> list[str]:
+    """Return a lesson's id, and those of its prepared questions."""
+    order, stored = state["lessons"].get(lesson_id, {}).get("_order", ()), state["_questions"]
+    return [lesson_id, *(one for one in order if not stored.get(one, {}).keys() & _UNPREPARED)]
+
+
+def _list_edits(state: Any, class_id: str | None) -> list[object]:
+    """Return each edit of a class's list, and all together, since a host may also drop one."""
+    edits = state["_classes"].get(class_id, {}).get("edits", [])
+    return [*edits, [class_id, edits]]
+
+
 def describe_difference(logged: Any, signed: Any, devices: Sequence[str]) -> str:
-    """Name the students whose phones have hosted, and what differs in the open runs."""
+    """Name the students whose phones have hosted, and all that differs."""
     runs = {run["id"]: run for run in _list_open_runs(logged)}
     owners: dict[str, None] = {}
     places = []
@@ -171,8 +220,56 @@ def describe_difference(logged: Any, signed: Any, devices: Sequence[str]) -> str
             places.append("; ".join(found) + _name_place(run))
     if not places and _get_scores(logged) != _get_scores(signed):
         places.append("the points")
+    places += _list_stored_differences(logged, signed)
+    if not places and logged != signed:
+        is_setting = logged["settings"] != signed["settings"]
+        places.append("the settings" if is_setting else "neither answers nor questions nor lists")
     sentences = [f"It is the phone of {', '.join(owners)}."] if owners else []
     return " ".join([*sentences, *(f"What differs: {place}." for place in places)])
+
+
+def _list_stored_differences(logged: Any, signed: Any) -> Iterator[str]:
+    """Name the prepared lessons, the class lists and the archived results that differ."""
+    for lesson_id, lesson in (logged["lessons"] | signed["lessons"]).items():
+        name = f"the lesson {lesson['_title']}" if lesson["_title"] else "a lesson without a title"
+        pair = [state["lessons"].get(lesson_id, {}) for state in (logged, signed)]
+        orders = [one.get("_order", []) for one in pair]
+        found = [
+            text
+            for poll_id in dict.fromkeys(orders[1] + orders[0])
+            if (
+                text := _compare_question(*(s["_questions"].get(poll_id) for s in (logged, signed)))
+            )
+        ]
+        if not found and orders[0] != orders[1]:
+            found = ["the order of its questions"]
+        if found:
+            yield f"{name}: {'; '.join(_shorten_questions(found))}"
+        elif any(pair[0].get(member) != pair[1].get(member) for member in _MATERIAL):
+            yield name
+    for class_id, entry in (logged["_classes"] | signed["_classes"]).items():
+        if _list_edits(logged, class_id) != _list_edits(signed, class_id):
+            yield f"the list of class {entry['name']}"
+    for run_id, item in (logged["_archive"] | signed["_archive"]).items():
+        if logged["_archive"].get(run_id) != signed["_archive"].get(run_id):
+            yield _name_run(item["about"])
+
+
+def _compare_question(logged: Any, signed: Any) -> str:
+    """Name a prepared question and what differs in it, or return "" if nothing does."""
+    if logged is None and signed is None:
+        return ""
+    name = f'the question "{_shorten((signed or logged)["question"])}"'
+    if logged is None or signed is None:
+        return f"{name}, which was {'added' if signed is None else 'removed'}"
+    theirs, own = _get_content(logged), _get_content(signed)
+    aspects = {_ASPECTS.get(one, "in its settings"): 0 for one in own if own[one] != theirs[one]}
+    return ", ".join([name, *aspects]) if aspects else ""
+
+
+def _shorten_questions(texts: list[str]) -> list[str]:
+    more = ["further questions"] if len(texts) > NAMED_QUESTIONS else []
+    return texts[:NAMED_QUESTIONS] + more
 
 
 def _list_differences(logged: Run | None, signed: Run) -> list[str]:
@@ -183,8 +280,7 @@ def _list_differences(logged: Run | None, signed: Run) -> list[str]:
         for poll_id, poll in signed["polls"].items()
         if polls.get(poll_id) != poll
     ]
-    if len(found) > NAMED_QUESTIONS:
-        found[NAMED_QUESTIONS:] = ["further questions"]
+    found = _shorten_questions(found)
     if logged is not None:
         marks = [run["names"].get("_amendments") for run in (logged, signed)]
         if marks[0] != marks[1]:

@@ -11,15 +11,17 @@
    type is such an excuse.
 5. The signed results are dropped when a presenter's request does not fit them. Taking them would
    undo that request, which may have erased somebody's data.
+6. A part also differs if it builds on a source that does, however much later it begins.
 """
 
 from __future__ import annotations
 
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Iterable
 from typing import Final
 
 from ftweb.app import Machine, Server, commands
+from ftweb.app.api.describing import Part
 from ftweb.app.api.upgrade import upgrade_state
 from ftweb.app.host.provenance import ProofVerifier, verified_sender
 from ftweb.app.host.rerun import TOO_LONG, Rerun, has_effect
@@ -30,7 +32,7 @@ from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED
 from ftweb.app.state import patch, payload
 from ftweb.audit.jobs import Applied, Job, Jump, Report, Resume, Term
 from ftweb.audit.ledger import Difference, Ledger, Record, SignedResults, Verdict, choose_worst
-from ftweb.audit.parts import Parts, make_digest, read_carried
+from ftweb.audit.parts import Parts, has_source_in, make_digest, read_carried
 from ftweb.audit.route import (
     Departure,
     Stretch,
@@ -272,11 +274,13 @@ class Auditor:
             self._note_fault(epoch, entry, fault)
         if self._signed is not None:
             await self._apply_signed(self._signed, entry.index, command, is_wrong=bool(fault))
+        before = self._parts.count_sources(machine.state) if fault else Counter()
         machine.apply(entry.index, command)
         if fault:
+            self._note_false_sources(before)
             self._assess(is_wrong=True)
         elif type(command) is commands.Request and self._is_from_presenter(command):
-            self._note_carried_verdicts()
+            self._note_inherited_verdicts()
 
     async def _find_fault(self, index: int, command: commands.Command) -> str:
         """Return what is wrong with a command. One that cannot be checked begins a doubt."""
@@ -373,13 +377,16 @@ class Auditor:
             others = self._parts.list_parts(self._signed.machine.state)
             signed = {key: make_digest(part.version) for key, part in others.items()}
             differing |= {key for key in digests | signed if digests.get(key) != signed.get(key)}
+            self._note_false_sources(Counter())
+        doubted = ledger.difference.sources if ledger.difference else []
+        differing |= {key for key, part in parts.items() if has_source_in(part, doubted)}
         records: dict[str, Record] = {}
         for key in digests.keys() | differing:
             part, digest, before = parts.get(key), digests.get(key, ""), ledger.records.get(key)
             verdict = before.verdict if before else "checked"
             has_changed = before is None or before.digest != digest
             if part is not None:
-                verdict = choose_worst(verdict, read_carried(part))
+                verdict = choose_worst(verdict, self._find_inherited(part))
                 if self._doubt and (has_changed or part.current) and not part.blank:
                     verdict = choose_worst(verdict, self._doubt)
             if ledger.difference and (key in differing or (is_wrong and has_changed)):
@@ -401,13 +408,31 @@ class Auditor:
         except FtwebError:
             return machine.state
 
-    def _note_carried_verdicts(self) -> None:
-        """Record the verdicts with which parts have come, before the app can drop them again."""
-        records = self._ledger.records
+    def _note_false_sources(self, before: Counter[str]) -> None:
+        """Note the sources that the signed results lack. Without those, ``before`` has to do."""
+        if (difference := self._ledger.difference) is None:
+            return
+        present = self._parts.count_sources(self._logged.machine.state)
+        right = self._parts.count_sources(self._signed.machine.state) if self._signed else before
+        still = present.keys() & difference.sources
+        difference.sources = sorted(still | (present - right).keys())
+
+    def _find_inherited(self, part: Part) -> Verdict:
+        """Return the verdict that a part has from another laptop, or from its sources."""
+        is_false = has_source_in(part, self._ledger.false_sources)
+        return "differing" if is_false else read_carried(part)
+
+    def _note_inherited_verdicts(self) -> None:
+        """Record what parts have inherited, before the app can drop the cause again."""
+        records, difference = self._ledger.records, self._ledger.difference
         for key, part in self._parts.list_parts(self._logged.machine.state).items():
-            if (carried := read_carried(part)) != "checked":
-                before = records.get(key, Record("", "checked"))
-                records[key] = Record(before.digest, choose_worst(before.verdict, carried))
+            before = records.get(key, Record("", "checked"))
+            verdict = choose_worst(before.verdict, self._find_inherited(part))
+            if difference and has_source_in(part, difference.sources):
+                difference.before.setdefault(key, verdict)
+                verdict = "differing"
+            if verdict != before.verdict:
+                records[key] = Record(before.digest, verdict)
 
     def _mark_mended(self) -> None:
         """Note that the signed results have replaced the logged ones."""
@@ -426,6 +451,10 @@ class Auditor:
             self._mark_mended()  # later requests have overwritten all that was wrong
             self._assess()
         elif difference.id == answered or is_mended:
+            if not is_mended:
+                self._ledger.false_sources = sorted(
+                    {*self._ledger.false_sources, *difference.sources}
+                )
             self._ledger.difference = self._signed = None
 
     def _name_hosts(self) -> None:

@@ -3,6 +3,8 @@
 - A verdict holds for a part with one digest. A part that has changed unobserved loses it.
 - A verdict only gets worse, except in two ways. A presenter may take the results that the signed
   requests give, and another bridge may have checked the very same content.
+- A *source* is something prepared, such as a question. A false one is known by its content, so its
+  copies are false too, and an edit ends that. Every part that builds on it differs.
 """
 
 from __future__ import annotations
@@ -56,6 +58,8 @@ class Difference(msgspec.Struct, kw_only=True):
     """What differs, in the app's words."""
     before: dict[str, Verdict] = {}
     """The earlier verdicts of the parts that differ."""
+    sources: list[str] = []
+    """The digests of the sources that differ."""
     signed: SignedResults | None = None
     """None once they can no longer be worked out."""
 
@@ -72,6 +76,8 @@ class Ledger(msgspec.Struct, kw_only=True):
     records: dict[str, Record] = {}
     barred: list[str] = []
     difference: Difference | None = None
+    false_sources: list[str] = []
+    """The digests of the sources that a presenter has left differing."""
 
     def list_verdicts(self) -> dict[str, Verdict]:
         """Return the verdicts, by the part's key."""

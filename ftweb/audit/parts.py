@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import importlib
 import logging
+from collections import Counter
 from collections.abc import Sequence
 
 import msgspec
@@ -12,7 +13,7 @@ import msgspec
 from ftweb.app import Server
 from ftweb.app.api.describing import Part
 from ftweb.app.api.folder import working_in
-from ftweb.audit.ledger import VERDICTS, Ledger, Verdict, choose_worst
+from ftweb.audit.ledger import VERDICTS, Verdict
 from ftweb.raft.types import Json
 
 _log = logging.getLogger(__name__)
@@ -37,6 +38,15 @@ class Parts:
                 _log.debug("list_parts has failed: %r", error)
         return {"state": Part(key="state", version=state, current=True)}
 
+    def count_sources(self, state: Json) -> Counter[str]:
+        """Return the digests of the things in a state that parts may come to build on."""
+        if (function := getattr(self._module, "list_sources", None)) is not None:
+            try:
+                return Counter(map(make_digest, function(state)))
+            except Exception as error:
+                _log.debug("list_sources has failed: %r", error)
+        return Counter()
+
     def describe_difference(self, logged: Json, signed: Json, devices: Sequence[str]) -> str:
         """Return the app's words for how two states differ; empty if it has none."""
         function = getattr(self._module, "describe_difference", None)
@@ -52,19 +62,13 @@ def make_digest(value: Json) -> str:
     return hashlib.sha256(_SORTED.encode(value)).hexdigest()[:32]
 
 
+def has_source_in(part: Part, digests: Sequence[str]) -> bool:
+    """Return whether a part builds on a source with one of these digests."""
+    return bool(digests) and not set(digests).isdisjoint(map(make_digest, part.sources))
+
+
 def read_carried(part: Part) -> Verdict:
     """Return the verdict with which a part has come from elsewhere."""
     if part.verdict is None:
         return "checked"
     return next((one for one in VERDICTS if one == part.verdict), "earlier")
-
-
-def find_verdicts(ledger: Ledger, parts: dict[str, Part]) -> dict[str, Verdict]:
-    """Return the verdicts of the parts of a state that the ledger may lag behind."""
-    verdicts: dict[str, Verdict] = {}
-    for key, part in parts.items():
-        record = ledger.records.get(key)
-        is_same = record is not None and record.digest == make_digest(part.version)
-        known = record.verdict if record else "checked"
-        verdicts[key] = known if is_same else choose_worst(known, ledger.unknown)
-    return verdicts

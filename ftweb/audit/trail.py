@@ -143,6 +143,12 @@ class Trail(Witness):
         """Whether the auditor must hurry, or it will miss entries."""
         return self._fetch is None and len(self._events) > WAITING_EVENTS // 2
 
+    def has_log_after(self, epoch: int, index: int) -> bool:
+        """Return whether the replica's log still has every entry after this one."""
+        node = self._replica.node
+        is_complete = len(node.entries_after(index)) == node.last_index - index
+        return epoch == self._replica.epoch and is_complete
+
     # --- the replica's witness ----------------------------------------------------------------
 
     def on_leaving(self, epoch: int, unapplied: list[Entry]) -> None:

@@ -212,12 +212,16 @@ class _Bridge:
             links=self._group.endpoint,
             health=self._make_health(registry),
             auditing=self._auditing,
-            backups=BackupDownload(storage, config, self._hosts),
+            backups=BackupDownload(storage, config, self._hosts, self._wait_for_ledger),
             playground=playground,
         )
         self._web.catch_up.saver.on_saved = self._keeper.tidy
         routes, replica = self._member.relay.links.routes, self._member.replica
         self.updater = AppUpdater(config, bundle, routes=routes, replica=replica, install=install)
+
+    async def _wait_for_ledger(self) -> None:
+        if self._auditing is not None:
+            await self._auditing.wait_for_ledger()
 
     def _make_health(self, registry: Registry) -> Health:
         return Health(
@@ -260,7 +264,7 @@ class _Bridge:
                 moving = tasks.create_task(self._follow_addresses(), name="watch addresses")
                 links = tasks.create_task(self._group.run_links(), name="links")
                 mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
-                copying = tasks.create_task(copier.run(), name="dated copies")
+                copying = tasks.create_task(copier.run(self._wait_for_ledger), name="dated copies")
                 telling = tasks.create_task(notices.run(), name="notices")
                 hosting = tasks.create_task(self._run_native_host(), name="native host")
                 deploying = tasks.create_task(self._deploy_app(), name="deploy")

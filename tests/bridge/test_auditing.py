@@ -13,16 +13,16 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.app.machine import archive
-from ftweb.bridge.auditing.storage import LEDGER_FILE
 from ftweb.bridge.base.config import load_bridge_id
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import write_backup
+from ftweb.bridge.data.checked import LEDGER_FILE
 from ftweb.bridge.data.restore import restore
 from ftweb.bridge.reading import loading
 from ftweb.protocol import frames
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 from tests.bridge.laptops import KEY, QUESTION, files_of, teacher_at
-from tests.examples.liars import LIES, VOTING, change_a_ballot, load_liar
+from tests.examples.liars import LIES, VOTING, change_a_ballot, change_a_later_lesson, load_liar
 
 ADA, BEN = "a" * 32, "b" * 32
 BEN_NAME = b'"Ben"'
@@ -235,6 +235,48 @@ async def test_results_that_she_leaves_stay_differing(bridge):
     await answer(*await wait_for_notice(bridge), "logged")
     assert (await read_verdicts(bridge))[FIRST] == "differing"
     assert b"Ada" not in (bridge.config.data_dir / LEDGER_FILE).read_bytes()
+
+
+async def prepare_lesson(teacher, title, question):
+    """Return the ids of a new lesson and of its one question."""
+    lesson = await teacher.send({"type": "create_lesson", "title": title})
+    draft = {"kind": "single", "question": question, "options": ["a", "b"]}
+    added = await teacher.send({"type": "add_polls", **lesson, "questions": [draft]})
+    return lesson["lesson_id"], added["poll_ids"][0]
+
+
+async def give_lesson(bridge, teacher, lesson_id, poll_id):
+    """Ask a prepared question and end the class. Return the run's verdict."""
+    await teacher.send({"type": "start_run", "lesson_id": lesson_id})
+    await teacher.send({"type": "open_poll", "poll_id": poll_id})
+    state = await teacher.wait_for(lambda state: poll_id in state["polls"], PATIENCE)
+    run_id = state["run"]["id"]
+    await teacher.send({"type": "start_run", "lesson_id": "l0"})
+    return (await read_verdicts(bridge))[run_id]
+
+
+@pytest.mark.parametrize("choice, verdict", [("logged", "differing"), ("signed", "checked")])
+async def test_a_question_that_differs_is_named_and_counts_against_its_lessons(
+    bridge, choice, verdict
+):
+    await open_host(bridge, change_a_later_lesson)
+    async with teacher_at(bridge) as teacher:
+        later = await prepare_lesson(teacher, "Waves", "Later?")
+        other = await prepare_lesson(teacher, "Cells", "Untouched?")
+        await teacher.send({"type": "select_lesson", "lesson_id": "l0"})
+        await ask_a_quiz(bridge, teacher)
+    page, notice = await wait_for_notice(bridge)
+    assert 'What differs: the lesson Waves: the question "Later?", in its options.' in notice.text
+    await answer(page, notice, choice)
+    await bridge.stop()
+    await bridge.start()
+    await (await bridge.tab(load_app(VOTING))).hosts()
+    async with teacher_at(bridge) as teacher:
+        assert await give_lesson(bridge, teacher, *later) == verdict
+        assert await give_lesson(bridge, teacher, *other) == "checked"
+        draft = {"kind": "single", "question": "Later?", "options": ["a", "b"]}
+        await teacher.send({"type": "edit_poll", "poll_id": later[1], **draft})
+        assert await give_lesson(bridge, teacher, *later) == "checked"
 
 
 async def test_deleting_the_lesson_deletes_its_signed_results_too(bridge):

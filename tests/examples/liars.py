@@ -18,8 +18,8 @@ def load_liar(lie):
 def change_a_ballot(modules):
     """Whoever chooses the second option is given the first."""
     cast = modules["ballots"].cast
-    modules["ballots"].cast = lambda poll, device, choice: cast(
-        poll, device, "0" if choice == "1" else choice
+    modules["ballots"].cast = lambda poll, device, choice, *more: cast(
+        poll, device, "0" if choice == "1" else choice, *more
     )
 
 
@@ -50,3 +50,17 @@ def change_a_name(modules):
 
 
 LIES = (change_a_ballot, change_a_mark, change_a_name)
+
+
+def change_a_later_lesson(modules):
+    """The first vote swaps the options of the question "Later?"."""
+    attending = modules["attending"]
+    note_vote = attending.note_vote
+
+    def swap_options(state, device_id, poll_id):
+        note_vote(state, device_id, poll_id)
+        for question in state["_questions"].values():
+            if question["question"] == "Later?" and question["options"][0] == "a":
+                question["options"] = ["b", "a"]
+
+    attending.note_vote = swap_options

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -34,6 +35,8 @@ class Part:
         current: it is in progress, so whatever goes wrong now counts against it.
         blank: it has no results yet, so it loses nothing if the laptop has missed something.
         verdict: the one that it had on another laptop, if it was brought from there.
+        sources: the prepared things that it builds on, such as its questions, each as the app's
+            ``list_sources`` yields it. It differs if a host has falsified one of them.
     """
 
     key: str
@@ -41,6 +44,7 @@ class Part:
     current: bool = False
     blank: bool = False
     verdict: str | None = None
+    sources: Sequence[Any] = ()
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)

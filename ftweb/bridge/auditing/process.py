@@ -24,7 +24,7 @@ from typing import IO, Final
 import msgspec
 
 from ftweb.audit.auditor import Auditor
-from ftweb.audit.jobs import Job, Report
+from ftweb.audit.jobs import Applied, Job, Report, Resume
 from ftweb.audit.ledger import Ledger, SignedResults
 from ftweb.bridge.auditing.storage import load_ledger, save_ledger
 from ftweb.bridge.base.absent import load_app_as_in_tab
@@ -32,6 +32,8 @@ from ftweb.bridge.base.app_process import make_child_command, make_child_environ
 from ftweb.bridge.replica.inventory import seal_archived
 from ftweb.errors import FtwebError
 from ftweb.protocol.proof import Verifier
+from ftweb.raft import EntryKind
+from ftweb.replica.storage import Saved
 from ftweb.tab.patches import apply_patches
 
 _NICENESS: Final = 15
@@ -133,6 +135,18 @@ def _make_auditor(orders: Orders, folder: Path) -> Auditor:
         bundle=orders.bundle,
         describe_file=lambda value: seal_archived(value, token)[0].to_dict(),
     )
+
+
+def check_saved_log(orders: Orders, saved: Saved, folder: Path) -> Ledger:
+    """Check the entries of a replica that its ledger has not seen, and return the new ledger.
+
+    It saves nothing. It imports the app, so only a child process may call it.
+    """
+    snapshot, entries = saved.snapshot.data if saved.snapshot else None, list(saved.entries)
+    commands = [entry for entry in entries if entry.kind is EntryKind.COMMAND]
+    resume = Resume(epoch=saved.epoch, snapshot=snapshot, entries=entries)
+    job = Job(events=[resume, Applied(epoch=saved.epoch, entries=commands)])
+    return asyncio.run(_make_auditor(orders, folder).run(job)).ledger
 
 
 def _serve(source: IO[bytes], sink: IO[bytes], folder: Path) -> None:

@@ -14,6 +14,7 @@ import asyncio
 import contextlib
 import logging
 import time
+from collections.abc import Callable
 from concurrent.futures import Future
 from functools import partial
 from itertools import islice
@@ -30,6 +31,7 @@ from ftweb.bridge.auditing.process import AuditorProcess, Orders
 from ftweb.bridge.auditing.storage import load_ledger, save_ledger
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.data.checked import LEDGER_SECONDS
 from ftweb.bridge.data.upgrade import mark_as_settled_work, save_upgrade_copy
 from ftweb.bridge.finding.takeover import is_just_rescued
 from ftweb.bridge.member import Member
@@ -139,14 +141,30 @@ class Auditing:
         trail, life = self._trail, self._relay.life
         is_whole = trail.is_whole and not (life.replaying or isinstance(life.phase, Listening))
         awaited = trail.added
-        with contextlib.suppress(TimeoutError):
-            async with asyncio.timeout(VERDICT_SECONDS):
-                while trail.handled < awaited:
-                    self._is_wanted.set()
-                    await self._has_reported.wait()
+        await self._wait_until(lambda: trail.handled >= awaited, VERDICT_SECONDS)
         least: Verdict = "checked" if is_whole and trail.handled >= awaited else "pending"
         verdicts = self._ledger.list_verdicts()
         return {key: choose_worst(verdict, least) for key, verdict in verdicts.items()}
+
+    async def wait_for_ledger(self) -> None:
+        """Wait until a backup would lose no verdict (:mod:`ftweb.bridge.data.checked`)."""
+        trail, awaited = self._trail, self._trail.added
+
+        def is_ready() -> bool:
+            if trail.handled == trail.added:
+                return True
+            ledger = self._ledger
+            return trail.handled >= awaited and trail.has_log_after(ledger.epoch, ledger.index)
+
+        await self._wait_until(is_ready, LEDGER_SECONDS)
+
+    async def _wait_until(self, is_done: Callable[[], bool], seconds: float) -> None:
+        """Hurry the auditor until a condition holds, or the time is up."""
+        with contextlib.suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                while not is_done():
+                    self._is_wanted.set()
+                    await self._has_reported.wait()
 
     # --- rounds -------------------------------------------------------------------------------
 

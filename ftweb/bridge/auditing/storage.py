@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import logging
 from pathlib import Path
-from typing import Final
 
 import msgspec
 
 from ftweb.audit.ledger import Ledger
 from ftweb.bridge.base.private import write_private
-
-LEDGER_FILE: Final = "verdicts.json"
+from ftweb.bridge.data.checked import LEDGER_FILE
 
 _log = logging.getLogger(__name__)
 

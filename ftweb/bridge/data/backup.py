@@ -13,6 +13,7 @@ The members of the zip have the names that they have in the directory. One more 
 
 from __future__ import annotations
 
+import io
 import shutil
 import tempfile
 import time
@@ -22,20 +23,27 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final
+from typing import Final, override
 
 import msgspec
 
 from ftweb.app import Machine
-from ftweb.bridge.base.layout import LAYOUT, InBackup, find_paths, find_row
+from ftweb.bridge.base.layout import APP_BUNDLE, LAYOUT, InBackup, find_paths, find_row
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, writing_private
+from ftweb.bridge.data.checked import LEDGER_FILE, cut_at_ledger, read_ledger
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.survey import Survey, list_chunk_hashes, list_required_files, survey_files
 from ftweb.bridge.replica.chunks import Chunks, chunk_name
 from ftweb.bridge.replica.inventory import RequiredFile
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
-from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS
+from ftweb.limits import (
+    BUNDLE_BYTES,
+    FILE_CHUNK_BYTES_MOST,
+    SESSION_SECONDS,
+    SETTLE_SECONDS,
+    STATE_BYTES_MOST,
+)
 from ftweb.raft.snapshot import build
 from ftweb.rejoin.genesis import apply_log, end_of, last_configurations
 from ftweb.rejoin.restart import may_have_continued
@@ -50,6 +58,15 @@ COPIED_BYTES: Final = 32 * 1024 * 1024
 """How much of the archive a dated copy holds. Copies must be small, since there are several, and
 one is taken every ten minutes.
 """
+
+DATABASE_BYTES: Final = 512 * 1024 * 1024
+"""Largest database in a backup: many times the largest state, an app's databases and their log."""
+
+LEDGER_BYTES: Final = 2 * STATE_BYTES_MOST
+"""Largest ledger. It may hold a whole state."""
+
+DIRECTORY_BYTES: Final = 16 * 1024 * 1024
+"""Largest table of contents: 100,000 members, which take a second to read."""
 
 _READ_BYTES: Final = 64 * 1024
 
@@ -75,7 +92,13 @@ class WrittenBackup(Survey):
 
 
 def write_backup(
-    target: Path, data_dir: Path, *, database: Path, saves: int, shared: bool
+    target: Path,
+    data_dir: Path,
+    *,
+    database: Path,
+    saves: int,
+    shared: bool,
+    ledger: bytes | None = None,
 ) -> WrittenBackup:
     """Write a backup, completely or not at all.
 
@@ -86,17 +109,22 @@ def write_backup(
         saves: how many times that database has been saved.
         shared: include all shared files, and repair damaged ones in the directory. False for a
             dated copy.
+        ledger: the verdicts as they were before the database was copied (:mod:`.checked`). It is
+            needed if an auditor may have gone on since.
 
     Raises:
         OSError: a file cannot be read or written.
         StorageError: the database is damaged, or cannot be copied.
     """
+    ledger = read_ledger(data_dir) if ledger is None else ledger
     with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
         with SqliteStorage.in_memory(database) as storage:
             saved = storage.load() or Saved(epoch=0)
             machine = apply_log(saved, Machine())
             if shared:
-                _drop_log(storage, saved, machine)
+                checked = cut_at_ledger(saved, machine, ledger)
+                last = machine if checked is saved else apply_log(checked, Machine())
+                _drop_log(storage, checked, last)
             storage.copy_to(clean := Path(folder, DATABASE_FILE))  # without its free pages
         chunks = Chunks(data_dir, also=[target], mends=shared)
         required = list_required_files(machine.state, chunks)
@@ -118,6 +146,9 @@ def write_backup(
             _add_member(archive, ABOUT_FILE, msgspec.json.encode(about))
             archive.write(clean, DATABASE_FILE, zipfile.ZIP_DEFLATED)
             for name in names:
+                if name == LEDGER_FILE and ledger is not None:
+                    _add_member(archive, name, ledger)
+                    continue
                 with suppress(FileNotFoundError):  # an app's bundle may have been replaced
                     archive.write(data_dir / name, name)
             found = _add_files(
@@ -189,11 +220,34 @@ def _add_member(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
     archive.writestr(zipfile.ZipInfo(name), data)
 
 
+class BoundedZipFile(io.FileIO):
+    """Refuses a long read, since zipfile reads a table of contents of any size at once."""
+
+    @override
+    def read(self, size: int | None = -1, /) -> bytes:
+        if size is not None and size > DIRECTORY_BYTES:
+            raise StorageError("This zip has more files than any backup.", code="too_large")
+        return super().read(size)
+
+
+def _check_member(member: zipfile.ZipInfo) -> None:
+    """Raise ``ValueError`` for a member that could fill the memory when it is read."""
+    name, size = member.filename, member.file_size
+    limit = {DATABASE_FILE: DATABASE_BYTES, LEDGER_FILE: LEDGER_BYTES}.get(name)
+    limit = limit or (2 * BUNDLE_BYTES if find_row(name) is APP_BUNDLE else FILE_CHUNK_BYTES_MOST)
+    if size > limit:
+        raise ValueError(f"{name!a:.80} has {size:,} bytes, and may have at most {limit:,}")
+    # With any other method, zipfile unpacks without a bound.
+    if member.compress_type not in (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED):
+        raise ValueError("it was packed again, by an unusual method")
+
+
 class Backup:
     """A backup that is open for reading."""
 
     def __init__(self, archive: zipfile.ZipFile) -> None:
         self._archive = archive
+        _check_member(archive.getinfo(ABOUT_FILE))
         self.about = msgspec.json.decode(self.read(ABOUT_FILE), type=BackupInfo)
 
     def read(self, name: str) -> bytes:
@@ -240,7 +294,7 @@ def open_backup(path: Path) -> Iterator[Backup]:
         StorageError: it cannot be read, is no backup, or is damaged.
     """
     try:
-        file = path.open("rb")
+        file = BoundedZipFile(path)
     except OSError as error:
         raise StorageError(f"{path} cannot be read: {error.strerror}.") from error
     try:
@@ -253,7 +307,14 @@ def open_backup(path: Path) -> Iterator[Backup]:
                     f"{path} was written by a later release of ftweb. Upgrade ftweb to restore it.",
                     code="storage_untrusted",
                 )
+            for member in archive.infolist():
+                _check_member(member)
             yield backup
+    except MemoryError as error:
+        raise StorageError(
+            f"{path} does not fit into this machine's memory. Close other programs, or use another "
+            "machine."
+        ) from error
     except (zipfile.BadZipFile, zlib.error, EOFError, KeyError, ValueError, RuntimeError) as error:
         raise StorageError(
             f"{path} is not a backup of ftweb, or is damaged: {error}.", code="storage_untrusted"

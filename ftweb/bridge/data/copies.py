@@ -38,6 +38,7 @@ from ftweb.bridge.base.layout import (
 )
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, FILE_MODE
 from ftweb.bridge.data.backup import BackupInfo, open_backup, write_backup
+from ftweb.bridge.data.checked import WaitForLedger, read_ledger
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.limits import COPIES_DAYS, COPIES_RECENT, COPY_SECONDS
@@ -78,7 +79,7 @@ def _filter_undamaged(paths: Iterable[Path], *, whole: bool) -> Iterator[tuple[P
         yield path, backup.about
 
 
-def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
+def add_copy(data_dir: Path, *, database: Path, saves: int, ledger: bytes | None = None) -> None:
     """Write a new dated copy, and delete those that are no longer needed.
 
     The COPIES_RECENT newest stay, and so does the last copy of each of COPIES_DAYS days.
@@ -90,7 +91,7 @@ def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
     number = int(older[0].name[_NUMBER]) + 1 if older else 1
     path = data_dir / COPIES / time.strftime(f"{number:06}-%Y-%m-%d-%H%M.zip")
     path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
-    write_backup(path, data_dir, database=database, saves=saves, shared=False)
+    write_backup(path, data_dir, database=database, saves=saves, shared=False, ledger=ledger)
     days: set[str] = set()
     surplus = []
     for place, copy in enumerate([path, *older]):
@@ -192,13 +193,14 @@ class Copier:
         self._saves_at_copy = self._saves_at_scrub = 0
         self._writing = threading.Lock()
 
-    async def run(self) -> None:
+    async def run(self, wait_for_ledger: WaitForLedger) -> None:
         """Take a copy whenever the data has changed, until cancelled."""
         with suppress(OSError):
             _drop_leftovers(self._data_dir)
         while True:
             self._scrub()
             if self._is_due():
+                await wait_for_ledger()
                 with self._warn_on_failure():
                     loop = asyncio.get_running_loop()
                     # Even if the bridge stops now, the thread must run: it removes the folder.
@@ -237,21 +239,25 @@ class Copier:
             and not self._storage.failed
         )
 
-    def _copy_database(self) -> tuple[tempfile.TemporaryDirectory[str], int]:
-        """Copy the database into a temporary folder. Return the folder and the number of saves."""
+    def _copy_database(self) -> tuple[tempfile.TemporaryDirectory[str], int, bytes | None]:
+        """Copy the database into a temporary folder. Return that, its saves, and its ledger."""
+        ledger = read_ledger(self._data_dir)
         folder = tempfile.TemporaryDirectory(prefix="ftweb-")
         try:
             self._storage.copy_to(Path(folder.name, DATABASE_FILE))
         except StorageError:
             folder.cleanup()
             raise
-        return folder, self._storage.saves
+        return folder, self._storage.saves, ledger
 
-    def _write(self, folder: tempfile.TemporaryDirectory[str], saves: int) -> None:
+    def _write(
+        self, folder: tempfile.TemporaryDirectory[str], saves: int, ledger: bytes | None
+    ) -> None:
         """Make a dated copy of the database in a temporary folder, and remove that folder."""
         with folder, self._writing:
             if saves > self._saves_at_copy:
-                add_copy(self._data_dir, database=Path(folder.name, DATABASE_FILE), saves=saves)
+                database = Path(folder.name, DATABASE_FILE)
+                add_copy(self._data_dir, database=database, saves=saves, ledger=ledger)
                 self._saves_at_copy = saves
 
     @contextmanager

@@ -28,6 +28,7 @@ from ftweb.bridge.access.security import AllowedHosts, Receive, Scope, Send
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import write_backup
+from ftweb.bridge.data.checked import WaitForLedger, read_ledger
 from ftweb.bridge.replica.inventory import describe_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import FtwebError, RequestError, StorageError
@@ -93,7 +94,14 @@ class BackupGuard:
 class BackupDownload:
     """The ASGI application for ``/ftweb/backup``."""
 
-    def __init__(self, storage: SqliteStorage, config: BridgeConfig, hosts: AllowedHosts) -> None:
+    def __init__(
+        self,
+        storage: SqliteStorage,
+        config: BridgeConfig,
+        hosts: AllowedHosts,
+        wait_for_ledger: WaitForLedger,
+    ) -> None:
+        self._wait_for_ledger = wait_for_ledger
         self._storage = storage
         self._config = config
         self.guard = BackupGuard(hosts, config.identity.presenter_token)
@@ -114,9 +122,11 @@ class BackupDownload:
             await JSONResponse({"nonce": nonce}, headers=NO_STORE)(scope, receive, send)
 
     async def _send_backup(self, scope: Scope, receive: Receive, send: Send) -> None:
+        await self._wait_for_ledger()
         with tempfile.TemporaryDirectory(prefix="ftweb-", ignore_cleanup_errors=True) as folder:
             database, file = Path(folder, DATABASE_FILE), Path(folder, "backup.zip")
             try:
+                ledger = read_ledger(self._config.data_dir)
                 self._storage.copy_to(database)
                 written = await asyncio.to_thread(
                     write_backup,
@@ -125,6 +135,7 @@ class BackupDownload:
                     database=database,
                     saves=self._storage.saves,
                     shared=True,
+                    ledger=ledger,
                 )
             except (OSError, StorageError) as error:
                 why = f"No backup could be made. Is the disk full? {error}"

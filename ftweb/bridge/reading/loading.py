@@ -5,7 +5,7 @@ from elsewhere may be made to take for ever; and importing the app would change 
 and working directory.
 
 - The app is the one that this bridge serves. The copy of it that a backup may hold is never read.
-- It is imported only to upgrade, or to tell whether the data is its own.
+- It is imported only to upgrade, to tell whether the data is its own, or to check the last entries.
 - The bridge and the child exchange files in a private folder, the only one that the child changes.
 """
 
@@ -24,28 +24,26 @@ from ftweb.app.api.upgrade import upgrade_state
 from ftweb.app.state import payload
 from ftweb.app.state.view import view
 from ftweb.audit.ledger import Verdict
-from ftweb.audit.parts import Parts, find_verdicts, make_digest
-from ftweb.bridge.auditing.storage import LEDGER_FILE, load_ledger
+from ftweb.audit.parts import make_digest
+from ftweb.bridge.auditing.process import Orders, check_saved_log
+from ftweb.bridge.auditing.storage import load_ledger
 from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
 from ftweb.bridge.base.disk import is_full
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, write_private, writing_private
-from ftweb.bridge.data.backup import ABOUT_FILE, FORMAT, BackupInfo
+from ftweb.bridge.data.backup import ABOUT_FILE, DATABASE_BYTES, FORMAT, LEDGER_BYTES, BackupInfo
+from ftweb.bridge.data.checked import LEDGER_FILE
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.reading.zipped import BackupZip, make_damage_error
 from ftweb.errors import AppLoadError, StorageError
-from ftweb.limits import STATE_BYTES_MOST
 from ftweb.raft.types import Json
+from ftweb.replica.storage import Saved
 
 UPLOAD_FILE: Final = "backup.zip"
 APP_FILE: Final = "app.zip"
 """The running app's bundle, on a laptop that does not have its folder."""
 
-DATABASE_BYTES: Final = 512 * 1024 * 1024
-"""Largest database in a backup: many times the largest state, an app's databases and their log."""
-
 _SMALL_BYTES: Final = 64 * 1024
-_LEDGER_BYTES: Final = 2 * STATE_BYTES_MOST
 _SQLITE_MARK: Final = b"SQLite format 3\0"
 _LATER_RELEASE: Final = re.compile(r"another version of ftweb|version \d+, expected")
 """How the storage and the machine complain of a format that they do not know."""
@@ -105,17 +103,25 @@ def _load(work: Path, job: LoadJob) -> LoadedData:
     keys = data_dir / IDENTITY_FILE
     if not keys.is_file() or (identity := parse_identity(keys.read_bytes())) is None:
         raise make_damage_error("its keys are missing")
-    state = _upgrade(work, job, machine := _read_machine(data_dir), label)
-    ledger, verdicts = load_ledger(data_dir), {}
-    if ledger is not None and ledger.state == make_digest(machine.state):
-        verdicts = ledger.list_verdicts()
-    elif ledger is not None:  # it was a moment behind
-        verdicts = find_verdicts(ledger, Parts(_load_running_app(work, job)).list_parts(state))
+    saved, machine = _read_replica(data_dir)
+    state = _upgrade(work, job, machine, label)
+    ledger = load_ledger(data_dir)
+    if ledger is not None and ledger.state != make_digest(machine.state):
+        orders = Orders(
+            data_dir=str(data_dir),
+            app_dir=job.app_dir,
+            app=b"" if job.app_dir else (work / APP_FILE).read_bytes(),
+            bundle=job.bundle,
+            guid=identity.guid,
+            presenter_token=identity.presenter_token,
+            ledger=ledger,
+        )
+        ledger = check_saved_log(orders, saved, work)
     return LoadedData(
         state=msgspec.Raw(payload.encode(view(state, presenter=True))),
         taken=taken,
         presenter_token=identity.presenter_token,
-        verdicts=verdicts,
+        verdicts=ledger.list_verdicts() if ledger else {},
     )
 
 
@@ -133,7 +139,7 @@ def _unpack(file: Path, data_dir: Path) -> BackupInfo:
         with writing_private(data_dir / IDENTITY_FILE) as keys:
             keys.write(backup.read(IDENTITY_FILE, limit=_SMALL_BYTES))
         if backup.has(LEDGER_FILE):
-            write_private(data_dir / LEDGER_FILE, backup.read(LEDGER_FILE, limit=_LEDGER_BYTES))
+            write_private(data_dir / LEDGER_FILE, backup.read(LEDGER_FILE, limit=LEDGER_BYTES))
         with writing_private(data_dir / DATABASE_FILE) as database:
             for piece in backup.read_pieces(DATABASE_FILE, limit=DATABASE_BYTES):
                 if not database.tell() and not piece.startswith(_SQLITE_MARK):
@@ -142,12 +148,12 @@ def _unpack(file: Path, data_dir: Path) -> BackupInfo:
     return about
 
 
-def _read_machine(data_dir: Path) -> Machine:
-    """Return the saved state machine, even if its last saves are lost: the rest is worth having."""
+def _read_replica(data_dir: Path) -> tuple[Saved, Machine]:
+    """Return the log and its machine, even if the last saves are lost: the rest is worth having."""
     try:
         with read_database(data_dir) as database:
-            if database.machine is not None and database.machine.guid:
-                return database.machine
+            if database.saved and database.machine is not None and database.machine.guid:
+                return database.saved, database.machine
             complaint = database.loss or "is empty"
     except StorageError as error:
         if error.code == "storage_failed":

@@ -25,6 +25,7 @@ import msgspec
 
 from ftweb.bridge.base.app_process import JobProcess, UnfinishedJobError
 from ftweb.bridge.base.private import DIRECTORY_MODE
+from ftweb.bridge.data.backup import DATABASE_BYTES
 from ftweb.bridge.reading import loading
 from ftweb.bridge.reading.earlier import EarlierData
 from ftweb.bridge.reading.loading import LoadedData, LoadJob, make_disk_error
@@ -35,7 +36,7 @@ from ftweb.errors import AppLoadError, FileError, RequestError, StorageError
 from ftweb.files import Manifest
 from ftweb.limits import FILE_CHUNK_BYTES_MOST, FILES_DISK_BYTES, FILES_FREE_BYTES
 
-BACKUP_BYTES: Final = FILES_DISK_BYTES + 2 * loading.DATABASE_BYTES
+BACKUP_BYTES: Final = FILES_DISK_BYTES + 2 * DATABASE_BYTES
 """Largest backup: all of a bridge's files, its database, and as much again for the rest."""
 
 LOAD_SECONDS: Final = 60.0

@@ -7,19 +7,15 @@
 
 from __future__ import annotations
 
-import io
 import zipfile
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path, PureWindowsPath
-from typing import Final, override
+from typing import Final
 
-from ftweb.bridge.data.backup import ABOUT_FILE
+from ftweb.bridge.data.backup import ABOUT_FILE, BoundedZipFile
 from ftweb.errors import StorageError
-
-DIRECTORY_BYTES: Final = 16 * 1024 * 1024
-"""Largest table of contents: 100,000 members, which take a second to read."""
 
 _PIECE_BYTES: Final = 1024 * 1024
 _END_MARK: Final = b"PK\5\6"
@@ -58,16 +54,6 @@ def check_ends(ends: bytes) -> None:
         raise make_damage_error("its end is missing")
 
 
-class _BoundedFile(io.FileIO):
-    """Refuses a long read, since zipfile reads a table of contents of any size at once."""
-
-    @override
-    def read(self, size: int | None = -1, /) -> bytes:
-        if size is not None and size > DIRECTORY_BYTES:
-            raise StorageError("This zip has more files than any backup.", code="too_large")
-        return super().read(size)
-
-
 class BackupZip:
     """A backup's zip. It must be closed, or Windows cannot delete it.
 
@@ -76,7 +62,7 @@ class BackupZip:
     """
 
     def __init__(self, path: Path) -> None:
-        self._file = _BoundedFile(path)
+        self._file = BoundedZipFile(path)
         try:
             with _report_damage("its list of files cannot be read"):
                 self._archive = zipfile.ZipFile(self._file)

@@ -14,6 +14,7 @@ from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup, write_backup
 from ftweb.bridge.data.check import DataLostError, load_keys, make_data_lost_error, quote_for_shell
+from ftweb.bridge.data.checked import read_checked_database
 from ftweb.bridge.data.database import Database, format_time, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.restore import has_data, restore
@@ -83,7 +84,7 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
     """
     data_dir = options.directory() or only_data_dir(options.name)
     check_replaceable(file, force=force)
-    with read_database(data_dir) as database:
+    with read_checked_database(data_dir) as (database, ledger):
         if database.loss:
             raise make_data_lost_error(data_dir, database)
         if database.machine is None:
@@ -97,7 +98,12 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
         load_keys(data_dir)
         try:
             written = write_backup(
-                file, data_dir, database=database.copy, saves=database.saves, shared=True
+                file,
+                data_dir,
+                database=database.copy,
+                saves=database.saves,
+                shared=True,
+                ledger=ledger,
             )
         except OSError as error:
             raise StorageError(f"{file} cannot be written: {error.strerror or error}.") from error

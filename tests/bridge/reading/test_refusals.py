@@ -13,9 +13,9 @@ import pytest
 from ftweb.app import Machine
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.base.proxy import Proxy
-from ftweb.bridge.data.backup import ABOUT_FILE, FORMAT
+from ftweb.bridge.data.backup import ABOUT_FILE, DATABASE_BYTES, FORMAT
 from ftweb.bridge.data.label import Label, save_label
-from ftweb.bridge.reading import loading, source
+from ftweb.bridge.reading import source
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft.snapshot import build
 from tests.bridge.conftest import PATIENCE
@@ -131,7 +131,7 @@ BAD_FILES = {
     "up": (lambda good, _: repack(good, {"../../epoch": b"9"}), "damaged", "never puts"),
     "drive": (lambda good, _: repack(good, {"C:\\epoch": b"9"}), "damaged", "never puts"),
     "zeros": (lambda good, _: make_bomb(good, 100 << 20), "damaged", "no database"),
-    "bomb": (lambda good, _: make_bomb(good, loading.DATABASE_BYTES + 2**20), "too_large", "bytes"),
+    "bomb": (lambda good, _: make_bomb(good, DATABASE_BYTES + 2**20), "too_large", "bytes"),
     "long list": (lambda good, _: repack(good, LONG_NAMES), "too_large", "more files"),
     "later format": (
         lambda good, _: repack(good, {ABOUT_FILE: json.dumps({"format": FORMAT + 1, "label": 1})}),

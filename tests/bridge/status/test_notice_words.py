@@ -92,6 +92,22 @@ def test_every_notice_of_a_bridge_is_translated(tmp_path):
     assert find_untranslated([*texts, "A new sentence."]) == ["A new sentence."]
 
 
+def falsify_stored(state):
+    """Yield copies of a state, each with another change outside the open runs."""
+    (first, question), *_ = state["_questions"].items()
+    lesson_id = next(key for key, one in state["lessons"].items() if first in one["_order"])
+    lesson, questions = state["lessons"][lesson_id], state["_questions"]
+    edited = question | dict.fromkeys(("question", "picture", "options", "_sealed", "weight"), "X")
+    yield state | {"_questions": questions | {first: edited}}
+    yield state | {"_questions": {key: one for key, one in questions.items() if key != first}}
+    longer = {"lessons": state["lessons"] | {lesson_id: lesson | {"_order": [first, "p99"]}}}
+    yield state | longer
+    yield state | longer | {"_questions": questions | {"p99": question}}
+    yield state | {"_classes": state["_classes"] | {"c": {"name": "9B", "edits": ["00"]}}}
+    yield state | {"settings": {}}
+    yield state | {"created": -1}
+
+
 def test_the_voting_apps_words_in_notices_are_translated(voting, monkeypatch):  # noqa: F811
     monkeypatch.syspath_prepend(VOTING)
     spec = importlib.util.spec_from_file_location("describing", VOTING / "describing.py")
@@ -109,5 +125,7 @@ def test_the_voting_apps_words_in_notices_are_translated(voting, monkeypatch):  
         logged["polls"][poll["poll_id"]]["_of"] = changed
         for pair in ((logged, signed), (signed, logged)):
             texts.append(describing.describe_difference(*pair, list(ballots)))
+    texts += [describing.describe_difference(one, signed, []) for one in falsify_stored(signed)]
     assert all(texts)
+    assert len(set(texts[-7:])) == 7
     assert find_untranslated([*texts, " ".join(texts)]) == []

@@ -177,6 +177,28 @@ def test_a_bad_file_is_named_and_changes_nothing(command, data, file, spoil, sai
     assert said in answer
 
 
+@pytest.mark.parametrize(
+    "name, method, said",
+    [
+        ("identity.json", zipfile.ZIP_DEFLATED, "'identity.json' has 30,000,000 bytes"),
+        ("verdicts.json", zipfile.ZIP_DEFLATED, "may have at most 25,165,824"),
+        ("replica.sqlite3", zipfile.ZIP_BZIP2, "an unusual method"),
+    ],
+)
+def test_a_member_that_could_fill_the_memory_is_not_unpacked(
+    command, file, tmp_path, name, method, said
+):
+    with zipfile.ZipFile(file) as archive:
+        members = {one: archive.read(one) for one in archive.namelist() if one != name}
+    with zipfile.ZipFile(file, "w") as archive:
+        for one, content in members.items():
+            archive.writestr(one, content)
+        archive.writestr(name, bytes(30_000_000), method)
+    status, answer = command("restore", file, "--data", tmp_path / "new")
+    assert (status, (tmp_path / "new").exists()) == (1, False)
+    assert said in answer
+
+
 def test_a_backup_says_which_data_it_needs(command, data, tmp_path):
     file, home = tmp_path / "backup.zip", tmp_path / "xdg" / "ftweb"
     assert "No saved data was found" in command("backup", file)[1]
