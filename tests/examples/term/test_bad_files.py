@@ -57,6 +57,17 @@ def find_member(ending):
         ("format", "ftweb-term", "packWrongValue format"),
         ("title", GONE, "packLacks title"),
         ("title", "x" * 81, "packTooLong title 80"),
+        ("title", "Cut \ud83d", "packHalfCharacter title"),
+        ("questions 0 options", ["Newton", "\ude00"], "packHalfCharacter questions 1 options 2"),
+        ("questions 0 \ud83d", 1, "packUnknown \ud83d"),
+        ("questions", [0] * 551, "packTooLong questions 550"),
+        (
+            "questions 4 right",
+            [f"{at:02000}" for at in range(20)],
+            "packLargeQuestion questions 5 29",
+        ),
+        ("questions 5 unit", " ", "packMisfit questions 6 unit number"),
+        ("handouts 0 name", "\ufb2c" * 70, "packWrongValue handouts 1 name"),
         ("id", "../l0", "packWrongValue id"),
         ("id", "constructor", "packWrongValue id"),
         ("versions", ["x"], "packWrongValue versions 1"),
@@ -102,6 +113,8 @@ def test_a_mistake_in_a_lesson_is_named(read, path, value, problem):
         ("ftweb-term.json classes", [], "packWrongValue"),
         ("ftweb-term.json classes 0 list", {"a": {"name": 5}}, "packWrongValue"),
         ("ftweb-term.json runs", ["ftweb-runs/1.json"] * 2, "packTwice"),
+        ("ftweb-term.json classes 0 name", "9a\ud83d", "packHalfCharacter"),
+        ("ftweb-runs/1.json run title", "\ud83d", "packHalfCharacter"),
         ("ftweb-runs/1.json", GONE, "packPartMissing"),
         ("ftweb-runs/1.json run names", GONE, "packLacks"),
         ("ftweb-runs/1.json run order", ["pmissing"], "packWrongValue"),
@@ -137,10 +150,16 @@ def test_a_member_that_is_missing_or_exchanged_is_named(read):
 
 
 def test_a_document_that_is_no_json_is_named(read):
-    for text in (b'{"format": ', b"[" * 100_000 + b"]" * 100_000):
-        assert read(pack({MAIN: text}))["problem"].startswith(f"packNotJson {MAIN}")
+    assert read(pack({MAIN: b'{"format": '}))["problem"].startswith(f"packNotJson {MAIN}")
+    nested = pack({MAIN: b"[" * 100_000 + b"]" * 100_000})
+    assert read(nested)["problem"].startswith(f"packWrongValue {MAIN}")
     assert read(pack({MAIN: '"Kräfte"'.encode("cp1252")})) == {"problem": f"packNotUtf8 {MAIN}"}
     assert read(pack({MAIN: b"null"})) == {"problem": f"packWrongValue {MAIN}"}
+
+
+def test_a_sealed_note_may_have_half_a_character(read):
+    (lesson,) = read(change(LESSON, [MAIN, "questions", 0, "flag"], "Cut \ud83d"))
+    assert lesson["_title"] == "Kräfte"
 
 
 def test_a_bomb_is_not_unpacked(read):

@@ -33,12 +33,28 @@ def save_term(laptop):
 def test_a_verdict_goes_to_another_laptop(home, school, carrier):
     lesson = school.prepare("Forces")
     runs = [school.teach("9a", lesson, {"Ann": 0}) for _ in range(4)]
-    school.verdicts = dict(zip(runs, ["checked", "differing", "pending"], strict=False))
+    school.verdicts = dict(zip(runs, ["checked", "differing", "missed"], strict=False))
     if carrier == "backup":
         home.add(school)
     else:
         assert home.page("addFile", save_term(school)) == []
-    assert list_verdicts(home) == ["checked", "differing", "earlier", "earlier"]
+    assert list_verdicts(home) == ["checked", "differing", "missed", "earlier"]
+
+
+@pytest.mark.parametrize("verdict", [None, "pending"])
+def test_no_term_file_is_saved_while_a_verdict_is_unknown(school, verdict):
+    run = school.teach("9a", school.prepare("Forces"), {"Ann": 0})
+    school.verdicts = verdict and {run: verdict}
+    assert save_term(school) == {"problem": "checkTryAgain"}
+
+
+def test_an_unchecked_copy_that_brings_nothing_lowers_no_verdict(home, school):
+    run = school.teach("9a", school.prepare("Forces"), {"Ann": 0})
+    school.verdicts = {run: "missed"}
+    home.add(school)
+    school.verdicts, home.verdicts = {run: "checked"}, {run: "missed"}
+    school.add(home)
+    assert list_verdicts(school) == [None]
 
 
 def test_a_term_file_has_its_verdicts_where_earlier_releases_do_not_look(home, school):

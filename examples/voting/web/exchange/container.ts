@@ -17,6 +17,8 @@ export const FILES_FOLDER = "ftweb-files/";
 /** In megabytes. fflate writes no zip beyond 4 GiB, and slides.py takes no file beyond 100 MiB. */
 const LIMITS = { whole: 4000, document: 16, picture: 20, other: 104.8576 };
 const MOST_MEMBERS = 20_000;
+/** How deep a document may be nested. A run has eight levels. */
+const MOST_LEVELS = 32;
 /** Beyond this much, a zip may unpack to only so many times its size. */
 const BOMB = { freeBytes: 20e6, ratio: 100 };
 
@@ -77,21 +79,47 @@ export function checkDocument<Schema extends v.GenericSchema>(
   throw new FileProblem("packWrongValue", where);
 }
 
+/** No text with half a surrogate pair can be sent. */
+const HALF_CHARACTER = /\p{Cs}/u;
+/** These are only ever sent sealed, so earlier releases may have saved them with one. */
+const SEALED_NOTE = /^_?(flag|explanation)$/;
+
+/** Refuses what no schema looks for: a prototype's name, half a character, and endless nesting. */
+function checkValues(value: unknown, place: (string | number)[]): void {
+  if (typeof value === "string") {
+    if (HALF_CHARACTER.test(value) && !SEALED_NOTE.test(String(place[place.length - 1])))
+      throw new FileProblem("packHalfCharacter", describePlace(...place));
+  } else if (value && typeof value === "object") {
+    if (place.length > MOST_LEVELS)
+      throw new FileProblem("packWrongValue", describePlace(...place.slice(0, 4)));
+    for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
+      if (typeof key === "string" && (key in Object.prototype || HALF_CHARACTER.test(key)))
+        throw new FileProblem("packUnknown", describePlace(place[0], key));
+      place.push(key);
+      checkValues((value as Record<string, unknown>)[key], place);
+      place.pop();
+    }
+  }
+}
+
 /** Parses JSON in UTF-8, or in the UTF-16 that some Windows programs write. */
 function parseJson(bytes: Bytes, path: string): unknown {
   const encoding = { 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0] ?? 0] ?? "utf-8";
+  let document: unknown;
   try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    return JSON.parse(text, (key, value: unknown) => {
-      if (key in Object.prototype) throw new FileProblem("packUnknown", describePlace(path, key));
-      return value;
-    });
+    // With a reviver, parsing would take many times as long.
+    document = JSON.parse(new TextDecoder(encoding, { fatal: true }).decode(bytes));
   } catch (error) {
-    if (error instanceof FileProblem) throw error;
     if (error instanceof TypeError) throw new FileProblem("packNotUtf8", path);
     throw new FileProblem("packNotJson", path, (error as Error).message);
   }
+  checkValues(document, [path]);
+  return document;
 }
+
+/** Mends a text that was cut inside a character, since the file could not be read otherwise. */
+const mendText = (_: string, value: unknown): unknown =>
+  typeof value === "string" ? value.replace(/\p{Cs}/gu, "\ufffd") : value;
 
 export interface ReadOptions {
   /** A text that stays the same on this laptop, and that no phone knows. */
@@ -257,7 +285,7 @@ export class ContainerWriter {
   }
 
   async addDocument(path: string, document: object, indent = 2): Promise<void> {
-    this.#zip.addDeflated(path, utf8ToBytes(`${JSON.stringify(document, null, indent)}\n`));
+    this.#zip.addDeflated(path, utf8ToBytes(`${JSON.stringify(document, mendText, indent)}\n`));
     await yieldToPage();
   }
 

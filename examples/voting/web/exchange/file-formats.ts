@@ -65,6 +65,9 @@ export async function writeFile(
   collection: Collection,
   report?: ReportProgress,
 ): Promise<Blob> {
+  // The file would call such a run unchecked for good, and so would each copy that it is added to.
+  if (collection.runs.some(({ verdict }) => verdict === "pending" || verdict === "away"))
+    throw new FileProblem("checkTryAgain");
   const [writer, [lesson]] = [new ContainerWriter(collection), collection.lessons];
   const body =
     kind === "term"

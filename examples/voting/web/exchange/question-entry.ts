@@ -12,20 +12,32 @@ import { FileProblem } from "./file-problem";
 
 const WITH_OPTIONS = new Set<Kind>(["single", "multiple", "ranking", "matching", "ordering"]);
 const NEEDING_KEYS = new Set<Kind>(["short", "matching", "ordering"]);
+const VISIBLE = /[^\p{C}\p{M}\p{Z}]/u;
 /** A number, perhaps with its tolerance, as in scores.py. */
 const RANGE = /^-?\d+(\.\d+)?(e[-+]?\d+)?(±\d+(\.\d+)?(e[-+]?\d+)?)?$/;
+
+/** A question is sent in one request of 64 KiB, and a sealed text has at most 60,000 digits. */
+const MOST_BYTES = { question: 65_000, sealed: 29_950 };
 
 /** Returns the schema of a text. Like the server, it counts an emoji as one character. */
 export const limitText = (most: number): v.GenericSchema<string> =>
   v.pipe(v.string(), v.maxCodePoints(most));
+/** Returns the schema of a text that the server normalizes, which can make it longer. */
+const limitShownText = (most: number): v.GenericSchema<string> =>
+  v.pipe(
+    limitText(most),
+    v.check((text) => Array.from(text.normalize()).length <= most),
+  );
 export const requireText = (most: number): v.GenericSchema<string> =>
-  v.pipe(limitText(most), v.regex(/[^\p{C}\p{M}\p{Z}]/u));
+  v.pipe(limitShownText(most), v.regex(VISIBLE));
 export const limitNumber = (least: number, most: number): v.GenericSchema<number> =>
   v.pipe(v.number(), v.minValue(least), v.maxValue(most));
 export const limitList = <Item extends v.GenericSchema>(
   item: Item,
   most: number,
-): v.GenericSchema<unknown, v.InferOutput<Item>[]> => v.pipe(v.array(item), v.maxLength(most));
+): v.GenericSchema<unknown, v.InferOutput<Item>[]> =>
+  // The length comes first, or millions of items would be checked before it.
+  v.pipe(v.custom<unknown[]>(Array.isArray), v.maxLength(most), v.array(item));
 
 /** As in adding.py. Every object has a `constructor`, so that cannot be a key of one. */
 export const Id = v.pipe(v.string(), v.regex(/^(?!constructor$)[a-z0-9-]{1,40}(_\d{1,6})?$/));
@@ -47,7 +59,7 @@ export const QuestionEntry = v.strictObject({
   partial: v.exactOptional(v.boolean()),
   strict: v.exactOptional(v.boolean()),
   shuffled: v.exactOptional(v.boolean()),
-  unit: v.exactOptional(limitText(30)),
+  unit: v.exactOptional(limitShownText(30)),
   picture: v.exactOptional(v.strictObject({ file: FileReference, alt: limitText(2000) })),
   page: v.exactOptional(
     v.strictObject({ deck: v.string(), number: v.pipe(limitNumber(1, 10_000), v.integer()) }),
@@ -68,6 +80,7 @@ export async function readQuestion(
   if (text === undefined) throw new FileProblem("packWrongKey", place);
   const key =
     text && (salt === undefined ? addSalt(text, reader.deriveSalt(id, text)) : `${text}:${salt}`);
+  checkSize([shown, options, picture?.alt], [key, explanation, flag], place);
   const manifest = picture && (await reader.checkPicture(picture.file));
   return {
     ...shown,
@@ -77,6 +90,17 @@ export async function readQuestion(
     ...(flag && { _flag: JSON.stringify(flag) }),
     ...(manifest && { picture: { id: manifest.sha256, alt: picture.alt, _manifest: manifest } }),
   };
+}
+
+const countBytes = (value: unknown): number =>
+  new TextEncoder().encode(JSON.stringify(value ?? "")).length;
+
+/** Refuses a question that cannot be sent. Sealing doubles a text. */
+function checkSize(plain: unknown, sealed: (string | undefined)[], place: string): void {
+  const sizes = sealed.map(countBytes);
+  const whole = sizes.reduce((sum, size) => sum + 2 * size, countBytes(plain));
+  if (Math.max(...sizes) > MOST_BYTES.sealed || whole > MOST_BYTES.question)
+    throw new FileProblem("packLargeQuestion", place, Math.floor(MOST_BYTES.sealed / 1000));
 }
 
 /** Whether there are two texts or more, and the server would store `least` different ones. */
@@ -100,7 +124,7 @@ function findMisfit(entry: QuestionEntry): string | undefined {
     partial: entry.partial && !["multiple", "matching", "ordering"].includes(kind),
     shuffled: entry.shuffled && !["single", "multiple", "ranking"].includes(kind),
     strict: entry.strict && kind !== "short",
-    unit: entry.unit && kind !== "number",
+    unit: entry.unit && (kind !== "number" || !VISIBLE.test(entry.unit)),
     page: entry.page && kind !== "slide",
     seconds: entry.seconds && kind === "slide",
     explanation: entry.explanation && kind === "slide",
