@@ -69,11 +69,45 @@ function mountPanel(panel: HTMLDetailsElement, language: string, direction: stri
   (place ?? document.body).append(host);
 }
 
-/** Show the panel. It is no dialog, since the lesson must be able to go on. */
+/** On an element with which the page itself tells of some notices: their ids, with spaces between. */
+const REPLACES = "data-ftweb-replaces";
+
+const listReplacedIds = (): string[] =>
+  Array.from(document.body.querySelectorAll(`[${REPLACES}]`)).flatMap(
+    (element) => element.getAttribute(REPLACES)?.split(" ") ?? [],
+  );
+
+/** Show the notices, except those that the page shows in its own way. */
 export function createNotices(
   answer: Answer,
   words?: object,
 ): (notices: readonly Notice[]) => void {
+  const draw = createPanel(answer, words);
+  let [all, drawn]: [readonly Notice[], readonly Notice[]] = [[], []];
+  const selectShown = (): Notice[] => {
+    const replaced = listReplacedIds();
+    return all.filter(({ id }) => !replaced.includes(id));
+  };
+  const observer = new MutationObserver(() => {
+    const shown = selectShown();
+    if (shown.length !== drawn.length || shown.some((one, at) => one !== drawn[at]))
+      draw((drawn = shown));
+  });
+  return (given) => {
+    all = given;
+    if (all.length === 0) observer.disconnect();
+    else
+      observer.observe(document.body, {
+        subtree: true,
+        childList: true,
+        attributeFilter: [REPLACES],
+      });
+    draw((drawn = selectShown()));
+  };
+}
+
+/** Show the panel. It is no dialog, since the lesson must be able to go on. */
+function createPanel(answer: Answer, words?: object): (notices: readonly Notice[]) => void {
   const { language, direction, translate } = createNoticeTranslator(
     document.documentElement.lang,
     words,

@@ -7,9 +7,21 @@ import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
 import { createNotices } from "../../src/client/notices";
 import type { Welcome } from "../../src/protocol/frames";
 import type { Notice } from "../../src/protocol/page-status";
-import { fakeDocument, type FakeElement } from "../support/elements";
+import { fakeDocument, FakeElement } from "../support/elements";
 
 const LIST = { id: "r", kind: "requests", text: "Late.", command: "ftweb open x", choices: [] };
+
+/** Tells the newest panel that the page has changed. */
+let onMutation = (): void => undefined;
+Object.defineProperty(globalThis, "MutationObserver", {
+  value: class {
+    readonly observe = (): void => undefined;
+    readonly disconnect = (): void => undefined;
+    constructor(callback: () => void) {
+      onMutation = callback;
+    }
+  },
+});
 
 function conflict(text: string): Notice {
   const choices = ["a", "b"].map((id) => ({ id, text, command: "" }));
@@ -37,6 +49,20 @@ test("a choice is sent only once confirmed, even if the counts grow meanwhile", 
     ["c", "b"],
     ["r", ""],
   ]);
+});
+
+test("a notice is left out for as long as the page shows it in its own way", () => {
+  const body = fakeDocument();
+  createNotices(() => assert.fail("nothing was pressed"))([conflict("3"), LIST]);
+  const own = new FakeElement("div");
+  own.setAttribute("data-ftweb-replaces", "other r");
+  body.append(own);
+  onMutation();
+  assert.doesNotMatch(body.textContent, /Late\./);
+  assert.match(body.textContent, /Choose\./);
+  own.remove();
+  onMutation();
+  assert.match(body.textContent, /Late\./);
 });
 
 test("the panel unfolds once for a conflict, and never for requests", () => {

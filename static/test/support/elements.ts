@@ -20,6 +20,15 @@ export class FakeElement extends EventTarget {
   querySelector(tags: string): FakeElement | undefined {
     return tags.split(",").flatMap((tag) => this.all(tag))[0];
   }
+  /** Only for a selector such as `[name]`. */
+  querySelectorAll(selector: string): FakeElement[] {
+    const inside = this.childNodes.filter((node) => typeof node !== "string");
+    return inside.flatMap((node) =>
+      (node.hasAttribute(selector.slice(1, -1)) ? [node] : []).concat(
+        node.querySelectorAll(selector),
+      ),
+    );
+  }
   append(...nodes: readonly (FakeElement | string)[]): void {
     for (const node of nodes) if (typeof node !== "string") node.parent = this;
     this.childNodes.push(...nodes);
