@@ -94,6 +94,25 @@ def _find_rounds(state: Any, poll_id: str) -> dict[str, Any]:
     return {one: state["polls"][one] for one in rounds(state, poll_id) if one in state["polls"]}
 
 
+def is_named(state: Any, poll_id: str) -> bool:
+    """Return whether a question that is asked now lists its answers by student.
+
+    An open question does in a lesson with right answers, so that it can be marked. It does not if
+    it is a quick poll, is left out of the marks, or was anonymous in its first round.
+    """
+    questions = state["_questions"]
+    question = questions[poll_id]
+    if state["settings"]["names"] or "commitment" in question:
+        return True
+    if question["kind"] != "text" or question.get("weight") == 0:
+        return False
+    first = question.get("first", poll_id)
+    if "quick" in questions[first] or not state["polls"].get(first, {}).get("named", True):
+        return False
+    order = state["lessons"][lesson_of(state, poll_id)]["_order"]
+    return any("commitment" in questions[one] for one in order)
+
+
 def add_round(state: Any, poll_id: str, tag: str | None) -> str:
     """A round is a poll of its own, so a late vote for the earlier one cannot land in it."""
     poll = find_poll(state, poll_id, presenter=False).copy()

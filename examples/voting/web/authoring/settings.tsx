@@ -89,6 +89,14 @@ function choosePicture({ currentTarget: input }: { currentTarget: HTMLInputEleme
   input.value = "";
 }
 
+/** How an open question is marked. Other kinds have these fields once they have a right answer. */
+export const OpenMarkingFields = (): VNode => (
+  <>
+    <MarkingFields />
+    <p class="soft small">{t("writtenNamed")}</p>
+  </>
+);
+
 export function MoreSettings(): VNode {
   const { kind, seconds, picture, explanation = "", shuffled = false } = fields.value;
   const [fold, chooser] = [useRef<HTMLDetailsElement>(null), useRef<HTMLInputElement>(null)];

@@ -3,6 +3,13 @@
 import { createIdFinder, resolveMergedId } from "./names";
 import type { StudentList } from "./names";
 
+declare global {
+  interface Amendments {
+    /** By question and text, an open answer's share of the weight (written-marks.ts). */
+    answers?: Record<string, number | null>;
+  }
+}
+
 /** Says who a run's students are in the class under which it is filed from here on. */
 export interface Filing {
   /** The id of the class that it leaves. */
@@ -19,7 +26,7 @@ export type SealedAmendment = Amendments & { filed?: Filing; at?: number };
 /** A correction is at least this much later than the one that it replaces, as in versions.py. */
 export const TICK = 0.001;
 
-export const AMENDMENT_KINDS = ["owners", "marks", "rounds"] as const;
+export const AMENDMENT_KINDS = ["owners", "marks", "rounds", "answers"] as const;
 
 /** Returns a roll that says when some of its corrections were made. */
 export function stampRoll(roll: Names, keys: string[], at = 0): Names {
@@ -51,11 +58,12 @@ function mergeChanges<Value>(
 /** Returns a roll with one more amendment. */
 export function applyAmendment(roll: Names, { filed, at, ...change }: SealedAmendment): Names {
   if (filed) return stampRoll(refileRoll(roll, filed), ["class"], at);
-  const { owners, marks, rounds } = roll._amendments ?? {};
+  const { owners, marks, rounds, answers } = roll._amendments ?? {};
   const _amendments = {
     owners: mergeChanges(owners, change.owners),
     marks: mergeChanges(marks, change.marks),
     rounds: mergeChanges(rounds, change.rounds),
+    ...((answers ?? change.answers) && { answers: mergeChanges(answers, change.answers) }),
   };
   const keys = AMENDMENT_KINDS.flatMap((kind) =>
     Object.keys(change[kind] ?? {}).map((key) => `${kind} ${key}`),
@@ -75,6 +83,7 @@ function refileRoll(saved: Names, filed: Filing): Names {
   }
   const { owners = {}, marks = {}, rounds = {} } = roll._amendments ?? {};
   const _amendments = {
+    ...roll._amendments,
     owners: Object.fromEntries(
       Object.entries(owners).map(([device, id]) => [device, id && translate(id)]),
     ),

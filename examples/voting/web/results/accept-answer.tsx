@@ -85,9 +85,13 @@ export function acceptAnswer(
   return done;
 }
 
-type Props = CorrectionTarget & { answer: string; handle: string | undefined };
+type Props = CorrectionTarget & {
+  answer: string;
+  handle: string | undefined;
+  alias?: string | undefined;
+};
 
-export function AcceptButton({ answer, handle, ...target }: Props): VNode | null {
+export function AcceptButton({ answer, handle, alias, ...target }: Props): VNode | null {
   const { poll } = target;
   if (!poll.right || !isTyped(poll) || (poll.kind === "number" && answer.includes("±")))
     return null;
@@ -104,7 +108,7 @@ export function AcceptButton({ answer, handle, ...target }: Props): VNode | null
         aria-label={`${label}: ${answer}`}
         onPress={() => acceptAnswer(target, answer, !accepted)}
       >
-        {label}
+        <span data-testid={alias}>{label}</span>
       </Button>
       {isLast && hasOtherClasses(target) && (
         <Button

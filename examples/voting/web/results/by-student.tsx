@@ -13,10 +13,18 @@ import { askCellCorrection, listNamelessPhones } from "./cell-dialog";
 import { translateHeadings } from "./export";
 import { askWhoseAnswers, listClassmates } from "./give-dialog";
 import { Loader, loadMarkedRun } from "./loading";
-import { getList, listAskedQuestions, listPeople, sumPossibleMarks, sumMarks } from "./marks";
+import {
+  getList,
+  listAskedQuestions,
+  listPeople,
+  listWaitingAnswers,
+  sumPossibleMarks,
+  sumMarks,
+} from "./marks";
 import type { MarkedRun, Person } from "./marks";
 import { drawAnswer } from "./phone-answers";
 import { formatNumber, TableHead, formatFraction } from "./table-parts";
+import { WaitingNotice } from "./written-dialog";
 
 /** Without `id` it is a phone that belongs to no student. */
 type StudentRow = Person & { id?: string; changes?: CellChanges | undefined };
@@ -41,6 +49,7 @@ export function ResultsByStudent({ run }: { run: MarkedRun }): VNode {
       {named.some(({ counts, poll }) => counts && poll.voters && poll.unrevealed) && (
         <p class="soft">{t("unrevealedCount")}</p>
       )}
+      <WaitingNotice waiting={listWaitingAnswers(run, translateHeadings())} />
       <StudentTable run={run} rows={rows} />
       {rows.length > 0 && (
         <AbsentStudents run={run} students={absent.filter(({ id }) => !changes.has(id))} />

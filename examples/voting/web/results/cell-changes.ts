@@ -4,7 +4,7 @@ import { readAmendments } from "../model/amendments";
 import { attendees, createIdFinder, resolveMergedId } from "../model/names";
 import type { StudentList } from "../model/names";
 import type { Headings } from "./headings";
-import { roundToHundredths } from "./marks";
+import { listAskedQuestions, markQuestion, roundToHundredths } from "./marks";
 import type { Total } from "./marks";
 
 export type HandMark = number | "excused" | "absent";
@@ -17,6 +17,8 @@ export interface CellChanges {
   /** The devices that were taken for her, and whose answers were given to somebody else. */
   taken: string[];
   caughtUp?: true;
+  /** Her marks are incomplete, since an open answer of hers waits to be marked. */
+  waits?: true;
 }
 
 /** Returns the student that each device was taken for, before any correction. */
@@ -52,7 +54,17 @@ export function findCellChanges(run: ArchivedRun, list: StudentList): Map<string
     const id = owners[device] ?? findId(seat.student);
     getEntry(resolveMergedId(list, id)).caughtUp = true;
   }
+  for (const id of listWaitingStudents(run, list)) if (!(id in marks)) getEntry(id).waits = true;
   return found;
+}
+
+/** Returns the students whose answer to a question that counts has no mark yet. */
+function listWaitingStudents(run: ArchivedRun, list: StudentList): string[] {
+  if (!run.names._amendments?.answers) return [];
+  const open = listAskedQuestions(run).filter(({ written }) => written?.size);
+  return attendees(run.names, list)
+    .filter(({ devices }) => open.some((question) => markQuestion(question, devices).waits))
+    .map(({ id }) => id);
 }
 
 /** Whether the teacher has had a hand in a cell. Catching up is the student's doing. */
@@ -89,7 +101,7 @@ export function describeHandMark(hand: HandMark, w: Headings): string {
 }
 
 export function describeChanges(
-  { hand, given, taken, caughtUp }: CellChanges,
+  { hand, given, taken, caughtUp, waits }: CellChanges,
   w: Headings,
 ): string {
   const { cellGiven, cellTaken, cellCaughtUp } = w;
@@ -98,6 +110,7 @@ export function describeChanges(
     given.length > 0 && cellGiven,
     taken.length > 0 && cellTaken,
     hand !== undefined && describeHandMark(hand, w),
+    waits && w.cellWaiting,
   ]
     .filter(Boolean)
     .join(", ");

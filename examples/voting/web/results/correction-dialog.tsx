@@ -27,7 +27,7 @@ export async function askCorrection(run: ArchivedRun, id: string, poll: Poll): P
 }
 
 const canBeMarked = ({ named, kind, right }: Poll): boolean =>
-  !!named && (canBeQuiz(kind) || !!right);
+  !!named && (canBeQuiz(kind) || kind === "text" || !!right);
 
 const Checkbox = ({ name, on, label }: { name: string; on: boolean; label: string }): VNode => (
   <label class="switch">

@@ -38,6 +38,7 @@ interface MarkedLesson {
   at: number;
   title: string;
   possible: number;
+  changes: LessonColumn["changes"];
 }
 
 /**
@@ -62,12 +63,17 @@ export function listMarkedLessons({ columns }: Term): MarkedLesson[] {
     let title = formatTitle(column);
     for (let number = 2; taken.has(title); number++) title = `${formatTitle(column)} #${number}`;
     taken.add(title);
-    return { at, title, possible: roundToHundredths(column.possible) };
+    return { at, title, possible: roundToHundredths(column.possible), changes: column.changes };
   });
 }
 
-/** Returns a student's marks in a lesson, or undefined if she gets none. */
-function readMarks(line: StudentLine, at: number, options: GradebookOptions): number | undefined {
+/** Returns a student's marks in a lesson, or undefined if she gets none, or none yet. */
+function readMarks(
+  line: StudentLine,
+  { at, changes }: MarkedLesson,
+  options: GradebookOptions,
+): number | undefined {
+  if (changes.get(line.id)?.waits) return undefined;
   return line.cells[at]?.marks ?? (options.absentIsZero && !line.excused[at] ? 0 : undefined);
 }
 
@@ -116,6 +122,7 @@ export function listMoodleFields(term: Term): MoodleField[] {
 /**
  * Builds Moodle's file. A student who lacks the field has no row: Moodle would stop at it, or give
  * its marks to the student above. Only "-" means "no grade" for new and existing items alike.
+ * No cell makes Moodle keep a grade: an empty one erases it too, and a shorter row is refused.
  */
 export function buildMoodleFile(term: Term, options: MoodleOptions): GradebookFile {
   const lessons = listMarkedLessons(term);
@@ -124,10 +131,10 @@ export function buildMoodleFile(term: Term, options: MoodleOptions): GradebookFi
     ({ title, possible }) => `${title} (${options.inPercent ? "%" : `max. ${possible}`})`,
   );
   const listCells = (line: StudentLine) =>
-    lessons.map(({ at, possible }) => {
-      const marks = readMarks(line, at, options);
+    lessons.map((lesson) => {
+      const marks = readMarks(line, lesson, options);
       if (marks === undefined) return "-";
-      return roundToHundredths(options.inPercent ? (100 * marks) / possible : marks);
+      return roundToHundredths(options.inPercent ? (100 * marks) / lesson.possible : marks);
     });
   const rows = all.flatMap(({ line, keys: [key] }) =>
     key ? [[key, guardText(line.name), ...listCells(line)]] : [],
@@ -149,10 +156,10 @@ export function buildCanvasFile(term: Term, options: GradebookOptions): Gradeboo
       guardText(line.name).replaceAll("Points Possible", "Points possible"),
       keys,
       guardText(ids.section ?? ""),
-      lessons.map(({ at }) => {
-        const marks = readMarks(line, at, options);
+      lessons.map((lesson) => {
+        const marks = readMarks(line, lesson, options);
         if (marks !== undefined) return roundToHundredths(marks);
-        return line.excused[at] ? "EX" : "";
+        return line.excused[lesson.at] ? "EX" : "";
       }),
     ].flat(),
   );

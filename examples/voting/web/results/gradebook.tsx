@@ -21,7 +21,17 @@ import type {
   MoodleField,
   MoodleOptions,
 } from "./gradebook-files";
+import { HEADINGS } from "./headings";
+import { listWaitingAnswers } from "./marks";
 import type { Term } from "./term";
+import { WaitingNotice } from "./written-dialog";
+
+/** Says how many of a term's open answers wait to be marked. */
+export function TermWaiting({ term, ...rest }: { term: Term; incomplete?: string }): VNode {
+  const { columns, list } = term;
+  const waiting = columns.flatMap(({ run }) => listWaitingAnswers({ ...run, list }, HEADINGS));
+  return <WaitingNotice waiting={waiting} {...rest} />;
+}
 
 export function GradebookButtons({ term, name }: { term: Term; name: string }): VNode {
   const ask = (show: typeof askToSaveForMoodle) => () =>
@@ -73,6 +83,7 @@ function MoodleForm({
   const { field, absentIsZero, inPercent } = options.value;
   const change = (changes: Partial<MoodleOptions>) =>
     (options.value = { ...options.value, ...changes });
+  const file = buildMoodleFile(term, options.value);
   return (
     <div class="gradebook">
       <h2>{t("gradebookTitle", "Moodle")}</h2>
@@ -91,7 +102,11 @@ function MoodleForm({
       </label>
       <Choice word="Zero" on={absentIsZero} onChange={(on) => change({ absentIsZero: on })} />
       <Choice word="Percent" on={inPercent} onChange={(on) => change({ inPercent: on })} />
-      <Unidentified file={buildMoodleFile(term, options.value)} word="moodleLeftOut" />
+      <Unidentified file={file} word="moodleLeftOut" />
+      <TermWaiting term={term} incomplete="writtenWithheld" />
+      {file.table.some((row) => row.includes("-", 2)) && (
+        <p data-testid="moodle-erases">{t("moodleErases")}</p>
+      )}
       <p class="soft small">{t("moodleSteps", t(`ids_${field}`))}</p>
     </div>
   );
@@ -107,6 +122,7 @@ function CanvasForm({ term, options }: { term: Term; options: Signal<GradebookOp
         onChange={(on) => (options.value = { absentIsZero: on })}
       />
       <Unidentified file={buildCanvasFile(term, options.value)} word="canvasByName" />
+      <TermWaiting term={term} incomplete="writtenWithheld" />
       <p class="soft small">{t("canvasSteps")}</p>
     </div>
   );

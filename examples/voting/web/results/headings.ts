@@ -42,6 +42,7 @@ export const HEADINGS = {
   cellPresent: "present",
   cellExcused: "excused",
   cellByHand: "marks set by hand",
+  cellWaiting: "not marked yet",
   cellCountedAbsent: "counted as absent",
   cellGiven: "given a phone's answers",
   cellTaken: "answers given to another student",

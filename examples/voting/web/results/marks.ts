@@ -1,4 +1,5 @@
-// Computes a run's marks from its ballots. A poll that has `right` is a quiz question.
+// Computes a run's marks from its ballots. A poll that has `right` is a quiz question. Open answers
+// have the marks that the teacher gave them (written-marks.ts).
 
 import {
   credit as creditOf,
@@ -15,6 +16,8 @@ import { compareNames, attendees, isOwned } from "../model/names";
 import type { StudentList } from "../model/names";
 import { numberQuestions, listRounds } from "../model/rounds";
 import type { Headings } from "./headings";
+import { digestAnswer, findWrittenAnswer, isMarkedByHand, readWrittenMarks } from "./written-marks";
+import type { WrittenMarks } from "./written-marks";
 
 /** A run, and its class's list if that is newer than its own. */
 export type MarkedRun = ArchivedRun & { list?: StudentList };
@@ -32,6 +35,8 @@ export interface AskedQuestion {
   counts: boolean;
   /** The question's rounds whose answers count, the earliest first. */
   marked: Poll[];
+  /** Only a round whose answers the teacher marks has these. */
+  written: WrittenMarks | undefined;
 }
 
 export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
@@ -43,9 +48,11 @@ export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
     const round = listRounds(polls, id).length > 1 ? (poll.round ?? 1) : 0;
     const marked = listMarkedRounds(polls, id, names._amendments?.rounds ?? {})
       .flatMap((one) => polls[one] ?? [])
-      .filter(({ right, weight }) => right && weight !== 0);
-    const counts = poll === (marked.findLast(({ voters }) => voters) ?? marked[0]);
-    return { id, poll, number: numbers[poll.first ?? id] ?? 0, round, counts, marked };
+      .filter((one) => isMarkedByHand(one) || (one.right && one.weight !== 0));
+    const written = isMarkedByHand(poll) ? readWrittenMarks(names, poll.first ?? id) : undefined;
+    const counts =
+      written?.size !== 0 && poll === (marked.findLast(({ voters }) => voters) ?? marked[0]);
+    return { id, poll, number: numbers[poll.first ?? id] ?? 0, round, counts, marked, written };
   });
 }
 
@@ -141,16 +148,45 @@ export interface QuestionMark {
   points: number;
   /** It is this round that adds to the student's totals. */
   counts: boolean;
+  /** It is an open answer that the teacher has yet to mark. */
+  waits: boolean;
 }
 
 /** Marks a student's answer in a round. Of the marked rounds, the last that she answered counts. */
 export function markQuestion(
-  { poll, counts, marked }: AskedQuestion,
+  { poll, counts, marked, written }: AskedQuestion,
   devices: string[],
 ): QuestionMark {
-  const { credit, points } = mark(poll, devices);
-  const answered = marked.findLast((one) => mark(one, devices).credit !== undefined);
-  return { credit, points, counts: answered ? answered === poll : counts };
+  const answered = marked.findLast((one) => mark(one, devices).device);
+  const isCounted = answered ? answered === poll : counts;
+  if (!written) {
+    const { credit, points } = mark(poll, devices);
+    return { credit, points, counts: isCounted, waits: false };
+  }
+  const text = findWrittenAnswer(poll, devices);
+  const credit = text !== undefined && written.size ? written.get(digestAnswer(text)) : undefined;
+  const waits = answered === poll && credit === undefined;
+  // Phones and the podium have the points, and know nothing of these marks.
+  return { credit, points: 0, counts: isCounted && written.size > 0, waits };
+}
+
+/** The answers in one round that wait to be marked. */
+export interface WaitingAnswers {
+  answers: number;
+  /** Others have their marks, so the question adds to the possible ones. */
+  counts: boolean;
+}
+
+/** Finds the answers that wait to be marked. In a lesson without marks, none is expected. */
+export function listWaitingAnswers(run: MarkedRun, w: Headings): WaitingAnswers[] {
+  const all = listAskedQuestions(run);
+  const open = all.filter(({ written }) => written);
+  if (!open.length || !all.some(({ poll, counts }) => counts || poll.commitment)) return [];
+  const people = listPeople(run, w);
+  return open.flatMap((question) => {
+    const answers = people.filter(({ devices }) => markQuestion(question, devices).waits).length;
+    return answers ? { answers, counts: !!question.written?.size } : [];
+  });
 }
 
 export function sumMarks(questions: AskedQuestion[], devices: string[]): Total {
@@ -176,8 +212,8 @@ export const sumPossibleMarks = (questions: AskedQuestion[]): number =>
 
 export const roundToHundredths = (value: number): number => Math.round(100 * value) / 100;
 
-export function describeCredit(credit: number | undefined, w: Headings): string {
-  if (credit === undefined) return "";
+export function describeCredit({ credit, waits }: QuestionMark, w: Headings): string {
+  if (credit === undefined) return waits ? w.cellWaiting : "";
   return credit === 1 ? w.cellRight : credit ? w.cellPartly : w.cellWrong;
 }
 

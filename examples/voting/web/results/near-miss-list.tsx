@@ -10,12 +10,17 @@ import { listNearMisses } from "./near-misses";
 
 const MOST_OFFERED = 8;
 
+export const listOffered = (poll: Poll, answers: Row[]): Row[] =>
+  listNearMisses(poll, answers).slice(0, MOST_OFFERED);
+
+/** `alias` is a further handle of the buttons. */
 export function NearMissList({
   answers,
+  alias,
   ...target
-}: CorrectionTarget & { answers: Row[] }): VNode | null {
+}: CorrectionTarget & { answers: Row[]; alias?: string }): VNode | null {
   const { poll } = target;
-  const near = listNearMisses(poll, answers).slice(0, MOST_OFFERED);
+  const near = listOffered(poll, answers);
   if (near.length === 0) return null;
   return (
     <div class="near-misses small" data-testid="near-misses">
@@ -26,7 +31,7 @@ export function NearMissList({
             {credit(poll, id) === 1 && "✓"}
             <bdi>{poll.kind === "number" ? showNumber(id) : id}</bdi>
             <span class="soft">{t("votes", votes)}</span>
-            <AcceptButton {...target} answer={id} handle="accept-near-miss" />
+            <AcceptButton {...target} answer={id} handle="accept-near-miss" alias={alias} />
           </li>
         ))}
       </ul>

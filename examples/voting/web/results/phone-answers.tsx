@@ -28,7 +28,8 @@ export function drawAnswer(
   w: Headings,
 ): { "data-right": true | undefined; "data-wrong": true | undefined; children: VNode } {
   const { poll, round } = question;
-  const { credit, counts } = markQuestion(question, devices);
+  const result = markQuestion(question, devices);
+  const { credit, counts, waits } = result;
   const text = describeAnswer(poll, devices, w) || "–";
   return {
     "data-right": credit === 1 || undefined,
@@ -36,11 +37,12 @@ export function drawAnswer(
     children: (
       <>
         {credit !== undefined && (
-          <b role="img" aria-label={describeCredit(credit, w)}>
+          <b role="img" aria-label={describeCredit(result, w)}>
             {credit === 1 ? "✓ " : credit ? "◐ " : "✗ "}
           </b>
         )}
         {isWritten(poll) ? <bdi>{text}</bdi> : <RichText text={text} />}
+        {waits && counts && <span class="soft small"> ({w.cellWaiting})</span>}
         {round > 0 && credit !== undefined && !counts && (
           <span class="soft small"> ({t("answerNotCounted")})</span>
         )}

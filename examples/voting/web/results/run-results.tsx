@@ -16,12 +16,13 @@ import { ResultsByStudent } from "./by-student";
 import { askCorrection } from "./correction-dialog";
 import { translateHeadings } from "./export";
 import { Loader, loadMarkedRun } from "./loading";
-import { listAskedQuestions, tallyResults } from "./marks";
+import { listAskedQuestions, listWaitingAnswers, tallyResults } from "./marks";
 import type { AskedQuestion, MarkedRun } from "./marks";
-import { NearMissList } from "./near-miss-list";
+import { listOffered, NearMissList } from "./near-miss-list";
 import { RoundChoice } from "./round-choice";
 import { formatNumber, TableHead } from "./table-parts";
 import { VerdictLine } from "./verdict";
+import { MarkButton, WaitingNotice } from "./written-dialog";
 
 export function showRun(run: Pick<ArchivedRun, "id" | "title" | "name" | "date">): void {
   void showDialog(
@@ -34,19 +35,13 @@ export function showRun(run: Pick<ArchivedRun, "id" | "title" | "name" | "date">
 
 export function RunResults({ id }: { id: string }): VNode {
   const [view, setView] = useState("perQuestion");
+  const other = view === "perQuestion" ? "perStudent" : "perQuestion";
   return (
     <>
       <div class="row views">
-        {["perQuestion", "perStudent"].map((one) => (
-          <button
-            type="button"
-            class="plain"
-            aria-pressed={one === view}
-            onClick={() => setView(one)}
-          >
-            {t(one)}
-          </button>
-        ))}
+        <button type="button" class="plain" data-testid="other-view" onClick={() => setView(other)}>
+          {t(other)}
+        </button>
         <VerdictLine id={id} />
       </div>
       <Loader key={id} job={() => loadMarkedRun(id)}>
@@ -76,6 +71,7 @@ function ResultsByQuestion({ run }: { run: MarkedRun }): VNode {
   if (all.length === 0) return <p class="soft">{t("nothingAsked")}</p>;
   return (
     <>
+      <WaitingNotice waiting={listWaitingAnswers(run, translateHeadings())} />
       {all
         .filter(({ poll }) => !poll.first)
         .map((first) => (
@@ -111,6 +107,7 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
         {listRemarks(poll).map((remark) => (
           <span class="remark">{remark}</span>
         ))}
+        <MarkButton run={run} rounds={rounds} />
         {run.corrected?.includes(id) && (
           <span class="corrected">
             <span class="remark">{t("remarkCorrected")}</span>
@@ -142,7 +139,13 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
       {rounds
         .filter(({ counts }) => counts)
         .map((one) => (
-          <NearMissList run={run} id={one.id} poll={one.poll} answers={tallyResults(one.poll)} />
+          <NearMissList
+            run={run}
+            id={one.id}
+            poll={one.poll}
+            answers={tallyResults(one.poll)}
+            alias="accept-result"
+          />
         ))}
       <div class="side-by-side">
         {rounds.map((one) => (
@@ -153,13 +156,14 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
   );
 }
 
-function listRemarks({ right, weight = 1, partial }: Poll): string[] {
-  if (!right) return [];
+function listRemarks({ kind, named, right, weight = 1, partial }: Poll): string[] {
+  if (!right && !(kind === "text" && named)) return [];
   if (weight === 0) return [t("remarkLeftOut")];
   return [weight === 1 ? [] : t("remarkWeight", weight), partial ? t("remarkPartial") : []].flat();
 }
 
-function describeRound({ poll, counts, marked }: AskedQuestion): string {
+function describeRound({ poll, counts, marked, written }: AskedQuestion): string {
+  if (written?.size === 0) return "";
   if (counts) return t("remarkMarked");
   if (marked.includes(poll)) return poll.voters ? t("remarkFallback") : "";
   return poll.practice ? t("remarkPractice") : "";
@@ -170,6 +174,9 @@ function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestio
   const isUnrevealed = listRounds(run.polls, id).every((one) => run.polls[one]?.unrevealed);
   const w = translateHeadings();
   const ranking = poll.kind === "ranking";
+  const rows = ranking ? tallyResults(poll).sort(byVotes) : tallyResults(poll);
+  // These have their button above the table.
+  const offered = new Set(counts ? listOffered(poll, rows).map((row) => row.id) : []);
   const facts = [
     round && `${w.colRound} ${formatNumber(round)}`,
     t("votes", poll.voters),
@@ -186,7 +193,7 @@ function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestio
         ]}
       />
       <tbody>
-        {(ranking ? tallyResults(poll).sort(byVotes) : tallyResults(poll)).map((row) => (
+        {rows.map((row) => (
           <tr data-right={row.right || undefined} style={{ "--share": share(poll, row) }}>
             <th scope="row">
               {row.mark ? (
@@ -196,7 +203,15 @@ function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestio
               )}
               {row.right && <b> ✓ {w.cellRight}</b>}
               {row.hidden && <span class="soft"> ({w.colHidden})</span>}
-              <AcceptButton run={run} id={id} poll={poll} answer={row.id} handle="accept-result" />
+              {!offered.has(row.id) && (
+                <AcceptButton
+                  run={run}
+                  id={id}
+                  poll={poll}
+                  answer={row.id}
+                  handle="accept-result"
+                />
+              )}
             </th>
             <td>{ranking ? row.place : row.votes}</td>
             <td>{ranking ? row.votes : `${Math.round(100 * share(poll, row))}%`}</td>

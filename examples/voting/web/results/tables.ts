@@ -20,8 +20,8 @@ import {
 } from "./marks";
 import type { AskedQuestion, MarkedRun, Person } from "./marks";
 
-const hasDefaultMarking = ({ poll, round }: AskedQuestion): boolean =>
-  !round && !poll.partial && (poll.weight ?? 1) === 1;
+const hasDefaultMarking = ({ poll, round, written }: AskedQuestion): boolean =>
+  !round && !written?.size && !poll.partial && (poll.weight ?? 1) === 1;
 
 /** Returns a table with a row for each option or written answer. */
 export function tabulateByQuestion(run: ArchivedRun, w = HEADINGS): Table {
@@ -68,7 +68,7 @@ function listRows(run: MarkedRun, changes: Map<string, CellChanges>, w: Headings
  */
 export function tabulateByStudent(run: MarkedRun, w = HEADINGS): Table {
   const named = listAskedQuestions(run).filter(({ poll }) => poll.named);
-  const quiz = named.filter(({ poll }) => poll.right);
+  const quiz = named.filter(({ poll, written }) => poll.right ?? written?.size);
   const round = (one: AskedQuestion): string => (one.round ? ` (${w.colRound} ${one.round})` : "");
   const header = [w.colName, w.colPoints, ...named.map((one) => one.poll.question + round(one))];
   header.push(w.colRight, w.colWrong, w.colMissing);
@@ -85,8 +85,8 @@ export function tabulateByStudent(run: MarkedRun, w = HEADINGS): Table {
     const own = changes.get(id);
     const total = applyHandMark(devices.length ? sumMarks(quiz, devices) : undefined, own?.hand);
     const marks = quiz.map((question) => {
-      const { credit, points, counts } = markQuestion(question, devices);
-      return { word: describeCredit(credit, w), points, counts };
+      const mark = markQuestion(question, devices);
+      return { word: describeCredit(mark, w), points: mark.points, counts: mark.counts };
     });
     const count = (wanted: string): number =>
       marks.filter(({ word, counts }) => counts && word === wanted).length;

@@ -25,6 +25,7 @@ export default {
   /** `term` is a class's name, or a term that the test has made up. */
   async saveGradebook(term, gradebook, options) {
     const loaded = typeof term === "string" ? (await loadTerm(term)).term : term;
+    for (const column of loaded.columns) column.changes ??= new Map();
     const { table, ...rest } = BUILDERS[gradebook](loaded, options);
     return { text: files.formatGradebookCsv(table), ...rest };
   },
