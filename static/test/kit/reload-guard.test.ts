@@ -24,7 +24,7 @@ class Part extends FakeElement {
   override attachShadow(): FakeElement {
     return new Part("shadow root");
   }
-  querySelectorAll(): Part[] {
+  override querySelectorAll(): Part[] {
     return [];
   }
 }
