@@ -17,12 +17,13 @@ import versions
 from lessons import PAGES, POLLS
 from msgspec import Meta
 from questions import Draft, Sealed, check
-from roll import Id, SchoolClass, normalize_name
+from roll import ColumnLink, Id, SchoolClass, normalize_name
 from serving import Tag, Title, server
 
 from ftweb import Refusal, files
 
 type Key = Annotated[str, Meta(pattern=r"^[a-z0-9-]{1,40}(_[0-9]{1,6})?\Z")]
+type Mark = Annotated[str, Meta(pattern=r"^[0-9a-f]{6}\Z")]
 type Marks = Annotated[
     str, Meta(pattern=r"^([0-9a-f]{6})*\Z", max_length=versions.MARKS * versions.MARK_CHARS)
 ]
@@ -60,6 +61,7 @@ class Summary(TypedDict):
     students: Count
     questions: Count
     catch_up: NotRequired[Key]
+    column: NotRequired[ColumnLink]
     verdict: NotRequired[Annotated[str, Meta(max_length=40)]]
     """What the laptop that it comes from has found when it checked the run."""
 
@@ -107,6 +109,14 @@ def put_file(lesson_id: str, basis: str, tag: Tag, manifest: dict[str, Any]) -> 
         slides.keep_file(state, lesson, tag, manifest)
 
 
+@server.on("put_edits", presenter=True)
+def put_edits(lesson_id: str, basis: str, edits: dict[Mark, versions.Edit]) -> None:
+    """Give a lesson what was changed with each of the marks that ``finish_lesson`` then names."""
+    runs.check_room(server)
+    with server.change() as state:
+        _find_unchanged(state, lesson_id, basis).setdefault("_edits", {}).update(edits)
+
+
 @server.on("finish_lesson", presenter=True)
 def finish_lesson(
     lesson_id: str,
@@ -123,7 +133,8 @@ def finish_lesson(
         lesson = _find_unchanged(state, lesson_id, basis)
         _set_order(state, lesson, order)
         _set_material(lesson, decks, handouts)
-        lesson.update(_title=title, _on_phones=on_phones, _versions=marks)
+        lesson.update(_title=title, _on_phones=on_phones)
+        versions.set_marks(lesson, marks)
         lesson.pop("_unfinished", None)
         if not marks:
             versions.note_edit(state, lesson_id, server.accepted_at())
@@ -165,6 +176,8 @@ def put_run(
             raise runs.archive_full()
         label: dict[str, object] = {**about, "name": entry["name"] if entry else ""}
         label["verdict"] = _choose_verdict(about.get("verdict"), before["about"].get("verdict"))
+        if links := [one["column"] for one in (before["about"], about) if "column" in one]:
+            label["column"] = max(links, key=lambda link: link["at"])
         for member in ("corrections", "corrected_at"):
             if kept := {k: v for k, v in before["about"].get(member, {}).items() if k in keep}:
                 label[member] = kept
@@ -180,6 +193,19 @@ def put_correction(run_id: str, poll_id: Title, sealed: Sealed, at: float) -> No
         if at >= about.setdefault("corrected_at", {}).get(poll_id, 0):
             about["corrected_at"][poll_id] = at
             about.setdefault("corrections", {})[poll_id] = sealed
+
+
+@server.on("leave_out_run", presenter=True)
+def leave_out_run(run_id: str, marks: list[Mark]) -> None:
+    """Note that an archived run is not to get the corrections that its lesson has under these."""
+    with server.change() as state:
+        about = runs.about_archived(state, run_id)
+        key = versions.format_run_key(run_id, about["date"])
+        edits = state["lessons"].get(about["lesson_id"], {}).get("_edits", {})
+        for mark in marks:
+            correction = edits.get(mark, {}).get("correction")
+            if correction and key not in correction["runs"]:
+                correction["runs"].append(key)
 
 
 def _find_unchanged(state: Any, lesson_id: str, basis: str) -> Any:

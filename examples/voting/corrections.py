@@ -7,12 +7,15 @@ from typing import Any, Final
 
 import lessons
 import scores
+import versions
 from questions import ARRANGED
 
 from ftweb import Refusal
 
 _SHOWN: Final = ("question", "options", "picture", "targets", "unit", "shuffled", "_explanation")
 _MARKING: Final = ("commitment", "_sealed", "weight", "partial", "strict")
+_BALLOT: Final = ("kind", "options", "targets", "unit")
+_COMPARED: Final = (*_BALLOT, "question", "_sealed", "weight", "partial", "strict")
 
 
 def fits(poll: Any, question: dict[str, Any]) -> bool:
@@ -32,6 +35,51 @@ def _stay(old: list[str], new: list[str]) -> bool:
     changed = [(was, now) for was, now in zip_longest(old, new) if was != now]
     is_moved = any(was == now for was, _ in changed for _, now in changed)
     return not is_moved and len(new) >= len(old)
+
+
+def note_change(
+    state: Any, poll_id: str, question: dict[str, Any], now: float, *, is_correction: bool
+) -> None:
+    """Note how a lesson's question is about to change, unless it belongs to one run only."""
+    first = lessons.rounds(state, poll_id)[0]
+    old, stem = state["_questions"][first].copy(), versions.get_stem(first)
+    if "quick" in old:
+        return
+    lesson_id = lessons.lesson_of(state, first)
+    changed = [one for one in lessons.WRITTEN_DOWN if old.get(one) != question.get(one)]
+    correction: versions.Correction | None = None
+    if not is_correction and set(changed).isdisjoint(_BALLOT):
+        # The editor may make another question of it. So classes are compared with its new wording.
+        _copy(question, old, ("question", "picture"))
+        is_correction = True
+    before, after = _describe_version(old), _describe_version(question)
+    if is_correction and before != after:
+        runs = _list_run_keys(state, lesson_id)
+        correction = {"id": stem, "before": before, "after": after, "runs": runs}
+    parts = [f"{stem} {one}" for one in changed if one != "_sealed"]
+    versions.note_edit(state, lesson_id, now, parts, correction)
+
+
+def _describe_version(question: dict[str, Any]) -> Any:
+    version: dict[str, Any] = {one: question[one] for one in _COMPARED if one in question}
+    if "picture" in question:
+        version["image"] = question["picture"]["_manifest"]["sha256"]
+    return version
+
+
+def _list_run_keys(state: Any, lesson_id: str) -> list[str]:
+    """List the runs of a lesson that this laptop has, with those of its other versions."""
+    stem = versions.get_stem(lesson_id)
+    dates = {
+        run_id: item["about"]["date"]
+        for run_id, item in state["_archive"].items()
+        if versions.get_stem(item["about"]["lesson_id"]) == stem and "unused" not in item["about"]
+    }
+    if lesson_id == state["lesson"]:
+        dates[state["run"]["id"]] = state["run"]["_date"]
+    elif paused := state["_paused"].get(lesson_id):
+        dates[paused["id"]] = paused["date"]
+    return sorted(versions.format_run_key(*one) for one in dates.items())
 
 
 def correct(state: Any, poll_id: str, question: dict[str, Any], opened: str) -> None:

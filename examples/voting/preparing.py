@@ -52,7 +52,8 @@ def create_poll(
     checked = check(Draft(*basics, targets, unit, strict, shuffled, explanation, flag, page))
     reply = _create(checked, tag, replaces, lesson_id, is_asked=open)
     with server.change() as state:
-        _note_edit(state, reply["poll_id"])
+        gone = [versions.get_stem(replaces)] if replaces else []
+        _note_edit(state, reply["poll_id"], gone + ([] if tag else [reply["poll_id"]]))
     return reply
 
 
@@ -100,7 +101,8 @@ def add_polls(
         made = _insert(state, lesson_id, len(lesson["_order"]) if at is None else at, checked)
         if at is not None:
             lessons.gather_rounds(state, lesson)
-        versions.note_edit(state, lesson_id, server.accepted_at())
+        counted = [poll_id for poll_id, one in zip(made, questions, strict=True) if not one.tag]
+        versions.note_edit(state, lesson_id, server.accepted_at(), counted)
     return {"poll_ids": made}
 
 
@@ -109,8 +111,11 @@ def clear_flags(poll_ids: list[str]) -> None:
     """Say that the teacher has seen these imported questions."""
     with server.change() as state:
         seen = [one for one in poll_ids if state["_questions"].get(one, {}).pop("_flag", None)]
-        for lesson_id in dict.fromkeys(lesson_of(state, one) for one in seen):
-            versions.note_edit(state, lesson_id, server.accepted_at())
+        parts: dict[str, list[str]] = {}
+        for one in seen:
+            parts.setdefault(lesson_of(state, one), []).append(f"{versions.get_stem(one)} _flag")
+        for lesson_id, cleared in parts.items():
+            versions.note_edit(state, lesson_id, server.accepted_at(), cleared)
 
 
 @server.on("edit_poll", presenter=True)
@@ -131,14 +136,19 @@ def edit_poll(
     shuffled: bool | None = None,
     explanation: Sealed | None = None,
     flag: Sealed | None = None,
+    is_correction: bool = False,
 ) -> Reply:
-    """Correct a question, and keep its ballots. A revealed one needs its key ``opened``."""
+    """Correct a question, and keep its ballots. A revealed one needs its key ``opened``.
+
+    ``is_correction`` says that it stays the same question, whatever changes in its texts.
+    """
     basics = (kind, question, options, key, seconds, picture, weight, partial)
     checked = check(Draft(*basics, targets, unit, strict, shuffled, explanation, flag))
     with server.change() as state:
+        now = server.accepted_at()
+        corrections.note_change(state, poll_id, checked, now, is_correction=is_correction)
         corrections.correct(state, poll_id, checked, opened or "")
         _tell_phones(state, lesson_of(state, poll_id), [poll_id])
-        _note_edit(state, lessons.rounds(state, poll_id)[0])
     return {"poll_id": poll_id}
 
 
@@ -162,14 +172,14 @@ def move_poll(poll_id: str, to: Place) -> None:
         lesson["_order"].remove(poll_id)
         lesson["_order"].insert(to, poll_id)
         lessons.gather_rounds(state, lesson)
-        _note_edit(state, poll_id)
+        _note_edit(state, poll_id, ["order"])
 
 
 @server.on("delete_poll", presenter=True)
 def delete_poll(poll_id: str) -> Reply:
     """Delete a question and its ballots. No other takes its place on the screen."""
     with server.change() as state:
-        _note_edit(state, poll_id)
+        _note_edit(state, poll_id, [versions.get_stem(poll_id)])
         lessons.remove(server, state, poll_id)
     return {"poll_id": poll_id}
 
@@ -196,7 +206,7 @@ def rename_lesson(lesson_id: str, title: Title) -> None:
     """Change a lesson's title."""
     with server.change() as state:
         lessons.find(state, lesson_id)["_title"] = title
-        versions.note_edit(state, lesson_id, server.accepted_at())
+        versions.note_edit(state, lesson_id, server.accepted_at(), ["title"])
 
 
 @server.on("delete_lesson", presenter=True)
@@ -253,11 +263,11 @@ def _insert(
     return made
 
 
-def _note_edit(state: Any, poll_id: str) -> None:
+def _note_edit(state: Any, poll_id: str, parts: list[str]) -> None:
     """Mark a question's lesson as edited, unless the question belongs to one run only."""
     lesson_id = lesson_of(state, poll_id)
     if "quick" not in state["_questions"][poll_id]:
-        versions.note_edit(state, lesson_id, server.accepted_at())
+        versions.note_edit(state, lesson_id, server.accepted_at(), parts)
 
 
 def _tell_phones(state: Any, lesson_id: str, poll_ids: list[str]) -> None:

@@ -64,7 +64,7 @@ def remove_deck(lesson_id: str, tag: Tag) -> None:
         for poll_id in gone:
             del stored[poll_id]
             lessons.polls_of(state, lesson_id).pop(poll_id, None)
-        versions.note_edit(state, lesson_id, server.accepted_at())
+        versions.note_edit(state, lesson_id, server.accepted_at(), [tag])
 
 
 @server.on("slides_on_phones", presenter=True)
@@ -126,7 +126,7 @@ def remove_handout(lesson_id: str, tag: Tag) -> None:
             if tag in (tags := [one["tag"] for one in listed]):
                 del listed[tags.index(tag)]
                 state["lessons"][lesson_id].get("_files", {}).pop(tag, None)
-        versions.note_edit(state, lesson_id, server.accepted_at())
+        versions.note_edit(state, lesson_id, server.accepted_at(), [tag])
 
 
 def build_handout(tag: str, name: str, url: str, file: files.Manifest | None) -> dict[str, Any]:

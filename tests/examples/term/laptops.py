@@ -53,6 +53,13 @@ class Laptop(School):
         self.end()
         return run
 
+    def correct(self, run, poll_id, also=(), **changes):
+        """Correct a class's question in the dialog, and tick ``also``: runs, or "lesson".
+
+        ``changes`` may have ``right``, ``weight`` (0 leaves it out), ``question`` and ``options``.
+        """
+        self.page("correctParts", run, poll_id, changes, list(also))
+
     def add(self, source, keys=None):
         backup = source if isinstance(source, dict) else source.back_up()
         return self.page("addBackup", backup, keys)
@@ -75,7 +82,7 @@ class Laptop(School):
         )
 
     def list_marks(self, group):
-        """By student, her cell in each lesson of the term."""
+        """By student, her cell in each lesson of the term. Before she enrolled, she is absent."""
         header, *rows = self.page("term", group)
         end = len(header) - (header[-1] == "Note")
-        return {row[0]: row[8:end] for row in rows}
+        return {row[0]: ["absent" if one is None else one for one in row[8:end]] for row in rows}

@@ -75,8 +75,10 @@ def test_a_lesson_is_replaced_only_by_one_that_has_all_its_edits(home, restore):
     assert school.list_lessons() == home.list_lessons()
     assert school.list_offers(old) == [("lesson", "Cells (2)", "older", False)]
 
-    home.add_question(lesson_id, "At home")
     school.add_question(lesson_id, "At school")
+    for _ in range(64):
+        home.do("move_poll", poll_id=get_order(home, lesson_id)[0], to=1)
+    home.add_question(lesson_id, "At home")
     assert school.list_offers(home) == [("lesson", "Cells (2)", "both", True)]
     assert school.add(home) is None
     ends = [(title, texts[-1]) for title, texts in school.list_lessons()]

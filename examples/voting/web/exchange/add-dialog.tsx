@@ -13,6 +13,7 @@ const KINDS = [
   ["lesson", "addLessons"],
   ["class", "addClasses"],
   ["run", "addRuns"],
+  ["correction", "addCorrections"],
 ] as const;
 
 /** Returns how many there are of each kind, such as "Lessons: 2 · Results: 5". */

@@ -12,16 +12,18 @@ import { connection, send, state } from "../model/server";
 import { pickWorst, toSavedVerdict } from "../model/verdict-codes";
 import { waitUntil } from "../ui/wait-until";
 import { Carrier, uploadFile } from "./carrier";
-import type { ReportProgress, RunDocument } from "./collection";
+import type { LessonDocument, ReportProgress, RunDocument } from "./collection";
 import type { Comparison } from "./compare";
 import { findHighestCount } from "./ids";
 import { joinRuns } from "./join-runs";
 import type { ClassPlan } from "./plan-classes";
+import { addCorrection } from "./plan-corrections";
 import type { LessonPlan } from "./plan-lessons";
 import type { RunPlan } from "./plan-runs";
 
 /** The questions of one message. A character may take three bytes of a request's 64 KiB. */
 const BATCH_CHARS = 20_000;
+const MESSAGE_BYTES = 63_000;
 /** The name under which a bridge flushes a file, and keeps the files that it names. */
 const ARCHIVE_FILE = "archive.sealed";
 /** These refusals would meet all that follows, too. */
@@ -39,14 +41,34 @@ function splitIntoBatches(questions: [string, object][]): Record<string, object>
   return batches;
 }
 
+/** Returns the edits that are new here. One that no message can hold counts as unknown. */
+async function carryEdits(
+  { versions, edits = {} }: LessonDocument,
+  own: LessonDocument | undefined,
+  carrier: Carrier,
+): Promise<[string, object][]> {
+  const carried: [string, object][] = [];
+  for (const mark of versions) {
+    const edit = !own?.edits?.[mark] && edits[mark] && (await carrier.carryEdit(edits[mark]));
+    if (edit && new Blob([JSON.stringify(edit)]).size < MESSAGE_BYTES) carried.push([mark, edit]);
+  }
+  return carried;
+}
+
 async function addLesson(plan: LessonPlan, carrier: Carrier): Promise<void> {
-  const { lesson, own, id: lesson_id, title, questionIds } = plan;
+  const { given, joined, own, id: lesson_id, title, questionIds } = plan;
+  const lesson = joined?.lesson ?? given;
+  carrier.skipSeals(joined?.sealedHere ?? []);
   const basis = own?.versions[own.versions.length - 1] ?? "";
   const questions: [string, object][] = [];
   for (const [there, here] of questionIds) {
     const question = await carrier.carryQuestion(lesson.questions[there] as Question);
     questions.push([here, toMessageMembers(question)]);
   }
+  // An overruled version is stored as a new question before it is overwritten.
+  if (joined)
+    questions.sort(([a], [b]) => Number(!!own?.questions[a]) - Number(!!own?.questions[b]));
+  const edits = await carryEdits(lesson, own, carrier);
   const [decks, files] = [{ ...lesson._decks }, new Map<string, object>()];
   for (const [tag, file] of Object.entries(lesson._files ?? {})) {
     // A deck never changes under its tag, but a file has it encrypted anew.
@@ -58,6 +80,8 @@ async function addLesson(plan: LessonPlan, carrier: Carrier): Promise<void> {
   for (const batch of splitIntoBatches(questions))
     await send("put_questions", { lesson_id, basis, title, questions: batch });
   for (const [tag, manifest] of files) await send("put_file", { lesson_id, basis, tag, manifest });
+  for (const batch of edits.length > 0 ? splitIntoBatches(edits) : [])
+    await send("put_edits", { lesson_id, basis, edits: batch });
   await send("finish_lesson", {
     lesson_id,
     basis,
@@ -109,14 +133,15 @@ async function addRun(plan: RunPlan, basis: VotingState, carrier: Carrier): Prom
   const { manifest } = await uploadFile(await connection.seal(run), ARCHIVE_FILE, "text/plain");
   const { id: run_id, name: _, ...summary } = summarizeRun(run);
   const questions = new Set(Object.values(numberQuestions(run.order, run.polls))).size;
-  const { _catch_up: catch_up } = run.names;
-  const about = { ...summary, questions, verdict, ...(catch_up && { catch_up }) };
-  const keep = Object.keys(corrections).filter((id) => corrections[id] === own?.corrections[id]);
+  const about = { ...summary, questions, verdict };
+  // Those that are replaced stay until then, or an interruption would lose them.
+  const keep = Object.keys(corrections).filter((id) => own?.corrections[id]);
   const item = basis._archive[run_id];
   const seen = item ? `${item.file?.sha256} ${item.about.amendments?.length ?? 0}` : "";
   await send("put_run", { run_id, basis: seen, about, manifest, keep });
   for (const [poll_id, correction] of Object.entries(corrections))
-    if (!keep.includes(poll_id)) await send("put_correction", { run_id, poll_id, ...correction });
+    if (correction !== own?.corrections[poll_id])
+      await send("put_correction", { run_id, poll_id, ...correction });
 }
 
 function pickPlans<Plan extends { relation: string }>(
@@ -126,6 +151,22 @@ function pickPlans<Plan extends { relation: string }>(
   return [...plans].flatMap(([key, plan]) =>
     keys.has(key) && plan.relation !== "busy" ? plan : [],
   );
+}
+
+/** Waits until the state has all that was sent. It lags behind replies. */
+async function awaitState(): Promise<void> {
+  const count = await send<number>("reserve_ids", { up_to: 0 });
+  await send("reserve_ids", { up_to: count + 1 });
+  await waitUntil(() => state.value.created > count);
+}
+
+/** Notes which classes the teacher has unticked, so that their corrections are not offered again. */
+async function noteLeftOut({ offers, corrections }: Comparison, keys: Set<string>): Promise<void> {
+  for (const { key, ticked } of offers) {
+    const plan = ticked && !keys.has(key) && corrections.get(key);
+    if (plan && state.peek()._archive[plan.run.id])
+      await send("leave_out_run", { run_id: plan.run.id, marks: plan.marks });
+  }
 }
 
 /**
@@ -146,12 +187,13 @@ export async function addOffers(
     ...lessons.flatMap(({ id, questionIds }) => [id, ...questionIds.values()]),
     ...runs.flatMap(({ theirs: { run } }) => [run.id, run.lesson_id, ...run.order]),
   ];
-  if (lessons.length + classes.length + runs.length === 0) return { added: 0, problems: [] };
-  const count = await send<number>("reserve_ids", { up_to: findHighestCount(ids) });
+  const corrections = pickPlans(comparison.corrections, keys);
+  const all = lessons.length + classes.length + runs.length + corrections.length;
+  if (all === 0) return { added: 0, problems: [] };
+  await send("reserve_ids", { up_to: findHighestCount(ids) });
 
   const carrier = new Carrier(comparison.collection, comparison.basis);
-  const [all, failed] = [lessons.length + classes.length + runs.length, new Set<object>()];
-  const problems: string[] = [];
+  const [failed, problems] = [new Set<object>(), [] as string[]];
   let added = 0;
   async function attempt(plan: object, label: string, work: () => Promise<void>): Promise<void> {
     report((added + failed.size) / all);
@@ -172,8 +214,11 @@ export async function addOffers(
     await attempt(plan, describeRun(plan.theirs.run), () =>
       addRun(plan, comparison.basis, carrier),
     );
-  // The state lags behind replies, and the next comparison must see all of this.
-  await send("reserve_ids", { up_to: count + 1 });
-  await waitUntil(() => state.value.created > count);
+  if (comparison.corrections.size > 0) await awaitState();
+  for (const plan of corrections)
+    await attempt(plan, describeRun(plan.run), () => addCorrection(plan));
+  await noteLeftOut(comparison, keys);
+  // The next comparison must see all of this.
+  await awaitState();
   return { added, problems: [...problems, ...carrier.problems] };
 }

@@ -4,7 +4,7 @@ import { share } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { explain } from "/lib/words.js";
 import { connection } from "../model/server";
-import type { Collection } from "./collection";
+import type { Collection, LessonEdit } from "./collection";
 
 interface SharedFile {
   id: string;
@@ -68,6 +68,11 @@ export class Carrier {
     return own;
   }
 
+  /** Says that these values are sealed for this laptop already. */
+  skipSeals(values: Iterable<string>): void {
+    for (const sealed of values) this.seals.set(sealed, Promise.resolve(sealed));
+  }
+
   /** Returns a question, a poll or a correction with its sealed values and its picture carried. */
   async carryQuestion<Asked extends Partial<Question>>(given: Asked): Promise<Asked> {
     const question = { ...given };
@@ -79,6 +84,14 @@ export class Carrier {
     if (!given.picture) return question;
     const { id, manifest } = await this.carryFile(given.picture._manifest, given.picture.id);
     return { ...question, picture: { alt: given.picture.alt, id, _manifest: manifest } };
+  }
+
+  /** Carries what an edit of a lesson has changed. */
+  async carryEdit(edit: LessonEdit): Promise<LessonEdit> {
+    if (!edit.correction) return edit;
+    const before = await this.carryQuestion(edit.correction.before);
+    const after = await this.carryQuestion(edit.correction.after);
+    return { ...edit, correction: { ...edit.correction, before, after } };
   }
 
   /** Carries a corrected key, which has a further sealed value inside. */

@@ -51,7 +51,8 @@ export function describeLesson(now: VotingState, id: string): LessonDocument | u
   });
   const [_order, questions] = [prepared.map(([one]) => one), Object.fromEntries(prepared)];
   const versions = lesson._versions?.match(/.{6}/g) ?? [];
-  return { id, _title, _order, _decks, _files, _handouts, _on_phones, versions, questions };
+  const material = { _decks, _files, _handouts, _on_phones };
+  return { id, _title, _order, ...material, versions, edits: lesson._edits ?? {}, questions };
 }
 
 export const isEmptyLesson = ({ _title, _order, _handouts }: LessonDocument): boolean =>
@@ -92,7 +93,12 @@ export function listRunLabels(now: VotingState): (RunLabel & { isUsed: boolean }
   return [...archived, ...others];
 }
 
-async function readRun(now: VotingState, id: string, reader: ArchiveReader): Promise<RunDocument> {
+/** Reads an archived run, with its corrections beside it. */
+export async function readRun(
+  now: VotingState,
+  id: string,
+  reader: ArchiveReader,
+): Promise<RunDocument> {
   const item = now._archive[id] as ArchiveItem;
   const { corrections = {}, corrected_at = {} } = item.about;
   const dated = Object.entries(corrections).map(

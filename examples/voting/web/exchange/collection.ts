@@ -8,6 +8,8 @@ declare global {
   interface Lesson {
     /** A mark for each of its last edits, in one string (versions.py). */
     _versions?: string;
+    /** What was changed with each of those marks. Earlier releases did not note that. */
+    _edits?: Record<string, LessonEdit>;
     /** Adding it from elsewhere was interrupted. */
     _unfinished?: true;
   }
@@ -20,6 +22,20 @@ declare global {
   }
 }
 
+/** What a correction compares or changes of a question. `image` is the hash of its picture. */
+export type QuestionVersion = { image?: string } & Pick<
+  Question,
+  "kind" | "question" | "options" | "targets" | "unit" | "_sealed" | "weight" | "partial" | "strict"
+>;
+
+/** What one edit of a lesson has changed (versions.py). Ids are stems. */
+export interface LessonEdit {
+  at: number;
+  parts: string[];
+  /** `runs` has the keys of the runs about which the teacher has decided. */
+  correction?: { id: string; before: QuestionVersion; after: QuestionVersion; runs: string[] };
+}
+
 /** A lesson with its questions, without those that belong to one run only. */
 export interface LessonDocument extends Pick<
   Lesson,
@@ -28,6 +44,7 @@ export interface LessonDocument extends Pick<
   id: string;
   /** A mark for each of its last edits, the oldest first (versions.py). */
   versions: string[];
+  edits?: Record<string, LessonEdit>;
   questions: Record<string, Question>;
 }
 
@@ -75,17 +92,18 @@ export type ReportProgress = (done: number) => void;
  * How something in a collection relates to this laptop's data.
  *
  * - `newer`: it has changes that this laptop lacks.
- * - `both`: a lesson was edited on both sides, so it would be kept twice.
+ * - `both`: a lesson was edited on both sides. It is joined if that is possible, and else kept twice.
  * - `older`: an earlier version of a lesson, which would be kept beside today's.
  * - `deleted`: she has deleted it here.
  * - `busy`: it differs, but cannot change until the class is ended.
+ * - `corrected`: a question was corrected on a laptop that did not have this class's results.
  */
-export type Relation = "new" | "newer" | "both" | "older" | "deleted" | "busy";
+export type Relation = "new" | "newer" | "both" | "older" | "deleted" | "busy" | "corrected";
 
 /** Something that can be added. Adding a run adds its class's changes too. */
 export interface Offer {
   key: string;
-  kind: "lesson" | "class" | "run";
+  kind: "lesson" | "class" | "run" | "correction";
   relation: Relation;
   /** Whether it is ticked at first. */
   ticked: boolean;
@@ -96,6 +114,10 @@ export interface Offer {
   date?: number | null;
   questions?: number;
   students?: number;
+  /** For a lesson that is joined with its version here: the numbers of the questions that clash. */
+  clashes?: number[];
+  /** For a correction: the number of its question, and whether it may not be meant for this class. */
+  correction?: { number: number; isDoubtful: boolean };
   /** For a class that is here already: whom its list would gain, rename, or lose by a deletion. */
   listChanges?: { added: string[]; renamed: [from: string, to: string][]; deleted: string[] };
 }

@@ -6,15 +6,18 @@ import { summarizeRun } from "../classes/runs";
 import { numberQuestions } from "../model/rounds";
 import { state } from "../model/server";
 import type { Collection, Offer, Relation, ReportProgress } from "./collection";
+import { getRunKey } from "./ids";
 import { planClasses } from "./plan-classes";
 import type { ClassPlan } from "./plan-classes";
+import { planCorrections } from "./plan-corrections";
+import type { CorrectionPlan } from "./plan-corrections";
 import { planLessons } from "./plan-lessons";
 import type { LessonPlan } from "./plan-lessons";
 import { planRuns } from "./plan-runs";
 import type { RunPlan } from "./plan-runs";
 
 export interface Comparison {
-  /** What is new or differs: lessons, then classes, then runs. */
+  /** What is new or differs: lessons, classes, runs, and then the corrections that runs lack. */
   offers: Offer[];
   /** How many things are here already. */
   same: number;
@@ -26,13 +29,16 @@ export interface Comparison {
   lessons: Map<string, LessonPlan>;
   classes: Map<string, ClassPlan>;
   runs: Map<string, RunPlan>;
+  corrections: Map<string, CorrectionPlan>;
 }
 
 type Details = Omit<Offer, "key" | "kind" | "relation" | "ticked">;
 
-function describeLesson({ title, lesson }: LessonPlan): Details {
-  const questions = Object.keys(numberQuestions(lesson._order, lesson.questions)).length;
-  return { title, className: "", questions };
+function describeLesson({ title, given, joined }: LessonPlan): Details {
+  const { _order, questions } = joined?.lesson ?? given;
+  const numbers = numberQuestions(_order, questions);
+  const clashes = joined && { clashes: joined.clashes.flatMap((id) => numbers[id] ?? []) };
+  return { title, className: "", questions: Object.keys(numbers).length, ...clashes };
 }
 
 function describeClass({ entry, own, list, edit }: ClassPlan): Details {
@@ -53,6 +59,21 @@ function describeRun({ theirs: { run } }: RunPlan): Details {
   const { title, name: className, date, students } = summarizeRun(run);
   const questions = new Set(Object.values(numberQuestions(run.order, run.polls))).size;
   return { title, className, date, students, questions };
+}
+
+/** Its key is the same in a later comparison, in which other corrections may have been made. */
+function offerCorrection({ run, pollId, isDoubtful, isWanted }: CorrectionPlan): Offer {
+  const number = run.numbers?.[pollId] ?? numberQuestions(run.order, run.polls)[pollId] ?? 0;
+  return {
+    key: `correction ${getRunKey(run)} ${pollId}`,
+    kind: "correction",
+    relation: "corrected",
+    ticked: isWanted && !isDoubtful,
+    title: run.title,
+    className: run.name,
+    date: run.date,
+    correction: { number, isDoubtful },
+  };
 }
 
 export async function compareCollection(
@@ -92,6 +113,15 @@ export async function compareCollection(
     runs: offer("run", runs.plans, describeRun),
   };
   const same = lessons.length + classes.plans.length + runs.plans.length - offers.length;
-  const problems = [...new Set([...collection.problems, ...classes.problems, ...runs.problems])];
-  return { offers, same, problems, collection, basis: now, ...planned };
+  const lacking = await planCorrections(now, collection, lessons, runs.plans);
+  const corrections = new Map<string, CorrectionPlan>();
+  for (const plan of lacking.plans) {
+    const made = offerCorrection(plan);
+    offers.push(made);
+    corrections.set(made.key, plan);
+  }
+  const problems = [
+    ...new Set([collection, classes, runs, lacking].flatMap((one) => one.problems)),
+  ];
+  return { offers, same, problems, collection, basis: now, ...planned, corrections };
 }

@@ -20,8 +20,12 @@ const describe = (correction: Correction): string =>
 
 /** Returns what two corrections say together. Its key is still sealed as in the one it came from. */
 function joinParts(poll: Poll, earlier: Correction, later: Correction): Correction {
-  const pick = (part: string): Correction =>
-    getChangeTime(earlier, part) > getChangeTime(later, part) ? earlier : later;
+  // Corrections that were carried to a class on both laptops can have the same time.
+  const isPreferred = describe(earlier) > describe(later);
+  function pick(part: string): Correction {
+    const lead = getChangeTime(earlier, part) - getChangeTime(later, part);
+    return (lead ? lead > 0 : isPreferred) ? earlier : later;
+  }
   const parts = Object.keys({ ...earlier.changed, ...later.changed });
   const joined = {
     ...pick("key"),
@@ -59,18 +63,22 @@ export async function joinKeys(
   const corrections = { ...theirs.corrections };
   for (const [id, { sealed, at }] of Object.entries(theirs.corrections)) {
     const [stored, poll] = [own.corrections[id], own.run.polls[id]];
-    if (!stored || !poll || stored.at === at) continue;
+    if (!stored || !poll) continue;
     const opened = await Promise.all([ownReader.open(stored.sealed), collection.open(sealed)]);
     const [mine, other] = opened as (Correction | null)[];
     // An undoing, or a correction of an earlier release, counts as a whole.
     if (!mine?.changed || !other?.changed) continue;
     const joined = at > stored.at ? joinParts(poll, mine, other) : joinParts(poll, other, mine);
-    if (describe(joined) === describe(mine)) {
+    // A later time matters even with the same value: it keeps a lesson's correction from the class.
+    const isNoLater = Object.entries(joined.changed ?? {}).every(
+      ([part, time]) => time <= getChangeTime(mine, part),
+    );
+    if (isNoLater && describe(joined) === describe(mine)) {
       corrections[id] = { ...stored, isOwn: true };
       continue;
     }
     const [from, source] =
-      joined.commitment === mine.commitment ? [mine, ownReader] : [other, collection];
+      joined._sealed === mine._sealed ? [mine, ownReader] : [other, collection];
     const open = (value: string): Promise<unknown> => source.open(value);
     const later = Math.max(at, stored.at) + TICK;
     corrections[id] = { sealed: await sealJoined(joined, from, open), at: later, isOwn: true };

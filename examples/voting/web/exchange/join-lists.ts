@@ -1,5 +1,5 @@
 // Joins the list of a class here with its list elsewhere. Of each member of an entry, the later edit
-// counts. Every tie is broken by the values alone, so both laptops come to the same list.
+// counts, but the earlier enrolment. Every tie is broken by the values alone, so both laptops come to the same list.
 
 import { findFreeId } from "../classes/list";
 import type { ListEdit } from "../classes/list";
@@ -8,8 +8,26 @@ import { hashName, matchName, normalizeName } from "../model/names";
 import type { StudentList } from "../model/names";
 import { toCanonicalJson } from "./ids";
 
-const MEMBERS = ["deleted", "name", "code", "into", "unapproved", "unlisted", "gradebook"] as const;
+const MEMBERS = [
+  "deleted",
+  "name",
+  "code",
+  "into",
+  "unapproved",
+  "unlisted",
+  "gradebook",
+  "enrolled",
+] as const;
 type Member = (typeof MEMBERS)[number];
+
+/** How an edit says that an entry lacks a member. */
+const UNSET: Partial<Record<Member, unknown>> = {
+  deleted: false,
+  into: null,
+  unapproved: false,
+  unlisted: false,
+  enrolled: 0,
+};
 
 /** Edits without a time of their own count from 0 (list.ts), and never get this far. */
 export const EARLIEST_TIME = 1000;
@@ -84,6 +102,7 @@ const describeMember = (student: Partial<Student>, member: Member): string =>
   student[member] ? toCanonicalJson(student[member]) : "";
 
 function prefersTheirs(own: Student, theirs: Student, member: Member): boolean {
+  if (member === "enrolled") return !theirs.deleted && (theirs.enrolled ?? 0) < (own.enrolled ?? 0);
   const [mine, other] = [describeMember(own, member), describeMember(theirs, member)];
   // The entry of a deleted student has lost these.
   const isNeeded = member === "name" || member === "code" || member === "gradebook";
@@ -99,7 +118,7 @@ function joinEntries(own: Student, theirs: Student): Student {
   const joined = { ...own, changed: { ...own.changed } };
   for (const member of MEMBERS) {
     if (prefersTheirs(own, theirs, member)) {
-      Object.assign(joined, { [member]: theirs[member] ?? (member === "into" ? null : false) });
+      Object.assign(joined, { [member]: theirs[member] ?? UNSET[member] });
       joined.changed[member] = getTime(theirs, member);
       // A new code shuts out the phones that had the old one.
       if (member === "code" && own.code && getTime(theirs, member) > EARLIEST_TIME)

@@ -173,6 +173,9 @@ function joinCorrections(roll: Names, ...copies: RunDocument[]): RunDocument["co
   return joined;
 }
 
+const pickLaterLink = (own?: ColumnLink, theirs?: ColumnLink): ColumnLink | undefined =>
+  theirs && theirs.at > (own?.at ?? -1) ? theirs : own;
+
 /** Returns this laptop's copy of a run with all that the other copy adds. */
 export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   const filing = wasFiledLater(theirs.run, own.run) ? theirs.run : own.run;
@@ -197,6 +200,8 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   addAnswers(run, rest.run, !!erasedAt);
   addFinalKeys(run, rest.run);
   addAmendments(run.names, rest.run.names);
+  const column = pickLaterLink(mine.run.names._column, other.run.names._column);
+  if (column) run.names._column = column;
   const filedAt = filing.names._changed?.["class"];
   if (filedAt) run.names._changed = { ...run.names._changed, class: filedAt };
   const { id, lesson_id, title } = own.run;
@@ -218,5 +223,5 @@ export function describeResults({ run, corrections }: RunDocument): string {
   const times = Object.entries(corrections).map(([id, { at }]) => [id, at] as const);
   const amendments = AMENDMENT_KINDS.map((kind) => run.names._amendments?.[kind] ?? {});
   const parts = [polls, seats, times].map((entries) => Object.fromEntries<unknown>(entries));
-  return toCanonicalJson([run.class_id, parts, amendments]);
+  return toCanonicalJson([run.class_id, run.names._column, parts, amendments]);
 }

@@ -139,7 +139,9 @@ export async function addLateVotes(id: string, requests: LateRequest[]): Promise
   const runs = [changed as RunDocument];
   const comparison = await compareCollection({ ...collection, classes, runs });
   const keys = comparison.offers.flatMap(({ kind, key }) => (kind === "run" ? key : []));
-  const { added, problems } = await addOffers(comparison, new Set(keys));
+  // She is not shown the corrections, so leaving them out must not count as her decision.
+  const onlyRuns = { ...comparison, corrections: new Map() };
+  const { added, problems } = await addOffers(onlyRuns, new Set(keys));
   if (problems.length || !added)
     throw new Error([...comparison.problems, ...problems].join(" ") || t("lateNotAdded"));
 }

@@ -17,12 +17,12 @@ interface Group {
   offers: Offer[];
 }
 
-const RELATIONS: Relation[] = ["new", "newer", "both", "older", "deleted", "busy"];
+const RELATIONS: Relation[] = ["new", "newer", "both", "older", "deleted", "busy", "corrected"];
 
 const getGroupId = ({ kind, className }: Offer): string =>
   kind === "lesson" ? "" : `class ${className}`;
 
-const getRank = ({ kind, date }: Offer): number => (kind === "run" ? (date ?? 0) : -1);
+const getRank = ({ date }: Offer): number => (date === undefined ? -1 : (date ?? 0));
 
 /** Returns the lessons, and then each class with its results by date. */
 function groupOffers(offers: Offer[]): Group[] {
@@ -62,9 +62,10 @@ function setTicks(ticks: Ticks, offers: Offer[], on: boolean): void {
 const getTitle = ({ kind, title }: Offer): string =>
   kind === "class" ? t("addClassList") : formatTitle(title);
 
-const listFacts = ({ kind, date, students, questions }: Offer): string[] =>
+const listFacts = ({ date, students, questions, correction }: Offer): string[] =>
   [
-    kind === "run" ? formatDate(date ?? null) : "",
+    date === undefined ? "" : formatDate(date),
+    correction ? t("addQuestionNumber", correction.number) : "",
     students === undefined ? "" : t("runStudents", students),
     questions === undefined ? "" : t("runQuestions", questions),
   ].filter(Boolean);
@@ -106,16 +107,19 @@ interface GroupProps {
   drawRow: (offer: Offer) => VNode;
 }
 
+/** Whether a row may delete students, change marks or name a clash, and so is never folded away. */
+const needsReading = ({ kind, clashes = [] }: Offer): boolean =>
+  kind === "class" || kind === "correction" || clashes.length > 0;
+
 /** Draws a group. A long one is folded, so that a keyboard soon reaches the next. */
 function OfferGroup({ group: { name, offers }, ticks, drawRow }: GroupProps): VNode {
   const [isOpen, setOpen] = useState(false);
   const free = offers.filter(({ relation }) => relation !== "busy");
   const ticked = completeChoice(offers, ticks.value);
   const count = free.filter((one) => ticked.has(one)).length;
-  // A class's own row may delete students, so it is never folded away.
   const isLong = offers.length > SHORT_LIST;
-  const shown = offers.filter(({ kind }) => !isLong || kind === "class");
-  const folded = offers.filter(({ kind }) => isLong && kind !== "class");
+  const shown = offers.filter((one) => !isLong || needsReading(one));
+  const folded = offers.filter((one) => isLong && !needsReading(one));
   return (
     <div class="offers" role="group" aria-label={name} data-testid="offer-group">
       <label class="switch">
@@ -152,7 +156,10 @@ const countRelations = (offers: Offer[]): string =>
   }).join(" · ");
 
 /** Says what adding would do, where the relation's name does not. */
-function describeEffect({ kind, relation }: Offer): string {
+function describeEffect({ kind, relation, clashes, correction }: Offer): string {
+  if (correction) return t(correction.isDoubtful ? "addMayNotFit" : "addMarksAgain");
+  if (clashes && relation === "both")
+    return clashes.length > 0 ? t("addClashes", clashes.join(", ")) : t("addJoins");
   if (relation === "newer") return t(kind === "lesson" ? "addReplaces" : "addJoins");
   if (relation === "both" || relation === "older") return t("addBeside");
   return relation === "busy" ? t("addEndFirst") : "";

@@ -1,11 +1,13 @@
 // Decides what becomes of each lesson of a collection: it is here already, replaces an earlier
-// version of itself, or is added. versions.py says what a lesson's marks mean.
+// version of itself, is joined with its version here, or is added. versions.py says what a lesson's
+// marks mean.
 
 /* oxlint-disable no-await-in-loop -- one lesson at a time keeps the page responsive */
 
 import { ownReader } from "../classes/runs";
 import { describeLesson, isEmptyLesson } from "./collect";
 import type { Collection, LessonDocument, Relation } from "./collection";
+import { follows, getLastMark } from "./edits";
 import {
   claimId,
   findFreeLabel,
@@ -15,9 +17,16 @@ import {
   removeNumber,
   toCanonicalJson,
 } from "./ids";
+import { hasJustJoined, joinLessons } from "./join-lessons";
+import type { JoinedLesson } from "./join-lessons";
+import { describeQuestion, tidy } from "./join-questions";
 
 export interface LessonPlan {
-  lesson: LessonDocument;
+  given: LessonDocument;
+  /** What it becomes together with `own`, if both were edited. */
+  joined?: JoinedLesson;
+  /** The later version of it that is here. Its results belong to that. */
+  successor?: LessonDocument | undefined;
   relation: Relation | "same";
   /** The lesson here that it is, or replaces. */
   own: LessonDocument | undefined;
@@ -27,20 +36,9 @@ export interface LessonPlan {
   questionIds: Map<string, string>;
 }
 
-/** The server tidies the spaces in a text. */
-const tidy = (text: string): string => text.normalize().replace(/\s+/g, " ").trim();
-
-/** Returns all that is not sealed of a lesson, without ids. A key is known by its commitment. */
+/** Returns all that is not sealed of a lesson, without ids. */
 function describeContent(lesson: LessonDocument): string {
-  const questions = lesson._order.map((id) => {
-    const stored = lesson.questions[id] as Question;
-    const { question, options, targets = [], picture, weight = 1, unit = "", ...rest } = stored;
-    const { kind, seconds, commitment, page, partial, strict, shuffled, _explanation } = rest;
-    const texts = [[question, unit], options, targets].map((all) => all.map(tidy));
-    const switches = [partial, strict, shuffled, _explanation].map(Boolean);
-    const shown = picture && [picture.alt, picture._manifest.sha256];
-    return [kind, texts, switches, weight, seconds, commitment, page, shown];
-  });
+  const questions = lesson._order.map((id) => describeQuestion(lesson.questions[id] as Question));
   const handouts = (lesson._handouts ?? []).map(({ tag, name, url }) => [
     tidy(name),
     url ?? lesson._files?.[tag]?.sha256,
@@ -62,14 +60,8 @@ async function haveSameExplanations(
   return (await Promise.all(answers).catch(() => [false])).every(Boolean);
 }
 
-const getLastMark = ({ versions }: LessonDocument): string => versions[versions.length - 1] ?? "";
-
-/** Whether `later` has every edit of `earlier`, and more. */
-const follows = (later: LessonDocument, earlier: LessonDocument): boolean =>
-  later.versions.slice(0, -1).includes(getLastMark(earlier));
-
 /** Whether two lessons with the same stem of an id were once one. */
-const areRelated = (one: LessonDocument, other: LessonDocument): boolean =>
+export const areRelated = (one: LessonDocument, other: LessonDocument): boolean =>
   isRandomId(one.id) || one.versions.some((mark) => other.versions.includes(mark));
 
 function wasDeleted(notes: string[], lesson: LessonDocument, hasRelative: boolean): boolean {
@@ -79,6 +71,9 @@ function wasDeleted(notes: string[], lesson: LessonDocument, hasRelative: boolea
     return !hasRelative && (isRandomId(lesson.id) || first === lesson.versions[0]);
   });
 }
+
+const isTaught = (now: VotingState, id: string): boolean =>
+  Object.keys((id === now.lesson ? now : now._paused[id])?.polls ?? {}).length > 0;
 
 /** Returns how a lesson relates to those here that have its id's stem, if none of them is it. */
 function relate(
@@ -91,13 +86,11 @@ function relate(
   const free = namesakes.filter(({ id }) => !claimed.has(id));
   const rank = (one: LessonDocument): number => lesson.versions.indexOf(getLastMark(one));
   const [earlier] = free.filter((one) => follows(lesson, one)).sort((a, b) => rank(b) - rank(a));
-  const isTaught = (id: string): boolean =>
-    Object.keys((id === now.lesson ? now : now._paused[id])?.polls ?? {}).length > 0;
-  if (earlier) return [isTaught(earlier.id) ? "busy" : "newer", earlier];
+  if (earlier) return [isTaught(now, earlier.id) ? "busy" : "newer", earlier];
   if (namesakes.some((one) => follows(one, lesson))) return ["older"];
   const isBlank = (one: LessonDocument): boolean =>
     !!now.lessons[one.id]?._unfinished || (one.versions.length === 0 && isEmptyLesson(one));
-  const blank = free.find((one) => isBlank(one) && !isTaught(one.id));
+  const blank = free.find((one) => isBlank(one) && !isTaught(now, one.id));
   const hasRelative = namesakes.some((one) => !isBlank(one) && areRelated(one, lesson));
   const relation = wasDeleted(notes, lesson, hasRelative) ? "deleted" : hasRelative && "both";
   return blank ? [relation || "new", blank] : [relation || "new"];
@@ -146,6 +139,30 @@ function placeQuestions(
   return new Map(placed);
 }
 
+/** Joins a lesson with its version here. Once either laptop has two versions, they stay apart. */
+async function planJoining(
+  now: VotingState,
+  collection: Collection,
+  given: LessonDocument,
+  namesakes: LessonDocument[],
+  taken: Set<string>,
+): Promise<LessonPlan | undefined> {
+  const isRelative = (one: LessonDocument): boolean =>
+    getStem(one.id) === getStem(given.id) && areRelated(one, given);
+  const [own, ...further] = namesakes.filter(isRelative);
+  if (!own || further.length > 0 || collection.lessons.filter(isRelative).length > 1)
+    return undefined;
+  const joined = await joinLessons(
+    { lesson: own, open: (sealed) => ownReader.open(sealed) },
+    { lesson: given, open: (sealed) => collection.open(sealed) },
+  );
+  if (!joined) return undefined;
+  const { lesson } = joined;
+  const relation = isTaught(now, own.id) ? "busy" : "both";
+  const questionIds = placeQuestions(lesson, own, own.id !== getStem(own.id), taken);
+  return { given, joined, relation, own, id: own.id, title: lesson._title, questionIds };
+}
+
 export async function planLessons(now: VotingState, collection: Collection): Promise<LessonPlan[]> {
   const all = Object.keys(now.lessons).flatMap((id) => describeLesson(now, id) ?? []);
   const whole = all.filter(({ id }) => !now.lessons[id]?._unfinished);
@@ -155,16 +172,35 @@ export async function planLessons(now: VotingState, collection: Collection): Pro
   const claimed = new Set(Array.from(same.values(), ({ id }) => id));
   const taken = new Set(Object.keys({ ...now.lessons, ...now._questions }));
   const titles = new Map(whole.map(({ id, _title }) => [id, _title]));
-  return collection.lessons.map((lesson): LessonPlan => {
-    const twin = same.get(lesson.id);
+  async function planLesson(lesson: LessonDocument): Promise<LessonPlan> {
+    const [twin, stem] = [same.get(lesson.id), getStem(lesson.id)];
+    const namesakes = byStem.get(stem) ?? [];
+    const join = (): Promise<LessonPlan | undefined> =>
+      planJoining(now, collection, lesson, namesakes, taken);
     if (twin) {
+      // Equal content may come from different edits, which later comparisons must know of.
+      const joining = !isTaught(now, twin.id) && (await join());
+      if (joining) return joining;
       const ids = lesson._order.map((id, at): [string, string] => [id, twin._order[at] ?? id]);
       const { id, _title: title } = twin;
-      return { lesson, relation: "same", own: twin, id, title, questionIds: new Map(ids) };
+      return { given: lesson, relation: "same", own: twin, id, title, questionIds: new Map(ids) };
     }
-    const stem = getStem(lesson.id);
-    const namesakes = byStem.get(stem) ?? [];
+    const successor = namesakes.find((one) => follows(one, lesson));
+    if (successor && hasJustJoined(successor, lesson)) {
+      const { id, _title: title } = successor;
+      return {
+        given: lesson,
+        successor,
+        relation: "same",
+        own: successor,
+        id,
+        title,
+        questionIds: new Map(),
+      };
+    }
     const [relation, own] = relate(now, lesson, namesakes, claimed, notes.get(stem) ?? []);
+    const joining = relation === "both" && !own && (await join());
+    if (joining) return joining;
     const id = own?.id ?? claimId(lesson.id, taken);
     claimed.add(id);
     const others = new Set(namesakes.flatMap((one) => (one.id === id ? [] : titles.get(one.id))));
@@ -172,6 +208,17 @@ export async function planLessons(now: VotingState, collection: Collection): Pro
     titles.set(id, title);
     if (!own) byStem.set(stem, [...namesakes, { ...lesson, id, versions: [] }]);
     const questionIds = placeQuestions(lesson, own, id !== stem, taken);
-    return { lesson, relation, own, id, title, questionIds };
-  });
+    return {
+      given: lesson,
+      successor: own ? undefined : successor,
+      relation,
+      own,
+      id,
+      title,
+      questionIds,
+    };
+  }
+  const plans: LessonPlan[] = [];
+  for (const lesson of collection.lessons) plans.push(await planLesson(lesson));
+  return plans;
 }

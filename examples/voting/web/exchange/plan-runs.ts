@@ -9,7 +9,7 @@ import { joinKeys } from "./join-keys";
 import { describeResults, joinRuns } from "./join-runs";
 import type { ClassPlan } from "./plan-classes";
 import type { LessonPlan } from "./plan-lessons";
-import { translatePolls, translateStudents } from "./translate-run";
+import { translatePolls, translateRuns, translateStudents } from "./translate-run";
 
 export interface RunPlan {
   /** The run with this laptop's ids. What is sealed in it is still the collection's. */
@@ -22,7 +22,7 @@ export interface RunPlan {
 
 /** Returns a run under its class here. Its roll gives no list to that: the class's edits do. */
 function fileRun({ run, corrections }: RunDocument, group: ClassPlan | undefined): RunDocument {
-  const { _listed, cards: _, claims: __, offers: ___, ...roll } = run.names;
+  const { _listed, cards: _, claims: __, offers: ___, earlier: ____, ...roll } = run.names;
   if (!group)
     return { run: { ...run, name: "", class_id: hashName(""), names: roll }, corrections };
   const find = createIdFinder(roll, group.theirs.list);
@@ -40,12 +40,26 @@ const isSameRun = ({ run: one }: RunDocument, { run: other }: RunDocument): bool
     ),
   );
 
+/** Returns the ids that some questions have here, by those that they were asked with. */
+function matchByStem(asked: string[], here: string[]): Map<string, string> {
+  const left = groupBy(here, getStem);
+  const pairs = asked.flatMap((one): [string, string][] => {
+    const match = left.get(getStem(one))?.shift();
+    return match ? [[one, match]] : [];
+  });
+  return new Map(pairs);
+}
+
 /** Returns the lesson here that a run belongs to, and its questions' ids here by those there. */
 function findLesson(
   now: VotingState,
   { lesson_id: id, order, polls }: ArchivedRun,
   plan: LessonPlan | undefined,
 ): { id: string; questionIds: Map<string, string> } {
+  if (plan?.successor)
+    return { id: plan.successor.id, questionIds: matchByStem(order, plan.successor._order) };
+  if (plan?.joined)
+    return { id: plan.id, questionIds: matchByStem(order, [...plan.questionIds.values()]) };
   if (plan) return plan;
   const asked = (now.lessons[id]?._order ?? []).filter((one) => order.includes(one));
   const isIt =
@@ -75,12 +89,8 @@ function matchPolls(
   own: RunDocument | undefined,
   inLesson: Map<string, string>,
 ): Map<string, string> {
-  const left = groupBy(own?.run.order ?? [], getStem);
-  const ids = order.flatMap((id): [string, string][] => {
-    const match = left.get(getStem(id))?.shift() ?? inLesson.get(id);
-    return match ? [[id, match]] : [];
-  });
-  return new Map(ids);
+  const inCopy = matchByStem(order, own?.run.order ?? []);
+  return new Map([...[...inLesson].filter(([id]) => order.includes(id)), ...inCopy]);
 }
 
 /** Finds what a run adds to its copy here, if it has one. */
@@ -110,7 +120,7 @@ export async function planRuns(
     groupBy(labels, getRunKey),
     groupBy(loaded.runs, (one) => getRunKey(one.run)),
   ];
-  const lessons = new Map(lessonPlans.map((plan) => [plan.lesson.id, plan]));
+  const lessons = new Map(lessonPlans.map((plan) => [plan.given.id, plan]));
   const groups = new Map(classPlans.map((plan) => [plan.theirs.id, plan]));
   const unfinished = new Set([now.run, ...Object.values(now._paused)].map(({ id }) => id));
   const taken = new Set([...Object.keys(now._archive), ...unfinished]);
@@ -131,9 +141,9 @@ export async function planRuns(
     runIds.set(given.run.id, (theirs.run.id = own?.run.id ?? claimId(given.run.id, taken)));
     return [{ theirs, own, group, relation: deleted.has(key) ? "deleted" : "new" }];
   });
+  for (const { run } of plans.map(({ theirs }) => theirs))
+    run.names = translateRuns(run.names, (id) => runIds.get(id) ?? id);
   // oxlint-disable-next-line no-await-in-loop -- one run at a time keeps the page responsive
   for (const plan of plans) await relateToOwn(plan, collection, unfinished);
-  for (const { names } of plans.map(({ theirs }) => theirs.run))
-    if (names._catch_up) names._catch_up = runIds.get(names._catch_up) ?? names._catch_up;
   return { plans, problems: loaded.problems };
 }

@@ -40,6 +40,8 @@ function isKey(key: string): boolean {
   }
 }
 
+export const KeyEntry = v.pipe(text, v.check(isKey));
+
 export const StudentEntry = describeObject(
   { name: limitText(200) },
   {
@@ -51,6 +53,7 @@ export const StudentEntry = describeObject(
     deleted: flag,
     unapproved: flag,
     unlisted: flag,
+    enrolled: number,
   },
 );
 const SeatEntry = describeObject(
@@ -63,6 +66,7 @@ const AmendmentsEntry = describeObject(
     owners: mapTo(v.nullable(text)),
     marks: mapTo(v.nullable(v.union([number, v.picklist(["excused", "absent"])]))),
     rounds: mapTo(v.nullable(text)),
+    answers: mapTo(v.nullable(number)),
   },
 );
 const RollEntry = describeObject(
@@ -78,6 +82,7 @@ const RollEntry = describeObject(
     _former: mapTo(text),
     _removed: texts,
     _catch_up: text,
+    _column: v.strictObject({ of: v.nullable(Id), at: number }),
   },
 );
 const WORDING = { question: text, options: texts };
@@ -87,7 +92,7 @@ const MARKING = {
   strict: flag,
   right: texts,
   commitment: text,
-  _sealed: v.pipe(text, v.check(isKey)),
+  _sealed: KeyEntry,
 };
 const PollEntry = describeObject(
   { ...WORDING, kind: v.picklist(KINDS), status: text, voters: number, counts: mapTo(number) },
@@ -144,7 +149,7 @@ interface FiledRun {
 }
 
 /** Returns a copy of a poll or a correction, with each member that may be sealed converted. */
-async function convertSealed<Holder extends WithSealed>(
+export async function convertSealed<Holder extends WithSealed>(
   holder: Holder,
   convert: (value: string) => unknown,
 ): Promise<Holder> {

@@ -31,6 +31,7 @@ export function translateStudents(roll: Names, translate: Translate): Names {
     student.into ? { ...student, into: translate(student.into) ?? null } : student,
   );
   const _amendments = {
+    ...roll._amendments,
     owners: mapEntries(owners, keep, (id) => translate(id ?? "")),
     marks: mapEntries(marks, translate),
     rounds,
@@ -38,6 +39,16 @@ export function translateStudents(roll: Names, translate: Translate): Names {
   const _of = mapEntries(roll._of, (device) => (device in _seats ? device : undefined));
   const _changed = translateTimes(roll._changed, translate);
   return { ...roll, _of, _seats, _students, _amendments, _changed };
+}
+
+/** Returns a roll that names the run which it catches up on, or goes on with, by another id. */
+export function translateRuns(roll: Names, translate: (id: string) => string): Names {
+  const { _catch_up, _column } = roll;
+  return {
+    ...roll,
+    ...(_catch_up && { _catch_up: translate(_catch_up) }),
+    ...(_column?.of && { _column: { ..._column, of: translate(_column.of) } }),
+  };
 }
 
 /** Returns a run with other ids for its polls. */
@@ -52,13 +63,15 @@ export function translatePolls(
     _answered?: Record<string, string[]>;
   };
   const rounds = mapEntries(_amendments?.rounds, translate, (id) => id && translate(id));
+  // The key of an open answer's mark begins with its question's id.
+  const answers = mapEntries(_amendments?.answers, (key) => key.replace(/^\S+/, translate));
   const names = {
     ...run.names,
     ...(_answered && { _answered: mapEntries(_answered, keep, (ids) => ids.map(translate)) }),
-    _amendments: { ..._amendments, rounds },
+    _amendments: { ..._amendments, rounds, ...(_amendments?.answers && { answers }) },
     _changed: mapEntries(_changed, (key) =>
       key.replace(
-        /^(rounds|key) (.*)/,
+        /^(rounds|key|answers) (\S+)/,
         (_, kind: string, id: string) => `${kind} ${translate(id)}`,
       ),
     ),

@@ -18,13 +18,13 @@ export const getChangeTime = ({ changed = {} }: Correction, part: string): numbe
 
 /**
  * Returns the times for a correction of a poll. `earlier` is the correction that it replaces, which
- * is null if that was undone.
+ * is null if that was undone. Without `now`, each change counts as made just after the one before.
  */
 export function stampCorrection(
   poll: Poll,
   correction: Correction,
   earlier: { value: Correction | null | undefined; at: number },
-  now: number,
+  now?: number,
 ): Record<string, number> {
   const [before = [], after = []] = [poll.right, correction.right ?? poll.right];
   const answers = [...before, ...after].filter(
@@ -35,7 +35,10 @@ export function stampCorrection(
   );
   const parts = [...settings, ...answers.map((one) => `=${one}`)];
   if (!same(before, after)) parts.push("key");
-  const at = Math.max(now, earlier.at + TICK);
-  const times = earlier.value?.changed ?? { all: earlier.at };
-  return { ...times, ...Object.fromEntries(parts.map((part) => [part, at])) };
+  const changed = earlier.value?.changed ?? { all: earlier.at };
+  const stamp = (part: string): number =>
+    now === undefined
+      ? getChangeTime({ ...correction, changed }, part) + TICK
+      : Math.max(now, earlier.at + TICK);
+  return { ...changed, ...Object.fromEntries(parts.map((part) => [part, stamp(part)])) };
 }

@@ -3,6 +3,7 @@
 
 import { t } from "/lib/words.js";
 import { unsealChange } from "../classes/runs";
+import { TICK } from "../model/amendments";
 import { stampCorrection } from "../model/correction-times";
 import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
@@ -17,6 +18,11 @@ export interface CorrectionTarget {
   run?: Run | undefined;
   id: string;
   poll: Poll;
+  /**
+   * The correction was made on a laptop that did not have this run. So it yields to any that the
+   * teacher makes for the run itself, on either laptop.
+   */
+  isCarried?: true;
 }
 
 export function isArchived({ id, lesson_id }: Run): boolean {
@@ -26,7 +32,7 @@ export function isArchived({ id, lesson_id }: Run): boolean {
 
 /** Seals and sends a correction. Resolves to the new key's commitment. */
 export async function sendCorrection(
-  { run, id, poll }: CorrectionTarget,
+  { run, id, poll, isCarried }: CorrectionTarget,
   typed: Correction,
   right: boolean[] | string[],
 ): Promise<string | undefined> {
@@ -45,12 +51,14 @@ export async function sendCorrection(
     const { corrections, corrected_at } = state.peek()._archive[run.id]?.about ?? {};
     const [stored, at = 0] = [corrections?.[poll_id], corrected_at?.[poll_id]];
     const value = stored ? await unsealChange<Correction | null>(stored) : undefined;
-    const changed = stampCorrection(poll, correction, { value, at }, connection.time());
-    await send("correct_run", {
-      run_id: run.id,
-      poll_id,
-      sealed: await connection.seal({ ...correction, changed }),
-    });
+    const now = isCarried ? undefined : connection.time();
+    const changed = stampCorrection(poll, correction, { value, at }, now);
+    const sealed = await connection.seal({ ...correction, changed });
+    const message = { run_id: run.id, poll_id, sealed };
+    const next = Math.max(at, run.names._changed?.[`key ${poll_id}`] ?? 0) + TICK;
+    await (isCarried
+      ? send("put_correction", { ...message, at: next })
+      : send("correct_run", message));
   } else {
     const stored = state.peek()._questions[poll_id] ?? poll;
     await send("edit_poll", {
@@ -61,6 +69,7 @@ export async function sendCorrection(
         ...(poll.targets && { targets: poll.targets }),
       }),
       poll_id,
+      is_correction: true,
       opened: made && isRevealed(state.peek(), poll_id) ? made.opened : null,
     });
   }

@@ -38,11 +38,15 @@ function findLessonId({ run, id }: CorrectionTarget): string | undefined {
   return run?.lesson_id ?? Object.keys(lessons).find((one) => lessons[one]?._order.includes(id));
 }
 
+/** Whether two ids are of one lesson. Adding it beside another version gives it a number. */
+const isSameLesson = (one: string, other = ""): boolean =>
+  one.split("_")[0] === other.split("_")[0];
+
 function listArchivedRuns(source: CorrectionTarget): RunSummary[] {
   const [now, lessonId] = [state.peek(), findLessonId(source)];
   return listPastRuns(now).filter(
     ({ id, lesson_id, paused }) =>
-      lesson_id === lessonId && !paused && id !== source.run?.id && id !== now.run.id,
+      isSameLesson(lesson_id, lessonId) && !paused && id !== source.run?.id && id !== now.run.id,
   );
 }
 
@@ -55,7 +59,7 @@ export const hasOtherClasses = (source: CorrectionTarget): boolean =>
   !!findStoredQuestion(source) || listArchivedRuns(source).length > 0;
 
 /** Whether a ballot or a key of one question means the same in the other. */
-const hasSameBallots = (one: Question, other: Question): boolean =>
+export const hasSameBallots = (one: Question, other: Question): boolean =>
   one.kind === other.kind &&
   same(one.options, other.options) &&
   same(one.targets ?? [], other.targets ?? []) &&
@@ -135,6 +139,10 @@ const readMarking = ({ right = [], weight = 1, partial = false, strict = false }
   strict,
 });
 
+/** Whether a weight means anything: the question has a key, or is marked by hand. */
+export const hasMarking = ({ kind, right = [] }: Poll): boolean =>
+  right.length > 0 || kind === "text";
+
 export const hasSameMarking = (one: Poll, other: Poll): boolean =>
   same(readMarking(one), readMarking(other));
 
@@ -165,14 +173,14 @@ export function repeatCorrection(before: Poll, after: Poll, theirs: Poll): Poll 
   };
 }
 
-async function correctClass(target: CorrectionTarget, before: Poll, after: Poll): Promise<void> {
-  const made = repeatCorrection(before, after, target.poll);
+/** Gives a class the wording and the marking of `made`, unless it has them. */
+export async function sendMarking(target: CorrectionTarget, made: Poll): Promise<void> {
   const { question, options, kind } = made;
   const isReworded = question !== target.poll.question || !same(options, target.poll.options);
   if (!isReworded && hasSameMarking(made, target.poll)) return;
   const { right, ...marking } = readMarking(made);
   const key = canBeQuiz(kind) ? options.map((_, at) => right.includes(String(at))) : right;
-  await sendCorrection(target, { question, options, ...(right.length > 0 && marking) }, key);
+  await sendCorrection(target, { question, options, ...(hasMarking(made) && marking) }, key);
 }
 
 /** Repeats the change from `before` to `after` in the classes whose ids are `ticked`. */
@@ -184,7 +192,9 @@ export async function correctOtherClasses(
 ): Promise<void> {
   const chosen = others.filter(({ id }) => ticked.includes(id));
   await Promise.all(
-    chosen.flatMap(({ target }) => (target ? [correctClass(target, before, after)] : [])),
+    chosen.flatMap(({ target }) =>
+      target ? [sendMarking(target, repeatCorrection(before, after, target.poll))] : [],
+    ),
   );
   const missed = chosen.filter(({ target }) => !target);
   if (missed.length > 0)

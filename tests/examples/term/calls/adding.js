@@ -5,6 +5,9 @@ import { addRightAnswers, loadRun } from "web/classes/runs";
 import { addOffers } from "web/exchange/add";
 import { collectBackup } from "web/exchange/collect";
 import { compareCollection } from "web/exchange/compare";
+import { saveCorrection } from "web/results/correction-dialog";
+import { toKeyedPoll } from "web/results/other-classes";
+import { state as ownState } from "web/model/server";
 
 async function compare({ state, files, key, verdicts }) {
   const open = async (sealed) => unseal(sealed, key);
@@ -15,7 +18,33 @@ async function compare({ state, files, key, verdicts }) {
   return compareCollection(await collectBackup({ state, open, read, verdicts }));
 }
 
+const readMarking = ({ question, options, right, weight = 1 }) => ({
+  question,
+  options,
+  right,
+  weight,
+});
+
 export default {
+  async classMarking(runId, id) {
+    return readMarking((await addRightAnswers(await loadRun(runId))).polls[id]);
+  },
+  lessonMarking: async (id) => readMarking(await toKeyedPoll(ownState.value._questions[id])),
+  /** Saves the dialog of a correction, with the fields that are not in `changes` as it shows them. */
+  async correctParts(runId, id, changes, also) {
+    const [run, form] = [await addRightAnswers(await loadRun(runId)), new FormData()];
+    const { question, options, right = [], weight } = { ...readMarking(run.polls[id]), ...changes };
+    const fields = [
+      ["question", question],
+      ["accepted", right.join("\n")],
+      weight ? ["weight", weight] : ["out", "on"],
+      ...options.map((text) => ["option", text]),
+      ...right.map((at) => [`right${at}`, "on"]),
+      ...also.map((one) => ["also", one]),
+    ];
+    for (const [name, value] of fields) form.append(name, value);
+    await saveCorrection(run, id, run.polls[id], form);
+  },
   async rightAnswers(runId) {
     const { polls } = await addRightAnswers(await loadRun(runId));
     return Object.fromEntries(Object.entries(polls).map(([id, { right }]) => [id, right]));
