@@ -386,7 +386,7 @@ def test_state_from_an_earlier_version_is_upgraded(
         upgraded = later.state
     if not lessons:  # 0.1 had no marks of edits, so the lesson begins with one
         assert len(upgraded["lessons"]["l0"].pop("_versions")) == 6
-        del now["lessons"]["l0"]["_versions"]
+        del now["lessons"]["l0"]["_versions"], now["lessons"]["l0"]["_edits"]
     assert upgraded == now
 
 
