@@ -33,6 +33,7 @@ class LateBallot(TypedDict):
     choice: Choice
     at: float
     left: NotRequired[Annotated[float, Meta(ge=0, le=1)]]
+    unfinished: NotRequired[bool]
 
 
 @server.on("add_late_seats", presenter=True)
@@ -89,7 +90,8 @@ def add_late_ballots(run_id: str, poll_id: str, cast: dict[ShortId, LateBallot])
             if device_id in poll["_of"] and late["at"] < poll.get("_voted_at", math.inf):
                 continue
             poll["_voted_at"] = max(late["at"], poll.get("_voted_at", 0))
-            ballots.cast(poll, device_id, ballots.check_choice(poll, late["choice"]))
+            choice = ballots.check_choice(poll, late["choice"])
+            ballots.cast(poll, device_id, choice, late.get("unfinished", False))
             if "left" in late:
                 poll.setdefault("_left", {})[device_id] = late["left"]
         digest.note_change(poll, server.time())

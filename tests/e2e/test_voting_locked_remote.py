@@ -58,6 +58,7 @@ async def test_a_page_that_has_shown_the_key_takes_no_new_answer(classroom: Clas
         for _ in range(2):
             await expect(bob.get("verdict")).to_be_empty(timeout=30_000)
             await expect(bob.option("0")).to_be_disabled()
+            await expect(bob.page.get_by_text("you have seen the right answer")).to_be_visible()
             await bob.page.reload()
     await expect(bob.get("verdict")).to_contain_text("Wrong", timeout=60_000)
 

@@ -59,6 +59,7 @@ async def test_each_button_that_ends_a_question_collects_what_is_typed(hall):
         assert (poll["status"], poll.get("mine"), poll["voters"]) == ("closed", "Mars", 1), handle
 
     await hall.do("settings", names=False)
+    await hall.do("select_lesson", **await hall.do("create_lesson"))
     await hall.ask("text", "How was it?")
     await fill_in(stage, phone, "How was it?", "Frankly, it")
     await expect(phone.locator(".task")).to_contain_text("· Anonymous")
@@ -77,12 +78,13 @@ async def test_a_phone_that_was_away_says_what_was_not_sent(hall):
     await stage.get_by_test_id("next").click()
     await expect(stage.get_by_test_id("right-answer")).to_be_visible()
     await phone.goto(hall.bridge.origin)
-    await expect(phone.get_by_test_id("notice")).to_contain_text("not sent in time")
+    await expect(phone.get_by_test_id("not-in-time")).to_be_visible()
+    await check_page(phone, "not-in-time", PHONE)
     await expect(phone.get_by_test_id("verdict")).to_contain_text("No answer")
     assert (await hall.do("tally", poll_id=poll_id))["voters"] == 0
     await hall.do("start_run", lesson_id="l0")
     await expect(phone.get_by_test_id("final-score")).to_contain_text("not sent in time")
-    await expect(phone.get_by_test_id("notice")).to_be_hidden()
+    await expect(phone.get_by_test_id("not-in-time")).to_be_empty()
 
 
 async def test_a_test_ends_without_its_keys_and_the_class_with_a_mark(hall):

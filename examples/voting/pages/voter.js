@@ -126,7 +126,7 @@ function render() {
 }
 
 function loadRest() {
-  /** @type {Load} */ (loadModule)("/lib/later.js").then(({ completePhone }) => completePhone(connection, { render, warn, identifyBallot, findBallot, listBallots: () => [...ballots.values()] }, late), () => setTimeout(loadRest, 5000));
+  /** @type {Load} */ (loadModule)("/lib/later.js").then(({ completePhone }) => completePhone(connection, { render, identifyBallot, findBallot, listBallots: () => [...ballots.values()] }, late), () => setTimeout(loadRest, 5000));
 }
 
 /** @param {string} text @param {string} [run] */

@@ -74,6 +74,16 @@ def outage(school):
 everywhere = pytest.mark.parametrize("how", ["ended", "paused", "in progress"])
 
 
+def test_one_that_was_taken_back_or_unfinished_is_not_shown(outage):
+    text = create(outage.school.room, kind="text", options=[])
+    outage.vote(outage.one, ben=RIGHT)
+    outage.note("ben", "withdraw_vote", poll_id=outage.one)
+    outage.note("ada", "vote", poll_id=text, choice="Half a", unfinished=True)
+    assert outage.offer() == [("Ada", 1, 0, False)]
+    outage.add()
+    assert outage.school.do("tally", poll_id=text) == {"poll_id": text, "counts": {}, "voters": 1}
+
+
 @everywhere
 def test_they_go_to_the_right_students_once(outage, how):
     outage.vote(outage.one, ada=RIGHT, ben=RIGHT, cem=RIGHT, dua=WRONG)

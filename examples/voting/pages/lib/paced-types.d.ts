@@ -32,8 +32,6 @@ interface ShownBallot {
 /** What voter.js offers the late modules. */
 interface PhonePage {
   render: () => void;
-  /** Shows a notice. One about a run goes when that run does. */
-  warn(text: string, run?: string): void;
   listBallots(): ShownBallot[];
   /** Returns the key that a poll's ballot has now. */
   identifyBallot(id: string): string | undefined;

@@ -22,12 +22,12 @@ export async function addQuiz(connection, page) {
   const restrict = watchKeys(connection);
   const unsent = new UnsentBallots(connection, page, restrict);
   const [verdict, pace, last] = [createVerdict(), new Pace(page, unsent), new LastScreen(page.render, unsent)];
-  byId("quiz").append(verdict.element, verdict.note, last.element, createName(connection));
+  byId("quiz").append(unsent.note, verdict.element, verdict.note, last.element, createName(connection));
   return {
     step: (state) => pace.step(state),
     restrict,
     draw(state, current, shown, aside) {
-      unsent.follow(state);
+      unsent.follow(state, current);
       verdict.draw(state, current);
       last.draw(state);
       pace.draw(state, shown, aside);

@@ -1,7 +1,7 @@
 // Looks after what a student has filled in but not sent. It is saved for a reload, and handed in
 // when the teacher collects it (collecting.py) or the time ends. If that fails, she is told.
 
-import { byId } from "/ftweb/kit.js";
+import { byId, h, setText } from "/ftweb/kit.js";
 import {
   isWithinLimits,
   loadDrafts,
@@ -24,8 +24,11 @@ function identifyStudent({ lessons, lesson }) {
 export class UnsentBallots {
   /** The drafts from before a reload, until their kind of ballot has loaded. */
   #reloaded = loadDrafts();
-  /** The ballots that she has been told were too late. @type {Set<ShownBallot>} */
-  #missed = new Set();
+  /** The ballots whose questions have closed without their drafts. @type {ShownBallot[]} */
+  #missed = [];
+  /** Says so, until the phone comes to another step. */
+  note = h("p", { class: "missed", role: "status", "data-testid": "not-in-time" });
+  #notedAt = "";
   /** The tags of the last collection that was heard of, and of the last that is finished. */
   #tags = { heard: "", finished: "" };
   /** @type {string | null} */
@@ -53,10 +56,10 @@ export class UnsentBallots {
     addEventListener("pagehide", () => this.#prepareToLeave());
   }
 
-  /** Call this after each drawing. @param {VotingState} state */
-  follow(state) {
+  /** Call this after each drawing. @param {VotingState} state @param {string | null} step */
+  follow(state, step) {
     this.#restore(state);
-    this.#reportMissed(state);
+    this.#reportMissed(state.run.id, `${state.run.id} ${step}`);
     this.#record();
     clearTimeout(this.#timeout);
     const { ends, status } = state.polls[state.current ?? ""] ?? {};
@@ -151,16 +154,18 @@ export class UnsentBallots {
     }
   }
 
-  /** Says once that a question has closed without her draft. @param {VotingState} state */
-  #reportMissed({ run }) {
+  /** @param {string} run @param {string} step */
+  #reportMissed(run, step) {
     const missed = this.#page.listBallots().filter((one) => {
+      const { mine, inputs, id, key } = one;
+      const isCurrent = one.run === run && (this.#page.identifyBallot(id) ?? key) === key;
       // The reply to a vote says what became of it.
-      const isSilent = one.inputs.draft && !one.mine.sending && !one.mine.problem;
-      const isEdited = (this.#page.identifyBallot(one.id) ?? one.key) !== one.key;
-      return one.run === run.id && isSilent && !isEdited && this.has(one) && !this.#isOpen(one);
+      const isSilent = inputs.draft && !mine.sending && !mine.problem;
+      return isCurrent && isSilent && this.has(one) && !this.#isOpen(one);
     });
-    if (missed.some((one) => !this.#missed.has(one))) this.#page.warn(t("notInTime"), run.id);
-    else if ([...this.#missed].some((one) => this.#isOpen(one))) this.#page.warn("");
-    this.#missed = new Set(missed);
+    if (missed.some((one) => !this.#missed.includes(one))) this.#notedAt = step;
+    else if (this.#notedAt !== step || missed.length < this.#missed.length) this.#notedAt = "";
+    this.#missed = missed;
+    setText(this.note, this.#notedAt ? t("notInTime") : "");
   }
 }

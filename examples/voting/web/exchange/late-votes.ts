@@ -25,6 +25,8 @@ export interface LateBallot {
   at: number;
   /** The share of the time that was left. */
   left?: number;
+  /** The phone sent it by itself, so free text waits for approval. */
+  unfinished?: true;
 }
 
 /** What one phone adds, for the teacher to see. */
@@ -56,6 +58,7 @@ function readVote({ message, at }: LateRequest, question: AskedQuestion): LateBa
   const choice = checkChoice(question, message.choice);
   const { _asked, seconds, commitment } = question;
   if (choice === undefined) return undefined;
+  if (message.unfinished === true && !commitment) return { choice, at, unfinished: true };
   if (!_asked || !seconds || !commitment) return { choice, at };
   const share = Math.max(0, 1 - Math.max(0, at - _asked) / seconds);
   return { choice, at, left: Math.round(1000 * share) / 1000 };
