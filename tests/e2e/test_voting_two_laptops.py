@@ -45,7 +45,7 @@ class Laptop(Term):
         await expect(self.get("undo-import")).to_be_visible()
         await self.teacher.locator("#notice-close").click()
 
-    async def teach(self, name, **choices):
+    async def teach(self, name, archived=1, **choices):
         await self.start(name)
         phones = [await self.scan(who, typing=who) for who in choices]
         for phone, who in zip(phones, choices, strict=True):
@@ -54,7 +54,7 @@ class Laptop(Term):
         await answer(*zip(phones, choices.values(), strict=True))
         await self.step("Reveal")
         await self.press("end-class", "confirm-delete")
-        await expect(self.get("archive")).to_have_text("Archive (1)")
+        await expect(self.get("archive")).to_have_text(f"Archive ({archived})")
 
     async def save_term(self, name):
         await self.press("to-results", "view-term")
@@ -168,6 +168,40 @@ async def test_work_from_home_and_from_school_is_joined(laptops, tmp_path):
 
     await until(has_closed_backups)
     await add_after_restore(home, backup, tmp_path / "school.zip")
+
+
+@pytest.mark.release(part="apps")
+async def test_a_key_from_home_reaches_the_class_that_came_after_the_backup(laptops):
+    home, school = laptops
+    await school.import_lesson(make_upload("forces.md", FORCES))
+    await school.teach("9a", Zoe="0")
+    await home.drop(home.teacher.locator("#start"), ("school.zip", await school.save("backup")))
+    await home.add("Added. Lessons: 1 · Classes: 1 · Results: 1")
+    await school.press("to-start")
+    await school.teach("9b", archived=2, Yusuf="0")
+    await school.press("to-edit")
+    await school.get("manage").locator("summary").click()
+    await school.get("lesson-title").fill("Forces I")
+    await school.get("lesson-title").press("Enter")
+
+    await home.press("to-results", "archive")
+    await home.press("archive-view", "correct")
+    await home.get("correct-right").nth(0).check()
+    await home.get("correct-right").nth(1).uncheck()
+    await expect(home.get("correct-also")).to_be_checked()
+    await home.press("confirm-delete")
+    await expect(home.get("correct-also")).to_have_count(0)
+    await home.teacher.keyboard.press("Escape")
+
+    await school.drop(school.teacher.locator("body"), ("home.zip", await home.save("backup")))
+    await school.reach("choosing")
+    rows = ["Its changes join yours", "Changed there", "Question 1 · This class is marked again"]
+    await expect(school.get("offer")).to_contain_text(rows)
+    await check_page(school.teacher, "adding-correction-phone", PHONE)
+    await check_page(school.teacher, "adding-correction", PROJECTOR)
+    await school.add("Added. Lessons: 1 · Results: 1 · Corrections: 1")
+    assert b"Yusuf,1,1,1,1,100" in await school.save_term("9b")
+    await expect(school.get("lessons").locator("option", has_text="Forces")).to_have_count(1)
 
 
 async def add_backup(home, school):
