@@ -64,6 +64,7 @@ def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> No
         if not is_prepared and (poll_id in state["_questions"] or "quick" not in question):
             raise Refusal("bad_question", "This question belongs to another lesson.")
         named = state["settings"]["names"] or "commitment" in question
+        named = named or (is_prepared and lessons.is_named(state, poll_id))
         poll = {**question, "counts": {}, "voters": 0, "_of": {}, "named": named}
         if "commitment" in question or question.get("kind") in SOLVED:
             poll["_counts"] = {}

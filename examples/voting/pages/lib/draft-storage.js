@@ -8,6 +8,7 @@ const STORED = "voting-drafts";
  * @property {string} key Its ballot's, which changes with the class and with the question.
  * @property {string} student Empty if the phone had no name.
  * @property {string[]} values
+ * @property {boolean} isTold She knows that its question has closed without it.
  */
 
 /** @param {ShownBallot} shown */

@@ -132,7 +132,13 @@ export class UnsentBallots {
       ...this.#reloaded,
       ...unsent
         .filter(({ run }) => run === state.run.id)
-        .map((one) => ({ id: one.id, key: one.key, student, values: readValues(one) })),
+        .map((one) => ({
+          id: one.id,
+          key: one.key,
+          student,
+          values: readValues(one),
+          isTold: this.#missed.includes(one),
+        })),
     ]);
     const due = unsent.filter((one) => this.#canSend(one));
     if (!due.some(({ mine }) => mine.sending)) this.#tags.finished = this.#tags.heard;
@@ -148,9 +154,11 @@ export class UnsentBallots {
         key === this.#page.identifyBallot(id) && ["", identifyStudent(state)].includes(student),
     );
     this.#reloaded = drafts.filter(({ id }) => !this.#page.findBallot(id));
-    for (const { id, values } of drafts) {
+    for (const { id, values, isTold } of drafts) {
       const shown = this.#page.findBallot(id);
-      if (shown && !shown.mine.edited) restoreDraft(shown, values);
+      if (!shown || shown.mine.edited) continue;
+      if (isTold) this.#missed.push(shown);
+      restoreDraft(shown, values);
     }
   }
 
