@@ -85,4 +85,5 @@ class Laptop(School):
         """By student, her cell in each lesson of the term. Before she enrolled, she is absent."""
         header, *rows = self.page("term", group)
         end = len(header) - (header[-1] == "Note")
-        return {row[0]: ["absent" if one is None else one for one in row[8:end]] for row in rows}
+        missed = {"not yet enrolled": "absent"}
+        return {row[0]: [missed.get(one, one) for one in row[8:end]] for row in rows}
