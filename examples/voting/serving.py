@@ -107,7 +107,7 @@ def ask(state: Any, poll_id: str, *, timed: bool = True) -> Reply:
         lessons.note_maths(state, [poll_id] if state["polls"] and not timed else None)
         question = state["_questions"][poll_id].copy()
         # Fixed from here on: an anonymous poll never gets names afterwards.
-        named = state["settings"]["names"] or "commitment" in question
+        named = lessons.is_named(state, poll_id)
         box = {"counts": {}, "voters": 0, "_of": {}, **get_rules(question["kind"])}
         if "commitment" in question or question["kind"] in SOLVED:
             box["_counts"] = {}

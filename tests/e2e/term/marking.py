@@ -419,3 +419,47 @@ async def add_the_term_again(school):
     await school.show_class("view-term", "9a")
     assert await check_marks(school) == school.notes["rows"]
     await expect(get("lessons")).to_contain_text("Forces")
+
+
+@chapter.add_step
+async def mark_open_answers(school):
+    get, keys = school.get, school.page.keyboard
+    await school.begin_lesson("Sky", "9w")
+    choice = await school.ask("single", "Is it blue?", "Yes", "No", key="10:salt")
+    texts = {ADA: "Air scatters <b>blue</b> light", BEN: "It mirrors the sea", DAN: "Scattering"}
+    phones = {name: await school.join(name, {choice: "0"}) for name in texts}
+    await school.press("to-edit")
+    await get("new-question").fill("Explain why")
+    await get("kind").and_(school.page.locator("[data-kind=text]")).click()
+    await get("new-weight").fill("2")
+    await school.check_access("open-question")
+    await school.press("create-poll")
+    await school.wait_for("c.state.polls[c.state.current]?.kind === 'text'")
+    for name, text in texts.items():
+        await send(phones[name], vote(await school.read("c.state.current"), text))
+    await school.end_class()
+    await school.show_class("view-students", "9w")
+    await school.press("add-students")
+    await get("pasted-names").fill(f"Name;Email\n{CLEO};cleo@s.example")
+    await school.confirm()
+    await school.press("view-term")
+    await expect(get("written-waiting")).to_contain_text("wait to be marked: 3")
+    await school.press("term-moodle")
+    await expect(school.dialog).to_contain_text("wait to be marked: 3")
+    await expect(get("moodle-erases")).to_be_visible()
+    await school.check_access("moodle-erases")
+    await school.close_dialog()
+    await school.press("view-results", "mark-written")
+    await expect(get("written-text")).to_have_text(texts[ADA])
+    await keys.type("20.")
+    await expect(get("written-status")).to_have_text("All answers are marked.")
+    await school.press("written-undo", "written-previous")
+    await expect(get("written-name")).to_have_text(BEN)
+    await school.check_access("open-answers")
+    await school.press("written-next")
+    await expect(get("written-waiting")).to_contain_text("wait to be marked: 1")
+    await get("written-mark").get_by_text("1").click()
+    await school.close_dialog()
+    await expect(get("written-waiting")).to_have_count(0)
+    await school.press("other-view")
+    await expect(get("results").locator("td:nth-of-type(3)")).to_have_text(["3/3", "1/3", "2/3"])

@@ -27,7 +27,13 @@ import {
 } from "./editor";
 import { Options } from "./options";
 import { saveDraft } from "./saving";
-import { KindChoice, MarkingFields, MoreSettings, ScaleFields } from "./settings";
+import {
+  KindChoice,
+  MarkingFields,
+  MoreSettings,
+  OpenMarkingFields,
+  ScaleFields,
+} from "./settings";
 import { TextField } from "./text-field";
 import { DistractorFields, NumberFields, SpellingFields } from "./typed-answers";
 import { storeDraft, findUnsavedDraft } from "./unsaved-drafts";
@@ -103,6 +109,7 @@ export function Composer(): VNode {
       {kind === "matching" && <DistractorFields />}
       {isWritten({ kind }) && !isTyped({ kind }) && <p class="soft small">{t("identical")}</p>}
       {isQuiz(draft.value) && <MarkingFields />}
+      {kind === "text" && <OpenMarkingFields />}
       <MoreSettings />
       <div class="row saving">
         <p id="problem" class="problem" role="alert">

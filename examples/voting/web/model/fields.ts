@@ -100,7 +100,7 @@ export function fieldsToDraft(fields: Fields): EditedDraft {
     shared,
     ...readExtraFields(fields),
   };
-  if (!isQuiz(draft)) return draft;
+  if (!isQuiz(draft) && kind !== "text") return draft;
   const weight = fields.leftOut ? 0 : Number(fields.weight || 1);
   return { ...draft, weight, partial: hasParts(kind) && !!fields.partial };
 }
