@@ -33,11 +33,14 @@ import preparing  # noqa: F401
 import rounds
 import runs
 import scores
+import sittings  # noqa: F401
 import slides  # noqa: F401
 from ballots import Choice
+from earlier import check_unanswered
 from lessons import find_poll, lesson_of
 from msgspec import Meta
 from questions import WRITTEN, Explanation
+from roll import get_roll
 from serving import (
     GRACE_SECONDS,
     Answer,
@@ -342,6 +345,7 @@ def begin_vote(state: Any, source: Source, poll_id: str, run: str | None) -> Any
     poll = find_poll(state, poll_id, presenter=False)
     if poll["status"] != "open" and not (source.replayed and was_in_time(poll)):
         raise Refusal("poll_closed", "This poll is not open for votes.")
+    check_unanswered(get_roll(state), source.device_id, poll.get("first", poll_id))
     classes.note_activity(state, server.accepted_at())
     attending.note_vote(state, source.device_id, poll_id)
     return poll

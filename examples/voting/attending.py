@@ -257,6 +257,8 @@ def _enrol(state: State, view: Roll, name: str, code: str | None) -> str:
         student["unapproved"] = True
     if "_listed" in view and _has_listed_students(view):
         student["unlisted"] = True
+    if "_listed" in view:  # until then she may be one of the class whom the list is yet to bring
+        student["enrolled"] = state["run"]["_date"] or server.accepted_at()
     return add_student(get_roll(state), student)
 
 

@@ -79,6 +79,10 @@ def _make_card(roll: Roll, device_id: str, seat: Seat, name: str, students: Stud
         card["code"] = student["code"]
     if seat["by"] == "new" and student.get("unlisted") and not student.get("into"):
         card["unlisted"] = True
+    if "earlier" in roll and (
+        work := roll["earlier"]["_work"].get(follow_merges(students, card["id"]))
+    ):
+        card["earlier"] = work.copy()
     if can_disown(roll, device_id, seat):
         card["canDisown"] = True
     return card

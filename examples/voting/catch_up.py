@@ -6,6 +6,7 @@
    messages, without ballots or explanations. They keep their ids.
 3. Another student may catch up later, so nothing is revealed. A catch-up stays self-paced until it
    is archived (``paced.py``), and its polls take no key (``scores.py``).
+4. Only scripts start one. The pages go on with the lesson instead (``sittings.py``).
 """
 
 from __future__ import annotations
@@ -47,7 +48,9 @@ class SentLesson(TypedDict):
 @server.on("start_catch_up", presenter=True)
 def start_catch_up(run_id: str, parts: int, tag: Tag | None = None) -> None:
     """Archive the results so far, and start a catch-up with the questions that have come."""
-    sent = _check_parts(run_id, parts)
+    sent = read_parts(run_id, parts)
+    if sorted(sent["order"]) != sorted(sent["polls"]):
+        raise Refusal("bad_run", "The order does not list each of these questions once.")
     lesson_id = sent["lesson_id"]
     runs.finish(server)
     with server.change() as state:
@@ -65,7 +68,7 @@ def start_catch_up(run_id: str, parts: int, tag: Tag | None = None) -> None:
     paced.start_paced()
 
 
-def _check_parts(run_id: str, parts: int) -> SentLesson:
+def read_parts(run_id: str, parts: int) -> SentLesson:
     """Return the lesson whose parts have come, or refuse it."""
     with server.change() as state:
         if not runs.about_archived(state, run_id)["name"]:
@@ -77,8 +80,6 @@ def _check_parts(run_id: str, parts: int) -> SentLesson:
         sent = msgspec.convert(coming["run"], SentLesson)
     except msgspec.ValidationError as error:
         raise Refusal("bad_run", f"These parts are not a lesson's questions: {error}.") from None
-    if sorted(sent["order"]) != sorted(sent["polls"]):
-        raise Refusal("bad_run", "The order does not list each of these questions once.")
     if extra := {name for poll in coming["run"]["polls"].values() for name in poll} - _ALLOWED:
         raise Refusal("bad_run", f"A catch-up's questions cannot have {', '.join(sorted(extra))}.")
     return sent

@@ -150,6 +150,8 @@ def _apply_amendments(roll: Roll, amendments: Amendments) -> None:
         _merge(stored.setdefault("marks", {}), amendments["marks"])
     if "rounds" in amendments:
         _merge(stored.setdefault("rounds", {}), amendments["rounds"])
+    if "answers" in amendments:
+        _merge(stored.setdefault("answers", {}), amendments["answers"])
 
 
 def _merge[Value](stored: dict[str, Value], changes: dict[str, Value]) -> None:

@@ -48,6 +48,8 @@ class Student(TypedDict, total=False):
     unapproved: bool
     unlisted: bool
     """She typed a name that the list lacked, and the teacher has not looked at it yet."""
+    enrolled: float
+    """Lessons that began before this time do not count against her."""
 
 
 type Students = dict[str, Student]
@@ -77,6 +79,8 @@ class Amendments(TypedDict, total=False):
     marks: dict[Id, Annotated[float, Meta(ge=0, le=100_000)] | Literal["excused", "absent"] | None]
     rounds: dict[ShortId, ShortId | None]
     """By a question's first round, the one that counts."""
+    answers: dict[ShortId, Annotated[float, Meta(ge=0, le=1)] | None]
+    """By question and text, an open answer's share of the weight."""
 
 
 class Card(TypedDict):
@@ -87,6 +91,7 @@ class Card(TypedDict):
     code: NotRequired[str]
     canDisown: NotRequired[bool]
     unlisted: NotRequired[bool]
+    earlier: NotRequired[EarlierWork]
 
 
 class Offer(TypedDict):
@@ -107,6 +112,31 @@ ListOrigin = TypedDict("ListOrigin", {"class": str, "edits": int, "at": float})
 """Whose list a roll has, with how many of the class's edits, and since when."""
 
 
+class ColumnLink(TypedDict):
+    """Says whose column of the term a run shares (sittings.py), and since when."""
+
+    of: ShortId | None
+    at: float
+
+
+class EarlierWork(TypedDict):
+    """What a student has from the earlier sittings."""
+
+    answered: Annotated[str, Meta(pattern=r"^[01]{0,500}\Z")]
+    """For each earlier question, whether she has answered it."""
+    points: Annotated[int, Meta(ge=0)]
+    marks: Annotated[float, Meta(ge=0)]
+
+
+class Earlier(TypedDict):
+    """What a run has to know of its earlier sittings. It has no ballots."""
+
+    questions: list[str]
+    shown: dict[str, float]
+    """The weights of the questions whose right answer is known. Only these have earned anything."""
+    _work: dict[str, EarlierWork]
+
+
 class Roll(TypedDict, total=False):
     """A run's students and their devices. It is stored as the lesson's ``names``."""
 
@@ -119,6 +149,8 @@ class Roll(TypedDict, total=False):
     _sitting: int
     """How often the run has been reopened. Tablets change hands between two sittings."""
     _catch_up: str
+    _column: ColumnLink
+    earlier: Earlier
     _converting: bool
     """Some devices in ``_of`` have no seat yet (roll_upgrade.py)."""
     codes_required: bool

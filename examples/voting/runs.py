@@ -258,6 +258,9 @@ def _complete(state: Any, run: Any) -> dict[str, Any]:
     about = {name: run[name] for name in ("lesson_id", "title", "name", "date", "class_id")}
     if "_catch_up" in run["names"]:
         about["catch_up"] = run["names"]["_catch_up"]
+    if "_column" in run["names"]:
+        about["column"] = run["names"]["_column"].copy()
+    run["names"].pop("earlier", None)  # pages work it out again, and it names students
     if not (polls or run["names"]["_of"]):
         about["unused"] = True
     voters = [poll["voters"] for poll in polls.values()]

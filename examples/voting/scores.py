@@ -15,12 +15,13 @@ import hashlib
 import re
 from typing import Any, Final
 
+import earlier
 import msgspec
 import rounds
 from cards import publish_names
 from marking import TOLERATED, compute_credit
 from questions import ARRANGED, SOLVED
-from roll import copy_students, get_roll, list_attendees
+from roll import Earlier, copy_students, get_roll, list_attendees
 
 from ftweb import Refusal
 
@@ -70,6 +71,12 @@ def points(marked: list[Any], devices: list[str]) -> int:
     return 0
 
 
+def _score_today(marked: list[Any], student_id: str, devices: list[str], before: Earlier) -> int:
+    """Return a student's points in a question, unless her answer from an earlier sitting stands."""
+    first = marked[0].get("first", marked[0]["id"])
+    return 0 if earlier.has_answered(before, student_id, first) else points(marked, devices)
+
+
 def _get_chosen_rounds(state: Any) -> dict[str, str]:
     """Return the rounds that the teacher has chosen, by the id of each question's first."""
     amendments = get_roll(state).get("_amendments", {})
@@ -110,7 +117,14 @@ def publish(state: Any) -> None:
     waiting = {one["name"] for one in students.values() if one.get("unapproved")}
     is_due = state["run"].get("finale") or not settings.get("at_end")
     asked = _copy_scoring(state) if is_due and settings.get("points", True) else []
-    totals = {name: sum(points(one, present[name]) for one in asked) for name in present if asked}
+    before = earlier.copy_earlier(lesson["names"])
+    has_earlier = is_due and settings.get("points", True) and before["shown"]
+    totals = {
+        students[key]["name"]: before["_work"].get(key, earlier.NO_WORK)["points"]
+        + sum(_score_today(one, key, devices, before) for one in asked)
+        for key, devices in attendees.items()
+        if asked or has_earlier
+    }
     own = {name: {"points": total} for name, total in totals.items()}
     leaders: list[dict[str, Any]] = []
     if settings["board"]:
@@ -125,6 +139,9 @@ def publish(state: Any) -> None:
         lesson["scores"]["chosen"] = chosen
     lesson.pop("gained", None)
     if shown := [one for one in asked if any(poll["id"] == state["current"] for poll in one)]:
-        won = {name: points(shown[0], devices) for name, devices in present.items()}
+        won = {
+            students[key]["name"]: _score_today(shown[0], key, devices, before)
+            for key, devices in attendees.items()
+        }
         gained = {device: won[name] for name in won if won[name] for device in present[name]}
         lesson["gained"] = {"poll_id": state["current"], "_of": gained}

@@ -27,6 +27,7 @@ import { setFirstPlace } from "./model/place";
 import { attachConnection, state } from "./model/server";
 import { watchMissingFiles } from "./model/stored-files";
 import { Places } from "./places";
+import { watchEarlier } from "./results/column-earlier";
 import { watchAhead } from "./slides/ahead";
 import { Dialogs } from "./ui/dialog";
 import { Notice, showNotice } from "./ui/notice";
@@ -95,6 +96,7 @@ async function startPage(connection: VotingConnection): Promise<void> {
   preloadModules(connection);
   await attachConnection(connection);
   watchHandover();
+  watchEarlier();
   watchIdle();
   watchFlags();
   watchMissingFiles();

@@ -200,6 +200,18 @@ def test_a_term_file_brings_corrections_and_is_joined(both):
     assert school.page("fileOffers", file) == []
 
 
+def test_a_lesson_file_brings_corrections_and_is_joined(both):
+    home, school = both
+    teach(school, "9b")
+    edit(school, TYPED, seconds=30)
+    edit(home, CHOSEN, options=mark_option("B"))
+    file = home.page("saveLessonFile", LESSON)
+    assert school.page("addFile", file) == []
+    assert school.list_marks("9b") == WITH_NEW_KEY
+    assert school.list_lessons() == home.list_lessons()
+    assert school.page("fileOffers", file) == []
+
+
 def test_different_changes_give_one_lesson_with_all_of_them(both):
     home, school = both
     gone = home.add_question(LESSON, "Gone", tag="gonegone")

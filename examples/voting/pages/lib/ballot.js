@@ -71,7 +71,7 @@ export function createBallot(poll, inputs, picture = image(poll), withdraw) {
     takeBack.hidden = fields.disabled || !voted || poll.kind === "questions";
     const draft = edited && !fields.disabled && inputs.draft?.();
     const unsent = voted && draft !== false && draft !== undefined && !same(draft, mine.recorded) && !same(draft, sent);
-    const next = poll.isKeySeen ? "keySeen" : fields.disabled ? "ended" : !voted ? "notVoted" : unsent ? "unsent" : poll.moderated ? "toApprove" : "canChange";
+    const next = poll.isAnsweredEarlier ? "earlierStandsToday" : poll.isKeySeen ? "keySeen" : fields.disabled ? "ended" : !voted ? "notVoted" : unsent ? "unsent" : poll.moderated ? "toApprove" : "canChange";
     setText(hint, mine.problem || t(next));
     hint.className = mine.problem || unsent ? "problem" : "soft";
     setAttribute(hint, "data-testid", unsent && "unsent");

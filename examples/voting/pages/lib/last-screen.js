@@ -2,6 +2,7 @@
 // When the class is ended, its polls leave the state, so the phone goes on showing what it last knew.
 
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { readEarlier } from "./earlier.js";
 import { sumOwnMarks } from "./own-marks.js";
 import { isGiven } from "./unsent.js";
 import { t } from "./words.js";
@@ -14,11 +15,12 @@ export const describeScore = ({ points, place }) =>
   t("points", points) + (place ? ` · ${t("place", place)}` : "");
 
 /** Returns what a state says about this phone's student. @param {VotingState} state */
-function summarise({ run, polls, lessons, lesson }) {
+function summarise(state) {
+  const { run, polls, lessons, lesson } = state;
   const { scores, names } = lessons[lesson] ?? {};
   return {
     run: run.id,
-    ...sumOwnMarks(polls, scores?.chosen ?? {}),
+    ...sumOwnMarks(polls, scores?.chosen ?? {}, run.withheld ? undefined : readEarlier(state)),
     score: scores?.mine,
     hasAnswered: Object.values(polls).some(({ mine, named }) => named && isGiven(mine)),
     wasAsked: Object.keys(polls).length > 0,

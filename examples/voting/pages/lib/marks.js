@@ -152,7 +152,9 @@ export function listRounds(polls, id) {
 export function listMarkedRounds(polls, id, chosen) {
   const all = listRounds(polls, id);
   const choice = chosen[polls[id]?.first ?? id];
-  if (choice && all.includes(choice)) return [choice];
+  // A choice is about one sitting's rounds. A variant has the answers of another.
+  if (choice && all.includes(choice))
+    return all.filter((one) => one === choice || polls[one]?.variant !== undefined);
   /** @type {string[]} */
   let marked = [];
   for (const one of all) {

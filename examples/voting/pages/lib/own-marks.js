@@ -7,22 +7,26 @@ import { credit, listMarkedRounds } from "./marks.js";
  *
  * @param {Record<string, Poll>} polls
  * @param {Record<string, string>} chosen The rounds that the teacher has chosen.
+ * @param {ReturnType<typeof import("./earlier.js").readEarlier>} [earlier] From earlier sittings.
  */
-export function sumOwnMarks(polls, chosen) {
-  const sum = { marks: 0, possible: 0 };
+export function sumOwnMarks(polls, chosen, earlier) {
+  let marks = earlier?.marks ?? 0;
+  const weights = new Map(Object.entries(earlier?.shown ?? {}));
   for (const id of Object.keys(polls).filter((one) => !polls[one]?.first)) {
+    if (earlier?.answered.has(id)) continue;
     const rounds = listMarkedRounds(polls, id, chosen).flatMap((one) => polls[one] ?? []);
     // A question that nobody answered was skipped, and is held against nobody.
     const asked = rounds.filter(({ commitment, voters }) => commitment && voters);
     asked.reverse(); // the latest first
     const [last, answered] = [asked[0], asked.find(({ mine }) => mine)];
     const right = findShownKey(polls, id, last?.round ?? 1);
+    if (last && !right) weights.delete(id); // what she has answered today is not marked yet
     if (!last || !right) continue;
-    sum.possible += last.weight ?? 1;
-    if (answered?.mine)
-      sum.marks += credit({ ...answered, right }, answered.mine) * (answered.weight ?? 1);
+    const weight = earlier?.shown[id] ?? last.weight ?? 1;
+    weights.set(id, weight);
+    if (answered?.mine) marks += credit({ ...answered, right }, answered.mine) * weight;
   }
-  return sum;
+  return { marks, possible: [...weights.values()].reduce((sum, weight) => sum + weight, 0) };
 }
 
 /**

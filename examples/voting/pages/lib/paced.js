@@ -2,6 +2,7 @@
 // voter.js draws the question, and keeps the ballots that have been on the screen.
 
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
+import { closeIfAnswered } from "./earlier.js";
 import { credit } from "./marks.js";
 import { same } from "./polls.js";
 import { rich } from "./rich.js";
@@ -23,16 +24,19 @@ const isLeft = (step) =>
 
 /** The key of the word for this device's answer to a revealed question. @param {Poll} poll */
 export function verdictOf(poll) {
+  if (poll.isAnsweredEarlier) return "answeredEarlier";
   const share = poll.mine ? credit(poll, poll.mine) : 0;
   return share === 1 ? "correct" : share ? "partly" : poll.mine ? "wrong" : "noAnswer";
 }
 
 /** @param {VotingState} state @returns {Step[]} */
-function stepsOf({ run, polls }) {
+function stepsOf(state) {
+  const { run, polls } = state;
   let number = 0;
   return (run.paced?.order ?? (run.finale && run.review) ?? []).flatMap((id) => {
     const poll = polls[id];
-    return poll ? [{ id, poll, number: poll.page ? number : ++number }] : [];
+    if (!poll) return [];
+    return [{ id, poll: closeIfAnswered(state, id, poll), number: poll.page ? number : ++number }];
   });
 }
 
@@ -115,7 +119,7 @@ export class Pace {
     if (!active) return;
     byId("waiting").hidden = true;
     const asked = steps.filter(wantsAnswer);
-    const done = asked.filter(({ poll }) => isGiven(poll.mine)).length;
+    const done = asked.filter(({ poll }) => poll.isAnsweredEarlier ?? isGiven(poll.mine)).length;
     if (step) return this.#drawBar(step, done / asked.length || 0);
     setText(
       this.#title,
@@ -174,7 +178,7 @@ export class Pace {
     const [{ poll }, key] = [step, this.#page.identifyBallot(step.id)];
     const shown = this.#page.listBallots().find((one) => one.key === key);
     if (!wantsAnswer(step)) return "";
-    if (poll.right) return verdictOf(poll);
+    if (poll.right ?? poll.isAnsweredEarlier) return verdictOf(poll);
     if (shown?.mine.sending) return "sending";
     if (shown && (shown.mine.problem || this.#unsent.has(shown))) return "notSent";
     return isGiven(shown?.mine.recorded ?? poll.mine) ? "answered" : "noAnswer";

@@ -3,6 +3,7 @@
 
 import { loadStyles } from "/ftweb/client.js";
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
+import { closeIfAnswered } from "./earlier.js";
 import { describeScore, LastScreen } from "./last-screen.js";
 import { listMarkedRounds, rightAnswer } from "./marks.js";
 import { describePairs } from "./matching.js";
@@ -19,7 +20,9 @@ import { t } from "./words.js";
 export async function addQuiz(connection, page) {
   // Better unstyled than missing.
   await Promise.all(["/name.css", "/quiz.css", "/verdict.css"].map((path) => loadStyles(path).catch(() => {})));
-  const restrict = watchKeys(connection);
+  const closeIfSeen = watchKeys(connection);
+  /** @type {Restrict} */
+  const restrict = (state, id, poll) => closeIfAnswered(state, id, closeIfSeen(state, id, poll));
   const unsent = new UnsentBallots(connection, page, restrict);
   const [verdict, pace, last] = [createVerdict(), new Pace(page, unsent), new LastScreen(page.render, unsent)];
   byId("quiz").append(unsent.note, verdict.element, verdict.note, last.element, createName(connection));
@@ -66,8 +69,10 @@ function createVerdict() {
   /** @type {string[]} */
   let drawn = [];
   /** @param {VotingState} state @param {string | null} current */
-  function draw({ polls, lessons, lesson }, current) {
-    const poll = polls[current ?? ""];
+  function draw(state, current) {
+    const { polls, lessons, lesson } = state;
+    const asked = polls[current ?? ""];
+    const poll = asked && closeIfAnswered(state, current ?? "", asked);
     const { scores, gained } = lessons[lesson] ?? {};
     const { counts, earlier } = findStanding(polls, current ?? "", scores);
     const remark = earlier ? t(poll?.right ? "earlierCounts" : "earlierStands", earlier.round ?? 1) : counts ? "" : t("roundUnmarked");
@@ -79,7 +84,7 @@ function createVerdict() {
       const verdict = verdictOf(earlier?.mine ? { ...poll, mine: earlier.mine } : poll);
       lines = [
         t(verdict),
-        scores?.mine && gained?.poll_id === current ? t("gained", gained.mine ?? 0) : "",
+        scores?.mine && gained?.poll_id === current && !poll.isAnsweredEarlier ? t("gained", gained.mine ?? 0) : "",
         verdict === "correct" ? "" : `${t("rightAnswer")}:${describeKey(poll, poll.right)}`,
         scores?.mine ? t("total", describeScore(scores.mine)) : "",
       ];

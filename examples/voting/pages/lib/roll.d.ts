@@ -88,5 +88,14 @@ interface Names {
   mine?: string;
   _of: Record<string, string>;
   /** Who a phone is taken for, where the class has a list. */
-  cards?: { mine?: { id: string; name: string; code?: string; canDisown?: true; unlisted?: true } };
+  cards?: {
+    mine?: {
+      id: string;
+      name: string;
+      code?: string;
+      canDisown?: true;
+      unlisted?: true;
+      earlier?: EarlierWork;
+    };
+  };
 }

@@ -5,7 +5,7 @@ import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { normalizeName, NAME_CHARS } from "../model/names";
 import { showDialog } from "../ui/dialog";
-import { editClass, loadClass } from "./class-store";
+import { enrolStudents, loadClass } from "./class-store";
 import type { LoadedClass } from "./class-store";
 import { ID_FIELDS } from "./id-columns";
 import { cleanText } from "./list-cells";
@@ -30,7 +30,7 @@ export function askToAddStudents(group: LoadedClass): Promise<boolean> {
   const intake = new NameImport(group.list);
   return showDialog(<AddStudentsForm intake={intake} />, t("listAdd"), async () => {
     const now = await loadClass(group.name);
-    await editClass(now, await intake.buildEdit(now.list));
+    await enrolStudents(now, await intake.buildEdit(now.list));
   });
 }
 

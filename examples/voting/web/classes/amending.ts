@@ -1,5 +1,7 @@
 // Saves the teacher's corrections of a run, wherever that is.
 
+import { listSittingIds } from "./column-links";
+import { shareAmendments } from "./column-sharing";
 import { createIdFinder, resolveMergedId } from "../model/names";
 import { connection, send, state } from "../model/server";
 import { loadClass } from "./class-store";
@@ -13,8 +15,20 @@ export function isInState(runId: string): boolean {
   return [run, ...Object.values(_paused)].some(({ id }) => id === runId);
 }
 
-/** Saves corrections. A mark replaces any other that counts for that student, as after a merge. */
+/** Saves corrections of a run's column, each with the sittings that it concerns. */
 export async function amendRun(runId: string, changes: Amendments): Promise<void> {
+  const ids = listSittingIds(runId);
+  if (ids.length === 1) return amendSitting(runId, changes);
+  const sittings = await Promise.all(ids.map(loadRun));
+  for (const sitting of sittings) {
+    const own = shareAmendments(changes, sitting, sittings);
+    // oxlint-disable-next-line no-await-in-loop -- each reads the state that the last one left
+    if (Object.keys(own).length > 0) await amendSitting(sitting.id, own);
+  }
+}
+
+/** Saves corrections. A mark replaces any other that counts for that student, as after a merge. */
+export async function amendSitting(runId: string, changes: Amendments): Promise<void> {
   const amendments = changes.marks
     ? {
         ...changes,

@@ -206,10 +206,11 @@ function placeEarlyArrivals(listed: StudentList, { _seats = {}, _students = {} }
   const seated = new Set(
     Object.values(_seats).flatMap(({ student, late }) => (late ? [] : student)),
   );
+  const enrolled = state.peek().run._date ?? connection.time();
   for (const id of seated) {
     if (id in listed) continue;
     const into = matchName(listed, _students[id]?.name ?? "");
-    edit[id] = into && !seated.has(into) ? { into } : { unlisted: true };
+    edit[id] = into && !seated.has(into) ? { into } : { unlisted: true, enrolled };
   }
   return edit;
 }
@@ -224,6 +225,18 @@ export function createMissingCodes(list: StudentList): ListEdit {
 export async function editClass(group: LoadedClass, edit: ListEdit): Promise<void> {
   if (!hasList(group)) throw new MissingLessonsError(group.unread);
   await saveEdit(group, stampEdit(edit, group.edits, connection.time()));
+}
+
+/** Saves an edit that may add students. They belong to the class from its lesson under way on. */
+export function enrolStudents(group: LoadedClass, edit: ListEdit): Promise<void> {
+  const { _date, finale } = state.peek().run;
+  const isUnderWay = isInProgress(group.name) && !finale;
+  const enrolled = (isUnderWay ? _date : null) ?? connection.time();
+  const stamped = Object.entries(edit).map(
+    ([id, change]) =>
+      [id, id in group.list ? change : Object.assign({ enrolled }, change)] as const,
+  );
+  return editClass(group, Object.fromEntries(stamped));
 }
 
 /**

@@ -13,7 +13,11 @@ import { connection, send, state } from "../model/server";
 import { readStoredFile } from "../model/stored-files";
 import { splitIntoParts, removeMine } from "./reopen-parts";
 
-export type RunSummary = ArchiveItem["about"] & { id: string; paused?: true };
+export type RunSummary = ArchiveItem["about"] & {
+  id: string;
+  paused?: true;
+  column?: ColumnLink;
+};
 
 /** Returns a lesson's run, if it is in progress or paused. */
 export function findRunInState(now: VotingState, lesson_id: string): ArchivedRun | undefined {
@@ -52,6 +56,8 @@ export function summarizeRun({
     date,
     students,
     questions: all.filter(({ first }) => !first).length,
+    ...(names._column && { column: names._column }),
+    ...(names._catch_up && { catch_up: names._catch_up }),
   };
 }
 
@@ -150,15 +156,17 @@ export const ownReader: ArchiveReader = {
 /** Reads an archived run with its amendments, but without the corrections of its keys. */
 export async function readArchivedRun(
   id: string,
-  { file, waiting, about: { name, class_id, amendments = [] } }: ArchiveItem,
+  { file, waiting, about }: ArchiveItem,
   reader: ArchiveReader,
 ): Promise<ArchivedRun> {
+  const { name, class_id, amendments = [], column } = about as Omit<RunSummary, "id">;
   const saved = waiting ? removeMine(waiting) : file && (await reader.openFile(file));
   const run = { ...(saved as ArchivedRun), name, class_id };
   if (run.id !== id || !run.polls || !run.names || !run.order) throw new Error(t("runUnreadable"));
   const opened = await Promise.all(amendments.map((sealed) => reader.open(sealed)));
   const changes = opened as SealedAmendment[];
-  return { ...run, names: changes.reduce(applyAmendment, readRoll(run, changes)) };
+  const names = changes.reduce(applyAmendment, readRoll(run, changes));
+  return { ...run, names: { ...names, ...(column && { _column: column }) } };
 }
 
 /** Loads a run, and applies its corrections. */

@@ -66,7 +66,11 @@ export function AddNotices(): VNode | null {
   return (
     <>
       {data && (
-        <div class="fold add-notice" data-testid="set-aside-notice">
+        <div
+          class="fold add-notice"
+          data-testid="set-aside-notice"
+          data-ftweb-replaces={data.notice}
+        >
           <span role="status">{t("setAsideNotice", formatDate(data.made))}</span>
           <Button data-testid="see-set-aside" onPress={() => offerSetAside(data)}>
             {t("setAsideSee")}

@@ -5,6 +5,7 @@ import * as v from "valibot";
 import type { Collection, ReportProgress } from "./collection";
 import { checkDocument, ContainerReader, ContainerWriter, FORMAT_VERSION } from "./container";
 import type { ReadOptions } from "./container";
+import { readEdits, writeEdits } from "./edits-file";
 import { FileProblem } from "./file-problem";
 import { readLesson, writeLesson } from "./lesson-file";
 import { readTerm, writeTerm } from "./term-file";
@@ -42,11 +43,12 @@ export async function readFile(
     ...body
   } = checkDocument(Header, await reader.readDocument(path), path);
   if (version > FORMAT_VERSION) throw new FileProblem("packTooNew", version, FORMAT_VERSION);
-  return reader.toCollection(
+  const documents =
     kind === "term"
       ? await readTerm(reader, body, path)
-      : { lessons: [await readLesson(reader, body, path)], classes: [], runs: [] },
-  );
+      : { lessons: [await readLesson(reader, body, path)], classes: [], runs: [] };
+  await readEdits(reader, documents.lessons);
+  return reader.toCollection(documents);
 }
 
 /** Deals with a file that has no main document. It rejects if the file was meant to have one. */
@@ -75,6 +77,7 @@ export async function writeFile(
       : lesson && (await writeLesson(writer, lesson));
   const format = `ftweb-${kind}`;
   await writer.addDocument(`${format}.json`, { format, version: FORMAT_VERSION, ...body });
+  await writeEdits(writer, collection.lessons);
   const written = writer.finish();
   await readFile(new File([written], `new.${format}`), {
     secret: "",

@@ -7,7 +7,7 @@ import { sha256 } from "/ftweb/client.js";
 import { same } from "/lib/polls.js";
 import { addSalt, formatKey } from "../model/key-text";
 import { connection } from "../model/server";
-import { canShareBallots } from "../results/catch-up-marks";
+import { canShareBallots } from "../classes/column-sharing";
 import type { LessonEdit } from "./collection";
 import {
   copyPart,

@@ -7,7 +7,7 @@
 import { AMENDMENT_KINDS } from "../model/amendments";
 import { copyJson } from "../model/copy";
 import { normalizeName } from "../model/names";
-import { canShareBallots } from "../results/catch-up-marks";
+import { canShareBallots } from "../classes/column-sharing";
 import { addBallot } from "./ballots";
 import type { RunDocument } from "./collection";
 import { toCanonicalJson } from "./ids";

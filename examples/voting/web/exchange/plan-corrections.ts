@@ -122,7 +122,9 @@ async function openAsked(
 function listPending({ poll, times }: Asked, part: string, notes: Note[], key: string): Note[] {
   const ownTime = times[part === "key" && isTyped(poll) ? `=${poll.right[0]}` : part] ?? 0;
   const all = notes.filter(({ parts }) => parts.includes(part));
-  const pending = all.slice(all.findLastIndex(({ runs, at }) => runs.has(key) || at < ownTime) + 1);
+  const pending = all.slice(
+    all.map(({ runs, at }) => runs.has(key) || at < ownTime).lastIndexOf(true) + 1,
+  );
   const last = pending[pending.length - 1];
   if (!last || hasSamePart(poll, last.after, part)) return [];
   // An edit that left no note, such as one by hand in a file, may have taken it back.

@@ -15,6 +15,9 @@ import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
 import { Id, limitText } from "./question-entry";
 
+/** The most that the server takes for a count (adding.py). */
+const MOST_VOTERS = 2_000_000_000;
+
 const SEALED_MEMBERS = ["_sealed", "_explanation", "_flag"] as const;
 type WithSealed = Partial<Record<(typeof SEALED_MEMBERS)[number], string>>;
 
@@ -66,7 +69,7 @@ const AmendmentsEntry = describeObject(
     owners: mapTo(v.nullable(text)),
     marks: mapTo(v.nullable(v.union([number, v.picklist(["excused", "absent"])]))),
     rounds: mapTo(v.nullable(text)),
-    answers: mapTo(v.nullable(number)),
+    answers: mapTo(v.nullable(v.pipe(number, v.minValue(0), v.maxValue(1)))),
   },
 );
 const RollEntry = describeObject(
@@ -95,7 +98,13 @@ const MARKING = {
   _sealed: KeyEntry,
 };
 const PollEntry = describeObject(
-  { ...WORDING, kind: v.picklist(KINDS), status: text, voters: number, counts: mapTo(number) },
+  {
+    ...WORDING,
+    kind: v.picklist(KINDS),
+    status: text,
+    voters: v.pipe(number, v.integer(), v.minValue(0), v.maxValue(MOST_VOTERS)),
+    counts: mapTo(number),
+  },
   {
     ...MARKING,
     _explanation: text,

@@ -8,7 +8,6 @@ import { toSavedVerdict } from "../model/verdict-codes";
 import type { ClassDocument, Collection, ReportProgress, RunDocument } from "./collection";
 import { checkDocument, describePlace } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
-import { readEdits, writeEdits } from "./edits-file";
 import { FileProblem } from "./file-problem";
 import { readLesson, writeLesson } from "./lesson-file";
 import { Id, limitList, limitText, requireText } from "./question-entry";
@@ -77,7 +76,6 @@ export async function readTerm(
     "runs",
   );
   await readVerdicts(reader, runs);
-  await readEdits(reader, lessons);
   return { lessons, classes, runs };
 }
 
@@ -101,7 +99,6 @@ export async function writeTerm(
     await writer.addDocument(path, await writeRun(writer, run), 0);
     runs.push(path);
   }
-  await writeEdits(writer, term.lessons);
   const verdicts = term.runs.map(({ run, verdict }) => [run.id, toSavedVerdict(verdict)] as const);
   if (verdicts.some(([, verdict]) => verdict))
     await writer.addDocument(VERDICTS_PATH, Object.fromEntries(verdicts));

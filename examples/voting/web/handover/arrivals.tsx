@@ -5,7 +5,7 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { deviceNumber, rollCall } from "/ftweb/door.js";
 import { t } from "/lib/words.js";
-import { amendRun } from "../classes/amending";
+import { amendSitting } from "../classes/amending";
 import {
   listAbsentStudents,
   listDoubtedPhones,
@@ -109,7 +109,7 @@ function OwnerChoice({ device, answers, subject, guesses }: OwnerProps): VNode {
         subject={subject}
         guesses={guesses}
         students={[...absentStudents.value, ...approved.value]}
-        onPick={(id) => amendRun(run, { owners: { [device]: id } })}
+        onPick={(id) => amendSitting(run, { owners: { [device]: id } })}
       />
     </li>
   );
@@ -147,7 +147,7 @@ export function SilentStudents(): VNode | null {
             <Button
               data-testid="count-absent"
               aria-label={`${t("silentAbsent")}: ${name}`}
-              onPress={() => amendRun(run, { marks: { [id]: "absent" } })}
+              onPress={() => amendSitting(run, { marks: { [id]: "absent" } })}
             >
               {t("silentAbsent")}
             </Button>

@@ -9,6 +9,8 @@ import type { CodeChoice } from "./pending";
 interface ClassChoice {
   name: string;
   code: CodeChoice;
+  /** The id of the column to go on with, or "" to begin one. */
+  column: string;
 }
 
 /** Returns a class's name without spaces around it. Throws if it is too long. */
@@ -19,7 +21,7 @@ export function checkClassName(typed: string): string {
   return name;
 }
 
-/** Resolves to the fields `name` and `code`, or to undefined if the teacher cancels. */
+/** Resolves to the fields `name`, `code` and `column`, or to undefined if the teacher cancels. */
 export async function askForClass(
   title: string,
   fields: VNode,
@@ -28,7 +30,8 @@ export async function askForClass(
   let answer: ClassChoice | undefined;
   await showDialog([<h2>{title}</h2>, fields], yes, (form) => {
     const name = checkClassName((form.get("name") ?? "") as string);
-    answer = { name, code: form.get("code") as CodeChoice };
+    const column = (form.get("column") ?? "") as string;
+    answer = { name, code: form.get("code") as CodeChoice, column };
   });
   return answer;
 }

@@ -48,11 +48,14 @@ const openPollId = computed(() => {
   return !paced.value && poll?.status === "open" && wantsAnswer(poll) ? current : null;
 });
 
+/** Work that was ended without its right answers needs nothing more. */
+const isPacedOpen = computed(() => !!paced.value && !state.value.run.withheld);
+
 export const hasOpenItems = computed(
   () =>
     runHasBegun.value &&
     (neverHadList.value ||
-      !!paced.value ||
+      isPacedOpen.value ||
       !!openPollId.value ||
       [
         possibleClasses,
@@ -127,7 +130,7 @@ function OpenQuestion(): VNode | null {
 }
 
 const OpenPacedLesson = (): VNode | null =>
-  paced.value ? (
+  isPacedOpen.value ? (
     <section class="fold doubt">
       <h3>{t("endOpenPaced")}</h3>
       <p>{t("pacedFinished", progress.value.finished, progress.value.students)}</p>

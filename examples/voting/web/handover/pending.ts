@@ -14,6 +14,7 @@ import { hasBegun, listUnsavedRuns } from "../classes/runs";
 import { connection, lesson, state, status } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";
+import { runHasBegun, runIsOver, runName } from "./current-run";
 import { createSessionSignal } from "./session-signal";
 
 /** How long the teacher waits for the new code before the class goes on without it. */
@@ -50,6 +51,11 @@ export const getAdmittedName = (): string | undefined =>
 
 /** Whether the teacher has decided which phones may stay for the class in progress. */
 export const isAdmitted = (): boolean => getAdmittedName() === state.value.run._name;
+
+/** Whether a class has been started or has come, and is not over. */
+export const isClassUnderWay = computed(() =>
+  runHasBegun.value ? !runIsOver.value : runName.value !== "" || isAdmitted(),
+);
 
 export const isListPending = (): boolean => isAdmitted() && admittedClass.value?.due === true;
 

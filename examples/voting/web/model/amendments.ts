@@ -79,7 +79,8 @@ function refileRoll(saved: Names, filed: Filing): Names {
   const seats: Record<string, Seat> = {};
   for (const [device, seat] of Object.entries(roll._seats ?? {})) {
     seats[device] = { ...seat, student: translate(seat.student) };
-    students[translate(seat.student)] = { name: roll._students?.[seat.student]?.name ?? "" };
+    const { name = "", enrolled } = roll._students?.[seat.student] ?? {};
+    students[translate(seat.student)] = { name, ...(enrolled && { enrolled }) };
   }
   const { owners = {}, marks = {}, rounds = {} } = roll._amendments ?? {};
   const _amendments = {

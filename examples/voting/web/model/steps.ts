@@ -1,6 +1,7 @@
 // Works out what the presenter's buttons do. Next alone steps through a lesson: ask, reveal, ask,
 // reveal, finale. The rounds of a question are one step, which shows the latest.
 
+import { findPlaceToGoOn } from "./earlier-work";
 import { listRounds } from "./rounds";
 
 /**
@@ -55,16 +56,17 @@ export function planActions(state: VotingState, lesson: Lesson): Actions {
   // A clicker must not take the lesson away from students who are working on it.
   if (state.run.paced) return {};
   const isFlagged = (id?: string | null): boolean => !!state._questions[id ?? ""]?._flag;
-  const actions = planActionsForOrder(state, lesson._order);
+  const actions = planActionsForOrder(state, lesson, lesson._order);
   if (!isFlagged(actions.next?.messages[0]?.poll_id)) return actions;
   const { next } = planActionsForOrder(
     state,
+    lesson,
     lesson._order.filter((id) => !isFlagged(id)),
   );
   return { ...actions, skip: next && { ...next, label: "skipFlagged" } };
 }
 
-function planActionsForOrder(state: VotingState, all: string[]): Actions {
+function planActionsForOrder(state: VotingState, lesson: Lesson, all: string[]): Actions {
   const { current, polls, run } = state;
   const latest = (id: string): string => listRounds(polls, id).pop() ?? id;
   const order = all.filter((id) => isPage(state, id) || latest(id) === id);
@@ -94,7 +96,9 @@ function planActionsForOrder(state: VotingState, all: string[]): Actions {
     const last = order.map((id) => id in polls).lastIndexOf(true);
     return { previous, next: planStart(state, order[last + 1]) };
   }
-  const due = order.find((id) => (id === asked ? isUnfinished(polls[id]) : !polls[id]));
+  const due = order
+    .slice(findPlaceToGoOn(state, lesson, order))
+    .find((id) => (id === asked ? isUnfinished(polls[id]) : !polls[id]));
   const first = current ?? due ?? order.find((id) => !isSkipped(id));
   const finale = order.length > 0 ? planGoTo(state, "next", undefined) : undefined;
   return { previous, next: planResume(state) ?? planStart(state, first) ?? finale };

@@ -2,6 +2,7 @@
 
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
+import { hasAnsweredEarlier } from "../model/earlier-work";
 import type { PollWithId } from "../model/polls";
 import { numberQuestions } from "../model/rounds";
 import { keptOpenId, students } from "../model/scene";
@@ -43,6 +44,10 @@ export const pacedInboxes = computed(() =>
   ),
 );
 
+/** Whether a student's answer to a question stands from an earlier sitting. */
+export const wasAnswered = ({ id, poll }: PollWithId, studentId: string): boolean =>
+  hasAnsweredEarlier(lesson.value.names, studentId, poll.first ?? id);
+
 /**
  * How far the students have got. A question that was revealed before the start is held against
  * nobody.
@@ -52,7 +57,9 @@ export const progress = computed(() => {
     ({ poll }) => paced.value?.ended ?? poll.status === "open",
   );
   const counts = students.value.map(
-    ({ devices }) => due.filter(({ poll }) => hasAnswered(poll, devices)).length,
+    (student) =>
+      due.filter((one) => hasAnswered(one.poll, student.devices) || wasAnswered(one, student.id))
+        .length,
   );
   return {
     students: counts.length,

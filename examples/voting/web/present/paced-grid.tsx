@@ -12,7 +12,7 @@ import type { PollWithId } from "../model/polls";
 import { students } from "../model/scene";
 import { send } from "../model/server";
 import { describeFlagged } from "../paced/starting";
-import { flaggedIds, unsentSteps, pacedQuestions } from "../paced/state";
+import { flaggedIds, unsentSteps, pacedQuestions, wasAnswered } from "../paced/state";
 import { hasAnswered } from "../paced/steps";
 import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
@@ -91,7 +91,9 @@ export function PacedGrid(): VNode {
               <StudentRow
                 key={id}
                 name={label}
-                cells={asked.map(({ poll }) => getStanding(poll, devices, marked))}
+                cells={asked.map((one) =>
+                  wasAnswered(one, id) ? "answered" : getStanding(one.poll, devices, marked),
+                )}
               />
             ))}
           </tbody>

@@ -2,6 +2,7 @@
 // progress.
 
 import { t } from "/lib/words.js";
+import { listSittingsAsked } from "../classes/column-sharing";
 import { unsealChange } from "../classes/runs";
 import { TICK } from "../model/amendments";
 import { stampCorrection } from "../model/correction-times";
@@ -10,6 +11,7 @@ import type { Correction } from "../model/corrections";
 import { toMessageMembers } from "../model/drafts";
 import { QUESTION_LIMITS } from "../model/fields";
 import { makeKey } from "../model/keys";
+import type { Key } from "../model/keys";
 import { isRevealed } from "../model/rounds";
 import { connection, send, state } from "../model/server";
 
@@ -30,15 +32,35 @@ export function isArchived({ id, lesson_id }: Run): boolean {
   return id !== run.id && id !== _paused[lesson_id]?.id;
 }
 
+/** Returns where a correction is stored: with each sitting of a column that had the question. */
+function listTargets(target: CorrectionTarget): CorrectionTarget[] {
+  const { run, id, poll } = target;
+  if (!run?.sittings) return [target];
+  const first = poll.first ?? id;
+  return listSittingsAsked(run.sittings, first, poll).map((one) =>
+    Object.assign(one, { id: first }),
+  );
+}
+
 /** Seals and sends a correction. Resolves to the new key's commitment. */
 export async function sendCorrection(
-  { run, id, poll, isCarried }: CorrectionTarget,
+  target: CorrectionTarget,
   typed: Correction,
   right: boolean[] | string[],
 ): Promise<string | undefined> {
   if (right.length > QUESTION_LIMITS.accepted)
     throw new Error(t("manyAccepted", QUESTION_LIMITS.accepted));
-  const [poll_id, made] = [poll.first ?? id, await makeKey(right)];
+  const made = await makeKey(right);
+  await Promise.all(listTargets(target).map((one) => storeCorrection(one, typed, made)));
+  return made?.key.commitment;
+}
+
+async function storeCorrection(
+  { run, id, poll, isCarried }: CorrectionTarget,
+  typed: Correction,
+  made: Key | undefined,
+): Promise<void> {
+  const poll_id = poll.first ?? id;
   const key = made && { commitment: made.key.commitment, _sealed: made.key.sealed };
   if (run && isArchived(run)) {
     // This replaces the earlier correction, and so repeats what that may have changed.
@@ -73,10 +95,13 @@ export async function sendCorrection(
       opened: made && isRevealed(state.peek(), poll_id) ? made.opened : null,
     });
   }
-  return key?.commitment;
 }
 
 /** Gives a question of an archived run the wording and the key that it had when its class ended. */
 export async function undoCorrection(run: Run, poll_id: string): Promise<void> {
-  await send("correct_run", { run_id: run.id, poll_id, sealed: await connection.seal(null) });
+  const sealed = await connection.seal(null);
+  const corrected = run.sittings?.filter((one) => one.corrected?.includes(poll_id)) ?? [run];
+  await Promise.all(
+    corrected.map(({ id }) => send("correct_run", { run_id: id, poll_id, sealed })),
+  );
 }

@@ -1,14 +1,18 @@
-// The list of earlier runs, with the buttons that view, save, move, reopen and delete them.
+// The list of earlier lessons, a row for each column, with the buttons that act on them.
 
+import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { classNames, pastRuns } from "../classes/class-store";
 import { describeRun, formatDate } from "../classes/runs";
 import type { RunSummary } from "../classes/runs";
+import { GoOnButton } from "./go-on-button";
+import { listSittingIds, listSittings } from "../classes/column-links";
 import { reopenClass } from "../handover/handover";
-import { send } from "../model/server";
+import { send, state } from "../model/server";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
+import { ForScripts, MoreButtons } from "../ui/more";
 import { useSearch } from "../ui/search";
 import { describeExcessLength } from "../ui/text";
 import { CatchUpButton } from "./catch-up";
@@ -18,9 +22,14 @@ import { SaveButtons } from "./export";
 import { showRun } from "./run-results";
 import { VerdictLine } from "./verdict";
 
+/** The first run of each column that has one which is not in progress, the latest first. */
+export const pastColumns = computed(() =>
+  pastRuns.value.filter(({ id }) => listSittingIds(id)[0] === id),
+);
+
 /** Draws the list. `saving` is the button that saves a term as a file. */
 export function Archive({ saving }: { saving: VNode }): VNode {
-  const [search, runs] = useSearch(t("findRun"), pastRuns.value, describeRun);
+  const [search, runs] = useSearch(t("findRun"), pastColumns.value, describeRun);
   return (
     <>
       <div class="row">
@@ -48,23 +57,63 @@ function showCatchUp(run: RunSummary): void {
 }
 
 function askToDelete(run: RunSummary): Promise<boolean> {
+  const ids = listSittingIds(run.id);
+  if (ids.includes(state.peek().run.id)) throw new Error(t("deleteInProgress"));
   const texts = [t("deleteRunSure", describeRun(run))];
-  if (listCatchUpIds(run.id).length) texts.push(t("catchUpDeleteToo"));
-  return showDialog(texts.join(" "), t("delete"), () => send("delete_run", { run_id: run.id }));
+  if (ids.length > 1) texts.push(t("deleteSittings", ids.length));
+  if (ids.flatMap(listCatchUpIds).length) texts.push(t("catchUpDeleteToo"));
+  const remove = (): Promise<unknown> =>
+    Promise.all(ids.map((run_id) => send("delete_run", { run_id })));
+  return showDialog(texts.join(" "), t("delete"), remove);
 }
 
-function RunRow({ run }: { run: RunSummary }): VNode {
-  const isCatchUp = !!findOriginalId(run.id);
-  const facts = [
-    formatDate(run.date),
-    t("runStudents", run.students),
-    t("runQuestions", run.questions),
-    run.paused && t("runPaused"),
-  ];
+function RunButtons({ run, isCatchUp }: { run: RunSummary; isCatchUp: boolean }): VNode {
   const row = describeRun(run);
   const view = (): void => (isCatchUp ? showCatchUp(run) : showRun(run));
   const move = (): Promise<boolean> =>
     askClassName(run.name, (name) => fileWithCatchUps(run.id, name));
+  const first = (
+    <>
+      <Button class="quiet" data-testid="archive-view" row={row} onPress={view}>
+        {t("viewResults")}
+      </Button>
+      {!isCatchUp && <GoOnButton id={run.id} row={row} />}
+    </>
+  );
+  return (
+    <>
+      <MoreButtons first={first} row={row}>
+        <SaveButtons id={run.id} handles="archive" row={row} />
+        <Button class="quiet" data-testid="move-run" row={row} onPress={move}>
+          {t("changeClass")}
+        </Button>
+        <Button class="quiet" data-testid="delete-run" row={row} onPress={() => askToDelete(run)}>
+          {t("delete")}
+        </Button>
+      </MoreButtons>
+      <ForScripts>
+        <Button
+          class="quiet"
+          data-testid="reopen-run"
+          tabIndex={-1}
+          onPress={() => reopenClass(run)}
+        >
+          {t("reopenClass")}
+        </Button>
+        {!isCatchUp && <CatchUpButton run={run} />}
+      </ForScripts>
+    </>
+  );
+}
+
+function RunRow({ run }: { run: RunSummary }): VNode {
+  const isCatchUp = !!findOriginalId(run.id);
+  const sittings = listSittings(run.id);
+  const facts =
+    sittings.length > 1
+      ? sittings.map(({ date, students }) => `${formatDate(date)} (${t("runStudents", students)})`)
+      : [formatDate(run.date), t("runStudents", run.students), t("runQuestions", run.questions)];
+  if (sittings.some(({ paused }) => paused)) facts.push(t("runPaused"));
   return (
     <li data-testid="archived-run" data-run-id={run.id}>
       <div>
@@ -81,25 +130,10 @@ function RunRow({ run }: { run: RunSummary }): VNode {
             </>
           )}
         </h3>
-        <p class="soft small">{facts.filter(Boolean).join(" · ")}</p>
+        <p class="soft small">{facts.join(" · ")}</p>
         <VerdictLine id={run.id} />
       </div>
-      <div class="row small" role="group" aria-label={row}>
-        <Button class="quiet" data-testid="archive-view" row={row} onPress={view}>
-          {t("viewResults")}
-        </Button>
-        <SaveButtons id={run.id} handles="archive" row={row} />
-        {!isCatchUp && <CatchUpButton run={run} row={row} />}
-        <Button class="quiet" data-testid="move-run" row={row} onPress={move}>
-          {t("changeClass")}
-        </Button>
-        <Button class="quiet" data-testid="reopen-run" row={row} onPress={() => reopenClass(run)}>
-          {t("reopenClass")}
-        </Button>
-        <Button class="quiet" data-testid="delete-run" row={row} onPress={() => askToDelete(run)}>
-          {t("delete")}
-        </Button>
-      </div>
+      <RunButtons run={run} isCatchUp={isCatchUp} />
     </li>
   );
 }

@@ -6,9 +6,9 @@
 // 3. Any other mark by hand in the original is the teacher's last word.
 
 import { listMarkedRounds } from "/lib/marks.js";
+import { canShareBallots } from "../classes/column-sharing";
 import { copyJson } from "../model/copy";
 import { readAmendments } from "../model/amendments";
-import { isAnyMoved } from "../model/draft-key";
 import { attendees, createIdFinder, resolveMergedId } from "../model/names";
 import type { Attendee, StudentList } from "../model/names";
 
@@ -33,19 +33,10 @@ export interface Folded {
 
 export const isCatchUpRun = ({ names }: Run): boolean => !!names._catch_up;
 
-const hasAnswered = ({ polls }: Run, { devices }: Attendee): boolean =>
+export const hasAnswered = ({ polls }: Run, { devices }: Attendee): boolean =>
   Object.values(polls).some(
     ({ named, kind, _of }) => named && kind !== "questions" && devices.some((one) => _of?.[one]),
   );
-
-const haveSamePlaces = (old: string[] = [], now: string[] = []): boolean =>
-  old.length === now.length && !isAnyMoved(old, now);
-
-/** Whether a ballot means the same in two polls. Either may have been edited since it was asked. */
-export const canShareBallots = (one: Poll, other: Poll): boolean =>
-  one.kind === other.kind &&
-  haveSamePlaces(one.options, other.options) &&
-  haveSamePlaces(one.targets, other.targets);
 
 /** Adds a run's catch-ups to it. `runs` are those of its class, the oldest first. */
 export function foldCatchUps(

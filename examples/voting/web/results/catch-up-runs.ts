@@ -2,6 +2,7 @@
 
 import { pastRuns } from "../classes/class-store";
 import { fileRun } from "../classes/filing";
+import { listSittingIds } from "../classes/column-links";
 import { lesson, state } from "../model/server";
 
 /** Returns the id of the run that a catch-up is for, or undefined for any other run. */
@@ -18,11 +19,12 @@ export const listCatchUpIds = (id: string): string[] =>
     findOriginalId(run.id) === id ? run.id : [],
   );
 
-/** Files a lesson and its catch-ups under a class, given any of them. Apart, they would not count. */
+/** Files all runs of a column under a class, given any of them. Apart, they would not count. */
 export async function fileWithCatchUps(id: string, name: string): Promise<void> {
   const originalId = findOriginalId(id) ?? id;
   const original = [...pastRuns.peek(), state.peek().run].find((run) => run.id === originalId);
-  for (const one of [...(original ? [originalId] : []), ...listCatchUpIds(originalId)]) {
+  const sittings = listSittingIds(originalId);
+  for (const one of [...(original ? sittings : []), ...sittings.flatMap(listCatchUpIds)]) {
     // oxlint-disable-next-line no-await-in-loop -- each may add students to the class's list
     await fileRun(one, name);
   }

@@ -1,16 +1,19 @@
 // Starts a catch-up, in which absent students answer an earlier lesson's questions (catch_up.py).
+// Teachers go on with the lesson instead, but released scripts press this button.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
+import { listAskedSteps } from "../classes/asked-steps";
 import { describeRun, hasBegun } from "../classes/runs";
 import { CodeField, suggestCode } from "../handover/code-field";
 import { scheduleCodeChange, scheduleList } from "../handover/pending";
 import type { CodeChoice } from "../handover/pending";
+import { collectTyped } from "../model/collecting";
 import { chosenLesson, goTo } from "../model/place";
 import { createTag, send, state } from "../model/server";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
-import { listCatchUpSteps, loadOriginal, sendCatchUp } from "./catch-up-steps";
+import { loadOriginal, sendCatchUp } from "./catch-up-steps";
 
 /** Archives the results so far, and gives the phones an earlier run's questions. */
 async function startCatchUp(
@@ -19,6 +22,7 @@ async function startCatchUp(
   withSlides: boolean,
 ): Promise<void> {
   const before = state.peek();
+  await collectTyped();
   // This archives the original too, if it is still in the state.
   await send("start_run", { lesson_id: before.lesson, tag: createTag() });
   await scheduleCodeChange(code, before.run.id);
@@ -26,7 +30,7 @@ async function startCatchUp(
 }
 
 function CatchUpFields({ run }: { run: ArchivedRun }): VNode {
-  const hasSlides = listCatchUpSteps(run, true).length > listCatchUpSteps(run, false).length;
+  const hasSlides = listAskedSteps(run, true).length > listAskedSteps(run, false).length;
   const endsClass = hasBegun(state.value) || Object.keys(state.value._paused).length > 0;
   return (
     <>
@@ -55,9 +59,9 @@ async function askForCatchUp(id: string): Promise<void> {
   goTo("present");
 }
 
-/** The button that asks, and then starts a catch-up on a run. */
-export const CatchUpButton = ({ run, row }: { run: Pick<Run, "id">; row?: string }): VNode => (
-  <Button class="quiet" data-testid="catch-up" row={row} onPress={() => askForCatchUp(run.id)}>
+/** The button with which a script asks, and then starts a catch-up on a run. */
+export const CatchUpButton = ({ run }: { run: Pick<Run, "id"> }): VNode => (
+  <Button class="quiet" data-testid="catch-up" tabIndex={-1} onPress={() => askForCatchUp(run.id)}>
     {t("catchUp")}
   </Button>
 );

@@ -4,16 +4,20 @@ import type { ComponentChildren, VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { showNumber } from "/lib/numbers.js";
 import { t } from "/lib/words.js";
+import { isInState } from "../classes/amending";
+import { listSittingIds } from "../classes/column-links";
 import { describeRun } from "../classes/runs";
 import { attendees } from "../model/names";
 import { Button, Problems } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
+import { ForScripts } from "../ui/more";
 import { parseMark, returnAnswers, saveCell, setHandMark } from "./amend-cell";
 import { CatchUpButton } from "./catch-up";
 import { describeHandMark, findCellChanges } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";
 import { translateHeadings } from "./export";
 import { askWhoseAnswers } from "./give-dialog";
+import { GoOnButton } from "./go-on-button";
 import {
   getList,
   listAskedQuestions,
@@ -74,7 +78,12 @@ function CellFields({ run, id }: Cell): VNode {
         )}
         {!devices && (
           <Problems>
-            <CatchUpButton run={run} />
+            {run.name && !isInState(listSittingIds(run.id).at(-1) ?? "") && (
+              <GoOnButton id={run.id} />
+            )}
+            <ForScripts>
+              <CatchUpButton run={run} />
+            </ForScripts>
           </Problems>
         )}
       </div>
@@ -123,6 +132,7 @@ function Choices({
   came,
 }: Cell & { changes: CellChanges | undefined; came: boolean }): VNode {
   const hand = changes?.hand;
+  const isEarly = (run.date ?? Infinity) < (getList(run)[id]?.enrolled ?? 0);
   const possible = roundToHundredths(sumPossibleMarks(listAskedQuestions(run)));
   const [choice, setChoice] = useState(typeof hand === "string" ? hand : "marks");
   const [typed, setTyped] = useState(
@@ -171,7 +181,7 @@ function Choices({
       )}
       {/* A catch-up takes the place of an excuse. */}
       {!changes?.caughtUp && drawChoice("excused", t("chooseExcused"))}
-      {(came || hand === "absent") && drawChoice("absent", t("chooseAbsent"))}
+      {(came || hand === "absent" || isEarly) && drawChoice("absent", t("chooseAbsent"))}
       {phones.length > 0 && <h3>{t("choosePhone")}</h3>}
       {phones.map(({ name, devices }) => (
         <div key={devices[0]}>

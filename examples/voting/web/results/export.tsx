@@ -7,6 +7,7 @@ import type { Sheet } from "/ftweb/xlsx.js";
 import { t, words } from "/lib/words.js";
 import { loadWithVerdicts } from "../model/verdicts";
 import { Button } from "../ui/controls";
+import { MoreButtons } from "../ui/more";
 import { countUnanswered } from "./catch-up-marks";
 import { toCsv } from "./csv";
 import { buildFileName } from "./file-names";
@@ -53,16 +54,8 @@ interface SaveProps {
 /** The buttons that save a run's results. */
 export function SaveButtons({ id, handles, main, row }: SaveProps): VNode {
   const using = (use: (run: MarkedRun) => unknown) => async () => use(await loadMarkedRun(id));
-  return (
+  const tables = (
     <>
-      <Button
-        class={main ? "primary" : "quiet"}
-        data-testid={`${handles}-xlsx`}
-        row={row}
-        onPress={() => saveWorkbook(id)}
-      >
-        {t(row ? "saveXlsx" : "saveLessonXlsx")}
-      </Button>
       <Button
         class="quiet"
         data-testid={`${handles}-csv`}
@@ -84,6 +77,19 @@ export function SaveButtons({ id, handles, main, row }: SaveProps): VNode {
       >
         {t("csvStudents")}
       </Button>
+    </>
+  );
+  return (
+    <>
+      <Button
+        class={main ? "primary" : "quiet"}
+        data-testid={`${handles}-xlsx`}
+        row={row}
+        onPress={() => saveWorkbook(id)}
+      >
+        {t(row ? "saveXlsx" : "saveLessonXlsx")}
+      </Button>
+      {row ? tables : <MoreButtons row={t("saveLatest")}>{tables}</MoreButtons>}
     </>
   );
 }

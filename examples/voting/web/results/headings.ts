@@ -47,6 +47,7 @@ export const HEADINGS = {
   cellGiven: "given a phone's answers",
   cellTaken: "answers given to another student",
   cellCaughtUp: "caught up",
+  cellNotEnrolled: "not yet enrolled",
 };
 
 export type Headings = typeof HEADINGS;

@@ -11,12 +11,16 @@ import {
   MissingLessonsError,
 } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
+import { canShareBallots } from "../classes/column-sharing";
+import { buildList } from "../classes/list";
 import { loadRun, addRightAnswers } from "../classes/runs";
+import { foldSittings } from "./column-fold";
+import { listSittingIds } from "../classes/column-links";
 import { normalizeName } from "../model/names";
 import { connection, state } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";
-import { canShareBallots, copyMarking, foldCatchUps, isCatchUpRun } from "./catch-up-marks";
+import { copyMarking, foldCatchUps, isCatchUpRun } from "./catch-up-marks";
 import type { Ignored } from "./catch-up-marks";
 import { findOriginalId, listCatchUpIds } from "./catch-up-runs";
 import type { MarkedRun } from "./marks";
@@ -29,14 +33,15 @@ const RELOAD_PAUSE_MS = 300;
 
 /**
  * Loads a run's class, unless it has none, or its list is out of reach. Rejects if marks would be
- * missing, since a catch-up of the run cannot be read.
+ * missing, since a sitting or a catch-up of the run cannot be read.
  */
 async function tryLoadClass({ id, name }: Run): Promise<LoadedClass | undefined> {
   const isStranded = !connection.status().bridges.length && !state.peek()._archive[id]?.file;
   if (!normalizeName(name) || isStranded) return undefined;
   const group = await loadClass(name);
-  const catchUps = group.unread.filter(({ run }) => listCatchUpIds(id).includes(run.id));
-  if (catchUps.length) throw new MissingLessonsError(group.unread);
+  const parts = listSittingIds(id).flatMap((one) => listCatchUpIds(one).concat(one));
+  if (group.unread.some(({ run }) => parts.includes(run.id)))
+    throw new MissingLessonsError(group.unread);
   if (hasList(group) && (group.unread.length === 0 || id === state.peek().run.id)) return group;
   showNotice(`${t("namesAsThen")} ${describeUnread(group.unread)}`);
   return undefined;
@@ -46,17 +51,40 @@ async function tryLoadClass({ id, name }: Run): Promise<LoadedClass | undefined>
 const findLoaded = (group: LoadedClass | undefined, run: ArchivedRun): ArchivedRun =>
   group?.runs.find(({ id }) => id === run.id) ?? run;
 
-/**
- * Loads a run with its right answers, its students as they are called today, and the answers of
- * those who caught up.
- */
+/** Folds some runs of a class into one, with their right answers and their catch-ups. */
+export async function foldColumn(
+  sittings: ArchivedRun[],
+  { runs, list }: Pick<LoadedClass, "runs" | "list">,
+): Promise<MarkedRun> {
+  const keyed = await Promise.all(sittings.map(addRightAnswers));
+  const [first, ...later] = keyed.map((run) => foldCatchUps(run, runs, list).run);
+  if (!first) throw new Error(t("unknown_run"));
+  return { ...foldSittings([first, ...later], list), list };
+}
+
+/** Returns the sittings of a run's column, as its class has them. */
+export const findSittings = ({ runs }: LoadedClass, id: string): ArchivedRun[] =>
+  listSittingIds(id).flatMap((one) => runs.find((run) => run.id === one) ?? []);
+
+/** Loads a column without its class. Without the laptop, today's sitting is better than none. */
+async function loadWithoutClass(saved: ArchivedRun): Promise<MarkedRun> {
+  const ids = listSittingIds(saved.id);
+  if (ids.length === 1) return addRightAnswers(saved);
+  const sittings = await Promise.all(ids.map(loadRun)).catch(() => undefined);
+  if (sittings) return foldColumn(sittings, { runs: [], list: buildList(sittings, []) });
+  return { ...(await addRightAnswers(saved)), lacksSittings: true };
+}
+
+/** Loads a run's column with its right answers, and its students as they are called today. */
 export async function loadMarkedRun(id: string): Promise<MarkedRun> {
   if (findOriginalId(id)) return (await loadCatchUp(id)).run;
   const saved = await loadRun(id);
-  const isWhole = id === state.peek().run.id && !lacksList.peek() && !listCatchUpIds(id).length;
+  const isAlone = listSittingIds(id).length === 1 && !listCatchUpIds(id).length;
+  const isWhole = id === state.peek().run.id && !lacksList.peek() && isAlone;
   const group = isWhole ? undefined : await tryLoadClass(saved);
-  const run = await addRightAnswers(findLoaded(group, saved));
-  return group ? { ...foldCatchUps(run, group.runs, group.list).run, list: group.list } : run;
+  if (!group) return loadWithoutClass(saved);
+  const sittings = findSittings(group, id);
+  return foldColumn(sittings.length > 0 ? sittings : [saved], group);
 }
 
 export interface LoadedCatchUp {
@@ -96,16 +124,19 @@ export async function loadTerm(
   name: string,
   onProgress: ProgressCallback,
 ): Promise<{ term: Term }> {
-  const { runs, list, unread } = await loadClass(name, onProgress);
+  const group = await loadClass(name, onProgress);
+  const { runs, list, unread } = group;
   if (unread.length) throw new MissingLessonsError(unread);
   const columns = [];
   for (const run of runs.filter((one) => !isCatchUpRun(one))) {
+    const sittings = findSittings(group, run.id);
+    if (sittings[0] && sittings[0] !== run) continue;
     // oxlint-disable-next-line no-await-in-loop -- the page reacts between two lessons
-    const [ready] = await Promise.all([
-      addRightAnswers(run),
+    const [folded] = await Promise.all([
+      foldColumn([run, ...sittings.slice(1)], group),
       new Promise((resolve) => setTimeout(resolve)),
     ]);
-    columns.push(buildColumn(foldCatchUps(ready, runs, list).run, list));
+    columns.push(buildColumn(folded, list));
   }
   return { term: buildTerm(columns, list) };
 }

@@ -44,9 +44,10 @@ const isSameLesson = (one: string, other = ""): boolean =>
 
 function listArchivedRuns(source: CorrectionTarget): RunSummary[] {
   const [now, lessonId] = [state.peek(), findLessonId(source)];
+  const own = [now.run, source.run, ...(source.run?.sittings ?? [])].map((run) => run?.id);
   return listPastRuns(now).filter(
     ({ id, lesson_id, paused }) =>
-      isSameLesson(lesson_id, lessonId) && !paused && id !== source.run?.id && id !== now.run.id,
+      isSameLesson(lesson_id, lessonId) && !paused && !own.includes(id),
   );
 }
 

@@ -12,7 +12,7 @@ import type { Tab } from "../model/results-tab";
 import { lesson, state } from "../model/server";
 import { Button } from "../ui/controls";
 import { useStableDuringPress } from "../ui/stable-value";
-import { Archive, askClassName } from "./archive";
+import { Archive, askClassName, pastColumns } from "./archive";
 import { saveBackup } from "./backup";
 import { CatchUpResults } from "./catch-up-results";
 import { findOriginalId } from "./catch-up-runs";
@@ -74,7 +74,7 @@ export function Results({ adding, saving }: { adding: VNode; saving: VNode }): V
         <TabButton
           name="archive"
           handle="archive"
-          label={`${t("archive")} (${pastRuns.value.length})`}
+          label={`${t("archive")} (${pastColumns.value.length})`}
         />
       </div>
       <div class="marking" data-tab={tab.value}>

@@ -10,7 +10,8 @@ import type { AskedQuestion } from "./marks";
 export const chooseRound = (runId: string, first: string, chosen: string): Promise<unknown> =>
   amendRun(runId, { rounds: { [first]: chosen || null } });
 
-export function RoundChoice({ run, rounds }: { run: Run; rounds: AskedQuestion[] }): VNode | null {
+export function RoundChoice({ run, all }: { run: Run; all: AskedQuestion[] }): VNode | null {
+  const rounds = all.filter(({ poll }) => poll.variant === undefined);
   const [first, ...further] = rounds;
   if (!first || further.length === 0 || !rounds.some(({ poll }) => poll.right)) return null;
   const chosen = rounds.find(({ id }) => id === run.names._amendments?.rounds?.[first.id]);

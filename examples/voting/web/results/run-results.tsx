@@ -6,13 +6,14 @@ import { isTyped, listRounds, rightAnswer } from "/lib/marks.js";
 import { showRange } from "/lib/numbers.js";
 import { byVotes, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { describeRun } from "../classes/runs";
+import { describeRun, formatDate } from "../classes/runs";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
 import { AcceptButton, forgetAccepted } from "./accept-answer";
 import { undoCorrection } from "./apply-correction";
 import { ResultsByStudent } from "./by-student";
+import { ColumnNotes } from "./column-notes";
 import { askCorrection } from "./correction-dialog";
 import { translateHeadings } from "./export";
 import { Loader, loadMarkedRun } from "./loading";
@@ -54,6 +55,7 @@ export function RunResults({ id }: { id: string }): VNode {
             aria-label={t(view)}
             data-testid="results"
           >
+            <ColumnNotes run={run} />
             {view === "perQuestion" ? (
               <ResultsByQuestion run={run} />
             ) : (
@@ -130,7 +132,7 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
           {t("correctIt")}
         </Button>
       </div>
-      <RoundChoice run={run} rounds={rounds} />
+      <RoundChoice run={run} all={rounds} />
       {rounds.some((one) => one.poll._voted_after_reveal) && (
         <p class="problem" data-testid="votes-after-reveal">
           {t("votesAfterReveal")}
@@ -163,8 +165,10 @@ function listRemarks({ kind, named, right, weight = 1, partial }: Poll): string[
 }
 
 function describeRound({ poll, counts, marked, written }: AskedQuestion): string {
+  if (poll.variant !== undefined) return t("remarkVariant", formatDate(poll.variant));
   if (written?.size === 0) return "";
-  if (counts) return t("remarkMarked");
+  if (poll === marked.findLast((one) => one.variant === undefined && one.voters) || counts)
+    return t("remarkMarked");
   if (marked.includes(poll)) return poll.voters ? t("remarkFallback") : "";
   return poll.practice ? t("remarkPractice") : "";
 }

@@ -9,19 +9,18 @@ import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
 import { RichText } from "../ui/text";
 import { showNamelessPhones } from "./by-student";
-import { describeChanges, isCorrected, toCellValue } from "./cell-changes";
+import { describeChanges, isCorrected } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";
 import { askCellCorrection } from "./cell-dialog";
 import { useCellGrid } from "./cell-grid";
 import { translateHeadings, saveCsv, saveXlsx } from "./export";
 import { sanitizeFileName } from "./file-names";
-import { GradebookButtons } from "./gradebook";
+import { GradebookButtons, TermWaiting } from "./gradebook";
 import type { Headings } from "./headings";
 import { Loader, loadTerm } from "./loading";
-import type { Total } from "./marks";
 import { showRun } from "./run-results";
 import { formatNumber, TableHead, formatFraction, useShowMore } from "./table-parts";
-import { rankByDifficulty, toPercent, tabulateHardest, tabulateTerm } from "./term";
+import { rankByDifficulty, readTermCell, toPercent, tabulateHardest, tabulateTerm } from "./term";
 import type { Term } from "./term";
 import { buildVerdictSheet, TermVerdicts, VerdictSign } from "./verdict";
 
@@ -135,6 +134,7 @@ function TermTable({ term, name }: TermProps): VNode {
         {search}
       </div>
       <NamelessNotice term={term} />
+      <TermWaiting term={term} />
       <UnlistedNotice term={term} />
       <div class="tables term-scroller" tabIndex={0} role="region" aria-label={t("term")}>
         <table
@@ -153,14 +153,19 @@ function TermTable({ term, name }: TermProps): VNode {
                     <span class="cell-note">{t("termNotListed")}</span>
                   )}
                 </th>
-                <td>{formatFraction(line.attended, term.columns.length)}</td>
+                <td>{formatFraction(line.attended, line.lessons)}</td>
                 <td>{formatFraction(line.marks, line.possibleInTerm)}</td>
                 <td>
                   <b>{line.possible ? `${toPercent(line.marks, line.possible)}%` : "–"}</b>
                 </td>
                 <td>{formatNumber(line.points)}</td>
-                {term.columns.map(({ possible, changes }, at) =>
-                  drawCell(line.cells[at], possible, changes.get(line.id), w),
+                {term.columns.map((column, at) =>
+                  drawCell(
+                    readTermCell(line, column, at, w),
+                    column.possible,
+                    column.changes.get(line.id),
+                    w,
+                  ),
                 )}
               </tr>
             ))}
@@ -178,12 +183,11 @@ function TermTable({ term, name }: TermProps): VNode {
 
 /** Draws a student's result in a lesson. It is no component, since a term has thousands. */
 function drawCell(
-  total: Total | undefined,
+  value: number | string,
   possible: number,
   changes: CellChanges | undefined,
   w: Headings,
 ): VNode {
-  const value = toCellValue(total, possible, changes, w);
   const signs = changes && <ChangeSigns changes={changes} w={w} />;
   if (typeof value === "string")
     return (
@@ -210,6 +214,7 @@ function ChangeSigns({ changes, w }: { changes: CellChanges; w: Headings }): VNo
         </b>
       )}
       {changes.caughtUp && <span class="cell-note">{w.cellCaughtUp}</span>}
+      {changes.waits && <span class="cell-note">{w.cellWaiting}</span>}
     </>
   );
 }

@@ -33,9 +33,13 @@ export interface StudentLine extends Total {
   name: string;
   /** By lesson. Undefined where the student was absent or is excused. */
   cells: (Total | undefined)[];
-  /** By lesson. An excused lesson is left out of the student's possible marks. */
+  /** By lesson. One that she is excused from, or that was `early`, adds no possible marks. */
   excused: boolean[];
+  /** By lesson, whether it was held without her before she enrolled. */
+  early: boolean[];
   attended: number;
+  /** How many lessons there were since she enrolled. */
+  lessons: number;
   /** In the lessons that the student attended. */
   possible: number;
   /** In all lessons but the excused ones. */
@@ -94,6 +98,25 @@ function rateQuestions(
 
 const sum = (values: number[]): number => values.reduce((all, value) => all + value, 0);
 
+/** Returns when each student enrolled. One who is listed twice did so the first time. */
+function findEnrolments(list: StudentList): Map<string, number> {
+  const found = new Map<string, number>();
+  for (const [own, { enrolled = 0 }] of Object.entries(list)) {
+    const id = resolveMergedId(list, own);
+    found.set(id, Math.min(enrolled, found.get(id) ?? Infinity));
+  }
+  return found;
+}
+
+/** Returns a student's cell in a lesson as a spreadsheet has it: the marks, or a word. */
+export const readTermCell = (
+  { id, cells, early }: StudentLine,
+  { possible, changes }: LessonColumn,
+  at: number,
+  w: Headings,
+): number | string =>
+  early[at] ? w.cellNotEnrolled : toCellValue(cells[at], possible, changes.get(id), w);
+
 /**
  * Adds up the lessons for each student. Nobody has missed a lesson in which nothing was shown, or
  * which had no names. A corrected lesson stays, so that its corrections can be undone.
@@ -102,16 +125,26 @@ export function buildTerm(all: LessonColumn[], list: StudentList): Term {
   const columns = all.filter(
     ({ run, totals, changes }) => changes.size || (totals.size && Object.keys(run.polls).length),
   );
+  const enrolments = findEnrolments(list);
   const lines = Object.entries(list).flatMap(([id, { name, deleted }]) => {
     if (deleted || resolveMergedId(list, id) !== id) return [];
     const cells = columns.map(({ totals }) => totals.get(id));
-    const excused = columns.map(({ changes }) => changes.get(id)?.hand === "excused");
+    const enrolled = enrolments.get(id) ?? 0;
+    const early = columns.map(
+      ({ run, changes }, at) =>
+        !cells[at] && changes.get(id)?.hand === undefined && (run.date ?? Infinity) < enrolled,
+    );
+    const excused = columns.map(
+      ({ changes }, at) => !!early[at] || changes.get(id)?.hand === "excused",
+    );
     return {
       id,
       name,
       cells,
       excused,
+      early,
       attended: cells.filter(Boolean).length,
+      lessons: early.filter((is) => !is).length,
       points: sum(cells.map((cell) => cell?.points ?? 0)),
       marks: sum(cells.map((cell) => cell?.marks ?? 0)),
       possible: sum(columns.map((column, at) => (cells[at] ? column.possible : 0))),
@@ -164,14 +197,12 @@ export function tabulateTerm(term: Term, w = HEADINGS): Table {
     [
       line.name,
       line.attended,
-      columns.length,
+      line.lessons,
       roundToHundredths(line.marks),
       roundToHundredths(line.possibleInTerm),
     ],
     [toPercent(line.marks, line.possibleInTerm), toPercent(line.marks, line.possible), line.points],
-    columns.map(({ possible, changes }, at) =>
-      toCellValue(line.cells[at], possible, changes.get(line.id), w),
-    ),
+    columns.map((column, at) => readTermCell(line, column, at, w)),
     hasNotes ? [writeNote(term, line.id, w)] : [],
   ]);
   return [header, ...rows].map((row) => row.flat());

@@ -7,6 +7,7 @@ import type { Verdicts } from "/ftweb/verdicts.js";
 import type { Sheet } from "/ftweb/xlsx.js";
 import { t } from "/lib/words.js";
 import { pastRuns } from "../classes/class-store";
+import { listSittingIds } from "../classes/column-links";
 import { formatDate } from "../classes/runs";
 import { state } from "../model/server";
 import { findVerdict, pickWorst } from "../model/verdict-codes";
@@ -29,9 +30,13 @@ const catchUpIds = computed(() => {
   return found;
 });
 
-/** Returns the worst verdict of a run and its catch-ups, whose answers are among its results. */
+/** Returns the worst verdict of the runs whose answers are among a column's results. */
 const judgeLesson = (id: string, find: (id: string) => RunVerdict): RunVerdict =>
-  pickWorst([id, ...(catchUpIds.value.get(id) ?? [])].map(find));
+  pickWorst(
+    listSittingIds(id)
+      .flatMap((one) => (catchUpIds.value.get(one) ?? []).concat(one))
+      .map(find),
+  );
 
 const describeVerdict = (verdict: RunVerdict): string => t(`check_${verdict}`);
 

@@ -76,7 +76,8 @@ function useMarking(runId: string, given: WrittenAnswer[]): Marking {
   const saved = useRef(given.map(({ share }) => share));
   const show = (place: number, share: number | undefined): void => {
     const answer = answers.value[place];
-    if (answer) answers.value = answers.value.with(place, { ...answer, share });
+    if (answer)
+      answers.value = answers.value.map((one) => (one === answer ? { ...answer, share } : one));
   };
   function move(step: number): void {
     at.value = Math.max(0, Math.min(given.length - 1, at.value + step));

@@ -5,6 +5,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { formatDate } from "../classes/runs";
+import { listSittings } from "../classes/column-links";
 import { checkClassName } from "../handover/class-dialog";
 import {
   runHasBegun,
@@ -28,6 +29,7 @@ const hasJustEnded = computed(
   () =>
     !!endedRunId.value && endedRunId.value !== runId.value && !runName.value && !runHasBegun.value,
 );
+const firstSitting = computed(() => listSittings(runId.value).slice(0, -1)[0]);
 const heading = computed(() => {
   if (runIsOver.value) return t("startLast");
   return t(runName.value || isAdmitted() ? "classNow" : "classNone");
@@ -42,6 +44,11 @@ export const CurrentClass = (): VNode => (
       {title.value && " · "}
       {runHasBegun.value ? formatDate(runDate.value) : t("notBegun")}
     </p>
+    {firstSitting.value && (
+      <p class="small" data-testid="goes-on">
+        {t("goesOnFrom", formatDate(firstSitting.value.date))}
+      </p>
+    )}
     {hasJustEnded.value && <p role="status">{t("classSaved")}</p>}
     {needsList.value && !runIsOver.value && <MissingListNote />}
     <MissingMaterial lesson={runLesson.value} />

@@ -5,16 +5,15 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { classNames } from "../classes/class-store";
-import { runHasBegun, runIsOver, runName, unstartedClassName } from "../handover/current-run";
-import { isAdmitted, pendingCode } from "../handover/pending";
+import { runHasBegun, runName, unstartedClassName } from "../handover/current-run";
+import { isClassUnderWay, pendingCode } from "../handover/pending";
 import { JoinPanel } from "../present/join-panel";
 
 const isCodeHeldBack = computed(() => {
   if (pendingCode.value && !runHasBegun.value) return true;
   const [isNamed, isNextTyped] = [runName.value !== "", unstartedClassName.value !== ""];
-  const isUnderWay = runHasBegun.value ? !runIsOver.value : isNamed || isAdmitted();
   // A lesson without a class keeps its code when it is filed under the typed one.
-  if (isUnderWay) return isNamed && isNextTyped;
+  if (isClassUnderWay.value) return isNamed && isNextTyped;
   return isNextTyped || classNames.value.length > 0;
 });
 

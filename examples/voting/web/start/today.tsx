@@ -18,7 +18,7 @@ import {
   unstartedClassName,
 } from "../handover/current-run";
 import { startClass, startClassNow } from "../handover/handover";
-import { isAdmitted } from "../handover/pending";
+import { isClassUnderWay } from "../handover/pending";
 import { watchTypedClass } from "../handover/unstarted";
 import { FlagNote } from "../import/flag-note";
 import { goTo, viewedLessonId } from "../model/place";
@@ -29,9 +29,6 @@ import { Button, useAttempt } from "../ui/controls";
 import { LessonField, waitForLesson } from "./lesson-field";
 
 const lessons = computed(() => state.value.lessons);
-const underWay = computed(() =>
-  runHasBegun.value ? !runIsOver.value : runName.value !== "" || isAdmitted(),
-);
 
 /**
  * What the field shows. It proposes no class that has ended: a lesson is filed under a name in the
@@ -41,7 +38,7 @@ const className = computed(() => typedClassName.value ?? runName.value);
 
 const goesOn = computed(
   () =>
-    underWay.value &&
+    isClassUnderWay.value &&
     viewedLessonId.value === runLesson.value &&
     isSameClass(className.value, runName.value),
 );
@@ -50,15 +47,15 @@ const startToday = async (): Promise<boolean> =>
   startClassNow(await waitForLesson(), className.value);
 
 const proposeClass = (): string =>
-  typedClassName.value ?? (underWay.value ? runName.value : lastClassName.value);
+  typedClassName.value ?? (isClassUnderWay.value ? runName.value : lastClassName.value);
 
-const chooseJoinCode = async (): Promise<boolean> =>
-  startClass(await waitForLesson(), proposeClass());
+const chooseJoinCode = async (anew: boolean): Promise<boolean> =>
+  startClass(await waitForLesson(), { name: proposeClass(), anew });
 
 /** Browser scripts count on the dialog with the join code, so this takes no short cut. */
 async function startSelfPaced(): Promise<void> {
   const isFresh = !runHasBegun.value && !proposeClass() && viewedLessonId.value === runLesson.value;
-  if (goesOn.value || isFresh || (await chooseJoinCode())) await startPaced();
+  if (goesOn.value || isFresh || (await chooseJoinCode(false))) await startPaced();
 }
 
 export function TodayForm(): VNode {
@@ -94,8 +91,8 @@ export function TodayForm(): VNode {
         >
           {t("pacedStart")}
         </Button>
-        {/* Scripts know this button by both handles. */}
-        <Button class="quiet" data-testid="start-class" onPress={chooseJoinCode}>
+        {/* Scripts know this button by both handles, and count on a new column. */}
+        <Button class="quiet" data-testid="start-class" onPress={() => chooseJoinCode(true)}>
           <span data-testid="restart">{t(goesOn.value ? "startAgain" : "startWithCode")}</span>
         </Button>
       </div>

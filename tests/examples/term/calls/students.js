@@ -1,6 +1,6 @@
 // What the buttons under Students call.
 
-import { editClass, loadClass } from "web/classes/class-store";
+import { editClass, enrolStudents, loadClass } from "web/classes/class-store";
 import { fileRun } from "web/classes/filing";
 import { amendRun } from "web/classes/amending";
 import { foldName } from "web/model/names";
@@ -30,7 +30,10 @@ export default {
   },
   fileRun,
   foldName,
-  add: (name, names) => edit(name, (list) => edits.addStudents(list, names)),
+  async add(name, names) {
+    const group = await loadClass(name);
+    await enrolStudents(group, edits.addStudents(group.list, names));
+  },
   rename: (name, one, to) => edit(name, (_, id) => edits.renameStudent(id(one), to)),
   merge: (name, one, into) => edit(name, (_, id) => edits.mergeStudent(id(one), into && id(into))),
   setDeleted: (name, one, on) => edit(name, (list, id) => edits.setDeleted(list, id(one), on)),

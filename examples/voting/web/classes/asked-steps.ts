@@ -1,0 +1,44 @@
+// Lists the questions of a run without their answers, so that they can be asked again.
+
+import { t } from "/lib/words.js";
+import { listRounds } from "../model/rounds";
+
+/** What is taken from a poll. Everything else may tell how the class answered. */
+const COPIED_MEMBERS = new Set([
+  "kind",
+  "question",
+  "options",
+  "picture",
+  "targets",
+  "unit",
+  "shuffled",
+  "commitment",
+  "_sealed",
+  "weight",
+  "partial",
+  "strict",
+]);
+
+/**
+ * Whether a student is asked a question on a later day. Alone, she could not answer
+ * anonymously, and a quick poll's question was only spoken.
+ */
+function isWorthAsking({ polls }: ArchivedRun, id: string, poll: Poll): boolean {
+  if (!poll.named || poll.kind === "questions") return false;
+  if (!poll._sealed && poll.question === t("quick")) return false;
+  return listRounds(polls, id).some((round) => polls[round]?.voters);
+}
+
+/** Returns the first round of what the class was asked, without its answers. */
+export function listAskedSteps(
+  run: ArchivedRun,
+  withSlides: boolean,
+): [id: string, step: object][] {
+  return run.order.flatMap((id): [string, object][] => {
+    const poll = run.polls[id];
+    if (!poll || poll.first || poll.page) return [];
+    if (!(poll.kind === "slide" ? withSlides : isWorthAsking(run, id, poll))) return [];
+    const members = Object.entries(poll).filter(([name]) => COPIED_MEMBERS.has(name));
+    return [[id, Object.fromEntries(members)]];
+  });
+}

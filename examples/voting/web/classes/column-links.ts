@@ -1,0 +1,93 @@
+// Finds the runs that share a column of the term, without loading them (sittings.py).
+
+import { computed } from "@preact/signals";
+import { pastRuns } from "./class-store";
+import { findRunInState, summarizeRun } from "./runs";
+import type { RunSummary } from "./runs";
+import { lesson, send, state } from "../model/server";
+
+/** A column's runs, the earliest first. The first gives the column its id and its date. */
+export type Column = [RunSummary, ...RunSummary[]];
+
+/** Returns the id at which a run's links end. That run may have been deleted. */
+function followLinks(id: string, runs: Map<string, RunSummary>): string {
+  const seen = new Set<string>();
+  let last = id;
+  for (let next: string | null | undefined = id; next; next = runs.get(next)?.column?.of) {
+    // Two laptops may have linked two runs to each other.
+    if (seen.has(next)) return [...seen].slice([...seen].indexOf(next)).sort()[0] ?? next;
+    seen.add((last = next));
+  }
+  return last;
+}
+
+/** Returns each run's column. `runs` has the earliest first. */
+function groupSittings(runs: RunSummary[]): Map<string, Column> {
+  const byId = new Map(runs.map((run) => [run.id, run]));
+  const [byEnd, byRun] = [new Map<string, Column>(), new Map<string, Column>()];
+  for (const run of runs) {
+    // Only a class's list can say that two sittings have the same student.
+    const end = run.name ? `${run.class_id} ${followLinks(run.id, byId)}` : run.id;
+    const column = byEnd.get(end);
+    if (column) column.push(run);
+    else byEnd.set(end, [run]);
+    byRun.set(run.id, byEnd.get(end) ?? [run]);
+  }
+  return byRun;
+}
+
+/** Changes when the run in progress may belong to another column. A vote leaves it alone. */
+const currentPlace = computed(() => {
+  const { id, _name, _date } = state.value.run;
+  return JSON.stringify([id, _name, _date, lesson.value.names._column]);
+});
+
+const columns = computed(() => {
+  const now = currentPlace.value && findRunInState(state.peek(), state.peek().lesson);
+  const runs = [...(now ? [summarizeRun(now)] : []), ...pastRuns.value];
+  runs.reverse();
+  return groupSittings(runs);
+});
+
+/** Returns the runs of a run's column, the earliest first. An unknown run has none. */
+export const listSittings = (id: string): RunSummary[] => columns.value.get(id) ?? [];
+
+export const listSittingIds = (id: string): string[] => {
+  const ids = listSittings(id).map((run) => run.id);
+  return ids.length > 0 ? ids : [id];
+};
+
+/** Returns the columns that a class has for a lesson, the latest first. */
+export const listLessonColumns = (classId: string, lessonId: string): Column[] =>
+  [...new Set(columns.value.values())]
+    .filter(([first]) => first.class_id === classId && first.lesson_id === lessonId)
+    .filter(([first]) => first.name && !first.catch_up)
+    .sort(([a], [b]) => (b.date ?? Infinity) - (a.date ?? Infinity));
+
+/** Makes one column of some runs, and of no others that were linked through them. */
+async function linkRuns(runs: RunSummary[]): Promise<void> {
+  const [first, ...later] = [...runs].sort((a, b) => (a.date ?? Infinity) - (b.date ?? Infinity));
+  if (!first) return;
+  const changes = [[first, null] as const, ...later.map((run) => [run, first.id] as const)];
+  for (const [run, column] of changes) {
+    // oxlint-disable-next-line no-await-in-loop -- the first must be free before others follow it
+    if ((run.column?.of ?? null) !== column) await send("join_run", { run_id: run.id, column });
+  }
+}
+
+/** Joins the columns of two runs. */
+export const joinColumns = (id: string, other: string): Promise<void> =>
+  linkRuns([...listSittings(id), ...listSittings(other)]);
+
+/** Gives a sitting a column of its own. */
+export async function separateSitting(id: string): Promise<void> {
+  const all = listSittings(id);
+  await linkRuns(all.filter((run) => run.id !== id));
+  await linkRuns(all.filter((run) => run.id === id));
+}
+
+/** Makes a run that has just begun a further sitting of another's column. */
+export async function addSitting(id: string, earlier: string): Promise<void> {
+  const [first] = listSittings(earlier);
+  await send("join_run", { run_id: id, column: first?.column?.of ?? first?.id ?? earlier });
+}

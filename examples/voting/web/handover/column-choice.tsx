@@ -1,0 +1,36 @@
+// Asks whether a class goes on with a lesson that it has had, or begins it anew.
+
+import type { VNode } from "preact";
+import { t } from "/lib/words.js";
+import { formatDate } from "../classes/runs";
+import type { RunSummary } from "../classes/runs";
+
+const isolate = (text: string): string => `\u2068${text}\u2069`;
+
+/** The field `column` of a form: the id of the column to go on with, or nothing. */
+export function ColumnChoice({ had, anew }: { had: RunSummary; anew?: boolean }): VNode {
+  const choices = [
+    { value: had.id, label: t("goOnChoice"), why: t("goOnHow", formatDate(had.date)) },
+    { value: "", label: t("anewChoice"), why: t("anewHow") },
+  ];
+  return (
+    <fieldset class="code-choice" key={had.id}>
+      <legend>{t("hasHad", isolate(had.name), isolate(had.title || t("untitled")))}</legend>
+      {choices.map(({ value, label, why }) => (
+        <label>
+          <input
+            type="radio"
+            name="column"
+            value={value}
+            data-testid={value ? "choose-go-on" : "choose-anew"}
+            defaultChecked={!value === !!anew}
+          />
+          <span>
+            {label}
+            <small class="soft">{why}</small>
+          </span>
+        </label>
+      ))}
+    </fieldset>
+  );
+}

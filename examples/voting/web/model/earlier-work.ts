@@ -1,0 +1,23 @@
+// Reads what the students of the run in progress have from its earlier sittings, as earlier.py does.
+
+import { attendees } from "./names";
+
+/** Whether a student's answer to a question, or to its first round, stands from an earlier sitting. */
+export function hasAnsweredEarlier({ earlier }: Names, studentId: string, first: string): boolean {
+  return earlier?._work?.[studentId]?.answered[earlier.questions.indexOf(first)] === "1";
+}
+
+/**
+ * Returns the place in `order` at which a class goes on: after the last question that it has
+ * finished. It is 0 if no question is left there, or if only other students have come today.
+ */
+export function findPlaceToGoOn(state: VotingState, { names }: Lesson, order: string[]): number {
+  if (!names.earlier) return 0;
+  const { questions, shown, _work = {} } = names.earlier;
+  const came = attendees(names);
+  if (came.length > 0 && !came.some(({ id }) => id in _work)) return 0;
+  const isFinished = (id: string): boolean =>
+    id in shown || (questions.includes(id) && !state._questions[id]?.commitment);
+  const place = order.map(isFinished).lastIndexOf(true) + 1;
+  return order.slice(place).some((id) => state._questions[id]?.kind !== "slide") ? place : 0;
+}

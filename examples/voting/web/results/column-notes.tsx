@@ -1,0 +1,112 @@
+// Says which sittings a lesson's results are made of, and lets the teacher join or separate them.
+
+import type { VNode } from "preact";
+import { t } from "/lib/words.js";
+import { loadClass, MissingLessonsError } from "../classes/class-store";
+import { formatDate } from "../classes/runs";
+import type { RunSummary } from "../classes/runs";
+import { attendees } from "../model/names";
+import { findSittings, foldColumn } from "./loading";
+import { getList, listAskedQuestions } from "./marks";
+import type { MarkedRun } from "./marks";
+import { Button } from "../ui/controls";
+import { showDialog } from "../ui/dialog";
+import {
+  joinColumns,
+  listLessonColumns,
+  listSittings,
+  separateSitting,
+} from "../classes/column-links";
+
+const joinNames = (run: MarkedRun, ids: string[]): string =>
+  ids.map((id) => `\u2068${getList(run)[id]?.name ?? ""}\u2069`).join(" · ");
+
+/** Returns the students who took part, but in no sitting that had one of the marked questions. */
+function listUnasked(run: MarkedRun): string[] {
+  const marked = listAskedQuestions(run).filter(({ counts, poll }) => counts && poll.voters);
+  const sittings = (run.sittings ?? []).map(({ names, polls }) => ({
+    polls,
+    came: new Set(attendees(names, run.list).map(({ id }) => id)),
+  }));
+  const wasAsked = (id: string, first: string): boolean =>
+    sittings.some(({ polls, came }) => came.has(id) && first in polls);
+  return attendees(run.names, run.list).flatMap(({ id }) =>
+    marked.every((one) => wasAsked(id, one.poll.first ?? one.id)) ? [] : id,
+  );
+}
+
+async function askToJoin(run: MarkedRun, other: RunSummary): Promise<void> {
+  const group = await loadClass(run.name);
+  if (group.unread.length > 0) throw new MissingLessonsError(group.unread);
+  const both = new Set([...findSittings(group, run.id), ...findSittings(group, other.id)]);
+  const joined = await foldColumn(
+    group.runs.filter((one) => both.has(one)),
+    group,
+  );
+  const { repeaters = [] } = joined;
+  const fields = (
+    <>
+      <h2>{t("joinTitle", formatDate(other.date))}</h2>
+      <p>{t("joinHowColumns")}</p>
+      {repeaters.length > 0 && <p>{t("answeredTwice", joinNames(joined, repeaters))}</p>}
+    </>
+  );
+  await showDialog(fields, t("joinColumns"), () => joinColumns(run.id, other.id));
+}
+
+function askToSeparate(sittings: RunSummary[]): Promise<boolean> {
+  const fields = (
+    <fieldset class="code-choice">
+      <legend>{t("separateWhich")}</legend>
+      {sittings.map(({ id, date, students }, at) => (
+        <label>
+          <input type="radio" name="run" value={id} defaultChecked={at === sittings.length - 1} />
+          <span>{`${formatDate(date)} · ${t("runStudents", students)}`}</span>
+        </label>
+      ))}
+    </fieldset>
+  );
+  return showDialog(fields, t("separate"), (form) => separateSitting(form.get("run") as string));
+}
+
+function SittingNotes({ run }: { run: MarkedRun }): VNode {
+  const [{ repeaters = [] }, unasked] = [run, listUnasked(run)];
+  const sittings = listSittings(run.id);
+  return (
+    <>
+      <p>
+        {t("sittings", sittings.map(({ date }) => formatDate(date)).join(" · "))}{" "}
+        <Button class="quiet" data-testid="separate-runs" onPress={() => askToSeparate(sittings)}>
+          {t("separateAsk")}
+        </Button>
+      </p>
+      {repeaters.length > 0 && <p>{t("answeredTwice", joinNames(run, repeaters))}</p>}
+      {unasked.length > 0 && <p>{t("notAskedAll", joinNames(run, unasked))}</p>}
+      {Object.values(run.polls).some(({ variant }) => variant !== undefined) && (
+        <p class="problem">{t("variantsNote")}</p>
+      )}
+    </>
+  );
+}
+
+/** Draws nothing for the usual lesson, which the class has had once. */
+export function ColumnNotes({ run }: { run: MarkedRun }): VNode | null {
+  const others = listLessonColumns(run.class_id, run.lesson_id).filter(
+    (column) => !column.some(({ id }) => id === run.id) && column.some((one) => one.questions),
+  );
+  if (!run.sittings && !run.lacksSittings && others.length === 0) return null;
+  return (
+    <div class="column-notes small" data-testid="column-notes">
+      {run.lacksSittings && <p class="problem">{t("lacksSittings")}</p>}
+      {run.sittings && <SittingNotes run={run} />}
+      {others.map(([other]) => (
+        <p key={other.id}>
+          {t("otherColumn", formatDate(other.date))}{" "}
+          <Button class="quiet" data-testid="join-runs" onPress={() => askToJoin(run, other)}>
+            {t("joinColumnsAsk")}
+          </Button>
+        </p>
+      ))}
+    </div>
+  );
+}

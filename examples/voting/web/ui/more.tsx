@@ -1,0 +1,46 @@
+// Keeps rarely used buttons out of sight. Scripts reach them by scrolling, as they reach a place.
+
+import type { ComponentChildren, VNode } from "preact";
+import { useState } from "preact/hooks";
+import { t } from "/lib/words.js";
+
+interface MoreProps {
+  /** The buttons that always show. */
+  first?: ComponentChildren;
+  children: ComponentChildren;
+  /** The name of the list's row, or of whatever else the buttons act on. */
+  row: string;
+}
+
+/** Draws a line of buttons, and a further line once the teacher asks for more or tabs into it. */
+export function MoreButtons({ first, children, row }: MoreProps): VNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <div class="more-buttons small" role="group" aria-label={row} data-open={isOpen || undefined}>
+      <div class="row">
+        {first}
+        <button
+          type="button"
+          class="quiet"
+          data-testid="more-buttons"
+          aria-expanded={isOpen}
+          aria-label={`${t("moreButtons")}: ${row}`}
+          onClick={() => setOpen(!isOpen)}
+        >
+          {t("moreButtons")}
+        </button>
+      </div>
+      {/* A pointer must not open it, or the button would move between its press and release. */}
+      <div class="row" onKeyUp={({ key }) => key === "Tab" && setOpen(true)}>
+        {children}
+      </div>
+    </div>
+  );
+}
+
+/** Holds buttons that the page no longer offers, and whose handles released scripts press. */
+export const ForScripts = ({ children }: { children: ComponentChildren }): VNode => (
+  <span class="for-scripts" aria-hidden="true">
+    {children}
+  </span>
+);
