@@ -230,7 +230,8 @@ def _offer_names(roll: Roll, view: Roll, device_id: str, typed: str) -> bool:
     if "_listed" not in roll or tries >= OFFERS or len(offers) >= NAMES:
         return False
     students = view["_students"]
-    new = {seat["student"] for seat in view["_seats"].values() if seat["by"] == "new"}
+    today = [seat for seat in view["_seats"].values() if is_fresh(roll, seat)]
+    new = {seat["student"] for seat in today if seat["by"] == "new"}
     confirmed = _list_confirmed(view, students)
     ranked: list[tuple[bool, float, str]] = []
     for key, student in students.items():

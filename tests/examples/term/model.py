@@ -9,6 +9,8 @@ OPTIONS = "0123"
 @dataclass(eq=False)
 class Student:
     name: str
+    enrolled: float
+    """The number of the first sitting that she could have come to."""
     into: "Student | None" = None
     deleted: bool = False
 
@@ -32,10 +34,15 @@ class Key:
         return max(0, sum(worth))
 
 
-@dataclass
-class Lesson:
+@dataclass(eq=False)
+class Sitting:
+    """A lesson as a class had it on one day."""
+
     group: str
     keys: dict
+    number: int
+    run: str = ""
+    has_polls: bool = False
     came: list = field(default_factory=list)
     answers: dict = field(default_factory=dict)
     """By question, round and student."""
@@ -54,10 +61,6 @@ class Lesson:
         came = [*self.came, *self.caught_up]
         return {one.into or one for one in came if not (one.into or one).deleted}
 
-    def is_column(self):
-        corrected = [one for one in [*self.by_hand, *self.corrected] if not one.deleted]
-        return bool(self.attendees() or corrected)
-
     def list_counted(self, question):
         """The rounds that count, the latest first."""
         rounds = self.answers[question]
@@ -65,30 +68,101 @@ class Lesson:
             return [rounds[self.chosen[question]]]
         return [rounds[at] for at in sorted(rounds)[::-1] if (question, at) not in self.practice]
 
-    def possible(self):
-        return sum(key.weight for question, key in self.keys.items() if question in self.answers)
+    def list_selves(self, student):
+        return [student, *(one for one in [*self.came, *self.caught_up] if one.into is student)]
 
-    def marks(self, student):
-        """What a student has earned in each question."""
-        selves = [student, *(one for one in [*self.came, *self.caught_up] if one.into is student)]
+    def has_answered(self, student):
+        """Whether she has answered a quiz question, even in a round that does not count."""
+        rounds = [one for key in self.keys for one in self.answers.get(key, {}).values()]
+        return student in self.caught_up or any(
+            one in answers for one in self.list_selves(student) for answers in rounds
+        )
+
+    def find_answers(self, student):
+        """By question, a student's answer that counts."""
+        found, selves = {}, self.list_selves(student)
         for question in self.answers.keys() & self.keys.keys():
             rounds = self.list_counted(question)
             given = [answers[one] for answers in rounds for one in selves if one in answers]
             if question in self.caught_up.get(student, ()):
                 given.append(self.caught_up[student][question])
             if given:
-                yield self.keys[question].credit(given[0]) * self.keys[question].weight
+                found[question] = given[0]
+        return found
 
-    def cell(self, student):
-        """What the term shows for a student: her marks, "present", "absent" or "excused"."""
-        if student in self.by_hand:
-            return self.by_hand[student] or (0 if self.possible() else "present")
+
+@dataclass(eq=False)
+class Column:
+    """The sittings of a lesson that count as one, the earliest first."""
+
+    sittings: list
+
+    @property
+    def group(self):
+        return self.sittings[0].group
+
+    def attendees(self):
+        return {student for one in self.sittings for student in one.attendees()}
+
+    def is_shown(self):
+        corrected = [student for one in self.sittings for student in [*one.by_hand, *one.corrected]]
+        is_held = self.attendees() and any(one.has_polls for one in self.sittings)
+        return bool(is_held or [one for one in corrected if not one.deleted])
+
+    def find_asking(self, question):
+        """The first sitting in which somebody answered a question."""
+        return next((one for one in self.sittings if question in one.answers), None)
+
+    def list_weights(self):
+        asking = {key: self.find_asking(key) for key in self.sittings[0].keys}
+        return {key: one.keys[key].weight for key, one in asking.items() if one}
+
+    def possible(self):
+        return sum(self.list_weights().values())
+
+    def find_hand_mark(self, student):
+        given = [one.by_hand[student] for one in self.sittings if student in one.by_hand]
+        if numbers := [one for one in given if not isinstance(one, str)]:
+            return numbers[-1]
+        if any(student not in one.by_hand and one.has_answered(student) for one in self.sittings):
+            return None
+        return max(given, default=None)  # "excused" outweighs "absent"
+
+    def marks(self, student):
+        """By question, what a student has earned with her first answer."""
+        found, weights = {}, self.list_weights()
+        is_out = isinstance(self.find_hand_mark(student), str)
+        for one in self.sittings:
+            if is_out or not isinstance(one.by_hand.get(student), str):
+                for question, choice in one.find_answers(student).items():
+                    found.setdefault(
+                        question, one.keys[question].credit(choice) * weights[question]
+                    )
+        return found
+
+    def cell(self, student, enrolled):
+        """What the term shows for a student: her marks, or a word."""
+        if (mark := self.find_hand_mark(student)) is not None:
+            return mark or (0 if self.possible() else "present")
         if student not in self.attendees():
-            return "absent"
-        return float(sum(self.marks(student))) if self.possible() else "present"
+            return "not yet enrolled" if self.sittings[0].number < enrolled else "absent"
+        return float(sum(self.marks(student).values())) if self.possible() else "present"
 
     def points(self, student):
-        return sum(round(1000 * mark) for mark in self.marks(student))
+        return sum(round(1000 * mark) for mark in self.marks(student).values())
 
-    def place(self, student):
-        return 1 + sum(self.points(one) > self.points(student) for one in self.attendees())
+    def find_earlier_marks(self, student):
+        """What stands from before the last sitting. Whoever was excused begins again."""
+        before = Column(self.sittings[:-1])
+        if not before.sittings or isinstance(before.find_hand_mark(student), str):
+            return {}
+        return before.marks(student)
+
+    def score_podium(self, student):
+        """The points on a phone, which knows nothing of marks by hand."""
+        today = self.sittings[-1]
+        marks = {
+            question: today.keys[question].credit(choice) * today.keys[question].weight
+            for question, choice in today.find_answers(student).items()
+        }
+        return sum(round(1000 * one) for one in (marks | self.find_earlier_marks(student)).values())

@@ -3,6 +3,7 @@
 import itertools
 import unicodedata
 
+from tests.examples.conftest import refused
 from tests.examples.term.model import OPTIONS, Student
 
 TABLETS = 3
@@ -12,7 +13,7 @@ ALPHABETS = (("bcdfgklmnprstvzłñ", "aeiouéëö"), ("бвгдклмнпрст"
 class Pupils:
     def __init__(self, school, draw):
         self.school, self.draw, self.numbers = school, draw, itertools.count(100)
-        self.lists, self.lessons, self.now, self.run = {}, {}, None, None
+        self.lists, self.columns, self.now, self.run = {}, [], None, None
         self.address, self.own_phones = 0, {}
         self.phones, self.given, self.idle = {}, set(), set()
         """Who holds which device today, who got it from the teacher, and the tablets lying open."""
@@ -26,6 +27,22 @@ class Pupils:
             for _ in range(2)
         )
         return " ".join(words).title()
+
+    def new_student(self, name=None, group=None):
+        """One who joins another class now has missed the last lesson of that."""
+        is_here = group in (None, self.now.group)
+        return Student(name or self.new_name(), self.now.number + (0 if is_here else 0.5))
+
+    def find_column(self, sitting):
+        return next(one for one in self.columns if sitting in one.sittings)
+
+    @property
+    def lessons(self):
+        """The sittings by their runs' ids, as the recorder of every release's terms reads them."""
+        return {sitting.run: sitting for sitting in self.list_sittings()}
+
+    def list_sittings(self):
+        return [sitting for column in self.columns for sitting in column.sittings]
 
     def misspell(self, name):
         first, last = name.split()
@@ -103,7 +120,8 @@ class Pupils:
             self.enter_code(student)
             return
         typed = student.name if is_new else self.misspell(student.name)
-        self.tap(student, "set_name", name=typed, code="BCD234", ask=True)
+        code = "".join(self.draw.choices("BCDFGHJK23456789", k=6))
+        self.tap(student, "set_name", name=typed, code=code, ask=True)
         if offer := self.see(device).get("offers", {}).get("mine"):
             assert is_new or student.name in offer["names"]
             self.tap(student, "set_name", name=student.name)
@@ -123,8 +141,9 @@ class Pupils:
         if not poll or poll["status"] != "open":
             return
         choice = self.draw_choice(poll)
-        self.tap(student, "vote", poll_id=poll_id, choice=choice)
         question, number = poll.get("first", poll_id), poll.get("round", 1)
+        if not self.send_vote(student, poll_id, question, choice):
+            return
         rounds = self.now.answers.setdefault(question, {})
         shown = [
             one.get("round", 1)
@@ -135,6 +154,20 @@ class Pupils:
             self.now.practice.add((question, number))
         rounds.setdefault(number, {})[student] = choice
 
+    def send_vote(self, student, poll_id, question, choice):
+        """Return whether the vote is taken. It is not if the phone's name has answered earlier."""
+        name = self.see(self.phones[student]).get("mine")
+        named = [one for one in self.lists[self.now.group] if one.name == name]
+        column = self.find_column(self.now)
+        vote = {"type": "vote", "poll_id": poll_id, "choice": choice}
+        phone = self.school.phone(self.phones[student])
+        is_seated = phone.device_id in self.school.room.state["lessons"]["l0"]["names"]["_seats"]
+        if named and is_seated and question in column.find_earlier_marks(named[0]):
+            assert refused(phone, vote) == "answered_earlier"
+            return False
+        phone.send(vote)
+        return True
+
     def draw_choice(self, poll):
         several = sorted(self.draw.sample(OPTIONS, self.draw.randint(1, 4)))
         return several if poll["kind"] == "multiple" else self.draw.choice(OPTIONS)
@@ -142,7 +175,7 @@ class Pupils:
     # --- steps ---
 
     def newcomer(self):
-        self.lists[self.now.group].append(student := Student(self.new_name()))
+        self.lists[self.now.group].append(student := self.new_student())
         self.get_in(student, self.choose_device(student), is_new=True)
 
     def choose_device(self, student):
@@ -183,7 +216,7 @@ class Pupils:
     def impostor(self):
         """Somebody answers under a listed name, which its owner then gets."""
         for owner in self.pick(only=self.is_missing):
-            self.lists[self.now.group].append(other := Student(self.new_name()))
+            self.lists[self.now.group].append(other := self.new_student())
             self.sit_down(other, self.new_device())
             self.sit_down(owner, self.new_device())
             self.tap(other, "set_name", name=owner.name)
@@ -211,11 +244,12 @@ class Pupils:
                 return
             self.sit_down(student, device)
             self.answer(student)
-            self.school.page(
-                "giveAnswers", self.run, [self.school.phone(device).device_id], student.name
-            )
+            key, sittings = self.school.phone(device).device_id, self.find_column(self.now).sittings
+            key += f"@{self.run}" * (len(sittings) > 1)
+            self.school.page("giveAnswers", self.run, [key], student.name)
             self.given.add(student)
-            self.now.by_hand.pop(student, None)
+            for sitting in sittings:
+                sitting.by_hand.pop(student, None)
             self.now.corrected |= {
                 one for one in self.lists[self.now.group] if one.name in (taken_for, student.name)
             }

@@ -218,3 +218,16 @@ def test_lessons_from_before_a_student_enrolled_do_not_count(waves):
     waves.page("setHandMark", first, "Eli", "absent")
     waves.page("merge", "9a", "Fay", "Dua")
     assert waves.read_percents()["Eli"] == waves.read_percents()["Dua"] == 50
+
+
+def test_a_newcomers_mark_travels_into_a_lesson_from_which_somebody_was_deleted(waves, script):
+    first = waves.hold_all(Ada=RIGHT, Ben=RIGHT)
+    waves.end()
+    waves.page("setDeleted", "9a", "Ben", True)
+    assert waves.page("erase", "9a", "Ben") == []
+    with Waves.restore(script, waves) as home:
+        waves.room.wait(60)
+        waves.page("add", "9a", ["Eli"])
+        waves.page("setHandMark", first, "Eli", 2)
+        assert home.add(waves) is None
+        assert home.read_cells()["Eli"] == [2]

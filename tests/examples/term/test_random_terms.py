@@ -1,8 +1,12 @@
 """Random terms: phone, podium, table and export agree with a model that knows who held each phone.
 
+Lessons are cut short, or have half a class, and go on another day. Students enrol late. Keys are
+corrected on either of two laptops.
+
 ``FTWEB_TERMS=1000`` plays more.
 """
 
+import itertools
 import json
 import os
 import random
@@ -11,7 +15,8 @@ from fractions import Fraction
 
 import pytest
 
-from tests.examples.term.model import OPTIONS, Key, Lesson, Student
+from tests.examples.term.laptops import Laptop
+from tests.examples.term.model import OPTIONS, Column, Key, Sitting
 from tests.examples.term.pupils import Pupils
 
 STEPS = {
@@ -22,10 +27,18 @@ STEPS = {
 }  # fmt: skip
 
 
+def fill_form(key):
+    """Return what the dialog that corrects a question sends."""
+    form = [("question", "Why?"), ("weight", float(key.weight))]
+    form += [("option", one) for one in OPTIONS] + [("partial", "on")] * key.partial
+    return form + [(f"right{one}", "on") for one in sorted(key.right)]
+
+
 class Term(Pupils):
     def __init__(self, school, seed):
         super().__init__(school, random.Random(seed))
         self.lists, self.keys = {"9a": [], "9b": []}, {}
+        self.days = itertools.count()
         for kind in ("single", "multiple", "single", "multiple"):
             key = self.new_key(kind)
             made = school.page("makeKey", [one in key.right for one in OPTIONS])
@@ -47,29 +60,80 @@ class Term(Pupils):
 
     def teach(self):
         self.school.room.wait(7 * 24 * 3600)
-        self.run = self.school.start(group := self.pick_group())
-        self.now = self.lessons[self.run] = Lesson(group, dict(self.keys))
+        self.start_class()
         self.begin_sitting()
         self.newcomer()
-        self.take_steps(STEPS, 50)
-        self.school.tap(f"early {self.run}", "set_name", name=f"Early {self.run}")
-        self.check_podium()
-        if self.draw.random() < 0.4:
-            self.school.start("")
-            for step in (self.merge, self.rename, self.mark_by_hand, self.choose_round):
-                step()
-            self.correct(archived=True)
-            self.refile()
-            self.school.page("reopen", self.run)
-            self.school.page("sendList")
-            self.begin_sitting()
-            self.take_steps({name: STEPS[name] for name in ("arrive", "vote", "step")}, 12)
+        self.school.page("take", "next")
+        if self.draw.random() < 0.3:  # the bell
+            self.take_steps(STEPS, self.draw.randint(5, 30))
+        else:
+            self.take_steps(STEPS, 50)
+            self.finish_lesson()
+            self.school.tap(f"early {self.run}", "set_name", name=f"Early {self.run}")
             self.check_podium()
+            if self.draw.random() < 0.4:
+                self.reopen()
         self.check_privacy()
-        if self.draw.random() < 0.4:
-            self.catch_up()
-        if self.draw.random() < 0.4:
-            self.erase()
+        for step in (self.catch_up, self.erase, self.join_columns, self.separate_sitting):
+            if self.draw.random() < 0.35:
+                step()
+
+    def teach_between_backups(self, home):
+        """Teach at school while a backup is at home, and correct a key on either laptop."""
+        held = self.list_sittings()
+        # Where a class has another key than the lesson, only the teacher knows which is meant.
+        asked = [
+            (column, question)
+            for column in self.columns
+            for question in column.list_weights()
+            if all(one.keys[question] == self.keys[question] for one in column.sittings)
+        ]
+        self.school.room.wait(24 * 3600)
+        self.start_class()
+        self.begin_sitting()
+        self.newcomer()
+        self.school.page("take", "next")
+        self.take_steps(STEPS | {"correct": 0}, 30)
+        self.school.start("")
+        home.room.wait(max(0, self.school.room.time - home.room.time))
+        for column, question in self.draw.sample(asked, min(1, len(asked))):
+            laptop = self.draw.choice([home, home, self.school])
+            key = self.keys[question] = self.new_key(
+                home.room.state["_questions"][question]["kind"]
+            )
+            form = [*fill_form(key), ("also", "lesson")]
+            laptop.page("correct", column.sittings[0].run, question, form)
+            unseen = [one for one in self.list_sittings() if laptop is home and one not in held]
+            for sitting in column.sittings + unseen:
+                sitting.keys[question] = key
+        for giver, taker in self.draw.sample([(home, self.school), (self.school, home)], 2):
+            assert taker.page("addBackup", giver.back_up(), None) is None
+        for group in self.lists:
+            assert home.page("term", group) == self.school.page("term", group)
+
+    def start_class(self):
+        """Begin the lesson anew, or go on with a column. Only some of a class ever come."""
+        if self.columns and self.draw.random() < 0.5:
+            column = self.draw.choice(self.columns)
+            group, self.run = column.group, self.school.page("goOn", column.sittings[0].run)
+        else:
+            self.columns.append(column := Column([]))
+            self.run = self.school.start(group := self.pick_group())
+        self.now = Sitting(group, dict(self.keys), next(self.days), self.run)
+        column.sittings.append(self.now)
+
+    def reopen(self):
+        self.school.start("")
+        for step in (self.merge, self.rename, self.mark_by_hand, self.choose_round, self.correct):
+            step()
+        self.refile()
+        self.school.page("reopen", self.run)
+        self.school.page("sendList")
+        self.school.page("sendEarlier")
+        self.begin_sitting()
+        self.take_steps({name: STEPS[name] for name in ("arrive", "vote", "step")}, 12)
+        self.finish_lesson()
+        self.check_podium()
 
     def begin_sitting(self):
         self.clear_desks()
@@ -79,12 +143,22 @@ class Term(Pupils):
     def take_steps(self, weights, count):
         for step in self.draw.choices(list(weights), list(weights.values()), k=count):
             getattr(self, step)()
+            self.tell_earlier()
             self.check_ballots()
         self.put_tablets_away()
+        self.now.has_polls = bool(self.school.room.state["polls"])
+
+    def tell_earlier(self):
+        """The page does this by itself, after each change."""
+        if len(self.find_column(self.now).sittings) > 1:
+            self.school.page("sendEarlier")
+
+    def finish_lesson(self):
         for _ in range(50):
             if not self.is_over():
                 self.school.page("take", "next")
         assert self.is_over()
+        self.now.has_polls = True
 
     # --- the teacher ---
 
@@ -105,7 +179,7 @@ class Term(Pupils):
     def paste(self):
         group, names = self.pick_group(), [self.new_name() for _ in range(2)]
         self.school.page("add", group, names)
-        self.lists[group] += map(Student, names)
+        self.lists[group] += [self.new_student(name, group) for name in names]
 
     def rename(self):
         for student in self.pick(group := self.pick_group(), lambda one: not one.into):
@@ -118,22 +192,24 @@ class Term(Pupils):
         name = self.draw.choice([one for one in ("9a", "9b", "10a") if one not in self.lists])
         self.school.do("rename_class", name=group, to=name)
         self.lists[name] = self.lists.pop(group)
-        for lesson in self.lessons.values():
+        for lesson in self.list_sittings():
             lesson.group = name if lesson.group == group else lesson.group
 
     def refile(self):
         """File a lesson elsewhere by mistake, and back."""
-        run, lesson = self.draw.choice(list(self.lessons.items()))
+        sittings = self.draw.choice(self.columns).sittings
+        run = self.draw.choice(sittings).run
         before = self.school.table("byStudent", run)
-        for name in (self.draw.choice(["", "Mistake"]), lesson.group):
+        for name in (self.draw.choice(["", "Mistake"]), sittings[0].group):
             self.school.page("fileWithCatchUps", run, name)
-            if name or not lesson.caught_up:  # only a class puts a catch-up and its lesson together
+            # Only a class puts a catch-up and its lesson together.
+            if name or not any(one.caught_up for one in sittings):
                 assert self.school.table("byStudent", run) == before
         self.school.do("delete_class", name="Mistake")
 
     def is_plain(self, student):
         """A merge of marks by hand is beyond the model."""
-        has_marks = any(student in [*one.by_hand, *one.caught_up] for one in self.lessons.values())
+        has_marks = any(student in [*one.by_hand, *one.caught_up] for one in self.list_sittings())
         return self.is_alone(student) and not has_marks
 
     def merge(self):
@@ -148,43 +224,44 @@ class Term(Pupils):
             for student.deleted in self.draw.choice([[True], [True, False]]):
                 self.school.page("setDeleted", group, student.name, student.deleted)
 
-    def correct(self, *, archived=False):
-        run, lesson = self.draw.choice(list(self.lessons.items()))
-        if asked := [one for one in lesson.answers if one in lesson.keys]:
-            question = self.draw.choice(asked)
-            key = self.new_key(self.school.room.state["_questions"][question]["kind"])
-            form = [("question", "Why not?"), ("weight", float(key.weight))]
-            form += [("option", one) for one in OPTIONS] + [("partial", "on")] * key.partial
-            form += [(f"right{one}", "on") for one in sorted(key.right)]
-            self.school.page("correct", run, question, form)
-            lesson.keys[question] = key
-            if lesson is self.now and not archived:
-                self.keys[question] = key
+    def correct(self):
+        column = self.draw.choice(self.columns)
+        if asked := list(column.list_weights()):
+            question, state = self.draw.choice(asked), self.school.room.state
+            key = self.new_key(state["_questions"][question]["kind"])
+            run = self.draw.choice(column.sittings).run
+            self.school.page("correct", run, question, fill_form(key))
+            for sitting in column.sittings:
+                if sitting.run != state["run"]["id"]:
+                    sitting.keys[question] = key
+                elif question in state["polls"]:
+                    sitting.keys[question] = self.keys[question] = key
 
     def mark_by_hand(self):
-        run, lesson = self.draw.choice(list(self.lessons.items()))
-        for student in self.pick(lesson.group, self.is_alone):
-            if student in lesson.caught_up:
+        first, *later = sittings = self.draw.choice(self.columns).sittings
+        for student in self.pick(first.group, self.is_alone):
+            if any(student in one.caught_up for one in sittings):
                 return
             mark = self.draw.choice([0, 1.5, "excused", "absent"])
-            if lesson.by_hand and self.draw.random() < 0.3:
-                student, mark = self.draw.choice(list(lesson.by_hand)), None
+            if first.by_hand and self.draw.random() < 0.3:
+                student, mark = self.draw.choice(list(first.by_hand)), None
             if not student.deleted:
-                self.school.page("setHandMark", run, student.name, mark)
-                lesson.by_hand[student] = mark
-                if mark is None:
-                    del lesson.by_hand[student]
+                self.school.page("setHandMark", first.run, student.name, mark)
+                for sitting in sittings:
+                    sitting.by_hand[student] = mark
+                    if mark is None or (sitting in later and not isinstance(mark, str)):
+                        del sitting.by_hand[student]
 
     def catch_up(self):
         self.school.start("")
-        run, lesson = self.draw.choice(list(self.lessons.items()))
+        lesson, *later = self.draw.choice(self.columns).sittings
         decided = {*lesson.attendees(), *lesson.by_hand}
         absent = self.pick(lesson.group, lambda one: self.is_alone(one) and one not in decided)
-        if not absent or not lesson.answers.keys() & lesson.keys.keys():
+        if later or not absent or not lesson.answers.keys() & lesson.keys.keys():
             return
-        assert self.school.page("catchUp", run) is None
+        assert self.school.page("catchUp", lesson.run) is None
         self.clear_desks()
-        self.now = Lesson(lesson.group, {})
+        self.now = Sitting(lesson.group, {}, next(self.days))
         self.get_in(student := absent[0], self.choose_device(student))
         state, answers = self.school.phone(self.phones[student]).state, {}
         for question in state["run"]["paced"]["order"]:
@@ -192,6 +269,21 @@ class Term(Pupils):
             self.tap(student, "vote", poll_id=question, choice=answers[question])
         lesson.caught_up[student] = answers
         self.school.do("end_paced")
+
+    def join_columns(self):
+        column = self.draw.choice(self.columns)
+        others = [one for one in self.columns if one.group == column.group and one is not column]
+        for other in self.draw.sample(others, min(1, len(others))):
+            self.school.page("joinColumns", column.sittings[0].run, other.sittings[-1].run)
+            column.sittings = sorted(column.sittings + other.sittings, key=lambda one: one.number)
+            self.columns.remove(other)
+
+    def separate_sitting(self):
+        column = self.draw.choice(self.columns)
+        if len(column.sittings) > 1:
+            column.sittings.remove(sitting := self.draw.choice(column.sittings))
+            self.school.page("separateSitting", sitting.run)
+            self.columns.append(Column([sitting]))
 
     def erase(self):
         self.school.start("")
@@ -203,11 +295,13 @@ class Term(Pupils):
             assert self.school.find(*names) == []
 
     def choose_round(self):
-        run, lesson = self.draw.choice(list(self.lessons.items()))
-        for question in [one for one in lesson.keys if len(lesson.answers.get(one, ())) > 1][:1]:
+        column = self.draw.choice(self.columns)
+        asking = {question: column.find_asking(question) for question in column.list_weights()}
+        for question in [key for key, one in asking.items() if len(one.answers[key]) > 1][:1]:
+            lesson = asking[question]
             if lesson.chosen.pop(question, None) is None:
                 lesson.chosen[question] = self.draw.choice(list(lesson.answers[question]))
-            self.school.page("countRound", run, question, lesson.chosen.get(question))
+            self.school.page("countRound", lesson.run, question, lesson.chosen.get(question))
 
     # --- checks ---
 
@@ -231,8 +325,13 @@ class Term(Pupils):
                 assert poll["_of"].get(device) in (None, given.get(student))
 
     def check_podium(self):
+        self.tell_earlier()
         now = self.now
-        scores = {one: (now.points(one), now.place(one)) for one in now.attendees()}
+        points = {one: self.find_column(now).score_podium(one) for one in now.attendees()}
+        scores = {
+            one: (own, 1 + sum(other > own for other in points.values()))
+            for one, own in points.items()
+        }
         for student in [one for one in now.came if one in self.phones]:
             lesson, kept = self.school.sees(self.phones[student]), student.into or student
             mine = lesson["scores"].get("mine", {"points": 0, "place": 1})
@@ -243,26 +342,37 @@ class Term(Pupils):
         assert podium == {one.name: score for one, score in scores.items() if score[0]}
 
     def check_exports(self):
-        for run, lesson in self.lessons.items():
-            table = self.school.table("byStudent", run)
-            by_hand = {one.name for one in lesson.by_hand}
-            points = {name: row["Points"] for name, row in table.items() if name not in by_hand}
-            there = lesson.attendees() - set(lesson.by_hand)
-            assert points == {one.name: lesson.points(one) for one in there}
+        for column in self.columns:
+            table = self.school.table("byStudent", column.sittings[-1].run)
+            listed = self.lists[column.group]
+            by_hand = {one.name for one in listed if column.find_hand_mark(one) is not None}
+            # Whoever has lost her only answers to a classmate has a row that says so.
+            gone = {one for sitting in column.sittings for one in sitting.corrected}
+            left_out = by_hand | {one.name for one in gone - column.attendees()}
+            points = {name: row["Points"] for name, row in table.items() if name not in left_out}
+            there = [one for one in column.attendees() if one.name not in by_hand]
+            assert points == {one.name: column.points(one) for one in there}
             assert "Anonymous" not in str(table)
 
     def check_table(self, group):
-        held = [one for one in self.lessons.values() if one.group == group and one.is_column()]
+        held = [one for one in self.columns if one.group == group and one.is_shown()]
+        held.sort(key=lambda one: one.sittings[0].number)
         rows = {name: row for name, *row in self.school.page("term", group)[1:]}
         for student in [one for one in self.lists[group] if not one.into and not one.deleted]:
-            cells = {id(one): one.cell(student) for one in held}
-            there = [one for one in held if cells[id(one)] not in ("absent", "excused")]
+            selves = [one for one in self.lists[group] if student in (one, one.into)]
+            cells = {one: one.cell(student, min(one.enrolled for one in selves)) for one in held}
+            hers = [one for one in held if cells[one] != "not yet enrolled"]
+            there = [one for one in hers if cells[one] not in ("absent", "excused")]
             marks = sum(cell for cell in cells.values() if not isinstance(cell, str))
-            most = float(sum(one.possible() for one in held if cells[id(one)] != "excused"))
+            most = float(sum(one.possible() for one in hers if cells[one] != "excused"))
             points = sum(one.points(student) for one in there)
-            expected = [len(there), len(held), marks, most, points, *cells.values()]
+            expected = [len(there), len(hers), marks, most, points, *cells.values()]
             row = rows.pop(student.name)
             assert row[:4] + row[6 : 7 + len(held)] == pytest.approx(expected, abs=0.0051)
+            for percent, whole in zip(
+                row[4:6], (most, sum(map(Column.possible, there))), strict=True
+            ):
+                assert percent == (pytest.approx(100 * marks / whole, abs=0.501) if whole else "")
         assert rows == {}
 
     def check_privacy(self):
@@ -275,10 +385,15 @@ class Term(Pupils):
 
 @pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", range(int(os.environ.get("FTWEB_TERMS", "8"))))
-def test_a_random_term(school, seed):
+def test_a_random_term(school, script, seed):
     term = Term(school, seed)
-    for _ in range(5):
-        term.teach()
+    for lesson in range(6):
+        if lesson == 1 + seed % 5:
+            school.start("")
+            with Laptop.restore(script, school) as home:
+                term.teach_between_backups(home)
+        else:
+            term.teach()
         term.check_exports()
         for group in term.lists:
             term.check_table(group)

@@ -26,8 +26,7 @@ function groupSittings(runs: RunSummary[]): Map<string, Column> {
   const byId = new Map(runs.map((run) => [run.id, run]));
   const [byEnd, byRun] = [new Map<string, Column>(), new Map<string, Column>()];
   for (const run of runs) {
-    // Only a class's list can say that two sittings have the same student.
-    const end = run.name ? `${run.class_id} ${followLinks(run.id, byId)}` : run.id;
+    const end = `${run.class_id} ${followLinks(run.id, byId)}`;
     const column = byEnd.get(end);
     if (column) column.push(run);
     else byEnd.set(end, [run]);

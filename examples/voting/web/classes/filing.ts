@@ -22,7 +22,7 @@ export async function fileRun(runId: string, name: string): Promise<void> {
   }
   const origin = normalizeName(run.name) ? await loadWholeClass(run.name) : undefined;
   const target = normalizeName(name) ? await loadWholeClass(name) : undefined;
-  if (origin) await editClass(origin, pinMergeTargets(origin.list));
+  if (origin) await editClass(origin, pinEntries(origin.list, run.names));
   const { filed, added } = planFiling(run, origin?.list, target?.list ?? {});
   // An interruption leaves at most students without a lesson, whom the next try finds.
   if (target) await editClass(target, added);
@@ -49,13 +49,18 @@ async function loadWholeClass(name: string): Promise<LoadedClass> {
   return group;
 }
 
-/** Returns the edit that keeps those on a list into whom others are merged, whichever run leaves. */
-const pinMergeTargets = (list: StudentList): ListEdit =>
-  Object.fromEntries(
-    Object.values(list).flatMap(({ into }) =>
-      into && list[into] ? [[into, { name: list[into].name }]] : [],
-    ),
-  );
+/**
+ * Returns the edit that keeps what a list may know only from a run that leaves: those into whom
+ * others are merged, and when its students enrolled.
+ */
+function pinEntries(list: StudentList, { _seats = {} }: Names): ListEdit {
+  const edit: ListEdit = {};
+  for (const { student } of Object.values(_seats))
+    if (list[student]?.enrolled) edit[student] = { enrolled: list[student].enrolled };
+  for (const { into } of Object.values(list))
+    if (into && list[into]) edit[into] = { ...edit[into], name: list[into].name };
+  return edit;
+}
 
 /** Returns the ids in a roll that have answers or corrections. */
 const listUsedIds = ({ _seats = {}, _amendments }: Names): string[] => [

@@ -190,7 +190,11 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   const run = copyJson(base.run);
   const { _listed, _students = {} } = mine.run.names;
   if (erasedAt) {
-    const names = translateStudents(other.run.names, (id) => (id in _students ? id : undefined));
+    const { _students: listed = {}, _changed = {} } = other.run.names;
+    // A student who enrolled after this lesson is in neither roll, and may have got a mark since.
+    const isKept = (id: string): boolean =>
+      id in _students || (!(id in listed) && (_changed[`marks ${id}`] ?? 0) > erasedAt);
+    const names = translateStudents(other.run.names, (id) => (isKept(id) ? id : undefined));
     other.run = { ...other.run, names };
   }
   // This laptop's entries may be the class's list (list.ts).

@@ -5,7 +5,7 @@
 // 2. It takes the place of an excuse, and of what she answered before she was excused.
 // 3. Any other mark by hand in the original is the teacher's last word.
 
-import { listMarkedRounds } from "/lib/marks.js";
+import { getBallot, listMarkedRounds } from "/lib/marks.js";
 import { canShareBallots } from "../classes/column-sharing";
 import { copyJson } from "../model/copy";
 import { readAmendments } from "../model/amendments";
@@ -35,7 +35,8 @@ export const isCatchUpRun = ({ names }: Run): boolean => !!names._catch_up;
 
 export const hasAnswered = ({ polls }: Run, { devices }: Attendee): boolean =>
   Object.values(polls).some(
-    ({ named, kind, _of }) => named && kind !== "questions" && devices.some((one) => _of?.[one]),
+    (poll) =>
+      poll.named && poll.kind !== "questions" && devices.some((one) => getBallot(poll, one)),
   );
 
 /** Adds a run's catch-ups to it. `runs` are those of its class, the oldest first. */

@@ -12,7 +12,6 @@ import {
 } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
 import { canShareBallots } from "../classes/column-sharing";
-import { buildList } from "../classes/list";
 import { loadRun, addRightAnswers } from "../classes/runs";
 import { foldSittings } from "./column-fold";
 import { listSittingIds } from "../classes/column-links";
@@ -71,8 +70,9 @@ async function loadWithoutClass(saved: ArchivedRun): Promise<MarkedRun> {
   const ids = listSittingIds(saved.id);
   if (ids.length === 1) return addRightAnswers(saved);
   const sittings = await Promise.all(ids.map(loadRun)).catch(() => undefined);
-  if (sittings) return foldColumn(sittings, { runs: [], list: buildList(sittings, []) });
-  return { ...(await addRightAnswers(saved)), lacksSittings: true };
+  if (!sittings) return { ...(await addRightAnswers(saved)), lacksSittings: true };
+  const students = sittings.flatMap(({ names }) => Object.entries(names._students ?? {}));
+  return foldColumn(sittings, { runs: [], list: Object.fromEntries(students) });
 }
 
 /** Loads a run's column with its right answers, and its students as they are called today. */
