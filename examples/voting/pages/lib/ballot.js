@@ -73,11 +73,11 @@ export function createBallot(poll, inputs, picture = image(poll), withdraw) {
     const unsent = voted && draft !== false && draft !== undefined && !same(draft, mine.recorded) && !same(draft, sent);
     const next = poll.isAnsweredEarlier ? "earlierStandsToday" : poll.isKeySeen ? "keySeen" : fields.disabled ? "ended" : !voted ? "notVoted" : unsent ? "unsent" : poll.moderated ? "toApprove" : "canChange";
     setText(hint, mine.problem || t(next));
-    hint.className = mine.problem || unsent ? "problem" : "soft";
+    hint.className = mine.problem || unsent ? "problem" : poll.isAnsweredEarlier ? "" : "soft";
     setAttribute(hint, "data-testid", unsent && "unsent");
     setChildren(words, mine.sending ? [sending] : voted ? [recorded, hint] : [hint]);
     // In a quiz a tick would be read as "right".
-    setAttribute(element, "data-recorded", voted && !mine.sending && !unsent && (poll.right ? ((inputs.isRight ?? isRight)(poll) ? "right" : "wrong") : poll.commitment ? "quiz" : true));
+    setAttribute(element, "data-recorded", poll.isAnsweredEarlier ? "quiz" : voted && !mine.sending && !unsent && (poll.right ? ((inputs.isRight ?? isRight)(poll) ? "right" : "wrong") : poll.commitment ? "quiz" : true));
   }
 
   return { element, update };

@@ -119,6 +119,10 @@ const Notes = (): VNode => (
   </>
 );
 
+/** Counts today's answers to a question, and the earlier ones of the students in the grid. */
+const countAnswers = (one: PollWithId): number =>
+  one.poll.voters + students.value.filter(({ id }) => wasAnswered(one, id)).length;
+
 const Head = (): VNode => (
   <thead>
     <tr>
@@ -131,8 +135,8 @@ const Head = (): VNode => (
     </tr>
     <tr class="soft">
       <th scope="row">{t("answered")}</th>
-      {pacedQuestions.value.map(({ id, poll }) => (
-        <td key={id}>{poll.voters}</td>
+      {pacedQuestions.value.map((one) => (
+        <td key={one.id}>{countAnswers(one)}</td>
       ))}
     </tr>
   </thead>

@@ -108,7 +108,8 @@ function RunButtons({ run, isCatchUp }: { run: RunSummary; isCatchUp: boolean })
 
 function RunRow({ run }: { run: RunSummary }): VNode {
   const isCatchUp = !!findOriginalId(run.id);
-  const sittings = listSittings(run.id);
+  // A sitting that has not begun has neither a date nor students.
+  const sittings = listSittings(run.id).filter(({ date }) => date !== null);
   const facts =
     sittings.length > 1
       ? sittings.map(({ date, students }) => `${formatDate(date)} (${t("runStudents", students)})`)

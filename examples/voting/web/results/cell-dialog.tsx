@@ -49,11 +49,15 @@ export function listNamelessPhones(run: MarkedRun): Person[] {
 /** The dialog shows the lesson as it was when it opened, so it ends with any change. */
 const closeDialog = ({ target }: Event): void => (target as Element).closest("dialog")?.close();
 
+const isBeforeEnrolment = ({ run, id }: Cell): boolean =>
+  (run.date ?? Infinity) < (getList(run)[id]?.enrolled ?? 0);
+
 function CellFields({ run, id }: Cell): VNode {
   const [list, w] = [getList(run), translateHeadings()];
   const name = list[id]?.name ?? "";
   const devices = attendees(run.names, list).find((one) => one.id === id)?.devices;
   const changes = findCellChanges(run, list).get(id);
+  const missed = isBeforeEnrolment({ run, id }) ? w.cellNotEnrolled : w.cellAbsent;
   function giveAway(event: Event): void {
     closeDialog(event);
     void askWhoseAnswers(run, { id, name, devices: devices ?? [] });
@@ -68,7 +72,7 @@ function CellFields({ run, id }: Cell): VNode {
       </div>
       <div class="line">
         <p data-testid="cell-computed">
-          {t("cellComputed")} <b>{devices ? describeEarned(run, devices) : w.cellAbsent}</b>
+          {t("cellComputed")} <b>{devices ? describeEarned(run, devices) : missed}</b>
           {changes?.caughtUp && ` (${w.cellCaughtUp})`}
         </p>
         {devices && !changes?.caughtUp && (
@@ -132,7 +136,6 @@ function Choices({
   came,
 }: Cell & { changes: CellChanges | undefined; came: boolean }): VNode {
   const hand = changes?.hand;
-  const isEarly = (run.date ?? Infinity) < (getList(run)[id]?.enrolled ?? 0);
   const possible = roundToHundredths(sumPossibleMarks(listAskedQuestions(run)));
   const [choice, setChoice] = useState(typeof hand === "string" ? hand : "marks");
   const [typed, setTyped] = useState(
@@ -181,7 +184,8 @@ function Choices({
       )}
       {/* A catch-up takes the place of an excuse. */}
       {!changes?.caughtUp && drawChoice("excused", t("chooseExcused"))}
-      {(came || hand === "absent" || isEarly) && drawChoice("absent", t("chooseAbsent"))}
+      {(came || hand === "absent" || isBeforeEnrolment({ run, id })) &&
+        drawChoice("absent", t(came ? "chooseAbsent" : "chooseMissed"))}
       {phones.length > 0 && <h3>{t("choosePhone")}</h3>}
       {phones.map(({ name, devices }) => (
         <div key={devices[0]}>

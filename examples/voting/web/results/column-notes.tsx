@@ -18,6 +18,9 @@ import {
   separateSitting,
 } from "../classes/column-links";
 
+const describeDay = (date: number | null): string =>
+  date === null ? t("notBegun") : formatDate(date);
+
 const joinNames = (run: MarkedRun, ids: string[]): string =>
   ids.map((id) => `\u2068${getList(run)[id]?.name ?? ""}\u2069`).join(" · ");
 
@@ -61,7 +64,7 @@ function askToSeparate(sittings: RunSummary[]): Promise<boolean> {
       {sittings.map(({ id, date, students }, at) => (
         <label>
           <input type="radio" name="run" value={id} defaultChecked={at === sittings.length - 1} />
-          <span>{`${formatDate(date)} · ${t("runStudents", students)}`}</span>
+          <span>{`${describeDay(date)} · ${t("runStudents", students)}`}</span>
         </label>
       ))}
     </fieldset>
@@ -75,7 +78,7 @@ function SittingNotes({ run }: { run: MarkedRun }): VNode {
   return (
     <>
       <p>
-        {t("sittings", sittings.map(({ date }) => formatDate(date)).join(" · "))}{" "}
+        {t("sittings", sittings.map(({ date }) => describeDay(date)).join(" · "))}{" "}
         <Button class="quiet" data-testid="separate-runs" onPress={() => askToSeparate(sittings)}>
           {t("separateAsk")}
         </Button>

@@ -12,7 +12,7 @@ interface MoreProps {
   row: string;
 }
 
-/** Draws a line of buttons, and a further line once the teacher asks for more or tabs into it. */
+/** Draws a line of buttons, and a further line once the teacher asks for more or uses it. */
 export function MoreButtons({ first, children, row }: MoreProps): VNode {
   const [isOpen, setOpen] = useState(false);
   return (
@@ -30,8 +30,12 @@ export function MoreButtons({ first, children, row }: MoreProps): VNode {
           {t("moreButtons")}
         </button>
       </div>
-      {/* A pointer must not open it, or the button would move between its press and release. */}
-      <div class="row" onKeyUp={({ key }) => key === "Tab" && setOpen(true)}>
+      {/* Not before a click has ended, or the button would move between its press and release. */}
+      <div
+        class="row"
+        onClick={() => setOpen(true)}
+        onKeyUp={({ key }) => key === "Tab" && setOpen(true)}
+      >
         {children}
       </div>
     </div>
