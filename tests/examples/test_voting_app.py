@@ -297,7 +297,7 @@ def test_deleting_removes_the_ballots_and_reveals_no_other_question(voting: Room
 
 SOURCE = "".join(path.read_text("utf-8") for path in (EXAMPLES / "voting").glob("*.py"))
 TYPES = re.findall(r'@server\.on\("(\w+)"', SOURCE)
-FOR_ALL = {"vote", "tally", "answers", "clock"}
+FOR_ALL = {"vote", "withdraw_vote", "tally", "answers", "clock"}
 FOR_ALL |= {"set_name", "claim_name", "attend", "enter_code", "not_me"}
 
 

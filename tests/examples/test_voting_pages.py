@@ -300,6 +300,7 @@ TEST_ID_PATTERNS = [
     r'\bhandle(?:\(|:\s|\s?=\s?)"([\w-]+)"',  # handle("timer"), handle="archive", handle: "claim"
     r'\bbutton\("([\w-]+)"',  # button("paced-back", …)
     r'\baction\(t\("\w+"\), "([\w-]+)"',  # action(t("delete"), "delete-student", …)
+    r'\["\w+", "(written-\w+)"',  # ["next", "written-next", …]
     r'<AlertBox name="([\w-]+)"',
     r'<StepButton step="([\w-]+)"',
 ]

@@ -41,8 +41,8 @@ class Laptop(School):
 
     def marks(self):
         """Each student's cells in the term, a lesson each."""
-        _, *rows = self.page("term", "9a")
-        return {row[0]: row[8 : 8 + row[2]] for row in rows}
+        header, *rows = self.page("term", "9a")
+        return {row[0]: row[8 : len(header) - (header[-1] == "Note")] for row in rows}
 
     def entries(self):
         kept = ("name", "code", "into", "deleted", "unlisted")
@@ -97,7 +97,7 @@ def test_a_lesson_without_the_files_changes_no_earlier_week(laptop, lost, back):
         assert laptop.page("trySendList") is None
     after = {
         "Katharina": [1, 1, 0],
-        "Max": ["absent", "absent", 1],
+        "Max": ["not yet enrolled", "not yet enrolled", 1],
         "Samuel": [1, 0, 1],
         "TAVRIN Zoé": [0, "absent", 1],
     }
@@ -146,7 +146,7 @@ def test_a_name_that_has_passed_to_another_student_finds_that_one(laptop):
     assert set(laptop.table("byStudent", run)) == {"Katharina", "Kitty"}
     laptop.page("rename", "9a", "Katharina", "Kate")
     marks = laptop.marks()
-    assert (marks["Kitty"], marks["Kate"]) == (["absent", "absent", 0.5], [1, 1, 0])
+    assert (marks["Kitty"], marks["Kate"]) == ([*["not yet enrolled"] * 2, 0.5], [1, 1, 0])
     laptop.page("setDeleted", "9a", "Kitty", True)
     laptop.page("reopen", run)
     laptop.page("sendList")

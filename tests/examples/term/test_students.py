@@ -77,7 +77,7 @@ def test_a_typed_name_can_be_taken_back_once(second_week):
     quiz(second_week.room, anna=WRONG)
     assert [row[-2:] for row in second_week.page("term", "9a")[1:]] == [
         [1, "absent"],
-        ["absent", 0],
+        ["not yet enrolled", 0],
     ]
 
 

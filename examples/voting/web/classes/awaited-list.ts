@@ -43,7 +43,7 @@ function indexFormerNames(history: ListEdit[]): Map<string, string[]> {
  * name that she has had in `history`. Only an exact name finds somebody who has been found already,
  * so two students never become one. Whoever is left, or has a deleted student's name, is new.
  */
-export function matchRoll(names: Names, list: StudentList, history: ListEdit[]): Matching {
+export function matchRoll({ names, date }: Run, list: StudentList, history: ListEdit[]): Matching {
   const former = indexFormerNames(history);
   const findSpelled = (name: string): string | undefined => matchName(list, name);
   function findExact(name: string): string | undefined {
@@ -76,7 +76,7 @@ export function matchRoll(names: Names, list: StudentList, history: ListEdit[]):
     if (placed.has(id)) continue;
     const free = findFreeId(list, student.name);
     placed.set(id, free);
-    if (came.has(id)) added[free] = { ...student, unlisted };
+    if (came.has(id)) added[free] = { ...student, unlisted, ...(date && { enrolled: date }) };
   }
   return { ids: Object.fromEntries([...placed].filter(([id, there]) => id !== there)), added };
 }

@@ -147,7 +147,7 @@ async function matchStudents(group: LoadedClass, run: ArchivedRun): Promise<void
   const others = group.runs.filter((one) => !isUnmatched(one));
   const history = [...others.map(({ names }) => names._students ?? {}), ...group.edits];
   const list = buildList(others, group.edits);
-  const { ids, added } = matchRoll(run.names, list, history);
+  const { ids, added } = matchRoll(run, list, history);
   // An interruption leaves at most students without a lesson, whom the next try finds.
   await editClass({ ...group, list }, added);
   const { run: current, _paused } = state.peek();

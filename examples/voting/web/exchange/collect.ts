@@ -117,7 +117,7 @@ function matchAwaiting(runs: Run[], edits: ListEdit[], awaiting: string[] = []):
   for (const run of unmatched) {
     const all = [...edits, ...added];
     const history = [...others.map(({ names }) => names._students ?? {}), ...all];
-    const matching = matchRoll(run.names, buildList(others, all), history);
+    const matching = matchRoll(run, buildList(others, all), history);
     run.names = applyAmendment(run.names, { filed: { from: run.class_id, ids: matching.ids } });
     others.push(run);
     added.push(matching.added);

@@ -21,7 +21,7 @@ import {
 import type { AskedQuestion, MarkedRun, Person } from "./marks";
 
 const hasDefaultMarking = ({ poll, round, written }: AskedQuestion): boolean =>
-  !round && !written?.size && !poll.partial && (poll.weight ?? 1) === 1;
+  !round && !written?.size && !poll.partial && (!poll.named || (poll.weight ?? 1) === 1);
 
 /** Returns a table with a row for each option or written answer. */
 export function tabulateByQuestion(run: ArchivedRun, w = HEADINGS): Table {
