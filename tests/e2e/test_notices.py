@@ -5,6 +5,7 @@ import json
 import shlex
 import sys
 
+import pytest
 from playwright.async_api import expect
 
 from ftweb.bridge import BridgeConfig
@@ -17,7 +18,9 @@ from tests.e2e.controls import check_controls, check_uncovered
 from tests.lan.diagnosis import chromium
 
 
-async def test_a_teacher_chooses_and_opens_the_other_results(tmp_path, monkeypatch):
+@pytest.fixture
+async def laptops(tmp_path, monkeypatch):
+    """Two laptops that have taught apart, and have met again."""
     monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
     config = BridgeConfig.create(
         name="Physics",
@@ -29,18 +32,43 @@ async def test_a_teacher_chooses_and_opens_the_other_results(tmp_path, monkeypat
         mdns=False,
         settings=QUICK,
     )
-    laptops = Laptops(config, monkeypatch)
+    made = Laptops(config, monkeypatch)
     try:
-        await teach_apart(laptops)
-        presenter = Presenter(origin=laptops.first.origin, token=config.identity.presenter_token)
-        await join(presenter, await ask(presenter), laptops.second.config.data_dir)
-        async with chromium() as browser:
-            await read_in_german(browser, laptops.first.started.presenter_url)
-            page = await browser.new_page()
-            await page.goto(laptops.first.started.presenter_url)
-            await look_at(page, await choose(page))
+        await teach_apart(made)
+        yield made
     finally:
-        await laptops.stop()
+        await made.stop()
+
+
+async def test_a_teacher_chooses_and_opens_the_other_results(laptops):
+    token = laptops.first.config.identity.presenter_token
+    presenter = Presenter(origin=laptops.first.origin, token=token)
+    await join(presenter, await ask(presenter), laptops.second.config.data_dir)
+    async with chromium() as browser:
+        await read_in_german(browser, laptops.first.started.presenter_url)
+        page = await browser.new_page()
+        await page.goto(laptops.first.started.presenter_url)
+        await look_at(page, await choose(page))
+
+
+async def test_setting_results_aside_shows_one_notice(laptops):
+    async with chromium() as browser:
+        page = await browser.new_page()
+        await page.goto(laptops.first.started.presenter_url)
+        panel, offer = (
+            page.locator("ftweb-notices details"),
+            page.get_by_test_id("set-aside-notice"),
+        )
+        await expect(panel).to_contain_text("2 students")
+        await panel.get_by_role("button", name="Keep these results").last.click()
+        await panel.get_by_role("button", name="Yes, keep these").click()
+        await expect(offer).to_be_visible()
+        # Where the page makes no offer, the kit's notice shows. So it has arrived.
+        await page.get_by_test_id("to-present").click()
+        await expect(panel.locator("summary")).to_have_text("Results were set aside")
+        await page.get_by_test_id("to-start").click()
+        await expect(offer).to_be_in_viewport()
+        await expect(panel).to_be_hidden()
 
 
 async def choose(page):

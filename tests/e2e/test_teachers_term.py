@@ -15,7 +15,7 @@ from tests.e2e.term.steps import Progress
 
 NAMES = (
     *("editing", "importing", "reviewing", "slides", "presenting", "pacing"),
-    *("lists", "arrivals", "rounds", "marking", "recovering"),
+    *("lists", "arrivals", "rounds", "sittings", "marking", "recovering"),
 )
 MODULES = [f"tests.e2e.term.{name}" for name in NAMES]
 pytest.register_assert_rewrite("tests.e2e.term.tally", *MODULES)

@@ -37,7 +37,6 @@ async def add_instead(one, name, content):
     """Add a file in place of the archive's only lesson, if it has one."""
     await one.press("archive")
     if await one.get("archived-run").count():
-        await one.get("archived-run").get_by_test_id("more-buttons").click()
         await one.press("delete-run", "confirm-delete")
         await expect(one.get("archived-run")).to_have_count(0)
     await one.get("add-files").set_input_files(make_upload(name, content))

@@ -12,6 +12,7 @@ from tests.lan.diagnosis import chromium
 LESSON = b"""# Forces
 
 ## What was hard today?
+marking: weight=0
 
 ## Which is the unit of force?
 - Joule

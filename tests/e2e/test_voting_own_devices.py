@@ -100,7 +100,9 @@ async def prepare_class(teacher: Tab) -> None:
     await teacher.get("own-devices").click()
     await expect(teacher.get("own-survives")).to_contain_text("neither this tab closing nor")
     await teacher.get("today-class").fill("9a")
+    before = await teacher.evaluate("connection.joinUrl")
     await teacher.get("start-now").click()
+    await teacher.until("connection.joinUrl !== x", argument=before)
     await expect(teacher.get("run-name")).to_have_value("9a")
 
 

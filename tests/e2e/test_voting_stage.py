@@ -394,7 +394,7 @@ async def two_rounds(stage: Page, phone: Page) -> None:
 
 
 async def typed_numbers(hall: Hall, stage: Page) -> None:
-    poll_id = await hall.ask("text", "How large is g?")
+    poll_id = await hall.ask("text", "How large is g?", weight=0)
     await hall.crowd([[vote(poll_id, "9.81")]] * 2)
     card = stage.get_by_test_id("tally")
     await expect(card).to_have_count(1)

@@ -4,6 +4,7 @@ from playwright.async_api import expect
 
 from tests.e2e.accessibility import PHONE
 from tests.e2e.term.school import CONNECTION
+from tests.e2e.term.standings import expect_in_grid, expect_listed
 from tests.e2e.term.steps import Chapter
 from tests.e2e.test_voting_stage import (
     KEY,
@@ -14,16 +15,6 @@ from tests.e2e.test_voting_stage import (
 )
 
 chapter = Chapter()
-
-
-async def expect_listed(phone, *standings):
-    await expect(phone.get_by_test_id("paced-step").locator("small")).to_have_text(standings)
-
-
-async def expect_in_grid(school, name, *standings):
-    cells = school.get("paced-student").filter(has_text=name).locator("td")
-    for at, standing in enumerate(standings):
-        await expect(cells.nth(at)).to_have_attribute("data-standing", standing)
 
 
 async def press_enter(page, *handles):
