@@ -823,6 +823,7 @@ kind: rating
   ofPossible: "من {}",
   chooseExcused: "غياب بعذر: لا يُحسب الدرس",
   chooseAbsent: "غائب: لا تُحسب الإجابات",
+  chooseMissed: "غائب: يُحسب الدرس",
   choosePhone: "أو انسب إليه إجابات هاتف بلا اسم",
   markBonus: "منح أكثر من الدرجات الممكنة",
   markNoNumber: "اكتب الدرجات عددًا واحدًا، مثل {}.",

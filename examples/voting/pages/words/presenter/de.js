@@ -829,6 +829,7 @@ kind: rating
   ofPossible: "von {}",
   chooseExcused: "Entschuldigt: Die Stunde zählt nicht",
   chooseAbsent: "Gefehlt: Die Antworten zählen nicht",
+  chooseMissed: "Gefehlt: Die Stunde zählt",
   choosePhone: "Oder die Antworten eines Handys ohne Namen zuordnen",
   markBonus: "Mehr als die mögliche Wertung geben",
   markNoNumber: "Gib die Wertung als eine Zahl ein, etwa {}.",

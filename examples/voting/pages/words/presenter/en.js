@@ -759,6 +759,7 @@ kind: rating
   ofPossible: "of {}",
   chooseExcused: "Excused: the lesson does not count",
   chooseAbsent: "Absent: the answers do not count",
+  chooseMissed: "Absent: the lesson counts",
   choosePhone: "Or give this student a nameless phone’s answers",
   markBonus: "Give more than the possible marks",
   markNoNumber: "Type the marks as one number, such as {}.",

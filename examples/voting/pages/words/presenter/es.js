@@ -829,6 +829,7 @@ kind: rating
   ofPossible: "de {}",
   chooseExcused: "Ausencia justificada: la lección no cuenta",
   chooseAbsent: "Ausente: las respuestas no cuentan",
+  chooseMissed: "Ausente: la lección cuenta",
   choosePhone: "O asígnale las respuestas de un móvil sin nombre",
   markBonus: "Dar más que la calificación máxima",
   markNoNumber: "Escribe la calificación como un solo número, por ejemplo {}.",

@@ -829,6 +829,7 @@ kind: rating
   ofPossible: "sur {}",
   chooseExcused: "Excusé : la leçon ne compte pas",
   chooseAbsent: "Absent : les réponses ne comptent pas",
+  chooseMissed: "Absent : la leçon compte",
   choosePhone: "Ou lui attribuer les réponses d’un téléphone sans nom",
   markBonus: "Donner plus que la note maximale",
   markNoNumber: "Saisissez la note en un seul nombre, par exemple {}.",
