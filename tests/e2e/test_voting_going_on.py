@@ -58,10 +58,9 @@ async def work_until_the_bell(school: School) -> None:
 
 async def go_on(school: School) -> None:
     await school.get("today-class").fill("9a")
+    await school.press("start-go-on")
+    await expect(school.get("goes-on")).to_be_visible()
     await school.press("today-paced")
-    await expect(school.get("choose-go-on")).to_be_checked()
-    await school.check_access("going-on-paced")
-    await school.press("confirm-delete")
     await expect(school.dialog).to_contain_text("Let students work through")
     await school.confirm()
     await expect(school.get("paced-grid")).to_be_visible()

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import hashlib
 import json
+from contextlib import suppress
 from typing import Any
 
 import pytest
+from playwright.async_api import TimeoutError as PlaywrightTimeoutError
 from playwright.async_api import Page, ViewportSize, expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
@@ -144,6 +146,9 @@ async def check_screen(stage: Page, name: str, qr: float = 0, text: float = TEXT
     for size in (PROJECTOR, OLD_PROJECTOR):
         await stage.set_viewport_size(size)
         await stage.emulate_media(reduced_motion="reduce")
+        with suppress(PlaywrightTimeoutError):  # the text is fitted a frame later
+            is_fitted = f"shares => ({PROBLEMS})(shares).length === 0"
+            await stage.wait_for_function(is_fitted, arg=[text, qr], timeout=5000)
         assert await stage.evaluate(PROBLEMS, [text, qr]) == [], f"{name} at {size}"
     await check_buttons(stage)
     await check_page(stage, f"projector-{name}", OLD_PROJECTOR)

@@ -289,7 +289,7 @@ async def stale_class(made, page):
     main = page.locator("#start .primary")
     await expect(main).to_have_text("Go to the lesson")
     await page.evaluate("() => { Object.getPrototypeOf(c).time = () => Date.now() / 1e3 + 86400 }")
-    await expect(main).to_have_text("Start the next class")
+    await expect(main).to_have_text("Go on with it")
 
 
 async def reopened_class(page):

@@ -121,7 +121,7 @@ async def settle_open_items(school):
     phone = await school.open_phone("Max")
     poll_id = await school.read("c.state.current")
     await school.end_class()
-    await school.start_class("7a", anew=True)
+    await school.start_class("7a")
     await is_called(phone, "Max")
     await school.do("open_poll", poll_id=poll_id)
     await school.join("Ida", {poll_id: "1"})

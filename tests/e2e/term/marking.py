@@ -82,10 +82,10 @@ async def check_marks(school):
     return rows
 
 
-async def teach_lesson(school, polls, lesson, *, anew=False):
+async def teach_lesson(school, polls, lesson):
     """Give 9a the lesson that is chosen, and return the id of its results."""
     school.notes["tally"].lessons.append(lesson)
-    await school.start_class("9a", anew=anew)
+    await school.start_class("9a")
     phones = {name: await school.join(name) for name in lesson.answers}
     await school.press("go-on")
     for at, poll_id in enumerate(polls):
@@ -341,7 +341,7 @@ async def delete_for_good_a_lesson_later(school):
     await school.press("delete-student", within=school.find_student(CLEO))
     await expect(get("restore-student")).to_be_visible()
     lesson = LessonTally(key=[SOUND], answers={ADA: [SOUND]})
-    await teach_lesson(school, school.notes["polls"][:1], lesson, anew=True)
+    await teach_lesson(school, school.notes["polls"][:1], lesson)
     await school.show_class("view-students", "9a")
     await school.unfold("former-students")
     await erase_student(school, CLEO, "Archimedes")
@@ -353,7 +353,7 @@ async def refuse_to_save_a_class_in_progress(school):
     school.notes["rows"] = await check_marks(school)
     await get("add-slides").set_input_files(make_upload("Springs.pdf", make_pdf(1)))
     await expect(get("slides-ready")).to_be_visible()
-    await school.start_class("9a", anew=True)
+    await school.start_class("9a")
     await school.press("to-results", "archive", "save-term")
     await expect(school.dialog.get_by_label("9a").and_(get("term-class"))).to_be_disabled()
     await school.do("start_run", lesson_id="l0")

@@ -32,10 +32,10 @@ OWE_A_CODE = """sessionStorage["voting.code"] =
 chapter = Chapter()
 
 
-async def teach_class(school, *, anew=False):
+async def teach_class(school):
     """Have Nia answer, and Olaf and Pia only come. Return the votes that these two might sign."""
     poll_id = school.notes["poll"]
-    await school.start_class("5a", anew=anew)
+    await school.start_class("5a")
     await school.do("open_poll", poll_id=poll_id)
     await school.join("Nia", {poll_id: "1"})
     message = vote(poll_id, "1") | {"run": await school.read("c.state.run.id")}
@@ -153,7 +153,7 @@ async def add_what_a_restore_set_aside(school):
 @chapter.add_step
 async def open_an_unchecked_lesson(school):
     get = school.get
-    await teach_class(school, anew=True)
+    await teach_class(school)
     await expect_marks(school, "2/2", "1/2", "0/2")
     await expect(get("term-check").last).to_have_attribute("data-verdict", "checked")
     await get("term-check").get_by_role("button").click()
@@ -195,8 +195,7 @@ async def admit_by_name_without_the_files(school):
         shutil.rmtree(school.bridge.config.data_dir / name)
     await school.switch_on()
     await get("today-class").fill("5a")
-    await school.confirm("start-now", "choose-anew")
-    await school.press("admit-by-name")
+    await school.press("start-now", "admit-by-name")
     await expect(get("list-awaited")).to_contain_text("Students type their names")
     await school.join("Nia")
     await expect(school.page.locator("#names")).to_contain_text("Nia")

@@ -228,13 +228,10 @@ class School:
         await self.page.locator("#notice-close").click()
         return await self.read(f"c.state.lessons.{await self.get('lessons').input_value()}._order")
 
-    async def start_class(self, name, *, anew=False):
-        """Start a class. One that has had the lesson must begin it ``anew``."""
+    async def start_class(self, name):
         await self.press("to-start")
         await self.get("today-class").fill(name)
         await self.press("start-now")
-        if anew:
-            await self.confirm("choose-anew")
         await expect(self.get("run-name")).to_have_value(name)
         await self.wait_for("c.state.lessons[c.state.lesson].names._listed")
 

@@ -64,10 +64,9 @@ async def stop_in_the_middle_of_a_question(school: School) -> None:
 async def go_on_from_start(school: School) -> None:
     get = school.get
     await get("today-class").fill("9s")
-    await school.press("start-now")
-    await expect(get("choose-go-on")).to_be_checked()
+    await expect(get("has-had")).to_contain_text("Go on with it, or begin anew?")
     await school.check_access("has-had")
-    await school.confirm()
+    await school.press("start-go-on")
     await expect(get("goes-on")).to_be_visible()
     await school.check_access("goes-on")
     phone = await school.open_phone("Ada")

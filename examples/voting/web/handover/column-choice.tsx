@@ -7,6 +7,9 @@ import type { RunSummary } from "../classes/runs";
 
 const isolate = (text: string): string => `\u2068${text}\u2069`;
 
+export const askAboutColumn = ({ name, title }: RunSummary): string =>
+  t("hasHad", isolate(name), isolate(title || t("untitled")));
+
 /** The field `column` of a form: the id of the column to go on with, or nothing. */
 export function ColumnChoice({ had, anew }: { had: RunSummary; anew?: boolean }): VNode {
   const choices = [
@@ -15,7 +18,7 @@ export function ColumnChoice({ had, anew }: { had: RunSummary; anew?: boolean })
   ];
   return (
     <fieldset class="code-choice" key={had.id}>
-      <legend>{t("hasHad", isolate(had.name), isolate(had.title || t("untitled")))}</legend>
+      <legend>{askAboutColumn(had)}</legend>
       {choices.map(({ value, label, why }) => (
         <label>
           <input

@@ -61,14 +61,14 @@ const ArchiveNote = (): VNode | null =>
 
 interface StartOptions {
   name?: string;
-  /** Suggest a new column, even if the class has had the lesson. */
-  anew?: boolean;
+  /** The teacher has said that the class goes on with the lesson. Scripts count on a new column. */
+  column?: string | undefined;
 }
 
 function StartFields({
   lessonId,
   name: proposed = "",
-  anew = false,
+  column,
 }: StartOptions & { lessonId: string }): VNode {
   const [typed, setTyped] = useState<string | undefined>(undefined);
   const name = typed ?? proposed;
@@ -78,7 +78,7 @@ function StartFields({
     <>
       <ClassField label={t("className")} handle="class-name" name={name} onName={setTyped} />
       <ArchiveNote />
-      {had && <ColumnChoice had={had} anew={anew} />}
+      {had && <ColumnChoice had={had} anew={!column} />}
       <CodeField suggested={suggestCode(name.trim(), goesOn ? "same" : "keep")} />
       <OpenItems />
     </>
@@ -109,9 +109,9 @@ async function chooseColumn(lessonId: string, name: string): Promise<string | un
 }
 
 /** Starts a class with the suggested join code, but asks while the one before has things open. */
-async function replaceRun(lessonId: string, name: string): Promise<boolean> {
-  if (hasOpenItems.value) return startClass(lessonId, { name });
-  const column = await chooseColumn(lessonId, name);
+async function replaceRun(lessonId: string, name: string, chosen?: string): Promise<boolean> {
+  if (hasOpenItems.value) return startClass(lessonId, { name, column: chosen });
+  const column = chosen ?? (await chooseColumn(lessonId, name));
   if (column === undefined) return false;
   const forSameClass = isSameClass(name, lastClassName.value) ? "same" : "keep";
   await startRun(lessonId, suggestCode(name, forSameClass), name, column);
@@ -119,8 +119,8 @@ async function replaceRun(lessonId: string, name: string): Promise<boolean> {
 }
 
 /** Files the run in progress under a class. Resolves to false if the teacher cancels. */
-async function fileRunUnder(name: string): Promise<boolean> {
-  const [id, column] = [runId.value, await chooseColumn(runLesson.value, name)];
+async function fileRunUnder(name: string, chosen?: string): Promise<boolean> {
+  const [id, column] = [runId.value, chosen ?? (await chooseColumn(runLesson.value, name))];
   if (column === undefined) return false;
   if (column) await goOnWithColumn(id, column);
   await adoptRun(name);
@@ -128,17 +128,22 @@ async function fileRunUnder(name: string): Promise<boolean> {
 }
 
 /**
- * Gives a lesson to a class, and asks only if a class under way would be archived, or if this one
- * has had the lesson. Students who came before the start keep their names. Resolves to whether the
- * class has started.
+ * Gives a lesson to a class, and asks only if a class under way would be archived. It goes on with
+ * `column`, or begins one for "". Students who came before the start keep their names. Resolves to
+ * whether the class has started.
  */
-export async function startClassNow(lessonId: string, typed: string): Promise<boolean> {
+export async function startClassNow(
+  lessonId: string,
+  typed: string,
+  column: string,
+): Promise<boolean> {
   const name = checkClassName(typed);
-  if (!runHasBegun.value || runIsOver.value) return replaceRun(lessonId, name);
-  if (!name || runName.value || lessonId !== runLesson.value) return startClass(lessonId, { name });
+  if (!runHasBegun.value || runIsOver.value) return replaceRun(lessonId, name, column);
+  if (!name || runName.value || lessonId !== runLesson.value)
+    return startClass(lessonId, { name, column });
   const intent = hasPolls(state.value) ? await askForIntent(name, ["file", "start"]) : "file";
-  if (intent === "start") return replaceRun(lessonId, name);
-  return intent !== undefined && fileRunUnder(name);
+  if (intent === "start") return replaceRun(lessonId, name, column);
+  return intent !== undefined && fileRunUnder(name, column);
 }
 
 const hasOtherOwner = (): boolean => runName.value !== "" || hasPolls(state.value);

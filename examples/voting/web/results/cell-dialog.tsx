@@ -29,6 +29,7 @@ import {
 import type { MarkedRun, Person } from "./marks";
 import { describeEarned, GivingWarnings, PhoneAnswers } from "./phone-answers";
 import { formatNumber, useShowMore } from "./table-parts";
+import { findEnrolments } from "./term";
 
 interface Cell {
   run: MarkedRun;
@@ -50,7 +51,7 @@ export function listNamelessPhones(run: MarkedRun): Person[] {
 const closeDialog = ({ target }: Event): void => (target as Element).closest("dialog")?.close();
 
 const isBeforeEnrolment = ({ run, id }: Cell): boolean =>
-  (run.date ?? Infinity) < (getList(run)[id]?.enrolled ?? 0);
+  (run.date ?? Infinity) < (findEnrolments(getList(run)).get(id) ?? 0);
 
 function CellFields({ run, id }: Cell): VNode {
   const [list, w] = [getList(run), translateHeadings()];

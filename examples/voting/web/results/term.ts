@@ -99,7 +99,7 @@ function rateQuestions(
 const sum = (values: number[]): number => values.reduce((all, value) => all + value, 0);
 
 /** Returns when each student enrolled. One who is listed twice did so the first time. */
-function findEnrolments(list: StudentList): Map<string, number> {
+export function findEnrolments(list: StudentList): Map<string, number> {
   const found = new Map<string, number>();
   for (const [own, { enrolled = 0 }] of Object.entries(list)) {
     const id = resolveMergedId(list, own);

@@ -6,7 +6,10 @@ import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { classNames } from "../classes/class-store";
+import { findEarlierColumn } from "../classes/going-on";
+import { formatDate } from "../classes/runs";
 import { ClassField } from "../handover/class-field";
+import { askAboutColumn } from "../handover/column-choice";
 import {
   isSameClass,
   runHasBegun,
@@ -26,6 +29,7 @@ import { state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
 import { Button, useAttempt } from "../ui/controls";
+import { ForScripts } from "../ui/more";
 import { LessonField, waitForLesson } from "./lesson-field";
 
 const lessons = computed(() => state.value.lessons);
@@ -43,20 +47,38 @@ const goesOn = computed(
     isSameClass(className.value, runName.value),
 );
 
-const startToday = async (): Promise<boolean> =>
-  startClassNow(await waitForLesson(), className.value);
+/** The column that the class could go on with, if it has had the lesson. */
+const had = computed(() =>
+  goesOn.value ? undefined : findEarlierColumn(className.value, viewedLessonId.value),
+);
+
+const startToday = async (column: string): Promise<boolean> =>
+  startClassNow(await waitForLesson(), className.value, column);
 
 const proposeClass = (): string =>
   typedClassName.value ?? (isClassUnderWay.value ? runName.value : lastClassName.value);
 
-const chooseJoinCode = async (anew: boolean): Promise<boolean> =>
-  startClass(await waitForLesson(), { name: proposeClass(), anew });
+const chooseJoinCode = async (): Promise<boolean> =>
+  startClass(await waitForLesson(), { name: proposeClass() });
 
 /** Browser scripts count on the dialog with the join code, so this takes no short cut. */
 async function startSelfPaced(): Promise<void> {
   const isFresh = !runHasBegun.value && !proposeClass() && viewedLessonId.value === runLesson.value;
-  if (goesOn.value || isFresh || (await chooseJoinCode(false))) await startPaced();
+  if (goesOn.value || isFresh || (await chooseJoinCode())) await startPaced();
 }
+
+const PacedButton = ({ tabIndex }: { tabIndex: number }): VNode => (
+  <Button
+    class="quiet"
+    data-testid="today-paced"
+    tabIndex={tabIndex}
+    hidden={goesOn.value && !!paced.value}
+    disabled={!lessons.value[viewedLessonId.value]?._order.length}
+    onPress={startSelfPaced}
+  >
+    {t("pacedStart")}
+  </Button>
+);
 
 export function TodayForm(): VNode {
   useLayoutEffect(watchTypedClass, []);
@@ -64,7 +86,7 @@ export function TodayForm(): VNode {
 
   function submit(event: Event): void {
     event.preventDefault();
-    attempt(() => (goesOn.value ? goTo("present") : startToday()));
+    attempt(() => (goesOn.value ? goTo("present") : startToday(had.value?.id ?? "")));
   }
 
   return (
@@ -78,21 +100,35 @@ export function TodayForm(): VNode {
       />
       <LessonField />
       <FlagNote />
+      {had.value && (
+        <p data-testid="has-had" role="status">
+          <b>{askAboutColumn(had.value)}</b>{" "}
+          <span class="soft small">{t("goOnHow", formatDate(had.value.date))}</span>
+        </p>
+      )}
       <div class="row">
-        <button class="primary" data-testid={goesOn.value ? "go-on" : "start-now"} {...busy}>
-          {t(goesOn.value ? "startGoOn" : runIsOver.value ? "startNext" : "startClass")}
-        </button>
-        <Button
-          class="quiet"
-          data-testid="today-paced"
-          hidden={goesOn.value && !!paced.value}
-          disabled={!lessons.value[viewedLessonId.value]?._order.length}
-          onPress={startSelfPaced}
-        >
-          {t("pacedStart")}
-        </Button>
-        {/* Scripts know this button by both handles, and count on a new column. */}
-        <Button class="quiet" data-testid="start-class" onPress={() => chooseJoinCode(true)}>
+        {had.value ? (
+          <>
+            <button class="primary" data-testid="start-go-on" {...busy}>
+              {t("goOnChoice")}
+            </button>
+            <Button data-testid="start-now" onPress={() => startToday("")}>
+              {t("anewChoice")}
+            </Button>
+            <ForScripts>
+              <PacedButton tabIndex={-1} />
+            </ForScripts>
+          </>
+        ) : (
+          <>
+            <button class="primary" data-testid={goesOn.value ? "go-on" : "start-now"} {...busy}>
+              {t(goesOn.value ? "startGoOn" : runIsOver.value ? "startNext" : "startClass")}
+            </button>
+            <PacedButton tabIndex={0} />
+          </>
+        )}
+        {/* Scripts know this button by both handles. */}
+        <Button class="quiet" data-testid="start-class" onPress={chooseJoinCode}>
           <span data-testid="restart">{t(goesOn.value ? "startAgain" : "startWithCode")}</span>
         </Button>
       </div>
