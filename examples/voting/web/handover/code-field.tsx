@@ -5,6 +5,7 @@ import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { listPastRuns, hasBegun } from "../classes/runs";
 import { lesson, onlineCount, state } from "../model/server";
+import { Radio } from "../ui/controls";
 import { isSameClass } from "./current-run";
 import { getAdmittedName, isAdmitted } from "./pending";
 import type { CodeChoice } from "./pending";
@@ -58,20 +59,15 @@ export function CodeField({ suggested }: { suggested: CodeChoice }): VNode {
     <fieldset class="code-choice">
       <legend>{t("codeChoice")}</legend>
       {Object.entries(texts).map(([value, [label, why]]) => (
-        <label>
-          <input
-            type="radio"
-            name="code"
-            value={value}
-            data-testid="code-choice"
-            checked={value === (chosen ?? suggested)}
-            onClick={() => choose(value)}
-          />
-          <span>
-            {label}
-            <small class="soft">{why}</small>
-          </span>
-        </label>
+        <Radio
+          name="code"
+          value={value}
+          data-testid="code-choice"
+          checked={value === (chosen ?? suggested)}
+          onClick={() => choose(value)}
+          label={label}
+          why={why}
+        />
       ))}
     </fieldset>
   );

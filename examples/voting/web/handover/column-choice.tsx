@@ -4,6 +4,7 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { formatDate } from "../classes/runs";
 import type { RunSummary } from "../classes/runs";
+import { Radio } from "../ui/controls";
 
 const isolate = (text: string): string => `\u2068${text}\u2069`;
 
@@ -20,19 +21,14 @@ export function ColumnChoice({ had, anew }: { had: RunSummary; anew?: boolean })
     <fieldset class="code-choice" key={had.id}>
       <legend>{askAboutColumn(had)}</legend>
       {choices.map(({ value, label, why }) => (
-        <label>
-          <input
-            type="radio"
-            name="column"
-            value={value}
-            data-testid={value ? "choose-go-on" : "choose-anew"}
-            defaultChecked={!value === !!anew}
-          />
-          <span>
-            {label}
-            <small class="soft">{why}</small>
-          </span>
-        </label>
+        <Radio
+          name="column"
+          value={value}
+          data-testid={value ? "choose-go-on" : "choose-anew"}
+          defaultChecked={!value === !!anew}
+          label={label}
+          why={why}
+        />
       ))}
     </fieldset>
   );

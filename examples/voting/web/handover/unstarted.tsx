@@ -11,6 +11,7 @@ import { lesson, state } from "../model/server";
 import { showDialog } from "../ui/dialog";
 import { notice, showNotice } from "../ui/notice";
 import { waitUntil } from "../ui/wait-until";
+import { Radio } from "../ui/controls";
 import { isSameClass, runId, runName, typedClassName } from "./current-run";
 import { hasEarlierStudents, nameRun, offerList } from "./naming";
 
@@ -63,19 +64,14 @@ export async function askForIntent(name: string, intents: Intent[]): Promise<Int
     <fieldset class="code-choice">
       <legend>{t("notStarted", name)}</legend>
       {intents.map((intent, at) => (
-        <label>
-          <input
-            type="radio"
-            name="intent"
-            value={intent}
-            data-testid="class-intent"
-            defaultChecked={at === 0}
-          />
-          <span>
-            {texts[intent][0]}
-            <small class="soft">{texts[intent][1]}</small>
-          </span>
-        </label>
+        <Radio
+          name="intent"
+          value={intent}
+          data-testid="class-intent"
+          defaultChecked={at === 0}
+          label={texts[intent][0]}
+          why={texts[intent][1]}
+        />
       ))}
     </fieldset>
   );

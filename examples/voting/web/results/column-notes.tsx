@@ -9,7 +9,7 @@ import { attendees } from "../model/names";
 import { findSittings, foldColumn } from "./loading";
 import { getList, listAskedQuestions } from "./marks";
 import type { MarkedRun } from "./marks";
-import { Button } from "../ui/controls";
+import { Button, Radio } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import {
   joinColumns,
@@ -62,10 +62,12 @@ function askToSeparate(sittings: RunSummary[]): Promise<boolean> {
     <fieldset class="code-choice">
       <legend>{t("separateWhich")}</legend>
       {sittings.map(({ id, date, students }, at) => (
-        <label>
-          <input type="radio" name="run" value={id} defaultChecked={at === sittings.length - 1} />
-          <span>{`${describeDay(date)} · ${t("runStudents", students)}`}</span>
-        </label>
+        <Radio
+          name="run"
+          value={id}
+          defaultChecked={at === sittings.length - 1}
+          label={`${describeDay(date)} · ${t("runStudents", students)}`}
+        />
       ))}
     </fieldset>
   );

@@ -38,8 +38,8 @@ async function tryLoadClass({ id, name }: Run): Promise<LoadedClass | undefined>
   const isStranded = !connection.status().bridges.length && !state.peek()._archive[id]?.file;
   if (!normalizeName(name) || isStranded) return undefined;
   const group = await loadClass(name);
-  const parts = listSittingIds(id).flatMap((one) => listCatchUpIds(one).concat(one));
-  if (group.unread.some(({ run }) => parts.includes(run.id)))
+  const parts = new Set(listSittingIds(id).flatMap((one) => listCatchUpIds(one).concat(one)));
+  if (group.unread.some(({ run }) => parts.has(run.id)))
     throw new MissingLessonsError(group.unread);
   if (hasList(group) && (group.unread.length === 0 || id === state.peek().run.id)) return group;
   showNotice(`${t("namesAsThen")} ${describeUnread(group.unread)}`);

@@ -44,10 +44,9 @@ const isSameLesson = (one: string, other = ""): boolean =>
 
 function listArchivedRuns(source: CorrectionTarget): RunSummary[] {
   const [now, lessonId] = [state.peek(), findLessonId(source)];
-  const own = [now.run, source.run, ...(source.run?.sittings ?? [])].map((run) => run?.id);
+  const own = new Set([now.run, source.run, ...(source.run?.sittings ?? [])].map((run) => run?.id));
   return listPastRuns(now).filter(
-    ({ id, lesson_id, paused }) =>
-      isSameLesson(lesson_id, lessonId) && !paused && !own.includes(id),
+    ({ id, lesson_id, paused }) => isSameLesson(lesson_id, lessonId) && !paused && !own.has(id),
   );
 }
 

@@ -3,7 +3,7 @@
 
 import { useSignal } from "@preact/signals";
 import { createContext } from "preact";
-import type { ButtonHTMLAttributes, ComponentChildren, VNode } from "preact";
+import type { ButtonHTMLAttributes, ComponentChildren, InputHTMLAttributes, VNode } from "preact";
 import { useContext, useRef, useState } from "preact/hooks";
 import { explain } from "/lib/words.js";
 import { showNotice } from "./notice";
@@ -100,3 +100,19 @@ export function Switch({ on, onSwitch, children, ...rest }: SwitchProps): VNode 
     </label>
   );
 }
+
+type RadioProps = Omit<InputHTMLAttributes, "role" | "type"> & {
+  label: string | undefined;
+  /** What the choice leads to. */
+  why?: string | undefined;
+};
+
+export const Radio = ({ label, why, ...rest }: RadioProps): VNode => (
+  <label>
+    <input type="radio" {...rest} />
+    <span>
+      {label}
+      {why && <small class="soft">{why}</small>}
+    </span>
+  </label>
+);
