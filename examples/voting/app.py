@@ -103,7 +103,8 @@ def tally(source: Source, poll_id: str) -> Reply:
         poll = find_poll(state, poll_id)
         if poll["kind"] in WRITTEN:  # what was written in another lesson is not for students
             find_poll(state, poll_id, presenter=source.presenter)
-        return {"poll_id": poll_id, "counts": ballots.count(poll), "voters": poll["voters"]}
+        counts = ballots.count(poll, with_secret=source.presenter and poll["kind"] == "text")
+        return {"poll_id": poll_id, "counts": counts, "voters": poll["voters"]}
 
 
 @server.on("answers")

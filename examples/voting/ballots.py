@@ -281,14 +281,15 @@ def add(counts: Any, change: Counter[str]) -> None:
             del counts[name]
 
 
-def count(poll: Any) -> dict[str, int]:
+def count(poll: Any, *, with_secret: bool = False) -> dict[str, int]:
     """Return the votes by option, or by written answer with the most frequent first.
 
     The spellings of an answer count together, under the most frequent one. Ties are
     ordered as JavaScript orders strings, since ``pages/lib/polls.js`` must get the same result.
     """
     where = counted_in(poll)
-    counts: dict[str, int] = {} if where == "_counts" and not poll["shown"] else poll[where].copy()
+    is_secret = where == "_counts" and not poll["shown"] and not with_secret
+    counts: dict[str, int] = {} if is_secret else poll[where].copy()
     if poll["kind"] in ARRANGED:
         return counts
     if poll["kind"] not in WRITTEN:

@@ -95,15 +95,18 @@ def _find_rounds(state: Any, poll_id: str) -> dict[str, Any]:
 
 
 def is_named(state: Any, poll_id: str) -> bool:
-    """Return whether a question that is asked now lists its answers by student.
+    """Return whether a question that is asked now lists its answers by student."""
+    has_key = "commitment" in state["_questions"][poll_id]
+    return bool(state["settings"]["names"] or has_key or is_marked_by_hand(state, poll_id))
 
-    An open question does in a lesson with right answers, so that it can be marked. It does not if
-    it is a quick poll, is left out of the marks, or was anonymous in its first round.
+
+def is_marked_by_hand(state: Any, poll_id: str) -> bool:
+    """Return whether a question is an open one in a lesson with right answers.
+
+    It is not if it is a quick poll, is left out of the marks, or was anonymous in its first round.
     """
     questions = state["_questions"]
     question = questions[poll_id]
-    if state["settings"]["names"] or "commitment" in question:
-        return True
     if question["kind"] != "text" or question.get("weight") == 0:
         return False
     first = question.get("first", poll_id)
@@ -217,9 +220,14 @@ def update(server: Server, state: Any, poll_id: str, **changes: Any) -> dict[str
         server.cancel(poll.pop("_job", None))
         if state["run"].get("kept_open") == poll_id:
             del state["run"]["kept_open"]
-    if poll["shown"] and "_counts" in poll and poll["kind"] not in SOLVED:
+    if poll["shown"] and "_counts" in poll and _can_publish(poll):
         poll["counts"] = poll.pop("_counts")
     return {"poll_id": poll_id, "status": poll["status"], "shown": poll["shown"]}
+
+
+def _can_publish(poll: Any) -> bool:
+    """Return whether phones may get a poll's secret counts. A hall's essays fit into no change."""
+    return poll["kind"] not in SOLVED and poll.get("_bytes", 0) <= digest.COPIED_BYTES // 2
 
 
 def remove(server: Server, state: Any, poll_id: str) -> None:

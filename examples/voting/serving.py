@@ -109,7 +109,8 @@ def ask(state: Any, poll_id: str, *, timed: bool = True) -> Reply:
         # Fixed from here on: an anonymous poll never gets names afterwards.
         named = lessons.is_named(state, poll_id)
         box = {"counts": {}, "voters": 0, "_of": {}, **get_rules(question["kind"])}
-        if "commitment" in question or question["kind"] in SOLVED:
+        is_marked = "commitment" in question or lessons.is_marked_by_hand(state, poll_id)
+        if is_marked or question["kind"] in SOLVED:
             box["_counts"] = {}
         state["polls"][poll_id] = {**question, **box, "named": named, "shown": False}
     poll = state["polls"][poll_id]

@@ -216,3 +216,16 @@ def test_each_mark_has_a_key(laptop):
     keys = {"0": "Numpad0", "é": "Digit2", "+": "Digit1", ",": "Comma", "4": "Digit4", "a": "KeyA"}
     given = [laptop.page("readMarkKey", {"key": key, "code": keys[key]}, 3) for key in keys]
     assert given == [0, 2, 3, 1.5, None, None]
+
+
+def test_no_phone_gets_a_classmates_answer_before_it_is_shown(laptop):
+    lesson = laptop.prepare("Sky")
+    why = add_open(laptop, lesson)
+    laptop.begin("9a", lesson, TEXTS)
+    laptop.do("start_paced")
+    write(laptop, why, {"Ana": TEXTS["Ana"]})
+    ben = laptop.phone(laptop.desks["Ben"])
+    assert TEXTS["Ana"] not in json.dumps([ben.state, ben.send({"type": "tally", "poll_id": why})])
+    assert laptop.do("tally", poll_id=why)["counts"] == {TEXTS["Ana"]: 1}
+    laptop.do("show_results", poll_id=why)
+    assert TEXTS["Ana"] in json.dumps(ben.state)
