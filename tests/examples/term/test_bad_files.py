@@ -202,4 +202,7 @@ def test_other_files_are_told_apart(read, monkeypatch):
     assert read(backup) == read(backup[:-9], "ftweb backup 2027-03-01.zip") == "backup"
     monkeypatch.setattr(zipfile, "ZIP64_LIMIT", 1)  # as if they were gigabytes
     assert read(pack({"state": b"{}", "ftweb-backup.json": {}})) == "backup"
+    assert read(pack({"ftweb-backup.json": {}, "state": b"{}"})[:-30], "Monday.zip") == read(
+        TERM[:-30]
+    )
     assert read(pack(unpack(encode(LESSON))))[0]["_title"] == "Kräfte"

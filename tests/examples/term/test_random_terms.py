@@ -108,8 +108,11 @@ class Term(Pupils):
                 sitting.keys[question] = key
         for giver, taker in self.draw.sample([(home, self.school), (self.school, home)], 2):
             assert taker.page("addBackup", giver.back_up(), None) is None
-        for group in self.lists:
-            assert home.page("term", group) == self.school.page("term", group)
+        for class_id, entry in self.school.room.state["_classes"].items():
+            at_home = home.room.state["_classes"][class_id][
+                "name"
+            ]  # swapped names stay as they are
+            assert home.page("term", at_home) == self.school.page("term", entry["name"])
 
     def start_class(self):
         """Begin the lesson anew, or go on with a column. Only some of a class ever come."""

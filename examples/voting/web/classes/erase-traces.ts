@@ -147,8 +147,14 @@ function eraseFromRoll(given: Names, traces: Traces, devices: Set<string>): Name
   return roll;
 }
 
-/** Takes her name from where other devices have asked for it, or were offered it. */
+/**
+ * Takes her name from where other devices have asked for it, were offered it, or showed it, as does
+ * that of a student who was merged into her for a while.
+ */
 function eraseNames(roll: Names, isHerName: (name: string) => boolean): void {
+  roll._of &&= filterEntries(roll._of, (_, name) => !isHerName(name));
+  const cards = roll.cards as { _of: Record<string, { name: string }> } | undefined;
+  if (cards) cards._of = filterEntries(cards._of, (_, { name }) => !isHerName(name));
   roll._removed &&= roll._removed.filter((name) => !isHerName(name));
   roll._former &&= filterEntries(roll._former, (_, name) => !isHerName(name));
   if (roll.claims) roll.claims._of = filterEntries(roll.claims._of, (_, name) => !isHerName(name));

@@ -55,6 +55,7 @@ export async function readFile(
 async function explainOtherFile(file: File, isZip: boolean): Promise<"backup" | undefined> {
   const head = await file.slice(0, 120).text();
   if (!isZip && /^ftweb.backup/i.test(file.name)) return "backup";
+  if (!isZip && head.includes("ftweb-backup.json")) throw new FileProblem("packCutOff");
   if (!isZip && FIRST_MEMBER.test(head)) throw new FileProblem("packCutOff");
   if (FIRST_MEMBER.test(head) || /\.ftweb-(lesson|term)$/i.test(file.name))
     throw new FileProblem("packForeign");

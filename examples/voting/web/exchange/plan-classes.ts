@@ -129,6 +129,20 @@ function planEntry(
   return { id, name, changedAt, codesRequired };
 }
 
+/** Puts each class after one whose renaming may free its name, as when all move up a year. */
+function orderByFreedNames(
+  pairs: Map<ClassDocument, Pair | undefined>,
+): [ClassDocument, Pair | undefined][] {
+  const left = [...pairs].sort(([, a], [, b]) => Number(!a) - Number(!b));
+  const isFree = ([theirs]: (typeof left)[number]): boolean =>
+    !left.some(
+      ([other, pair]) => other !== theirs && pair && haveSameName(pair.own.name, theirs.name),
+    );
+  const ordered: typeof left = [];
+  while (left.length > 0) ordered.push(...left.splice(Math.max(0, left.findIndex(isFree)), 1));
+  return ordered;
+}
+
 export async function planClasses(
   now: VotingState,
   collection: Collection,
@@ -142,9 +156,7 @@ export async function planClasses(
     ({ class_id }) => class_id,
   );
   const names = new Map(Object.entries(now._classes).map(([id, { name }]) => [id, name]));
-  // A renaming may free the name that a new class has.
-  const inOrder = [...pairs].sort(([, a], [, b]) => Number(!a) - Number(!b));
-  const plans = inOrder.map(([theirs, pair]): ClassPlan => {
+  const plans = orderByFreedNames(pairs).map(([theirs, pair]): ClassPlan => {
     const [own, runs] = [pair?.own, runsOf.get(theirs.id) ?? []];
     const isGone = (key: string): boolean =>
       filed.has(key) ? filed.get(key) !== own?.id : deleted.has(key);
