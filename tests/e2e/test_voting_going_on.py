@@ -107,6 +107,8 @@ async def check_last_screen(school: School, phone: Page) -> None:
     await school.check_access("mark-of-all-sittings", PHONE, page=phone)
     await school.end_class()
     await expect(phone.get_by_test_id("my-mark")).to_have_text("3 of 3")
+    await school.start_class("9b")  # which shuts the phone out
+    await expect(phone.get_by_test_id("final-score")).to_be_hidden()
 
 
 async def check_term(school: School) -> None:

@@ -42,6 +42,9 @@ class Waves(Laptop):
         header, *rows = self.page("term", "9a")
         return {row[0]: row[8 : len(header) - (header[-1] == "Note")] for row in rows}
 
+    def read_names(self, group):
+        return [one["name"] for one in self.page("list", group)]
+
     def read_percents(self):
         return {name: row["Percent"] for name, row in self.table("term", "9a").items()}
 
@@ -231,3 +234,40 @@ def test_a_newcomers_mark_travels_into_a_lesson_from_which_somebody_was_deleted(
         waves.page("setHandMark", first, "Eli", 2)
         assert home.add(waves) is None
         assert home.read_cells()["Eli"] == [2]
+
+
+@pytest.mark.parametrize(
+    ("revealed", "today", "first"), [(0, "Ada", 0), (2, "Ada", 2), (2, "Ben", 0), (3, "Ada", 0)]
+)
+def test_next_goes_on_after_the_last_key_that_was_shown(waves, revealed, today, first):
+    written = waves.add_question(waves.lesson, "Why?", kind="text", options=[], key=None)
+    order = [waves.one, waves.two, written, waves.three]
+    waves.do("move_poll", poll_id=written, to=2)
+    earlier = waves.hold({}, desks=["Ada"])
+    for at, poll_id in enumerate((waves.one, waves.two, waves.three)):
+        waves.ask(poll_id, {"Ada": RIGHT})
+        if at < revealed:
+            waves.page("take", "next")
+    waves.ask(written, {"Ada": "Because"})
+    waves.hold({}, earlier, desks=[today])
+    waves.page("take", "next")
+    assert waves.room.state["current"] == order[first]
+
+
+def test_classes_that_have_all_moved_up_a_year_do_so_on_the_other_laptop(waves, script):
+    waves.page("add", "10a", ["Eli"])
+    with Waves.restore(script, waves) as home:
+        waves.room.wait(60)
+        waves.do("rename_class", name="10a", to="11a")
+        waves.do("rename_class", name="9a", to="10a")
+        assert home.add(waves) is None
+        assert sorted(home.read_names("10a")) == NAMES
+        assert home.read_names("11a") == ["Eli"]
+
+
+def test_the_teacher_learns_who_had_seen_a_key_and_who_is_still_to_come(waves):
+    first = waves.hold({waves.one: {"Ada": RIGHT}}, desks=["Ada", "Ben"])
+    waves.page("take", "next")
+    waves.hold({waves.one: {"Ben": RIGHT, "Cem": RIGHT}}, first)
+    assert waves.page("listForewarned", first) == ["Ben"]
+    assert waves.page("listAbsent") == ["Dua"]

@@ -26,6 +26,8 @@ export async function addQuiz(connection, page) {
   const unsent = new UnsentBallots(connection, page, restrict);
   const [verdict, pace, last] = [createVerdict(), new Pace(page, unsent), new LastScreen(page.render, unsent)];
   byId("quiz").append(unsent.note, verdict.element, verdict.note, last.element, createName(connection));
+  // A phone that is shut out gets no further state, and may be in the next class's hands.
+  connection.onStatus(({ error }) => (byId("quiz").hidden = error?.code === "class_ended"));
   return {
     step: (state) => pace.step(state),
     restrict,

@@ -20,12 +20,13 @@ const LEAST_LIKENESS = 0.4;
 export const sortByName = <One extends NamedStudent>(students: One[]): One[] =>
   [...students].sort((a, b) => compareNames(a.name, b.name));
 
-/** Returns the listed students who did not take part in a run, without unapproved names. */
+/** Returns the listed students who took no part in a run or its earlier sittings, if approved. */
 export function listAbsentStudents(
   names: Names,
   list: StudentList = names._students ?? {},
 ): NamedStudent[] {
   const present = new Set(attendees(names, list).map(({ id }) => id));
+  for (const id of Object.keys(names.earlier?._work ?? {})) present.add(id);
   return sortByName(
     Object.entries(list).flatMap(([id, { name, into, deleted, unapproved }]) =>
       !name || into || deleted || unapproved || present.has(id) ? [] : [{ id, name }],

@@ -16,8 +16,9 @@ export function findPlaceToGoOn(state: VotingState, { names }: Lesson, order: st
   const { questions, shown, _work = {} } = names.earlier;
   const came = attendees(names);
   if (came.length > 0 && !came.some(({ id }) => id in _work)) return 0;
-  const isFinished = (id: string): boolean =>
-    id in shown || (questions.includes(id) && !state._questions[id]?.commitment);
+  // In a test that students took at their own speed, an answer says nothing of the questions before.
+  const isQuiz = order.some((id) => state._questions[id]?.commitment);
+  const isFinished = (id: string): boolean => (isQuiz ? id in shown : questions.includes(id));
   const place = order.map(isFinished).lastIndexOf(true) + 1;
   return order.slice(place).some((id) => state._questions[id]?.kind !== "slide") ? place : 0;
 }

@@ -5,13 +5,12 @@ import { same } from "/lib/polls.js";
 import { loadClass } from "../classes/class-store";
 import { readAmendments } from "../model/amendments";
 import { attendees } from "../model/names";
-import { listRounds } from "../model/rounds";
 import { lesson, send, state } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { findSittings, foldColumn } from "./loading";
 import { listAskedQuestions, sumMarks } from "./marks";
 import type { MarkedRun } from "./marks";
-import { hasAnswer } from "./column-fold";
+import { hasAnswer, wasRevealed } from "./column-fold";
 import { listSittingIds } from "../classes/column-links";
 
 /** The work of this many students fits into one message, and their cards into one change. */
@@ -22,9 +21,8 @@ type Earlier = Required<NonNullable<Names["earlier"]>>;
 /** Whether the class may know what its answers to a question have earned. */
 function isShown(before: MarkedRun, first: string): boolean {
   const { polls, run } = state.peek();
-  const wasRevealed = (all: Run["polls"]): boolean =>
-    listRounds(all, first).some((id) => all[id]?.right && !all[id].unrevealed);
-  return wasRevealed(before.polls) || wasRevealed(polls) || (!!run.finale && !run.withheld);
+  const isOver = !!run.finale && !run.withheld;
+  return isOver || wasRevealed(before.polls, first) || wasRevealed(polls, first);
 }
 
 function summarizeEarlier(before: MarkedRun): Earlier {

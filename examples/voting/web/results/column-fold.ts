@@ -28,6 +28,8 @@ declare global {
   interface ArchivedRun {
     /** The students who answered a question again in a later sitting. */
     repeaters?: string[];
+    /** Those who answered a question whose right answer an earlier sitting of theirs had shown. */
+    forewarned?: string[];
     /** Its column has other sittings, which cannot be read now. */
     lacksSittings?: true;
   }
@@ -47,7 +49,10 @@ interface Folding {
   numbers: Record<string, number>;
   /** By question, the students whose answer stands. */
   answered: Map<string, Set<string>>;
+  /** By question, the students who were there when its right answer was shown. */
+  told: Map<string, Set<string>>;
   repeaters: Set<string>;
+  forewarned: Set<string>;
 }
 
 const BY_DEVICE = ["_of", "_left", "_upvoted", "caughtUp"] as const;
@@ -180,8 +185,12 @@ function addRound({ polls, rounds }: Folding, first: string, poll: Poll, run: Ru
   };
 }
 
+/** Whether the class has seen a question's right answer. */
+export const wasRevealed = (polls: Run["polls"], first: string): boolean =>
+  listRounds(polls, first).some((id) => polls[id]?.right && !polls[id].unrevealed);
+
 function addQuestion(folding: Folding, first: string, { run, students }: Sitting): void {
-  const { polls, answered, repeaters } = folding;
+  const { polls, answered, told, repeaters, forewarned } = folding;
   const chosen = run.names._amendments?.rounds ?? {};
   const marked = listMarkedRounds(run.polls, first, chosen).flatMap((id) => run.polls[id] ?? []);
   const earlier = answered.get(first);
@@ -192,12 +201,15 @@ function addQuestion(folding: Folding, first: string, { run, students }: Sitting
     const late = voters.filter((device) => settled.has(students.get(device) ?? ""));
     for (const id of voters.flatMap((device) => students.get(device) ?? [])) {
       if (earlier?.has(id)) repeaters.add(id);
+      else if (told.get(first)?.has(id)) forewarned.add(id);
       settled.add(id);
     }
     const rest = dropBallots(poll, new Set(late));
     if (earlier && listVoters(rest).length > 0) addRound(folding, first, rest, run);
   }
   if (marked.some(({ voters }) => voters)) answered.set(first, settled);
+  if (wasRevealed(run.polls, first))
+    told.set(first, new Set([...(told.get(first) ?? []), ...students.values()]));
   if (earlier) return;
   // Nobody has answered it so far, so it stands as this sitting has it, with all its rounds.
   for (const id of listRounds(polls, first)) delete polls[id];
@@ -229,9 +241,16 @@ export function foldSittings(
   if (runs.length === 1) return runs[0];
   const marks = combineHandMarks(runs, list);
   const sittings = runs.map((run) => prepareSitting(run, list, marks));
-  const [answered, repeaters] = [new Map<string, Set<string>>(), new Set<string>()];
-  const folding: Folding = { polls: {}, rounds: {}, numbers: {}, answered, repeaters };
-  const { polls, rounds, numbers } = folding;
+  const folding: Folding = {
+    polls: {},
+    rounds: {},
+    numbers: {},
+    answered: new Map(),
+    told: new Map(),
+    repeaters: new Set(),
+    forewarned: new Set(),
+  };
+  const { polls, rounds, numbers, repeaters, forewarned } = folding;
   for (const sitting of sittings) {
     const { order, polls: asked } = sitting.run;
     const own = sitting.run.numbers ?? numberQuestions(order, asked);
@@ -256,6 +275,7 @@ export function foldSittings(
     corrected: runs.flatMap(({ corrected = [] }) => corrected),
     sittings: runs,
     repeaters: [...repeaters],
+    forewarned: [...forewarned],
   };
 }
 

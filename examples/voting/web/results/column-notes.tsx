@@ -75,7 +75,7 @@ function askToSeparate(sittings: RunSummary[]): Promise<boolean> {
 }
 
 function SittingNotes({ run }: { run: MarkedRun }): VNode {
-  const [{ repeaters = [] }, unasked] = [run, listUnasked(run)];
+  const [{ repeaters = [], forewarned = [] }, unasked] = [run, listUnasked(run)];
   const sittings = listSittings(run.id);
   return (
     <>
@@ -86,6 +86,9 @@ function SittingNotes({ run }: { run: MarkedRun }): VNode {
         </Button>
       </p>
       {repeaters.length > 0 && <p>{t("answeredTwice", joinNames(run, repeaters))}</p>}
+      {forewarned.length > 0 && (
+        <p class="problem">{t("answeredTold", joinNames(run, forewarned))}</p>
+      )}
       {unasked.length > 0 && <p>{t("notAskedAll", joinNames(run, unasked))}</p>}
       {Object.values(run.polls).some(({ variant }) => variant !== undefined) && (
         <p class="problem">{t("variantsNote")}</p>

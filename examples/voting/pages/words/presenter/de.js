@@ -174,6 +174,8 @@ export default {
   joinHowColumns:
     "Die Stunde zählt dann nur einmal. Nichts wird gelöscht, und du kannst beide wieder trennen.",
   answeredTwice: "Sie haben eine Frage an beiden Tagen beantwortet, und die erste Antwort gilt: {}",
+  answeredTold:
+    "Sie haben eine Frage beantwortet, deren Lösung an einem früheren Tag in ihrer Anwesenheit gezeigt wurde. Das zählt: {}",
   notAskedAll: "Ihnen wurde nicht jede Frage gestellt, die zählt: {}",
   variantsNote:
     "Eine Frage hatte an einem späteren Tag andere Optionen oder eine andere Lösung. Jede Antwort wird so bewertet, wie gefragt wurde.",

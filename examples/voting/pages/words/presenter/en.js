@@ -158,6 +158,8 @@ export default {
   joinHowColumns:
     "The lesson then counts once in the term. Nothing is deleted, and you can separate the two again.",
   answeredTwice: "They answered a question on both days, and the first answer stands: {}",
+  answeredTold:
+    "They answered a question whose right answer was shown on an earlier day when they were there. That counts: {}",
   notAskedAll: "They have not been asked every question that counts: {}",
   variantsNote:
     "A question had other options or another key on a later day. Each answer is marked as it was asked.",

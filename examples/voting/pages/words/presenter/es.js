@@ -174,6 +174,8 @@ export default {
   joinHowColumns:
     "La lección cuenta entonces una sola vez. No se borra nada, y puedes volver a separarlas.",
   answeredTwice: "Respondieron una pregunta los dos días, y vale la primera respuesta: {}",
+  answeredTold:
+    "Respondieron una pregunta cuya solución se mostró un día anterior en su presencia. Eso cuenta: {}",
   notAskedAll: "No se les han hecho todas las preguntas que cuentan: {}",
   variantsNote:
     "Una pregunta tuvo otras opciones u otra solución un día posterior. Cada respuesta se corrige tal como se preguntó.",

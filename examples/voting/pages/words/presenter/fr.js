@@ -174,6 +174,8 @@ export default {
     "La leçon ne compte alors qu’une fois. Rien n’est supprimé, et vous pouvez les séparer à nouveau.",
   answeredTwice:
     "Ces élèves ont répondu à une question les deux jours, et la première réponse compte : {}",
+  answeredTold:
+    "Ces élèves ont répondu à une question dont le corrigé avait été montré un jour précédent, en leur présence. Cela compte : {}",
   notAskedAll: "Ces élèves n’ont pas eu toutes les questions qui comptent : {}",
   variantsNote:
     "Une question avait d’autres choix ou un autre corrigé un jour suivant. Chaque réponse est notée selon la question posée.",
