@@ -252,16 +252,18 @@ def mark_answered(poll_id: str, answer: Answer, answered: bool = True) -> None:
 
 
 @server.on("settings", presenter=True)
+@server.on("automatic:settings", presenter=True)
 def settings(
     names: bool | None = None,
     board: bool | None = None,
     moderated: bool | None = None,
     points: bool | None = None,
     at_end: bool | None = None,
+    mark_written: bool | None = None,
 ) -> None:
     """Switch names, points, the leaderboard, or the approval of answers on or off."""
     given = {"names": names, "board": board, "moderated": moderated}
-    given |= {"points": points, "at_end": at_end}
+    given |= {"points": points, "at_end": at_end, "mark_written": mark_written}
     with server.change() as state:
         state["settings"].update({name: on for name, on in given.items() if on is not None})
         if (board, points, at_end) != (None, None, None):

@@ -104,10 +104,11 @@ def is_marked_by_hand(state: Any, poll_id: str) -> bool:
     """Return whether a question is an open one in a lesson with right answers.
 
     It is not if it is a quick poll, is left out of the marks, or was anonymous in its first round.
+    A teacher's page switches this on, since released scripts count on anonymous, public answers.
     """
     questions = state["_questions"]
-    question = questions[poll_id]
-    if question["kind"] != "text" or question.get("weight") == 0:
+    question, is_on = questions[poll_id], state["settings"].get("mark_written")
+    if not is_on or question["kind"] != "text" or question.get("weight") == 0:
         return False
     first = question.get("first", poll_id)
     if "quick" in questions[first] or not state["polls"].get(first, {}).get("named", True):

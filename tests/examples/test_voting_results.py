@@ -83,7 +83,7 @@ def test_results_by_question_and_by_student(voting: Room, tmp_path: Path) -> Non
         vote(quiz, (ada, right), (rude, wrong), *[(nameless, right)] * (kind == "single"))
         boss.send({"type": "reveal", "poll_id": quiz, "key": f"{marks}:salt"})
     vote(ask(boss, "ranking", "xyz"), (ada, ["2", "1", "0"]), (shy, ["1", "2", "0"]))
-    text = ask(boss, "text", weight=0)
+    text = ask(boss, "text")
     vote(text, (ada, "secret"), (shy, "Secret"), (rude, "boo"))
     boss.send({"type": "moderate", "poll_id": text, "answer": "boo", "show": False})
     boss.send({"type": "remove_name", "device_id": rude.device_id})

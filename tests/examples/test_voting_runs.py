@@ -14,12 +14,12 @@ SECRETS = ("Lovelace", "Paris", '"right"')
 
 
 def first_class(voting):
-    """A revealed quiz question, an anonymous answer and a quick poll. Returns the first two."""
+    """A revealed quiz question, a written answer and a quick poll. Returns the first two."""
     ada(voting).send({"type": "set_name", "name": "Lovelace"})
     quiz = create(voting, key=committed())
     vote(voting, quiz, "1")
     do(voting, "reveal", poll_id=quiz, key=KEY)
-    written = create(voting, kind="text", options=[], weight=0)
+    written = create(voting, kind="text", options=[])
     vote(voting, written, "Paris")
     do(voting, "quick_poll", kind="rating", question="Was it hard?")
     return quiz, written

@@ -26,6 +26,7 @@ import { watchFlags } from "./model/flags";
 import { setFirstPlace } from "./model/place";
 import { attachConnection, state } from "./model/server";
 import { watchMissingFiles } from "./model/stored-files";
+import { watchWrittenDefault } from "./model/written-default";
 import { Places } from "./places";
 import { watchEarlier } from "./results/column-earlier";
 import { watchAhead } from "./slides/ahead";
@@ -99,6 +100,7 @@ async function startPage(connection: VotingConnection): Promise<void> {
   watchEarlier();
   watchIdle();
   watchFlags();
+  watchWrittenDefault();
   watchMissingFiles();
   watchSetAside();
   watchAhead();

@@ -15,6 +15,7 @@ ACCOUNTS = {name: {"email": f"{name.lower()}@s.example"} for name in TEXTS}
 @pytest.fixture
 def laptop(script):
     with Laptop(script) as made:
+        made.do("settings", mark_written=True)  # as the page does when it opens
         yield made
 
 
