@@ -23,7 +23,7 @@ from serving import Tag, Title, server
 
 from ftweb import Refusal
 
-_ALLOWED: Final = frozenset(lessons.WRITTEN_DOWN) - {"seconds", "_explanation", "_flag"}
+ALLOWED: Final = frozenset(lessons.WRITTEN_DOWN) - {"seconds", "_explanation", "_flag"}
 """What a poll takes from the original."""
 
 
@@ -68,7 +68,7 @@ def start_catch_up(run_id: str, parts: int, tag: Tag | None = None) -> None:
     paced.start_paced()
 
 
-def read_parts(run_id: str, parts: int) -> SentLesson:
+def read_parts(run_id: str, parts: int, allowed: frozenset[str] = ALLOWED) -> SentLesson:
     """Return the lesson whose parts have come, or refuse it."""
     with server.change() as state:
         if not runs.about_archived(state, run_id)["name"]:
@@ -80,7 +80,7 @@ def read_parts(run_id: str, parts: int) -> SentLesson:
         sent = msgspec.convert(coming["run"], SentLesson)
     except msgspec.ValidationError as error:
         raise Refusal("bad_run", f"These parts are not a lesson's questions: {error}.") from None
-    if extra := {name for poll in coming["run"]["polls"].values() for name in poll} - _ALLOWED:
+    if extra := {name for poll in coming["run"]["polls"].values() for name in poll} - allowed:
         raise Refusal("bad_run", f"A catch-up's questions cannot have {', '.join(sorted(extra))}.")
     return sent
 

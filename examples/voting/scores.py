@@ -74,7 +74,11 @@ def points(marked: list[Any], devices: list[str]) -> int:
 def _score_today(marked: list[Any], student_id: str, devices: list[str], before: Earlier) -> int:
     """Return a student's points in a question, unless her answer from an earlier sitting stands."""
     first = marked[0].get("first", marked[0]["id"])
-    return 0 if earlier.has_answered(before, student_id, first) else points(marked, devices)
+    if earlier.has_answered(before, student_id, first):
+        return 0
+    # A question keeps the weight of its first sitting.
+    weight = {"weight": before["shown"][first]} if first in before["shown"] else {}
+    return points([poll | weight for poll in marked], devices)
 
 
 def _get_chosen_rounds(state: Any) -> dict[str, str]:

@@ -160,9 +160,11 @@ class Column:
 
     def score_podium(self, student):
         """The points on a phone, which knows nothing of marks by hand."""
-        today = self.sittings[-1]
+        today, before = self.sittings[-1], self.sittings[:-1]
+        weights = Column(before).list_weights() if before else {}
         marks = {
-            question: today.keys[question].credit(choice) * today.keys[question].weight
+            question: today.keys[question].credit(choice)
+            * (weights.get(question) or today.keys[question].weight)
             for question, choice in today.find_answers(student).items()
         }
         return sum(round(1000 * one) for one in (marks | self.find_earlier_marks(student)).values())

@@ -53,11 +53,11 @@ class Waves(Laptop):
         form = [("question", question), ("weight", 1), (f"right{right}", "on")]
         self.page("correct", run, poll_id, form + [("option", one) for one in OPTIONS])
 
-    def edit(self, poll_id, options, right):
+    def edit(self, poll_id, options, right, **more):
         key = self.page("makeKey", [at == right for at in range(3)])["key"]
         question = self.room.state["_questions"][poll_id]["question"]
         members = {"kind": "single", "question": question, "options": options, "key": key}
-        self.do("edit_poll", poll_id=poll_id, **members)
+        self.do("edit_poll", poll_id=poll_id, **members, **more)
 
 
 @pytest.fixture
@@ -167,6 +167,7 @@ def test_an_answer_is_marked_as_it_was_asked(waves):
 
 @pytest.mark.parametrize("deleted", ["question", "lesson"])
 def test_what_was_deleted_since_is_asked_again(waves, deleted):
+    waves.edit(waves.two, OPTIONS, right=0, seconds=30)
     first = waves.hold_all(Ada=RIGHT)
     waves.start("", "l0")
     if deleted == "lesson":
@@ -177,6 +178,7 @@ def test_what_was_deleted_since_is_asked_again(waves, deleted):
     order = [waves.one, waves.two, waves.three]
     assert waves.room.state["lessons"][waves.lesson]["_order"] == order
     assert waves.read_percents()["Ben"] == 100
+    assert waves.room.state["polls"][waves.two]["seconds"] == 30
     waves.end()
     assert waves.two not in waves.room.state["_questions"]
 

@@ -230,3 +230,16 @@ def test_no_phone_gets_a_classmates_answer_before_it_is_shown(laptop):
     assert laptop.do("tally", poll_id=why)["counts"] == {TEXTS["Ana"]: 1}
     laptop.do("show_results", poll_id=why)
     assert TEXTS["Ana"] in json.dumps(ben.state)
+
+
+def test_an_open_question_keeps_the_weight_of_its_first_sitting(laptop):
+    run, written = teach(laptop, {"Ana": TEXTS["Ana"]})
+    laptop.end()
+    laptop.do("edit_poll", poll_id=written, kind="text", question="Explain why", weight=5)
+    laptop.room.wait(60)
+    laptop.page("goOn", run)
+    laptop.desks = {"Ben": "ben"}
+    laptop.tap("ben", "set_name", name="Ben")
+    laptop.ask(written, {"Ben": TEXTS["Ben"]})
+    mark(laptop, run, Ana=1, Ben=1)
+    assert read_term(laptop) == {"Ana": (3, 3), "Ben": (2, 3)}

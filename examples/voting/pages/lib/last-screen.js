@@ -21,7 +21,7 @@ function summarise(state) {
   return {
     run: run.id,
     ...sumOwnMarks(polls, scores?.chosen ?? {}, run.withheld ? undefined : readEarlier(state)),
-    score: scores?.mine,
+    score: run.withheld ? undefined : scores?.mine,
     hasAnswered: Object.values(polls).some(({ mine, named }) => named && isGiven(mine)),
     wasAsked: Object.keys(polls).length > 0,
     isKnown: !!(names?.mine ?? names?.cards?.mine),

@@ -30,6 +30,10 @@ export async function restoreQuestions(columnId: string): Promise<void> {
     const { lessons, _questions } = state.peek();
     const steps = listAskedSteps(run, false).filter(([one]) => run.polls[one]?.weight !== 0);
     const lost = new Map(steps.filter(([one]) => !_questions[one]));
+    for (const [one, step] of lost) {
+      const seconds = run.polls[one]?.seconds;
+      if (seconds) Object.assign(step, { seconds });
+    }
     const lesson = lessons[run.lesson_id];
     if (lost.size === 0 && lesson) continue;
     const parts = splitIntoParts({

@@ -263,7 +263,8 @@ export function foldSittings(
   for (const poll of Object.values(polls)) {
     // A question has one weight, or the students could not all earn the same.
     const asked = poll.variant === undefined ? undefined : polls[poll.first ?? ""];
-    if (asked?.right) poll.weight = asked.weight ?? 1;
+    if (asked && (asked.right ?? (asked.kind === "text" && asked.named)))
+      poll.weight = asked.weight ?? 1;
   }
   const roll = combineRolls(sittings);
   return {

@@ -113,7 +113,7 @@ export async function offerEditedKey(
   earlier: Question | undefined,
   edit: SealedDraft,
 ): Promise<void> {
-  if (!earlier || !edit.opened) return;
+  if (!earlier || !(edit.opened || earlier.kind === "text")) return;
   const old = await toKeyedPoll(earlier);
   const after = applyEdit(old, edit);
   if (after.kind !== old.kind) return;

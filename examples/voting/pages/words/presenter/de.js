@@ -178,7 +178,7 @@ export default {
     "Sie haben eine Frage beantwortet, deren Lösung an einem früheren Tag in ihrer Anwesenheit gezeigt wurde. Das zählt: {}",
   notAskedAll: "Ihnen wurde nicht jede Frage gestellt, die zählt: {}",
   variantsNote:
-    "Eine Frage hatte an einem späteren Tag andere Optionen oder eine andere Lösung. Jede Antwort wird so bewertet, wie gefragt wurde.",
+    "Eine Frage hatte an einem späteren Tag andere Optionen, eine andere Lösung oder ein anderes Gewicht. Jede Antwort wird so bewertet, wie gefragt wurde, mit dem Gewicht des ersten Tages.",
   remarkVariant: "wie am {} gefragt",
   lacksSittings:
     "Die Antworten der anderen Tage dieser Stunde fehlen hier. Sie sind auf dem Laptop.",

@@ -162,7 +162,7 @@ export default {
     "They answered a question whose right answer was shown on an earlier day when they were there. That counts: {}",
   notAskedAll: "They have not been asked every question that counts: {}",
   variantsNote:
-    "A question had other options or another key on a later day. Each answer is marked as it was asked.",
+    "A question had other options, another key or another weight on a later day. Each answer is marked as it was asked, with the first day’s weight.",
   remarkVariant: "as asked on {}",
   lacksSittings:
     "The answers of this lesson’s other days are missing here. They are on the laptop.",

@@ -178,7 +178,7 @@ export default {
     "Respondieron una pregunta cuya solución se mostró un día anterior en su presencia. Eso cuenta: {}",
   notAskedAll: "No se les han hecho todas las preguntas que cuentan: {}",
   variantsNote:
-    "Una pregunta tuvo otras opciones u otra solución un día posterior. Cada respuesta se corrige tal como se preguntó.",
+    "Una pregunta tuvo otras opciones, otra solución u otro peso un día posterior. Cada respuesta se corrige tal como se preguntó, con el peso del primer día.",
   remarkVariant: "tal como se preguntó el {}",
   lacksSittings:
     "Aquí faltan las respuestas de los otros días de esta lección. Están en el portátil.",

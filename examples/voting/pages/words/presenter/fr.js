@@ -178,7 +178,7 @@ export default {
     "Ces élèves ont répondu à une question dont le corrigé avait été montré un jour précédent, en leur présence. Cela compte : {}",
   notAskedAll: "Ces élèves n’ont pas eu toutes les questions qui comptent : {}",
   variantsNote:
-    "Une question avait d’autres choix ou un autre corrigé un jour suivant. Chaque réponse est notée selon la question posée.",
+    "Une question avait d’autres choix, un autre corrigé ou un autre coefficient un jour suivant. Chaque réponse est notée selon la question posée, avec le coefficient du premier jour.",
   remarkVariant: "telle que posée le {}",
   lacksSittings:
     "Les réponses des autres jours de cette leçon manquent ici. Elles sont sur l’ordinateur.",
