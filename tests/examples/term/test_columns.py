@@ -239,7 +239,7 @@ def test_a_newcomers_mark_travels_into_a_lesson_from_which_somebody_was_deleted(
 
 
 @pytest.mark.parametrize(
-    ("revealed", "today", "first"), [(0, "Ada", 0), (2, "Ada", 2), (2, "Ben", 0), (3, "Ada", 0)]
+    "revealed, today, first", [(0, "Ada", 0), (2, "Ada", 2), (2, "Ben", 0), (3, "Ada", 0)]
 )
 def test_next_goes_on_after_the_last_key_that_was_shown(waves, revealed, today, first):
     written = waves.add_question(waves.lesson, "Why?", kind="text", options=[], key=None)

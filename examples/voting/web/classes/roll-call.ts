@@ -72,14 +72,17 @@ export function listDoubtedPhones(names: Names, polls: Record<string, Poll>): Do
  * though others did. It may be a tablet that lay open.
  */
 export function listSilentStudents(names: Names, polls: Record<string, Poll>): NamedStudent[] {
-  const { _seats = {}, _amendments } = names;
+  const { _seats = {}, _amendments, earlier } = names;
   if (!Object.values(polls).some(({ voters }) => voters)) return [];
   const isSilent = (device: string): boolean =>
     _seats[device]?.by === "device" && !_seats[device].answered && !_seats[device].left;
   return sortByName(
     attendees(names).filter(
       ({ id, devices, approved }) =>
-        approved && devices.every(isSilent) && _amendments?.marks?.[id] === undefined,
+        approved &&
+        devices.every(isSilent) &&
+        !earlier?._work?.[id] &&
+        _amendments?.marks?.[id] === undefined,
     ),
   );
 }
