@@ -350,7 +350,7 @@ class Term(Pupils):
             listed = self.lists[column.group]
             by_hand = {one.name for one in listed if column.find_hand_mark(one) is not None}
             # Whoever has lost her only answers to a classmate has a row that says so.
-            gone = {one for sitting in column.sittings for one in sitting.corrected}
+            gone = {one.into or one for day in column.sittings for one in day.corrected}
             left_out = by_hand | {one.name for one in gone - column.attendees()}
             points = {name: row["Points"] for name, row in table.items() if name not in left_out}
             there = [one for one in column.attendees() if one.name not in by_hand]
