@@ -17,7 +17,7 @@ from typing import Annotated, Any
 
 import adding  # noqa: F401
 import ahead  # noqa: F401
-import attending
+import attending  # noqa: F401
 import awaiting  # noqa: F401
 import ballots
 import catch_up  # noqa: F401
@@ -36,13 +36,11 @@ import scores
 import sittings  # noqa: F401
 import slides  # noqa: F401
 from ballots import Choice
-from earlier import check_unanswered
+from casting import begin_vote, withdraw_ballot
 from lessons import find_poll, lesson_of
 from msgspec import Meta
 from questions import WRITTEN, Explanation
-from roll import get_roll
 from serving import (
-    GRACE_SECONDS,
     Answer,
     Reply,
     Tag,
@@ -89,7 +87,7 @@ def withdraw_vote(source: Source, poll_id: str, run: str | None = None) -> None:
     with server.change() as state:
         poll = begin_vote(state, source, poll_id, run)
         if source.device_id in poll["_of"]:
-            ballots.withdraw(poll, source.device_id)
+            withdraw_ballot(poll, source.device_id)
             rounds.note_vote(poll, server.accepted_at())
             tell_soon(poll_id, poll)
             if "first" in poll or "_opened_after_reveal" in poll:
@@ -340,29 +338,6 @@ def renew_digest(poll_id: str) -> None:
     with server.change() as state:
         if poll_id in state["polls"]:
             digest.renew(state["polls"][poll_id])
-
-
-def begin_vote(state: Any, source: Source, poll_id: str, run: str | None) -> Any:
-    """Return the poll in which a device changes its ballot, or refuse if it is too late."""
-    runs.check_current(state, run)
-    poll = find_poll(state, poll_id, presenter=False)
-    if poll["status"] != "open" and not (source.replayed and was_in_time(poll)):
-        raise Refusal("poll_closed", "This poll is not open for votes.")
-    check_unanswered(get_roll(state), source.device_id, poll.get("first", poll_id))
-    classes.note_activity(state, server.accepted_at())
-    attending.note_vote(state, source.device_id, poll_id)
-    return poll
-
-
-def was_in_time(poll: Any) -> bool:
-    """Return whether the other part of a split class took this vote before the time was up.
-
-    A replay can be forged, so none counts once the right answer is known.
-    """
-    if "_timed_out" not in poll or "right" in poll:
-        return False
-    is_dated = server.accepted_at() < server.time()
-    return not is_dated or bool(server.accepted_at() <= poll["ends"] + GRACE_SECONDS)
 
 
 def tell_soon(poll_id: str, poll: Any) -> None:

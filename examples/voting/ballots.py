@@ -138,19 +138,6 @@ def approve_public(poll: Any, device_id: str) -> None:
     approved.extend([text for text in staying if text not in approved])
 
 
-def withdraw(poll: Any, device_id: str) -> None:
-    """Take a device's ballot out of the box."""
-    earlier = listed(poll["_of"][device_id])
-    change = Counter[str]()
-    change.subtract(weigh(poll, device_id, earlier))
-    add(poll[counted_in(poll)], change)
-    poll["voters"] -= 1
-    if poll["kind"] in WRITTEN:
-        poll["_bytes"] = poll.get("_bytes", 0) - size(earlier)
-    for member in ("_of", "_left", "_upvoted"):
-        poll.get(member, {}).pop(device_id, None)
-
-
 def note_upvotes(poll: Any, device_id: str, texts: list[str]) -> None:
     """Note which questions of a new ballot somebody else has asked, for the table by student."""
     upvoted, fold = poll.setdefault("_upvoted", {}), choose_fold(poll)
