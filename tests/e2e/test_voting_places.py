@@ -86,6 +86,8 @@ async def test_from_the_sample_lesson_to_the_term(hall, locale, has_axe):  # noq
     await expect(get("today-lesson").locator("option:not([hidden])")).to_have_count(1)
     await expect(offer).to_have_count(0)
     await expect(get("flag").filter(visible=True)).to_have_count(0)
+    # ``c`` is a client of its own, which may hear of the questions after the page.
+    await page.wait_for_function("() => Object.keys(c.state._questions).length >= 6")
     kinds = await page.evaluate("Object.values(c.state._questions).map(one => one.kind)")
     assert sorted(kinds) == ["cloud", "number", "ordering", "rating", "short", "single"]
     await get("to-edit").click()
