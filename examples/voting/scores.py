@@ -18,6 +18,7 @@ from typing import Any, Final
 import earlier
 import msgspec
 import rounds
+import seats
 from cards import publish_names
 from marking import TOLERATED, compute_credit
 from questions import ARRANGED, SOLVED
@@ -115,6 +116,7 @@ def _copy_scoring(state: Any) -> list[list[Any]]:
 def publish(state: Any) -> None:
     """Tell each named student their points and, if the leaderboard is on, their place."""
     lesson, settings = state["lessons"][state["lesson"]], state["settings"]
+    seats.free_deleted_seats(state)
     publish_names(lesson["names"])
     students, attendees = copy_students(lesson["names"]), list_attendees(lesson["names"])
     present = {students[key]["name"]: devices for key, devices in attendees.items()}

@@ -20,6 +20,7 @@ from roll import (
     copy_owners,
     copy_seats,
     copy_students,
+    follow_merges,
     get_roll,
 )
 
@@ -102,7 +103,7 @@ def withdraw_name(roll: Roll, device_id: str) -> None:
 def begin_sitting(state: State) -> None:
     """Make all devices of a reopened run free to change hands. The teacher's corrections hold."""
     roll = get_roll(state)
-    if not (roll["_of"] and state["run"]["_name"]):
+    if not ((roll["_of"] or roll.get("_seats")) and state["run"]["_name"]):
         return
     roll["_sitting"] = roll.get("_sitting", 0) + 1
     for device_id in copy_owners(roll):
@@ -110,6 +111,22 @@ def begin_sitting(state: State) -> None:
         owners[key] = owners.pop(device_id)
         if seat := roll.get("_seats", {}).pop(device_id, None):
             roll["_seats"][key] = Seat(student=seat["student"], by=seat["by"], left=1)
+    free_deleted_seats(state)
+
+
+def free_deleted_seats(state: State) -> None:
+    """Free the devices that deleted students had before the run was reopened.
+
+    Such a device shows no name, so its next user could not say "Not me".
+    """
+    roll = get_roll(state)
+    if "_sitting" not in roll:
+        return
+    students = copy_students(roll)
+    for device_id, seat in copy_seats(roll).items():
+        is_earlier = "left" not in seat and not is_fresh(roll, seat)
+        if is_earlier and students[follow_merges(students, seat["student"])].get("deleted"):
+            leave_seat(state, device_id)
 
 
 def fetch_parked_ballot(state: State, student_id: str, device_id: str, poll_id: str) -> None:
