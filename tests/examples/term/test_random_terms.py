@@ -131,6 +131,9 @@ class Term(Pupils):
             step()
         self.refile()
         self.school.page("reopen", self.run)
+        # As on a further day, a question that is yet to be asked has the lesson's key.
+        asked = self.school.room.state["polls"]
+        self.now.keys |= {one: key for one, key in self.keys.items() if one not in asked}
         self.school.page("sendList")
         self.school.page("sendEarlier")
         self.begin_sitting()
