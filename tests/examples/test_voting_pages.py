@@ -30,7 +30,9 @@ FILES = sorted(
     if not {"built", "node_modules"} & set(path.relative_to(folder).parts)
 )
 VOTER = ["index.html", "voter.css", "voter.js", "icon.svg"]
-VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "rich.js", "timer.js", "words.js"]
+VOTER_MODULES = [
+    "ballot-store.js", "ballot.js", "inputs.js", "polls.js", "rich.js", "timer.js", "words.js",
+]  # fmt: skip
 LANGUAGES = sorted(path.stem for path in (PAGES / "words").glob("*.js"))
 ESBUILD = PAGES.parents[2] / "node_modules" / ".bin" / "esbuild"
 DIST = PAGES.parents[2] / "static" / "dist"

@@ -2,18 +2,14 @@
 
 import { connect, loadModule } from "/ftweb/client.js";
 import { byId, guardClicks, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
-import { createBallot, image } from "./lib/ballot.js";
-import { INPUTS } from "./lib/inputs.js";
+import { createBallotStore } from "./lib/ballot-store.js";
 import { describe, listOf, same } from "./lib/polls.js";
 import { createTimer } from "./lib/timer.js";
 import { explain, explainOutcome, t, words } from "./lib/words.js";
 
-/** The state may lag behind a reply. Trust the reply this long. */
-const REPLY_LEADS_MS = 3000;
-
-/** The ballots that the student can go back to. @type {Map<string, ReturnType<typeof open>>} */
-const ballots = new Map();
-/** @type {ReturnType<typeof open> | undefined} */
+/** @type {ReturnType<typeof createBallotStore>} */
+let ballots;
+/** @type {ReturnType<typeof ballots.findBallot>} */
 let shown;
 /** Whether the class's questions are shown instead of the lesson. */
 let aside = false;
@@ -26,57 +22,6 @@ let noticeRun;
 /** @type {PhoneHooks} */
 const late = {};
 const [toggle, quiz] = [byId("toggle"), byId("quiz")];
-
-/** @param {string} run @param {string} poll_id @param {string} key @param {Poll} poll @param {MakeInputs} make */
-function open(run, poll_id, key, poll, make) {
-  /** @type {Mine} */
-  const mine = { recorded: undefined, sending: undefined, problem: "" };
-  let attempts = 0;
-  /** @param {Choice} choice @param {object} message */
-  async function request(choice, message) {
-    const attempt = ++attempts;
-    /** @param {Partial<Mine>} news */
-    const note = (news) => attempt === attempts && Object.assign(mine, news) && render();
-    note({ sending: choice, problem: "" });
-    warn(""); // it would seem to be about this answer
-    try {
-      await connection.send({ ...message, poll_id, run });
-      note({ sending: undefined, recorded: choice, edited: !!mine.edited && !same(choice, inputs.draft?.()) });
-      setTimeout(() => note({ recorded: undefined }), REPLY_LEADS_MS);
-      return true;
-    } catch (error) {
-      note({ sending: undefined, recorded: undefined, problem: explain(error) });
-      if (shown?.mine !== mine) warn(explain(error));
-      return false;
-    }
-  }
-  /** @type {Inputs} */
-  const inputs = make(poll, (choice) => request(choice, { type: "vote", choice, ...(mine.unfinished && { unfinished: true }) }), { connection, poll_id });
-  const ballot = createBallot(poll, inputs, image(poll), () => {
-    mine.edited = false;
-    void request([], { type: "withdraw_vote" });
-  });
-  ballot.element.addEventListener("input", () => (mine.edited = true));
-  return { run, id: poll_id, key, poll, mine, inputs, ballot };
-}
-
-/** The next class reuses ids, and so does a server that was reset. @param {string} id */
-function identifyBallot(id) {
-  const poll = connection.state?.polls[id];
-  return poll && [connection.state?.run.id, id, poll.kind, poll.question, poll.options, poll.picture?.id, poll.named, poll.targets, poll.unit, poll.shuffled].join();
-}
-
-/** @param {string} id */
-function findBallot(id) {
-  const [state, key] = [connection.state, identifyBallot(id)];
-  const poll = state?.polls[id];
-  const make = poll && INPUTS[poll.kind];
-  if (!make || !key) return undefined;
-  const one = ballots.get(key) ?? open(state.run.id, id, key, poll, make);
-  ballots.delete(key); // makes it the latest
-  ballots.set(key, one);
-  return one;
-}
 
 function render() {
   if (!connection.state) return;
@@ -99,11 +44,10 @@ function render() {
   step = run.id + current + run.finale;
   const before = shown;
   shown = undefined;
-  // The latest ballots stay, and any with a draft, since a question goes on after an interruption.
-  for (const [key, one] of [...ballots].slice(0, -6)) if (!(one.inputs.send && one.mine.edited) && !(run.paced && one.run === run.id)) ballots.delete(key);
+  ballots.trim(run);
   for (const id of [current, kept]) {
     const poll = id && polls[id];
-    const one = poll && findBallot(id);
+    const one = poll && ballots.findBallot(id);
     if (!one || id !== (aside ? kept : current)) continue;
     const { mine, ballot } = (shown = one);
     if (same(listOf(mine.recorded), listOf(poll.mine))) mine.recorded = undefined;
@@ -126,7 +70,7 @@ function render() {
 }
 
 function loadRest() {
-  /** @type {Load} */ (loadModule)("/lib/later.js").then(({ completePhone }) => completePhone(connection, { render, identifyBallot, findBallot, listBallots: () => [...ballots.values()] }, late), () => setTimeout(loadRest, 5000));
+  /** @type {Load} */ (loadModule)("/lib/later.js").then(({ completePhone }) => completePhone(connection, { ...ballots, render }, late), () => setTimeout(loadRest, 5000));
 }
 
 /** @param {string} text @param {string} [run] */
@@ -152,6 +96,7 @@ toggle.onclick = () => {
 let connection;
 try {
   connection = await connect("classroom-vote", { words });
+  ballots = createBallotStore(connection, { render, warn, isShown: (mine) => shown?.mine === mine });
   wait(t("joined"), t("waiting"));
   connection.onState(render);
   connection.onStatus((status) => showStatus(status, words));
@@ -159,7 +104,7 @@ try {
     const { type, poll_id, choice, name, run } = Object(request);
     // The phone may be in another student's hands by the next class.
     if (run !== connection.state?.run.id) return;
-    const poll = connection.state?.polls[poll_id] ?? [...ballots.values()].find((one) => one.run === run && one.id === poll_id)?.poll;
+    const poll = connection.state?.polls[poll_id] ?? ballots.listBallots().find((one) => one.run === run && one.id === poll_id)?.poll;
     const what = type === "withdraw_vote" ? t("takeBack") : choice ? poll && describe(poll, choice) : name;
     if (what) warn(explainOutcome(what, error, outOfReach), run);
     else if (choice && error) warn(explain(error), run);

@@ -1,0 +1,104 @@
+// A phone's ballots: makes one for a poll, sends its votes, and keeps it while it may be needed.
+
+import { createBallot, image } from "./ballot.js";
+import { INPUTS } from "./inputs.js";
+import { same } from "./polls.js";
+import { explain } from "./words.js";
+
+/** The state may lag behind a reply. Trust the reply this long. */
+const REPLY_LEADS_MS = 3000;
+const KEPT_BALLOTS = 6;
+
+/**
+ * @typedef {object} BallotPage
+ * @property {() => void} render
+ * @property {(text: string) => void} warn
+ * @property {(mine: Mine) => boolean} isShown
+ */
+
+/**
+ * Returns a ballot that sends what is chosen on it.
+ * @param {VotingConnection} connection @param {BallotPage} page @param {MakeInputs} make
+ * @param {{ run: string, id: string, key: string, poll: Poll }} about
+ */
+function openBallot(connection, page, make, about) {
+  const { run, id: poll_id, poll } = about;
+  /** @type {Mine} */
+  const mine = { recorded: undefined, sending: undefined, problem: "" };
+  let attempts = 0;
+  /** @param {Choice} choice @param {object} message */
+  async function request(choice, message) {
+    const attempt = ++attempts;
+    /** @param {Partial<Mine>} news */
+    const note = (news) => attempt === attempts && Object.assign(mine, news) && page.render();
+    note({ sending: choice, problem: "" });
+    page.warn(""); // it would seem to be about this answer
+    try {
+      await connection.send({ ...message, poll_id, run });
+      const edited = !!mine.edited && !same(choice, inputs.draft?.());
+      note({ sending: undefined, recorded: choice, edited });
+      setTimeout(() => note({ recorded: undefined }), REPLY_LEADS_MS);
+      return true;
+    } catch (error) {
+      note({ sending: undefined, recorded: undefined, problem: explain(error) });
+      if (!page.isShown(mine)) page.warn(explain(error));
+      return false;
+    }
+  }
+  /** @param {Choice} choice */
+  const vote = (choice) =>
+    request(choice, { type: "vote", choice, ...(mine.unfinished && { unfinished: true }) });
+  /** @type {Inputs} */
+  const inputs = make(poll, vote, { connection, poll_id });
+  const ballot = createBallot(poll, inputs, image(poll), () => {
+    mine.edited = false;
+    void request([], { type: "withdraw_vote" });
+  });
+  ballot.element.addEventListener("input", () => (mine.edited = true));
+  return { ...about, mine, inputs, ballot };
+}
+
+/**
+ * Returns the store of the ballots that a student can go back to.
+ * @param {VotingConnection} connection @param {BallotPage} page
+ */
+export function createBallotStore(connection, page) {
+  /** The latest is last. @type {Map<string, ReturnType<typeof openBallot>>} */
+  const ballots = new Map();
+
+  /** The next class reuses ids, and so does a server that was reset. @param {string} id */
+  function identifyBallot(id) {
+    const poll = connection.state?.polls[id];
+    if (!poll) return undefined;
+    const content = [poll.kind, poll.question, poll.options, poll.picture?.id];
+    const form = [poll.named, poll.targets, poll.unit, poll.shuffled];
+    return [connection.state?.run.id, id, ...content, ...form].join();
+  }
+
+  /** @param {string} id */
+  function findBallot(id) {
+    const [state, key] = [connection.state, identifyBallot(id)];
+    const poll = state?.polls[id];
+    const make = poll && INPUTS[poll.kind];
+    if (!make || !key) return undefined;
+    const one =
+      ballots.get(key) ?? openBallot(connection, page, make, { run: state.run.id, id, key, poll });
+    ballots.delete(key); // makes it the latest
+    ballots.set(key, one);
+    return one;
+  }
+
+  /**
+   * Drops old ballots. One with a draft stays, since a question goes on after an interruption.
+   * @param {VotingState["run"]} run
+   */
+  function trim(run) {
+    for (const [key, one] of [...ballots].slice(0, -KEPT_BALLOTS)) {
+      const hasDraft = one.inputs.send && one.mine.edited;
+      if (!hasDraft && !(run.paced && one.run === run.id)) ballots.delete(key);
+    }
+  }
+
+  const listBallots = () => [...ballots.values()];
+  return { identifyBallot, findBallot, listBallots, trim, clear: () => ballots.clear() };
+}
