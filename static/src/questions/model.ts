@@ -115,6 +115,7 @@ export const FLAGS = [
   "missingList",
   "missingFigure",
   "markupShown",
+  "unsureFormat",
 ] as const;
 /** What a flag may say about the whole file. The page asks about each once. */
 export type Fact =

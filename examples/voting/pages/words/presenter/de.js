@@ -1028,6 +1028,7 @@ kind: rating
   read_missingList: "In der Frage steht „{}“, aber die gemeinten Optionen, Einträge oder Texte fehlen.",
   read_missingFigure: "In der Frage steht „{}“, aber sie hat weder Bild noch Tabelle.",
   read_markupShown: "Die Klasse würde diesen Code so sehen: „{}“",
+  read_unsureFormat: "Die Datei formatiert „{}“ so, dass sich die Bedeutung ändern kann.",
   read_keySplit: "Die richtige Antwort „{}“ wurde aufgeteilt: Jeder Teil zählt für sich.",
   read_keyCut: "Die richtige Antwort „{}“ wurde gekürzt: „{}“ genügt.",
   read_signsDisagree: "Die Datei nennt „{}“ als richtige Antwort, weist aber auch auf „{}“ hin. Die erste wurde übernommen.",

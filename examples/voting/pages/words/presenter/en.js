@@ -958,6 +958,7 @@ kind: rating
   read_missingList: "The question says “{}”, but the options, items or text that it means are missing.",
   read_missingFigure: "The question says “{}”, but has no picture or table.",
   read_markupShown: "The class would see this code as it stands: “{}”",
+  read_unsureFormat: "The file formats “{}” in a way that may change its meaning.",
   read_keySplit: "The right answer “{}” was split: each part counts by itself.",
   read_keyCut: "The right answer “{}” was shortened: “{}” is enough.",
   read_signsDisagree: "The file gives “{}” as the right answer, but also points to “{}”. The first was taken.",

@@ -1028,6 +1028,7 @@ kind: rating
   read_missingList: "La pregunta dice «{}», pero faltan las opciones, los elementos o el texto a que se refiere.",
   read_missingFigure: "La pregunta dice «{}», pero no tiene imagen ni tabla.",
   read_markupShown: "La clase vería este código tal cual: «{}»",
+  read_unsureFormat: "El archivo da a «{}» un formato que puede cambiar su significado.",
   read_keySplit: "La respuesta correcta «{}» se ha dividido: cada parte vale por sí sola.",
   read_keyCut: "La respuesta correcta «{}» se ha acortado: basta con «{}».",
   read_signsDisagree: "El archivo da «{}» como respuesta correcta, pero también señala «{}». Se ha tomado la primera.",

@@ -1029,6 +1029,7 @@ kind: rating
   read_missingList: "La question dit « {} », mais les options, les éléments ou le texte visés manquent.",
   read_missingFigure: "La question dit « {} », mais n’a ni image ni tableau.",
   read_markupShown: "La classe verrait ce code tel quel : « {} »",
+  read_unsureFormat: "Le fichier met en forme « {} » d’une façon qui peut en changer le sens.",
   read_keySplit: "La bonne réponse « {} » a été divisée : chaque partie compte à elle seule.",
   read_keyCut: "La bonne réponse « {} » a été raccourcie : « {} » suffit.",
   read_signsDisagree: "Le fichier donne « {} » comme bonne réponse, mais désigne aussi « {} ». La première a été retenue.",
