@@ -76,13 +76,13 @@ const isWithinSizeLimit = ({ size }: File) => size <= LIMITS.fileMegabytes * MEG
 
 /**
  * Reads question files, and the pictures that came with them. `picked` says what the columns of
- * tables hold. `revision` says which reports the caller understands: 2 is that of model.ts, and 1
- * that of ftweb 1.2 (first-revision.ts).
+ * tables hold. `revision` says which reports the caller understands: 3 is that of model.ts, 2 that
+ * of ftweb 1.3, and 1 that of 1.2 (older-revisions.ts).
  */
 export async function readQuestions(
   given: File[],
   picked: Picked[] = [],
-  { revision = 1 }: { revision?: 1 | 2 } = {},
+  { revision = 1 }: { revision?: 1 | 2 | 3 } = {},
 ): Promise<Report[]> {
   const large = given
     .filter((file) => !isWithinSizeLimit(file))

@@ -1,4 +1,4 @@
-/** The voting app of 1.2 gets reports that it can show and store. */
+/** The voting apps of 1.2 and 1.3 get reports that they can show and store. */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -8,31 +8,40 @@ import { test } from "node:test";
 import { strFromU8, unzipSync } from "fflate";
 
 import { WRITERS } from "../../src/questions/export/writers";
-import { toFirstRevision } from "../../src/questions/first-revision";
 import { createNote, FLAGS, REFUSALS, REMARKS, SKIPS } from "../../src/questions/model";
+import { toFirstRevision, toSecondRevision } from "../../src/questions/older-revisions";
 import { listFlags } from "./summaries";
 import { brief, codes, read } from "./support";
 
 declare const FTWEB_ROOT: string;
 
-test("it has words for each note, and each flag stays one", () => {
+function readWords(release: string): string {
   const path = "examples/voting/pages/words/presenter/en.js";
-  const release = readFileSync(join(FTWEB_ROOT, "tests", "versions", "1.2-final", "release.zip"));
-  const words = strFromU8(
-    unzipSync(release, { filter: ({ name }) => name === path })[path] ?? new Uint8Array(),
+  const zip = readFileSync(join(FTWEB_ROOT, "tests", "versions", release, "release.zip"));
+  return strFromU8(
+    unzipSync(zip, { filter: ({ name }) => name === path })[path] ?? new Uint8Array(),
   );
-  for (const code of [...FLAGS, ...REMARKS, ...SKIPS, ...REFUSALS]) {
-    const report = read("1. Which?\na) Ivy\n*b) Oak");
-    report.questions[0]?.notes.push(createNote(code, 1));
-    const older = toFirstRevision(report);
-    for (const one of codes(older)) assert.ok(words.includes(` read_${one}:`), code);
-    assert.equal(
-      older.questions.flatMap(listFlags).length,
-      report.questions.flatMap(listFlags).length,
-      code,
-    );
-  }
-});
+}
+
+for (const [release, convert] of [
+  ["1.2-final", toFirstRevision],
+  ["1.3", toSecondRevision],
+] as const) {
+  test(`${release} has words for each note, and each flag stays one`, () => {
+    const words = readWords(release);
+    for (const code of [...FLAGS, ...REMARKS, ...SKIPS, ...REFUSALS]) {
+      const report = read("1. Which?\na) Ivy\n*b) Oak");
+      report.questions[0]?.notes.push(createNote(code, 1));
+      const older = convert(report);
+      for (const one of codes(older)) assert.ok(words.includes(` read_${one}:`), code);
+      assert.equal(
+        older.questions.flatMap(listFlags).length,
+        report.questions.flatMap(listFlags).length,
+        code,
+      );
+    }
+  });
+}
 
 test("a fact about the file is a flag of each question", () => {
   const { questions } = toFirstRevision(
