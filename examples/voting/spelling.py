@@ -1,6 +1,8 @@
 """Decides whether a typed answer is the right one.
 
-``foldAnswer`` in ``/ftweb/answers.js`` has the same rule, and ftweb's docs/marks.md describes it.
+``isSpellingOf`` and ``foldAnswer`` in ``/ftweb/answers.js`` have the same rules, and ftweb's
+docs/marks.md describes them. Questions that ftweb 1.3 asked are marked by ``fold_answer`` alone, so
+its results never change.
 """
 
 from __future__ import annotations
@@ -35,8 +37,81 @@ _BASE: Final = re.compile(r"LATIN SMALL (?:LETTER|LIGATURE) ([A-Z]|[AO]E)(?: WIT
 _DECIMAL: Final = re.compile(r"(?!-?[1-9]\d{0,2}(?:,\d{3}|\.000)$)(-?\d+)[.,](\d+)")
 """A number with decimals. ``1,500`` and ``1.000`` may be thousands."""
 
+# These are ranges, since Python and JavaScript have no class of letters in common.
+_LETTER: Final = "[a-z\xdf-\u1fff]"
+_UNSPACED: Final = "[\u0e00-\u109f\u1780-\u17ff\u3005-\u30fa\u30fc-\u30ff\u3400-\u9fff]"
+"""The scripts from Thai to Myanmar, Khmer, kana and Han, which put no spaces between words."""
+
+_GAP: Final = re.compile(f"({_UNSPACED})(?:[ ・]|\\*(?={_UNSPACED}))| (?={_UNSPACED})")
+"""A space in such a script, or the dot between the parts of a foreign name."""
+_UNIT_POWER: Final = re.compile(
+    r"(^|[ -@])([kcdmnμ]?m|m?s|kgm?|mol|ft|in|yd|mi|[кдс]?м|с|[سك]?م)\^(?=-?[1-4](?!\d))"
+)
+"""The caret of ``m/s^2``. Only a list can tell a unit from ``x^2`` or ``sin^2``."""
+_HYPHEN: Final = re.compile(
+    f"(?<={_LETTER}{{3}})-(?={_LETTER}|\\d)|(?<={_LETTER})-(?={_LETTER}{{3}})"
+)
+"""A hyphen beside a word of three letters. That of ``a-b`` is a minus."""
+_AMOUNT: Final = re.compile(r"(.*[$=¢-¥฿₠-₿]|)(-?\d+[.,]\d+)([$%a-z\xa2-\uffff]\D*\d?|)")
+"""One number with its currency or unit. That of ``Python 3.10`` has neither."""
+_ABBREVIATION: Final = re.compile(r"[A-Za-z\xc0-\u1fff]\.[ A-Z\xc0-\xde\u0100-\u1fff]|\.[a-z]\.")
+"""The dot of ``St. Louis``, ``Ph.D`` or ``a.m.``, but not that of ``os.path``."""
+_SEPARATOR: Final = re.compile(f"({_LETTER})[ ,.]+")
+_ACCENT: Final = re.compile("[\u0300-\u036f]")
+_SYLLABLE_LETTERS: Final = 3
+"""In a word this short, as in ``ma`` or ``ou``, an added accent makes another word."""
+
 
 @lru_cache(maxsize=8192)  # every reveal marks all answers so far
+def is_spelling_of(typed: str, accepted: str, *, strict: bool = False) -> bool:
+    """Whether a typed answer is a way to write an accepted one.
+
+    With ``strict``, capitals, accents and punctuation count.
+    """
+    given, wanted = (_fold_further(text, strict=strict) for text in (typed, accepted))
+    if strict:
+        return given == wanted
+    if _ABBREVIATION.search(typed) or _ABBREVIATION.search(accepted):
+        given, wanted = (_SEPARATOR.sub(r"\1", text) for text in (given, wanted))
+    return given == wanted and not _has_wrong_accent(typed, accepted)
+
+
+def _fold_further(answer: str, *, strict: bool) -> str:
+    """Fold an answer, and remove what else does not matter."""
+    text = _UNIT_POWER.sub(r"\1\2", _GAP.sub(r"\1", fold_answer(answer, strict=strict)))
+    if strict:
+        return text
+    text = _remove_spaces(_HYPHEN.sub(" ", text.replace("ة", "ه").replace("ى", "ي")))
+    amount = _AMOUNT.fullmatch(text)
+    return amount[1] + _normalize_decimal(amount[2]) + amount[3] if amount else text
+
+
+def _has_wrong_accent(typed: str, accepted: str) -> bool:
+    """Whether an answer has an accent that the accepted one lacks there. Its letters are the same.
+
+    An accepted answer without any may have been typed in a hurry: ``Bogota``.
+    """
+    wanted = _list_letters(accepted)
+    if len(wanted) > _SYLLABLE_LETTERS and not _ACCENT.search(wanted):
+        return False
+    rest = iter(wanted)
+    return not all(character in rest for character in _list_letters(typed))
+
+
+def _list_letters(answer: str) -> str:
+    """Return the small letters of the alphabets that have accents, each followed by its own."""
+    text = unicodedata.normalize("NFD", fold_answer(answer.lower(), strict=True))
+    text = re.sub("[^\u0345]+", lambda run: run[0].upper().lower(), text)
+    text = re.sub("[\xc0-\u02af]", lambda letter: _find_base(letter) + "\u0335", text)
+    text = re.sub("[^a-z\xdf-\u052f]", "", text)
+    # Neither the dot of İ nor the breve of й is an accent. Keyboards mix up ș and ş, and ǎ and ă.
+    text = re.sub("(i)\u0307|(и)\u0306", r"\1\2", text)
+    text = text.replace("\u0326", "\u0327").replace("\u030c", "\u0306")
+    # Vietnamese writes both hòa and hoà.
+    return re.sub("([ou])([\u0300\u0301\u0303\u0309\u0323])([aey])", r"\1\3\2", text)
+
+
+@lru_cache(maxsize=8192)
 def fold_answer(answer: str, *, strict: bool = False) -> str:
     """Return what all ways to type one answer have in common.
 

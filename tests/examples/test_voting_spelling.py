@@ -1,6 +1,7 @@
 """The rules for typed answers, in Python and in JavaScript, with ``vectors/answers.json``."""
 
 import importlib.util
+import itertools
 import json
 import random
 import unicodedata
@@ -21,10 +22,32 @@ FOLD = """
 """
 
 
-def fold_in_python(texts):
+COMPARE = """
+    import { isSpellingOf } from "/ftweb/answers.js";
+    const compare = (pair) => [isSpellingOf(...pair), isSpellingOf(...pair, { strict: true })];
+    console.log(JSON.stringify(given.map(compare)));
+"""
+
+
+def load_spelling():
     spec = importlib.util.spec_from_file_location("spelling", PAGES.parent / "spelling.py")
     spec.loader.exec_module(module := importlib.util.module_from_spec(spec))
-    return [[module.fold_answer(one), module.fold_answer(one, strict=True)] for one in texts]
+    return module
+
+
+def fold_in_python(texts):
+    fold = load_spelling().fold_answer
+    return [[fold(one), fold(one, strict=True)] for one in texts]
+
+
+def compare_in_python(pairs):
+    compare = load_spelling().is_spelling_of
+    return [[compare(*pair), compare(*pair, strict=True)] for pair in pairs]
+
+
+def list_pairs(*names):
+    """Each group begins with the accepted answer. A pair begins with the typed one."""
+    return [(typed, key) for name in names for key, *others in CASES[name] for typed in others]
 
 
 @pytest.mark.parametrize("language", ["Python", "JavaScript"])
@@ -52,6 +75,47 @@ def test_both_languages_fold_any_text_alike(tmp_path):
     texts += [" ".join(draw.choices(TEXTS, k=2)) for _ in range(2000)]
     pairs = zip(texts, fold_in_python(texts), run(tmp_path, FOLD, texts), strict=True)
     assert [one for one in pairs if one[1] != one[2]] == []
+
+
+@pytest.mark.parametrize("language", ["Python", "JavaScript"])
+def test_an_answer_counts_as_a_phone_types_it_but_not_as_another_word(language, tmp_path):
+    expected = dict.fromkeys(list_pairs("same", "spelled"), (True, True))
+    expected |= dict.fromkeys(
+        list_pairs("same_unless_strict", "spelled_unless_strict"), (True, False)
+    )
+    different = [*list_pairs("misspelled"), *itertools.permutations(CASES["different"], 2)]
+    expected |= dict.fromkeys(different, (False, False))
+    pairs = list(expected)
+    found = compare_in_python(pairs) if language == "Python" else run(tmp_path, COMPARE, pairs)
+    assert [
+        one for one in zip(pairs, found, strict=True) if tuple(one[1]) != expected[one[0]]
+    ] == []
+
+
+def test_the_fold_of_1_3_has_none_of_the_later_rules(tmp_path):
+    """Finished lessons are marked by it, and so are the apps that were copied from 1.3."""
+    texts = ["St. Louis", "m/s²", "£4.50", "القاهرة", "徳川 家康", "X-ray", "má"]
+    folds = ["st.louis", "m/s^2", "£4.50", "القاهرة", "徳川 家康", "x-ray", "ma"]
+    for found in (fold_in_python(texts), run(tmp_path, FOLD, texts)):
+        assert [lenient for lenient, _ in found] == folds
+
+
+def test_both_languages_compare_any_answers_alike(tmp_path):
+    draw = random.Random(1)
+    known = list_pairs("same", "same_unless_strict", "spelled", "spelled_unless_strict")
+    known += list_pairs("misspelled")
+    signs = sorted({sign for pair in known for sign in "".join(pair)})
+    pairs = []
+    for _ in range(4000):
+        glue = draw.choice([" ", "-", ".", ", ", "", draw.choice(signs)])
+        pairs.append([glue.join(texts) for texts in zip(*draw.choices(known, k=2), strict=True)])
+        key = "".join(draw.choices(signs + [*" -.^"] * 20, k=draw.randint(1, 8)))
+        pairs.append([key.replace(draw.choice(key), draw.choice(["", " "]), 1), key])
+    letters = [chr(code) for code in (*range(0xC0, 0x220), *range(0x1E00, 0x1E9B))]
+    pairs += [(f"é{unicodedata.normalize('NFD', one)[0]}\u0301", f"é{one}") for one in letters]
+    pairs += [(f"é{one.upper()}", f"é{one}") for one in letters]
+    found = zip(pairs, compare_in_python(pairs), run(tmp_path, COMPARE, pairs), strict=True)
+    assert [one for one in found if one[1] != one[2] or one[1] == [False, True]] == []
 
 
 def test_a_number_has_the_readings_that_people_mean(tmp_path):

@@ -1,6 +1,8 @@
 /**
- * Decides whether a typed answer is the right one. The voting app's spelling.py has the same rule,
- * and tests/vectors/answers.json has the cases for both.
+ * Finds what the ways to type one answer have in common. The voting app's spelling.py has the same
+ * rule, and tests/vectors/answers.json has the cases for both.
+ *
+ * Questions that ftweb 1.3 asked are marked by this alone, so a new rule belongs in spelling.ts.
  */
 
 import { normalizeTyping } from "./typing";
@@ -56,7 +58,7 @@ function removeAccents(text: string): string {
     .replaceAll("\u0640", "");
 }
 
-const findBase = (letter: string): string =>
+export const findBase = (letter: string): string =>
   Object.entries(BASES).find(([, letters]) => letters.includes(letter))?.[0] ?? letter;
 
 /** Removes the punctuation of a sentence. `n!` and `5!` are no sentences. */
@@ -67,7 +69,7 @@ function removePunctuation(given: string): string {
 }
 
 /** Writes `3.10` as `3,1`. With a comma, `2,3` is also the list `2, 3`. */
-function normalizeDecimal(text: string): string {
+export function normalizeDecimal(text: string): string {
   const [, whole, decimals] = DECIMAL.exec(text) ?? [];
   return whole ? `${whole},${decimals}`.replace(/,?0*$/, "") : text;
 }
@@ -77,7 +79,7 @@ const isSeparate = (before: string, word: string): boolean =>
   (/\d$/.test(before) && /^\d/.test(word));
 
 /** Removes spaces, except between words, between numbers, and before the `-l` of `ls -l`. */
-function removeSpaces(text: string): string {
+export function removeSpaces(text: string): string {
   const words = text.split(" ");
   return words
     .map((word, at) => (isSeparate(words[at - 1] ?? "", word) ? " " : "") + word)
