@@ -22,7 +22,16 @@ const normalizeName = (name: string): string => name.toLowerCase().replace(/^.*:
 
 export function parseTree(text: string, language: "xml" | "html" = "xml"): Tag {
   const root: Tag = { name: "", attributes: {}, children: [], line: 1 };
+  // Most options of a question bank are plain text, and setting up a parser takes longer than that.
+  if (!/[<&]/.test(text)) return text === "" ? root : { ...root, children: [text] };
   const open = [root];
+  // A file has few names, and repeats them many times.
+  const names = new Map<string, string>();
+  const getName = (name: string): string => {
+    let known = names.get(name);
+    if (known === undefined) names.set(name, (known = normalizeName(name)));
+    return known;
+  };
   let [line, lineEnd, tags, ended] = [1, text.indexOf("\n"), 0, false];
   const parser: Parser = new Parser(
     {
@@ -30,8 +39,8 @@ export function parseTree(text: string, language: "xml" | "html" = "xml"): Tag {
         for (; lineEnd >= 0 && lineEnd < parser.startIndex; line++) {
           lineEnd = text.indexOf("\n", lineEnd + 1);
         }
-        const tag: Tag = { name: normalizeName(name), attributes: {}, children: [], line };
-        for (const key in given) tag.attributes[normalizeName(key)] = given[key];
+        const tag: Tag = { name: getName(name), attributes: {}, children: [], line };
+        for (const key in given) tag.attributes[getName(key)] = given[key];
         last(open)?.children.push(tag);
         if (open.push(tag) > LIMITS.xmlDepth) throw new FileRefusal("tooDeep", LIMITS.xmlDepth);
         if (++tags > LIMITS.parts) throw new FileRefusal("tooManyParts", LIMITS.parts);
@@ -61,8 +70,11 @@ export function findChildren(tag: Tag | undefined, name?: string): Tag[] {
   );
 }
 
-export const findChild = (tag: Tag | undefined, name: string): Tag | undefined =>
-  findChildren(tag, name)[0];
+export function findChild(tag: Tag | undefined, name: string): Tag | undefined {
+  for (const one of tag?.children ?? [])
+    if (typeof one !== "string" && one.name === name) return one;
+  return undefined;
+}
 
 /** Finds the descendants with this name, without looking inside those that it finds. */
 export function findAll(tag: Tag | undefined, name: string | RegExp, into: Tag[] = []): Tag[] {

@@ -103,8 +103,8 @@ export function convertPlainText(given: string): string {
 }
 
 const SMALL = {
-  sup: ["0123456789+-−=()ni", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿⁱ"],
-  sub: ["0123456789+-−=()n", "₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎ₙ"],
+  sup: ["0123456789+-−–=()ni", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁻⁼⁽⁾ⁿⁱ"],
+  sub: ["0123456789+-−–=()n", "₀₁₂₃₄₅₆₇₈₉₊₋₋₋₌₍₎ₙ"],
 } as const;
 
 /** Writes a superscript or subscript as plain text, so that 10<sup>2</sup> does not become 102. */

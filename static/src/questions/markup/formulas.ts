@@ -44,6 +44,8 @@ export function convertOmml(tag: Tag): string {
   const setting = (name: string, usual: string) =>
     escapeTex(findChild(findChild(tag, `${tag.name}pr`), name)?.attributes["val"] ?? usual);
   switch (tag.name) {
+    case "del":
+      return "";
     case "f":
       return `\\frac{${part("num")}}{${part("den")}}`;
     case "ssup":

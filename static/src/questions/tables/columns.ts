@@ -12,6 +12,10 @@ export interface Row {
   /** A word processor's styles, by cell. */
   styles?: string[][];
   pictures?: Picture[];
+  /** The places of the cells whose whole text is struck out. */
+  struck?: number[];
+  /** By cell, text whose formatting may have a meaning that is lost. */
+  doubts?: (string | undefined)[];
   /** Its cells were split at a separator, which a text may contain. */
   split?: true;
   /** Its cells are Markdown. */
@@ -47,10 +51,12 @@ const HEADERS = {
   shuffled: "(?:shuffled?|randomi[sz]e)(?: ?(?:answers|options))?",
 };
 export type Role = keyof typeof HEADERS | "unknown";
-const PATTERNS = Object.entries(HEADERS).map(([role, pattern]) => ({
+const buildPattern = (header: string) => new RegExp(`^(?:${header})$`, "iu");
+const PATTERNS = Object.entries(HEADERS).map(([role, header]) => ({
   role: role as Role,
-  pattern: new RegExp(`^(?:${pattern})$`, "iu"),
+  pattern: buildPattern(header),
 }));
+const ASKS = buildPattern(HEADERS.question);
 
 /**
  * Strips a header of the remarks that templates add: "Answer 1 - max 75 characters", "Time Limit
@@ -78,7 +84,10 @@ function detectRole(header: string): Role {
 export const isFilled = ({ cells }: Row): boolean => cells.some((cell) => cell.trim());
 
 export function isHeader({ cells }: Row): boolean {
-  const roles = cells.slice(0, 100).map(detectRole);
+  // Each text file is tried as a table, and compiling the other patterns takes longer than reading it.
+  const names = cells.slice(0, 100);
+  if (!names.some((cell) => ASKS.test(normalizeHeader(cell)))) return false;
+  const roles = names.map(detectRole);
   return (
     roles.includes("question") &&
     roles.some((role) => /^(options?|right|wrong|answer|accepted|kind)$/.test(role))

@@ -20,7 +20,9 @@ const PLACES = new RegExp(
 /** Returns the numbers of a key such as "2", "0, 2" or "Option 1". Any other key has none. */
 export function listPlaces(key: string): number[] {
   const text = normalizeTyping(key).replace(/^(\d+)(?:\.0+)?(?:e\+?0+)?$/i, "$1");
-  return PLACES.test(text) ? (text.match(/\d+/g) ?? []).map(Number) : [];
+  // "1) 0" is a label and its text.
+  const isLabelled = /\d[.):] +[^\s,]/.test(text) && !/^(?:\(?\d+[.)][\s,;]*)+$/.test(text);
+  return PLACES.test(text) && !isLabelled ? (text.match(/\d+/g) ?? []).map(Number) : [];
 }
 
 /** Rewrites a key that counts from 0 as one that counts from 1. */

@@ -39,7 +39,7 @@ function pickWidestSeparator(
 ): string | undefined {
   const head = text.slice(0, 100_000);
   const widths = SEPARATORS.map((one) =>
-    width(parseRows(head, one, 500).rows.filter(isFilled), one),
+    head.includes(one) ? width(parseRows(head, one, 500).rows.filter(isFilled), one) : 0,
   );
   return SEPARATORS[widths.indexOf(Math.max(1, ...widths))];
 }

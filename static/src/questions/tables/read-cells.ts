@@ -43,6 +43,8 @@ function readWorkbookCells(bytes: Uint8Array): Sheets {
   const sheets = readSheets(files)
     .filter(({ hidden }) => !hidden)
     .map(({ name, rows }) => ({ name, rows: rows.filter(isFilled) }));
+  // Only questions are flagged.
+  for (const { rows } of sheets) for (const row of rows) delete row.doubts;
   if (sheets.length === 0) throw new FileRefusal("damaged");
   return { sheets, notes: [] };
 }

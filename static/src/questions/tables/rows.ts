@@ -1,21 +1,20 @@
 /** Reads one row of a table as a question. */
 
+import { markCorrectOptions, parseAnswerLine, takeBox } from "../answers/correct-options";
+import { FALSE, parseKind, setTime, TRUE } from "../answers/keywords";
 import {
-  markCorrectOptions,
   matchByLabel,
   matchByText,
-  parseAnswerLine,
   type RawOption,
   type StatedAnswer,
-  takeBox,
-} from "../answers/correct-options";
-import { FALSE, parseKind, setTime, TRUE } from "../answers/keywords";
+} from "../answers/named-options";
 import { trySetNumbers } from "../answers/numbers";
 import { allowShuffling } from "../answers/shuffling";
 import { addExplanation, parsePair, setAnswer } from "../answers/without-options";
 import { convertMarkdown, convertPlainText } from "../markup/convert";
 import { createNote, createQuestion, type FoundQuestion, KINDS, toLetter } from "../model";
 import { asFact } from "../report/file-facts";
+import { countWeakItems, splitList, splitWrongOptions, takeList } from "./cell-lists";
 import { normalizeHeader, type Role, type Row } from "./columns";
 import { countFromOne, type Counting, detectCounting, listPlaces } from "./counting";
 
@@ -33,6 +32,8 @@ export interface TableLayout {
   counting?: Counting;
   /** The header leaves open whether the right answer is one of the options, or one more. */
   guessed?: boolean;
+  /** Most rows list their wrong options in one cell, with commas. */
+  listsWrong?: boolean;
 }
 
 /**
@@ -48,46 +49,6 @@ export function getCells({ cells }: Row, { columns, exact }: TableLayout, role: 
 const joinCells = (row: Row, layout: TableLayout, role: Role, between = "\n"): string =>
   getCells(row, layout, role).filter(Boolean).join(between);
 
-/** Ways to label options within a cell, each with a star that may mark one, and the label. */
-const LABELS = [
-  /(?:^|\n) *(\*?)[([（]?(\p{L})(?:[.):\]）、．]| [-–]) */gu,
-  /(?:^|[,;|]?\s|[,;|])(\*?)[(（]?(\p{L})(?:\) ?|[.:] |[）、．])/gu,
-  /(?:^|\n) *(\*?)\(?(\d)[.)] +/g,
-  /(?:^|\n) *()[-•*○] +/g,
-];
-const ORDERS = ["abcdefghij", "123456789", "абвгде", "أبجد"];
-
-/** Splits a cell into a list and the text before it. */
-function takeList(
-  cell: string,
-): { stem: string; items: RawOption[]; lettered: boolean } | undefined {
-  for (const pattern of LABELS) {
-    let labels: RegExpExecArray[] = [];
-    for (const one of cell.matchAll(pattern)) {
-      const stands = (at: number) => ORDERS.some((order) => order[at] === one[2]?.toLowerCase());
-      if (one[2] === undefined || stands(labels.length)) labels.push(one);
-      else if (stands(0) && labels.length < 2) labels = [one];
-    }
-    if (labels.length < 2) continue;
-    const items = labels.map((one, at): RawOption => {
-      const text = cell.slice(one.index + one[0].length, labels[at + 1]?.index).trim();
-      return Object.assign(takeBox(text, false), { label: one[2] }, one[1] && { box: "x" });
-    });
-    return { stem: cell.slice(0, labels[0]?.index), items, lettered: LABELS.indexOf(pattern) < 2 };
-  }
-  return undefined;
-}
-
-function splitList(cell: string): RawOption[] {
-  const list = takeList(cell);
-  if (list?.stem === "") return list.items;
-  const quoted = /^\[\s*["'].*\]$/s.test(cell) && cell.match(/"[^"]*"|'[^']*'/g);
-  const separator = ["\n", "|", ";", ", "].find((one) => cell.includes(one)) ?? ",";
-  return (quoted || cell.replace(/^\[(.*)\]$/s, "$1").split(separator)).map((one) =>
-    takeBox(one.trim().replace(/^(["'])(.*)\1$/, "$2"), false),
-  );
-}
-
 /**
  * Splits a row into its question, options and answer. Empty cells keep their place among the
  * options, since the answer counts columns.
@@ -95,7 +56,7 @@ function splitList(cell: string): RawOption[] {
 function splitRow(
   row: Row,
   layout: TableLayout,
-): { stem: string; typed: RawOption[]; value: string } {
+): { stem: string; typed: RawOption[]; value: string; unsure?: string | undefined } {
   const [stem, listed] = [joinCells(row, layout, "question"), joinCells(row, layout, "options")];
   const [texts, columns = []] = [getCells(row, layout, "option"), layout.columns.option];
   let value = joinCells(row, layout, "right", ";");
@@ -123,10 +84,14 @@ function splitRow(
         styles: row.styles?.[columns[at] ?? -1],
       }),
     );
+    const { items = [], unsure = false } = listed ? splitList(listed) : {};
     return {
       stem,
-      typed: [...(texts.some(Boolean) ? typed : []), ...(listed ? splitList(listed) : [])],
+      typed: [...(texts.some(Boolean) ? typed : []), ...items],
       value,
+      // A key that is one of the parts shows that they are the options.
+      unsure:
+        unsure && !items.some(({ text }) => text === value && /\D/.test(text)) ? listed : undefined,
     };
   }
   const end = stem.lastIndexOf("\n");
@@ -135,10 +100,14 @@ function splitRow(
   const list = joinCells(row, layout, "wrong")
     ? undefined
     : takeList(below ? stem.slice(0, end) : stem);
-  // Numbers and bullets also count statements, so the answer must name one.
+  // Numbers and bullets also count statements, and letters the parts of a task, so the answer must
+  // name one.
+  const hasParts =
+    list?.items.some(({ text }) => /[?؟？]$/.test(text)) && !/[?؟？]/.test(list.stem);
   if (
     list?.stem &&
-    (list.lettered || (matchByText(value, list.items) ?? matchByLabel(value, list.items)))
+    ((list.lettered && !hasParts) ||
+      (matchByText(value, list.items) ?? matchByLabel(value, list.items)))
   )
     return { stem: list.stem, typed: list.items, value };
   return { stem, typed: [], value };
@@ -189,6 +158,10 @@ function detectRowCounting(keys: RowKey[], { header, columns }: TableLayout): Co
  * start at 0. The result goes into `layout`.
  */
 export function detectAnswerStyle(rows: Row[], layout: TableLayout, told: boolean): void {
+  const wrongs =
+    layout.columns.wrong?.length === 1 ? rows.flatMap((row) => getCells(row, layout, "wrong")) : [];
+  const lists = wrongs.filter((cell) => countWeakItems(cell) > 1);
+  layout.listsWrong = lists.length > Math.max(2, rows.length / 2);
   const keys = rows
     .map((row) => splitRow(row, layout))
     .map(({ value, typed }) => ({ value, options: typed.slice(0, 50) }))
@@ -216,10 +189,13 @@ const isOn = (cell: string): boolean =>
 
 const isOff = (cell: string): boolean => FALSE.test(cell) || /^(0|n|non?|nein|لا|)$/i.test(cell);
 
+/** The columns that no question is made of. */
+const UNREAD = /^(unknown|unused|number|lesson)$/;
+
 export function readRow(row: Row, layout: TableLayout): FoundQuestion {
   const [{ line }, { exact }] = [row, layout];
   const one = (role: Role) => joinCells(row, layout, role);
-  const { stem, typed, value } = splitRow(row, layout);
+  const { stem, typed, value, unsure } = splitRow(row, layout);
   const question = createQuestion(line, {
     exact,
     pictures: [...(row.pictures ?? [])],
@@ -251,6 +227,9 @@ export function readRow(row: Row, layout: TableLayout): FoundQuestion {
   else readAnswers(question, row, layout, typed, value);
   addExplanation(question, one("explanation"));
   if (isOn(one("shuffled"))) allowShuffling(question);
+  if (unsure) notes.push(createNote("unsureList", line, unsure));
+  const doubt = row.doubts?.find((text, at) => text && !UNREAD.test(layout.roles[at] ?? "unused"));
+  if (doubt) notes.push(createNote("unsureFormat", line, doubt));
   if (!exact) convertTexts(question, row.marked === true);
   return question;
 }
@@ -321,17 +300,13 @@ function readAnswers(
   const isTyped = kind === "short" || kind === "number";
   const written = isTyped && !isChoiceInBlank(texts, value, layout);
   if (kind === "matching" || matches.some(Boolean)) {
-    readPairs(question, listed ? typed : splitList(value), matches);
+    readPairs(question, listed ? typed : splitList(value).items, matches);
     // Then the pairs may stand as they are shown, and not as they belong.
     if (listed && value) notes.push(createNote("twoReadings", line, value));
   } else if (kind === "ordering" || kind === "ranking")
-    readOrder(question, listed ? typed : splitList(value), listed ? value : "", layout);
+    readOrder(question, listed ? typed : splitList(value).items, listed ? value : "", layout);
   else if (filled("wrong").length > 0 && !written) {
-    const wrong = filled("wrong").flatMap((cell) =>
-      layout.columns.wrong?.length === 1 && /^\[["']|[\n|;]/.test(cell)
-        ? splitList(cell).map(({ text }) => text)
-        : cell,
-    );
+    const wrong = listWrongOptions(question, filled("wrong"), rights[0] ?? "", layout);
     question.options = [...rights, ...wrong, ...texts].map((text, at) => ({
       text,
       right: at < rights.length,
@@ -349,6 +324,25 @@ function readAnswers(
   if (isTyped) question.kind = undefined;
   noteGuessedLayout(question, { value, options: typed }, layout);
   if (mayHaveUnreadAnswer(question, row, layout)) notes.push(createNote("noAnswer", line));
+}
+
+/** Lists a row's wrong options. If only one column is for them, its cell may have several. */
+function listWrongOptions(
+  { line, notes }: FoundQuestion,
+  cells: string[],
+  right: string,
+  { columns, header, listsWrong = false }: TableLayout,
+): string[] {
+  const [cell = "", other] = cells;
+  if (other !== undefined) return cells;
+  const { items, unsure } = splitWrongOptions(cell, right, listsWrong);
+  const [first = 0, ...more] = columns.wrong ?? [];
+  // "Wrong answer 1" is one option by its header, so only a plain list in it leaves a doubt.
+  const isSingle = more.length > 0 || normalizeHeader(header[first] ?? "").endsWith("1");
+  const isList = items.length > 1 && !unsure;
+  if (more.length > 0 ? isList : unsure && !isSingle)
+    notes.push(createNote("unsureList", line, cell));
+  return more.length > 0 || (isSingle && unsure) ? cells : items.map(({ text }) => text);
 }
 
 /** Flags a key whose reading depends on a guess about the whole table. */

@@ -162,6 +162,21 @@ function isLayoutCertain(layout: TableLayout | undefined, rows: Row[]): boolean 
   return filled.length < 2 || (filled.length < 3 && right.length > 0 && !right.some(names));
 }
 
+/**
+ * Empties a row's struck-out cells, or leaves the row out if its question is one. A struck-out option
+ * stays, with a doubt: it may be a wrong one, and the key counts it.
+ */
+function removeStruckCells(row: Row, { roles, columns }: TableLayout): Row[] {
+  const [cells, doubts] = [[...row.cells], [...(row.doubts ?? [])]];
+  for (const at of row.struck ?? []) {
+    const role = roles[at] ?? "";
+    if (/^(options?|wrong|match|right|question)$/.test(role)) doubts[at] = cells[at];
+    if (!/^(options?|wrong|match)$/.test(role)) cells[at] = "";
+  }
+  const hasQuestion = (some: string[]) => columns.question?.some((at) => some[at]?.trim());
+  return hasQuestion(row.cells) && !hasQuestion(cells) ? [] : [{ ...row, cells, doubts }];
+}
+
 function readSection(
   reading: ReaderResult,
   head: Row | undefined,
@@ -171,7 +186,12 @@ function readSection(
   const layout = detectLayout(head, rows, picked);
   const line = head?.line ?? 0;
   reading.frame.push(line);
-  const converted = layout.exact ? rows : rows.map((row) => convertHtmlCells(row, layout.roles));
+  const standing = rows.flatMap((row) =>
+    row.struck?.length ? removeStruckCells(row, layout) : row,
+  );
+  const converted = layout.exact
+    ? standing
+    : standing.map((row) => convertHtmlCells(row, layout.roles));
   const body = converted.filter((row) => {
     const has = (role: Role) => getCells(row, layout, role).some(Boolean);
     // Templates prepare their empty rows, Quizizz explains its columns, and chats add a fence.

@@ -7,13 +7,12 @@ import {
   findAll,
   findChild,
   findChildren,
-  getText,
   readOfficePart,
   readRelationships,
   type Tag,
 } from "../files/xml";
-import { BOLD, convertScript, ITALIC, MATHS } from "../markup/convert";
-import { convertOmml } from "../markup/formulas";
+import { BOLD, ITALIC } from "../markup/convert";
+import { convertRuns, joinRuns } from "../markup/formatted-runs";
 import {
   type Columns,
   FileRefusal,
@@ -22,12 +21,13 @@ import {
   type ReaderResult,
 } from "../model";
 import { readEmbeddedTable, readSheet, type Row } from "../tables/table";
+import { flagFormatDoubts, removeStruckLines, type WordLine } from "./docx-doubts";
+import { getValue, isJoinedToNext, readRuns, type RunSources, type WordRun } from "./docx-runs";
+import { isKeyAcross } from "./key-lines";
 import { listSourceLines, readText } from "./read";
 import type { Line } from "./tokens";
 
-interface DocumentState {
-  targets: Map<string | undefined, string>;
-  styles: Map<string | undefined, Tag>;
+interface DocumentState extends RunSources {
   /** Counts a paragraph, and returns its label. */
   label: (properties: Tag | undefined) => string;
   /** Paragraphs so far. The report gives their numbers as lines. */
@@ -36,15 +36,9 @@ interface DocumentState {
   wide: Row[];
   /** Their paragraphs. */
   inWide: Set<number>;
+  /** The runs of paragraphs whose end is deleted. They begin the next. */
+  carried: WordRun[];
 }
-
-interface Run {
-  text: string;
-  styles: string[];
-}
-
-const getValue = (tag: Tag | undefined, name: string): string | undefined =>
-  findChild(tag, name)?.attributes["val"];
 
 export function readDocx(files: InputFile[], path: string, picked?: Columns): ReaderResult {
   const body = findAll(readOfficePart(files, path), "body")[0];
@@ -61,15 +55,22 @@ export function readDocx(files: InputFile[], path: string, picked?: Columns): Re
     count: 0,
     wide: [],
     inWide: new Set(),
+    carried: [],
   };
-  const lines: Line[] = [];
+  const lines: WordLine[] = [];
   const tables: ReaderResult[] = [];
-  for (const part of listParagraphsAndTables(body)) {
-    const own = part.name === "p" ? readParagraph(part, document) : readWordTable(part, document);
+  const parts = listParagraphsAndTables(body);
+  for (const [at, part] of parts.entries()) {
+    const own =
+      part.name === "p"
+        ? readParagraph(part, document, parts[at + 1]?.name !== "p")
+        : readWordTable(part, document);
     if (Array.isArray(own)) for (const line of own) lines.push(line);
     else tables.push(own);
   }
-  const text = readText(addCodeFences(lines));
+  const standing = removeStruckLines(lines);
+  const text = readText(addCodeFences(standing));
+  flagFormatDoubts(text.found, standing);
   const found = [text, ...tables].flatMap((one) => one.found).sort((a, b) => a.line - b.line);
   // If a table is most of the document, and is not understood as text, the teacher picks its columns.
   const cells = document.wide.flatMap((row) => row.cells).filter(Boolean);
@@ -106,8 +107,8 @@ export function readDocx(files: InputFile[], path: string, picked?: Columns): Re
 function listParagraphsAndTables(parent: Tag): Tag[] {
   return findAll(parent, /^(p|tbl)$/).flatMap((part) =>
     [part].concat(
-      findAll(part, /^(txbxcontent|fallback)$/).flatMap((box) =>
-        box.name === "fallback" ? [] : listParagraphsAndTables(box),
+      findAll(part, /^(txbxcontent|fallback|del|movefrom)$/).flatMap((box) =>
+        box.name === "txbxcontent" ? listParagraphsAndTables(box) : [],
       ),
     ),
   );
@@ -119,32 +120,55 @@ const areNumbers = (cells: (string | undefined)[] = []) =>
 const areLetters = (cells: (string | undefined)[] = []) =>
   cells.slice(1).every((cell) => /^[A-H]?$/i.test(cell ?? ""));
 
+/** Joins the lines of a row's cells. A struck-out line stays only if all of its cell is struck out. */
+function joinCellLines(cells: WordLine[][]): Row {
+  const isStruck = cells.map(
+    (cell) =>
+      cell.some(({ struck }) => struck) && cell.every(({ struck, text }) => struck || !text.trim()),
+  );
+  const standing = cells.map((cell, at) =>
+    isStruck[at] ? cell : cell.filter(({ struck }) => !struck),
+  );
+  return {
+    line: cells[0]?.[0]?.number ?? 0,
+    cells: standing.map((cell) => cell.map(({ text }) => text).join("\n")),
+    styles: standing.map((cell) => cell[0]?.styles ?? []),
+    pictures: cells.flat().flatMap(({ pictures }) => pictures ?? []),
+    struck: isStruck.flatMap((struck, at) => (struck ? at : [])),
+    doubts: cells.map((cell, at) =>
+      cell.map(({ struck, text, doubt }) => (struck && !isStruck[at] ? text : doubt)).find(Boolean),
+    ),
+  };
+}
+
 /**
  * Reads a table as questions if it has known headers. Any other table only lays out the text, and
  * becomes lines.
  */
-function readWordTable(table: Tag, document: DocumentState): ReaderResult | Line[] {
+function readWordTable(table: Tag, document: DocumentState): ReaderResult | WordLine[] {
   const grid = findAll(table, "tr").map((row) =>
     findAll(row, "tc").map((cell) =>
-      findAll(cell, "p").flatMap((one) => readParagraph(one, document)),
+      findAll(cell, "p").flatMap((one, at, all) =>
+        readParagraph(one, document, at === all.length - 1),
+      ),
     ),
   );
-  const rows = grid.map((cells): Row => ({
-    line: cells[0]?.[0]?.number ?? 0,
-    cells: cells.map((cell) => cell.map(({ text }) => text).join("\n")),
-    styles: cells.map((cell) => cell[0]?.styles ?? []),
-    pictures: cells.flat().flatMap(({ pictures }) => pictures ?? []),
-  }));
+  const rows = grid.map(joinCellLines);
   const texts = rows.map(({ cells }) => cells.map((cell) => cell.trim()));
   // An answer key runs down or across.
   const down = areNumbers(texts.map(([first]) => first));
   const isKey =
+    isKeyAcross(texts) ||
     (areNumbers(texts[0]) && areLetters(texts[1])) ||
     (down && areLetters(texts.map(([, second]) => second)));
   const read = isKey || (down && texts[0]?.length === 2) ? undefined : readEmbeddedTable(rows);
   if (read) return read;
   if (isKey)
-    return rows.map(({ line }, at) => ({ number: line, text: `| ${texts[at]?.join(" | ")} |` }));
+    return rows.map(({ line, cells, struck = [], doubts }, at) => ({
+      number: line,
+      text: `| ${texts[at]?.join(" | ")} |`,
+      doubt: cells[struck[0] ?? -1] ?? doubts?.find(Boolean),
+    }));
 
   if (rows.length > 2 && rows.some(({ cells }) => cells.length > 3)) {
     for (const row of rows) document.wide.push(row);
@@ -207,109 +231,38 @@ function createLabeller(numbering: Tag | undefined): DocumentState["label"] {
   };
 }
 
-const isGrey = (rgb: string) => /^auto$|^(.).\1.\1.$/i.test(rgb);
-
-function readStyles(properties: (Tag | undefined)[]): string[] {
-  const setting = (name: string) =>
-    properties.map((one) => findChild(one, name)).find(Boolean)?.attributes;
-  const on = (name: string) =>
-    setting(name) !== undefined && !/^(0|false|none|off)$/.test(setting(name)?.["val"] ?? "");
-  const [colour, fill] = [setting("color")?.["val"] ?? "auto", setting("shd")?.["fill"] ?? "auto"];
-  return [
-    ...["b", "i", "u", "highlight", "vanish"].filter(on),
-    ...(isGrey(colour) ? [] : [`colour ${colour}`]),
-    ...(isGrey(fill) ? [] : ["highlight"]),
-    ...(/courier|consolas|mono|menlo/i.test(setting("rfonts")?.["ascii"] ?? "") ? ["code"] : []),
-    ...(/^su(per|b)script$/.exec(setting("vertalign")?.["val"] ?? "")?.slice(0, 1) ?? []),
-  ];
-}
-
-/** The Symbol font has Greek letters in the places of Latin ones. */
-const GREEK = "αβχδεφγηιϕκλμνοπθρστυϖωξψζ";
-const SYMBOLS: Record<string, string> = {
-  B0: "°",
-  B1: "±",
-  B4: "×",
-  B8: "÷",
-  A3: "≤",
-  B3: "≥",
-  B9: "≠",
-  AE: "→",
-  A5: "∞",
-  D6: "√",
-  "44": "Δ",
-  "53": "Σ",
-  "57": "Ω",
-};
-
-function readSymbol({ attributes: { font = "", char = "" } }: Tag): string {
-  const code = char.slice(-2).toUpperCase();
-  if (/wingdings/i.test(font))
-    return (
-      { FC: "✓", FE: "☑", FD: "☒", "78": "☒", "52": "☑", "50": "✓", FB: "✗", E0: "→" }[code] ?? "☐"
-    );
-  return SYMBOLS[code] ?? GREEK[Number.parseInt(code, 16) - 0x61] ?? "\uFFFD";
-}
-
-function readRuns(paragraph: Tag, document: DocumentState, pictures: Picture[]): Run[] {
-  // Deleted text, and the second form of a drawing, are not shown.
-  return findAll(paragraph, /^(r|omath|del|movefrom|ppr|fallback)$/).flatMap((run): Run[] => {
-    if (run.name === "omath") return [{ text: MATHS + convertOmml(run) + MATHS, styles: [] }];
-    if (run.name !== "r") return [];
-    const own = findChild(run, "rpr");
-    const styles = readStyles([
-      own,
-      findChild(document.styles.get(getValue(own, "rstyle") ?? ""), "rpr"),
-    ]);
-    for (const { attributes } of findAll(run, /^(blip|imagedata|fallback)$/).filter(
-      ({ name }) => name !== "fallback",
-    )) {
-      const target = document.targets.get(attributes["embed"] ?? attributes["id"]);
-      pictures.push({
-        alt: findAll(run, "docpr")[0]?.attributes["descr"] ?? "",
-        source: `/${target ?? ""}`,
-      });
-    }
-    const signs: Record<string, string> = { tab: "\t", br: "\n", cr: "\n", nobreakhyphen: "-" };
-    let text = findChildren(run)
-      .map((one) =>
-        one.name === "t"
-          ? getText(one)
-          : one.name === "sym"
-            ? readSymbol(one)
-            : (signs[one.name] ?? ""),
-      )
-      .join("");
-    if (styles.includes("superscript")) text = convertScript(text, "sup");
-    if (styles.includes("subscript")) text = convertScript(text, "sub");
-    return styles.includes("vanish")
-      ? []
-      : [{ text, styles: styles.filter((one) => !one.endsWith("script")) }];
-  });
-}
-
 const LABEL = /^\s*(?:\(?(?:\p{L}{0,9} ?\d+|\p{L})[.):]|[-•·*])?\s*/u;
 
-function readParagraph(paragraph: Tag, document: DocumentState): Line[] {
+/** Reads a paragraph as lines. With `isLast`, no paragraph follows that it could be joined to. */
+function readParagraph(paragraph: Tag, document: DocumentState, isLast: boolean): WordLine[] {
   const number = ++document.count;
   const properties = findChild(paragraph, "ppr");
   const style = document.styles.get(getValue(properties, "pstyle") ?? "");
   const name = getValue(style, "name") ?? getValue(properties, "pstyle") ?? "";
   const depth = /^title$/i.test(name) ? 1 : Number(/^heading ?([1-5])$/i.exec(name)?.[1] ?? -1) + 1;
-  const label = document.label(
-    findChild(properties, "numpr") ?? findChild(findChild(style, "ppr"), "numpr"),
-  );
   const pictures: Picture[] = [];
-  const letters = readRuns(paragraph, document, pictures).flatMap(({ text, styles }) =>
-    text.split("").map((one) => ({ text: one, styles })),
-  );
-  const whole = letters.map(({ text }) => text).join("");
+  const given = document.carried.splice(0).concat(readRuns(paragraph, document, pictures));
+  const isJoined = isJoinedToNext(properties) && pictures.length === 0;
+  if (isJoined && !isLast) {
+    document.carried = given;
+    return [];
+  }
+  const list = findChild(properties, "numpr") ?? findChild(findChild(style, "ppr"), "numpr");
+  const label = isJoined && given.length === 0 ? "" : document.label(list);
+  const { runs, struck, doubt } = convertRuns(given);
+  const whole = joinRuns(runs);
+  // Most paragraphs have no styles, and need not be taken apart.
+  const letters = runs.some(({ styles }) => styles.length > 0)
+    ? runs.flatMap(({ text, styles }) => text.split("").map((one) => ({ text: one, styles })))
+    : undefined;
   // Options that share a line each have their own styles.
   const ends = [...whole.matchAll(/\n|(?:\t| {2})(?=\*?\(?[b-hB-H][.)]\s)/g)]
     .filter(({ index }) => whole[index] === "\n" || index > whole.search(/\S/))
     .map(({ index }) => index);
   return [-1, ...ends].map((from, at) => {
-    const line = mergeStyles(letters.slice(from + 1, ends[at]), label !== "" && at === 0);
+    const line = letters
+      ? mergeStyles(letters.slice(from + 1, ends[at]), label !== "" && at === 0)
+      : { text: whole.slice(from + 1, ends[at]), styles: [] };
     const start =
       at > 0
         ? ""
@@ -323,31 +276,43 @@ function readParagraph(paragraph: Tag, document: DocumentState): Line[] {
       text,
       styles: /code|preformatted/i.test(name) ? ["code"] : line.styles,
       pictures: at === 0 ? pictures : [],
+      struck,
+      doubt,
     };
   });
 }
+
+const listInked = (some: WordRun[]) => some.filter(({ text }) => /[\p{L}\p{N}]/u.test(text));
+
+const isCovered = (some: WordRun[], style: string) =>
+  some.length > 0 && some.every(({ styles }) => styles.includes(style));
 
 /**
  * Joins letters into a line, and returns the styles that may mark it as right, such as one on the
  * whole line or on its label. Bold or italic words within the line stay in its text.
  */
-function mergeStyles(letters: Run[], labelled: boolean): Run {
-  const whole = letters.map(({ text }) => text).join("");
+function mergeStyles(letters: WordRun[], labelled: boolean): WordRun {
+  const whole = joinRuns(letters);
   const start = labelled ? 0 : (LABEL.exec(whole)?.[0].length ?? 0);
-  const inked = (some: Run[]) => some.filter(({ text }) => /[\p{L}\p{N}]/u.test(text));
-  const [label, body] = [inked(letters.slice(0, start)), inked(letters.slice(start))];
-  const covers = (some: Run[], style: string) =>
-    some.length > 0 && some.every(({ styles }) => styles.includes(style));
+  const [label, body] = [listInked(letters.slice(0, start)), listInked(letters.slice(start))];
   const used = [...new Set([...label, ...body].flatMap(({ styles }) => styles))];
   const styles = used.flatMap((style) => {
-    if (style === "code") return covers([...label, ...body], style) ? [style] : [];
-    if (covers(body, style) || /^(highlight|colour)/.test(style)) return [style];
-    return covers(label, style) ? [`${style} label`] : [];
+    if (style === "code") return isCovered([...label, ...body], style) ? [style] : [];
+    if (isCovered(body, style) || /^(highlight|colour)/.test(style)) return [style];
+    return isCovered(label, style) ? [`${style} label`] : [];
   });
   let [text, open] = [whole.slice(0, start), ""];
   for (const letter of [...letters.slice(start), { text: "", styles: [] as string[] }]) {
     const has = (style: string) => letter.styles.includes(style) && !styles.includes(style);
-    const mark = has("b") ? BOLD : has("i") || has("u") ? ITALIC : "";
+    // A blank is underlined, but not stressed.
+    const mark =
+      letter.text === "_" && open === ""
+        ? ""
+        : has("b")
+          ? BOLD
+          : has("i") || has("u")
+            ? ITALIC
+            : "";
     text += (mark === open ? "" : open + mark) + letter.text;
     open = mark;
   }
