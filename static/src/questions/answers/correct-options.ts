@@ -6,29 +6,11 @@
  * doubts are flagged.
  */
 
-import { foldAnswer } from "../../answers/fold";
-import { createNote, type FoundQuestion, LIMITS, type Note, toLetter } from "../model";
+import { createNote, type FoundQuestion } from "../model";
 import { compareEmphasis, type MarkUse, takeEmphasis } from "./emphasis";
-import { ANSWER, FALSE, OPTION, RIGHT, TRUE, WRONG } from "./keywords";
+import { ANSWER, buildVerdictPattern, OPTION, RIGHT, WRONG } from "./keywords";
+import { type RawOption, resolveAnswer, type StatedAnswer } from "./named-options";
 import { removeBold } from "./plain-key";
-
-/** An option as it stands in the file, before its marks are removed. */
-export interface RawOption {
-  text: string;
-  label?: string | undefined;
-  /** What was in the box before the text. */
-  box?: string | undefined;
-  /** What sets it off: a word processor's styles, or its bullet. */
-  styles?: string[] | undefined;
-}
-
-/** What an answer line, an answer key or a table's cell gives as the right answer. */
-export interface StatedAnswer {
-  value: string;
-  line: number;
-  /** Whether "2" is the second option or the option that says 2, where both exist. */
-  prefer?: "place" | "text" | undefined;
-}
 
 const TICKS = "✓✔✅☑☒🗸🗹√\uF0FC\uF0FE";
 const TICKED = new RegExp(`^(?:[xхχ×✕✗✘ｘ*+•●${TICKS}]+|${RIGHT})$`, "iu");
@@ -54,9 +36,6 @@ export function takeBox(text: string, round: boolean): { box?: string; text: str
   return ring ? { box: "x", text: text.slice(ring[0].length) } : { text };
 }
 
-/** Builds a pattern for phrases around some words, such as "the correct answer". */
-const buildVerdictPattern = (words: string) =>
-  `(?:the )?(?:(?:${ANSWER}) )?(?:${words})(?: (?:${ANSWER}|${OPTION}|one))?`;
 /**
  * Builds a pattern for "(correct)", "<- right" or "// correct: because …". After a dash, "right"
  * may be a direction.
@@ -105,8 +84,9 @@ export function markCorrectOptions(
   });
   if (answer) {
     const unmarked = typed.map((one, at) => ({ ...one, text: options[at]?.text ?? "" }));
-    const named = resolveAnswer(answer, unmarked, notes);
-    const ticked = options.some(({ right }) => right);
+    const ticks = options.flatMap(({ right }, at) => (right ? [at] : []));
+    const named = resolveAnswer(answer, unmarked, notes, ticks);
+    const ticked = ticks.length > 0;
     // Beside ticks, "The correct answer is …" is mostly an explanation.
     if (!named && ticked)
       notes.push(
@@ -165,191 +145,6 @@ function readExplicitMark({ text, box }: RawOption): FoundQuestion["options"][nu
     text: own.replace(STARTS_RIGHT, "") + (cut ? "**" : ""),
     right: ticked || right !== null || STARTS_RIGHT.test(own),
   };
-}
-
-const normalizeText = (text: string): string =>
-  text
-    .normalize("NFKC")
-    .replace(/[*`"“”„«»\uFDD0-\uFDEF]/g, "")
-    .replace(/\s+/g, " ")
-    .trim()
-    .replace(/(.)\.$/, "$1");
-
-const AND = "and|und|sowie|et|y|и|và|dan|oraz|as well as";
-const LIST = new RegExp(`\\s*(?:[,;|&/+،、，]|\\s(?:${AND})\\s)\\s*(?:(?:${AND})\\s)?`, "i");
-/** What stands around the letters in "Both A and C are correct". */
-const AROUND = new RegExp(
-  `^(?:(?:both|only|${OPTION}) )+| (?:(?:is|are|ist|sind|est|sont|es|son|both|all) )*(?:${buildVerdictPattern(RIGHT)}|only)$`,
-  "giu",
-);
-const NAMED = new RegExp(
-  `^(?:${OPTION}|${ANSWER}|la |letra )[\\s_]*(?=\\S{1,2}$|\\p{L}[.):])`,
-  "iu",
-);
-
-/**
- * Finds the one option for which a student could have typed an answer: "Sao Paulo". Numbers are left
- * out, since "2, 3" names two options and not "2.3".
- */
-function findByTyping(answer: string, options: RawOption[]): number | undefined {
-  if (answer.length < 3 || answer.length > LIMITS.optionChars || /^[\d\s.,]+$/.test(answer))
-    return undefined;
-  const folded = foldAnswer(answer);
-  const same = options.flatMap(({ text }, at) =>
-    text.length < answer.length * 2 && foldAnswer(text) === folded ? [at] : [],
-  );
-  return same.length === 1 ? same[0] : undefined;
-}
-
-/** Returns the indexes of the options whose text an answer repeats. */
-export function matchByText(value: string, options: RawOption[]): number[] | undefined {
-  const place = (wanted: string): number => {
-    const same = (fold: (text: string) => string) =>
-      options.flatMap(({ text }, at) => (fold(text) === fold(wanted) ? [at] : []));
-    const loose = same((text) => normalizeText(text).toLowerCase());
-    const truth = [TRUE, FALSE].find((one) => one.test(wanted));
-    const agreeing =
-      truth && options.length === 2
-        ? options.findIndex(({ text }) => truth.test(normalizeText(text)))
-        : -1;
-    return (
-      same((text) => text.trim())[0] ??
-      same(normalizeText)[0] ??
-      (loose.length === 1 ? loose[0] : findByTyping(wanted, options)) ??
-      agreeing
-    );
-  };
-  return [[value], value.split(/\s*[;|\n]\s*/), value.split(LIST)]
-    .map((parts) => parts.map(place))
-    .find((some) => !some.includes(-1));
-}
-
-/**
- * Returns the indexes of the options that an answer names by letter or number, as in "B" or "1, 3".
- */
-export function matchByLabel(value: string, options: RawOption[]): number[] | undefined {
-  const text = normalizeText(value)
-    .replace(NAMED, "")
-    .replace(/\.0+$|。$/, "")
-    .replace(/^\[([^[]*)\]$/, "$1");
-  const parts = /^[A-H]{2,6}$/.test(text)
-    ? Array.from(text)
-    : text.split(LIST).flatMap((part) => part.split(/[\s.]+/));
-  const labels = options.map(({ label }) => label?.toUpperCase());
-  const some = parts
-    .map((part) => part.replace(/^\(|[):]$/g, "").toUpperCase())
-    .filter(Boolean)
-    .map((name) => {
-      if (labels.includes(name)) return labels.indexOf(name);
-      return options.findIndex(
-        (_, at) =>
-          name === String(at + 1) || (name === toLetter(at) && !/\p{L}/u.test(labels[at] ?? "")),
-      );
-    });
-  return some.length > 0 && !some.includes(-1) ? some : undefined;
-}
-
-/**
- * Returns the indexes of the options that an answer names, in whatever way. A doubt goes to
- * `notes`.
- */
-export function resolveAnswer(
-  { value, prefer, line }: StatedAnswer,
-  options: RawOption[],
-  notes: Note[] = [],
-): number[] | undefined {
-  // The usual case, quickly.
-  const own = /^[a-h]$/i.test(value)
-    ? options.findIndex(({ label }) => label?.toUpperCase() === value.toUpperCase())
-    : -1;
-  if (own >= 0) return [own];
-  const [text, place] = [matchByText(value, options), matchByLabel(value, options)];
-  if (text && place && String(text) !== String(place)) {
-    const labelled = options.some(
-      ({ label }) => label?.toUpperCase() === normalizeText(value).toUpperCase(),
-    );
-    if (prefer === "place" || (labelled && /\p{L}/u.test(value))) return place;
-    const lettered = options.every(({ label }) => /\p{L}/u.test(label ?? ""));
-    return prefer === "text" || lettered || /\p{L}\p{L}/u.test(value) ? text : undefined;
-  }
-  if (text ?? place) return text ?? place;
-  const short = removeOptionTexts(value, options);
-  const whole = matchByList(value, options);
-  if (whole) return whole;
-  // An unknown word between letters may also mean "or", "to" or "not".
-  const list = LETTERS.exec(short)?.[0];
-  const some = list ? findMentionedOptions(list, options) : matchByStart(value, options);
-  if (!some?.length) return undefined;
-  if (list || findMentionedOptions(short, options).some((at) => !some.includes(at)))
-    notes.push(createNote("twoReadings", line, value));
-  return some;
-}
-
-/** Returns the indexes of the options that an answer lists, if it says nothing else. */
-export function matchByList(value: string, options: RawOption[]): number[] | undefined {
-  const short = removeOptionTexts(value, options)
-    .replace(AROUND, "")
-    // Between capitals, "e" is the "and" of Portuguese and Italian, and no option's letter.
-    .replace(/\b([A-H]\)?) e (?=\(?[A-H]\b)/g, "$1, ");
-  return matchByLabel(short, options) ?? matchByText(short, options);
-}
-
-/** Shortens "A) Cat and C) Dog" to "A and C". */
-function removeOptionTexts(value: string, options: RawOption[]): string {
-  return options.slice(0, LIMITS.options).reduce((rest, { text, label }, at) => {
-    if (text.length > 1_000 || !rest.toLowerCase().includes(normalizeText(text).toLowerCase()))
-      return rest;
-    const own = normalizeText(text).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-    const repeated = `(^|[ ,;])\\(?(${label ?? toLetter(at)})[-–—.): ]+(?:${own}|\\(${own}\\))(?=$|[.,;]? |[,;])`;
-    return rest.replace(new RegExp(repeated, "i"), "$1$2");
-  }, normalizeText(value));
-}
-
-/** In a longer sentence, these letters are words. */
-const ARTICLES =
-  /(?:(?:[-–—.:)] |\()A|[^,] [aeав]) (?!(?:is|and|too|also)\b)(?=\p{L}{2})|\p{L}['’]\p{L}|\b(?:e\.g|i\.e)\./gu;
-const LETTERS = /^[A-H](?:(?:, ?[A-H])+,?)?(?: ?[\p{Ll}\p{Lo}]{1,6} ?|, ?)[A-H]\b/u;
-
-/**
- * Finds the options that a sentence seems to name: by letter or number, or by their text within a
- * list.
- */
-function findMentionedOptions(sentence: string, options: RawOption[]): number[] {
-  const long = sentence.split(" ").length > 7;
-  const words: string[] =
-    (long ? sentence.replace(ARTICLES, " ~") : sentence).match(
-      /[\p{Lu}\p{Ll}\p{M}\d]+|(?!و)\p{sc=Arabic}+/gu,
-    ) ?? [];
-  const names = words.filter((word) =>
-    (/^\(?\d/.test(sentence) ? /^\d\d?$/ : /^(\p{L}|[A-H]+)$/u).test(word),
-  );
-  const items = sentence
-    .toLowerCase()
-    .split(long ? LIST : /[,;()]|\s(?=\S+\)$)/)
-    .slice(1);
-  return [...new Set(names)]
-    .flatMap((name) => matchByLabel(name, options) ?? [])
-    .concat(
-      options.flatMap(({ text }, at) =>
-        items.some((item) => `${item.trim()} `.startsWith(`${normalizeText(text).toLowerCase()} `))
-          ? [at]
-          : [],
-      ),
-    );
-}
-
-/** Returns the indexes of the options that the beginning of an answer names. */
-function matchByStart(value: string, options: RawOption[]): number[] | undefined {
-  // "B) Dog", or "B. Dogs bark because …", unless the text is that of another option.
-  const [, label = "", rest = ""] =
-    /^\(?(\p{L}|\d\d?)(?:[.):,]\s|\)|\s[-–—(])\s*(.+?)\)?$/su.exec(
-      normalizeText(value).replace(NAMED, ""),
-    ) ?? [];
-  const [head = ""] = rest.split(/\s(?:[-–—(]|because |since |weil |parce |porque )|\. /);
-  const first = matchByLabel(label, options);
-  const second = matchByText(rest, options) ?? matchByText(head, options);
-  if (first) return second && String(second) !== String(first) ? undefined : first;
-  return matchByText(value.split(/\s[-–—(]|[.,] /)[0] ?? "", options);
 }
 
 const ANSWER_LINE = new RegExp(

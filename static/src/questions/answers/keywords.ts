@@ -19,6 +19,10 @@ export const FEEDBACK =
 export const TIME =
   "time ?limit|timer?|duration|zeit(?:limit)?|dauer|temps|dur[ée]e|tiempo|tempo|(?:ال)?وقت";
 
+/** Builds a pattern for phrases around some words, such as "the correct answer". */
+export const buildVerdictPattern = (words: string): string =>
+  `(?:the )?(?:(?:${ANSWER}) )?(?:${words})(?: (?:${ANSWER}|${OPTION}|one))?`;
+
 export const MATCH =
   /\bmatch\b|\bpair\b|zuordn|ordne.* zu\b|verbinde|associe|relie[zr]?\b|relacion[ae]\b|empareja|соответстви|匹配|连线|連線|配[对對]|طابق/i;
 export const ORDER =

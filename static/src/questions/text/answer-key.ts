@@ -4,13 +4,15 @@
  */
 
 import { looksLikeQuestion } from "../answers/keywords";
-import { last } from "../model";
+import { last, toLetter } from "../model";
 import { type Block, hasOptions } from "./blocks";
 import {
   beginsQuestion,
+  findLineEnd,
   hasOptionLetter,
   isTitle,
   type KeyEntry,
+  mayBeEntry,
   parseEntriesAt,
   skipTitles,
   stripEmphasis,
@@ -26,6 +28,13 @@ const isPartOfEntry = (token: Token, first: Token, current: Block | undefined): 
   token.indent > first.indent + 1 ||
   (token !== first && token.type === "answer") ||
   (current !== undefined && /^\p{L}*\s?\d+ \p{Ll}{2}/u.test(token.raw));
+
+/** Whether an entry answers a further part of the question above: "1b) 11" below "1a) 7". */
+const isFurtherPart = ([entry, other]: KeyEntry[], { stem, key }: Block): boolean =>
+  !other &&
+  entry?.number === Number(stem[0]?.label) &&
+  /^\(?a[.)] /.test(key[0]?.text ?? "") &&
+  new RegExp(`^\\(?${toLetter(key.length % 26)}[.)] `, "i").test(entry.value);
 
 /** Whether a line is a title between entries, and not more of the entry above it: "Part B". */
 const isInnerTitle = (token: Token, current: Block | undefined): boolean =>
@@ -70,11 +79,14 @@ export class AnswerKeyReader {
     const first = tokens[from];
     if (!first) return from;
     let [at, current] = [from, undefined as Block | undefined];
-    for (let token = tokens[at]; token && !beginsQuestion(tokens, at); token = tokens[++at]) {
+    for (let token = tokens[at]; token && !this.hasQuestionAt(at); token = tokens[++at]) {
       const entries = isPartOfEntry(token, first, current) ? [] : parseEntriesAt(tokens, at);
       if (this.hasNewQuestion(entries)) break;
-      if (entries.some(({ number }) => this.findWaitingQuestion(number))) {
+      if (current && isFurtherPart(entries, current)) {
+        current.key.push({ ...token, raw: entries[0]?.value ?? "" });
+      } else if (entries.some(({ number }) => this.findWaitingQuestion(number))) {
         for (const entry of entries) current = this.assignEntry(entry, token);
+        at = findLineEnd(tokens, at);
       } else if (entries[0]) {
         // No question waits for this entry, so it is a new question or an entry too many.
         if (looksLikeQuestion(token.text) || tokens[at + 1]?.type === "answer") break;
@@ -87,6 +99,14 @@ export class AnswerKeyReader {
       } else current?.key.push(token);
     }
     return at;
+  }
+
+  /** Whether a question begins here. "1. a) 7 b) 11" is an entry, if a question waits for it. */
+  private hasQuestionAt(at: number): boolean {
+    const { tokens } = this;
+    if (!beginsQuestion(tokens, at)) return false;
+    const [entry] = mayBeEntry(tokens, at) ? parseEntriesAt(tokens, at) : [];
+    return !entry || !this.findWaitingQuestion(entry.number);
   }
 
   /**

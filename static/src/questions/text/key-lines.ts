@@ -1,5 +1,6 @@
 /** Parses the lines of an answer key, and tells its entries from its titles and from questions. */
 
+import { parseAnswerLine } from "../answers/correct-options";
 import { removeBold } from "../answers/plain-key";
 import { hasFirstLetter, isOption } from "./blocks";
 import type { Token } from "./tokens";
@@ -12,8 +13,15 @@ export interface KeyEntry {
 export const stripEmphasis = (text: string): string =>
   removeBold(text).replace(/[\uFDD0\uFDD1]/g, "");
 const ENTRY =
-  /^(?:\p{L}{1,9}\.? ?)?\(?(\d{1,5})(?:\s*[|.):：=–—→、．-]+|\s|$|(?=[A-H]+\b))\s*(.*)$/su;
+  /^(?:\p{L}{1,9}\.? ?)?\(?(\d{1,5})(?:\s*[|.):：=–—→、．-]+|\s|$|(?=[A-H]+\b|[a-h][.)] ))\s*(.*)$/su;
 const LETTER = /^\(?(?:[A-H]{1,5}|[a-hа-еА-Еأبجد])(?:[.)]?(?:$|\n)|\)|[.:,] |\s[-–—(])/u;
+/** Several spaces, or a space before "2. b)". Any other may also stand within an entry. */
+const CLEAR_GAP = /(?:\t|\s\s)\s{0,40}(?=\d{1,5}[.)] )|[\s,;]{1,40}(?=\d{1,5}\. \(?[a-hA-H]\) )/;
+/** What may part the entries of a line. */
+const GAPS = [
+  /[\s,;，；|]{1,40}(?=Q?\d{1,5}(?:\s*[|.):：=–、．-]\s*[^\d\s]|[.)] \d| ?[A-Ha-h]\b))/,
+  CLEAR_GAP,
+];
 const splitCells = (row = ""): string[] =>
   stripEmphasis(row)
     .replace(/^\||\|$/g, "")
@@ -26,19 +34,36 @@ const isRowOfNumbers = (one: Token | undefined) =>
 /** Whether an entry's value begins with the letter of an option: "B) Dog". */
 export const hasOptionLetter = (value: string): boolean => LETTER.test(value);
 
+/** Whether a table is a key that runs across: "Question | 1 | 2" above "Answer | B | A". */
+export const isKeyAcross = ([head = [], below = []]: string[][]): boolean =>
+  head.length > 2 &&
+  head.slice(1).every((cell) => /^\d*$/.test(stripEmphasis(cell).trim())) &&
+  parseAnswerLine(below[0] ?? "") === "";
+
+/** Returns the index of a line's last token. "1. a) 7 b) 11" was split as if it had options. */
+export function findLineEnd(tokens: Token[], at: number): number {
+  const isPart = (one: Token | undefined) =>
+    one?.type === "letter" && one.line === tokens[at]?.line;
+  let end = at;
+  if (/^[aA]$/.test(tokens[at + 1]?.label ?? "")) while (isPart(tokens[end + 1])) end++;
+  return end;
+}
+
 /** Parses the entries of a line: "1. B", or "1-5 BACDA". */
 export function parseEntriesAt(tokens: Token[], at: number): KeyEntry[] {
   const token = tokens[at];
   if (!token || token.type === "code" || token.section) return [];
-  const row = token.raw.startsWith("|");
+  const behind = tokens.slice(at + 1, findLineEnd(tokens, at) + 1).map((one) => ` ${one.raw}`);
+  const raw = token.raw + behind.join("");
+  const row = raw.startsWith("|");
   // A table may run across.
   const above = tokens[/^[|:\s-]+$/.test(tokens[at - 1]?.raw ?? "") ? at - 2 : at - 1];
-  if (row && isRowOfNumbers(above) && /\p{L}/u.test(token.raw))
-    return splitCells(token.raw)
+  if (row && isRowOfNumbers(above) && /\p{L}/u.test(raw))
+    return splitCells(raw)
       .map((value, column) => ({ number: Number(splitCells(above?.raw)[column]), value }))
       .filter(({ number }) => number > 0);
   if (isRowOfNumbers(token)) return [];
-  const text = stripEmphasis(token.type === "answer" ? token.text : token.raw).replace(
+  const text = stripEmphasis(token.type === "answer" ? token.text + behind.join("") : raw).replace(
     /^(?:[|#>\s]|[-*•] )+/,
     "",
   );
@@ -58,16 +83,30 @@ export function parseEntriesAt(tokens: Token[], at: number): KeyEntry[] {
       ? [{ number: Number(number), value: row ? splitCells(value).join("\n") : value }]
       : [];
   };
-  const parts = text.split(
-    /[\s,;，；|]{1,40}(?=Q?\d{1,5}(?:\s*[|.):：=–、．-]\s*[^\d\s]|[.)] \d| ?[A-Ha-h]\b))/,
+  for (const gap of GAPS) {
+    const parts = text.split(gap);
+    const several = parts.length > 1 ? parts.flatMap(entryOf) : [];
+    if (several.length === parts.length && areEntries(several, parts, gap === CLEAR_GAP))
+      return several;
+  }
+  return entryOf(text);
+}
+
+/**
+ * Whether the parts of a line are entries: letters, or texts whose numbers count up. In "1. a) 2 b)
+ * 11", the "2" lacks the first number's sign, and is no entry's number.
+ */
+function areEntries(entries: KeyEntry[], parts: string[], isClear: boolean): boolean {
+  const signs = new Set(parts.map((part) => /\d\s*([^\p{L}\d\s]?)/u.exec(part)?.[1]));
+  const isLetter = ({ value }: KeyEntry) => /^\(?[a-h]\W?$/i.test(value);
+  if (signs.size > 1 && !/^[a-h]$/i.test(entries[0]?.value ?? "")) return false;
+  return entries.every(
+    (entry, place) =>
+      isLetter(entry) ||
+      (entry.value !== "" &&
+        (isClear || entry.value.length < 30) &&
+        entry.number === (entries[0]?.number ?? 0) + place),
   );
-  const several = parts.flatMap(entryOf);
-  const counting = several.every(
-    ({ number, value }, place) =>
-      /^\(?[a-h]\W?$/i.test(value) ||
-      (value !== "" && value.length < 30 && number === (several[0]?.number ?? 0) + place),
-  );
-  return several.length === parts.length && counting ? several : entryOf(text);
 }
 
 /** Whether a line can be a title or a table's header in a key: "Part B". */
@@ -83,6 +122,11 @@ export function skipTitles(tokens: Token[], from: number): number {
     if (!isTitle(token) || parseEntriesAt(tokens, at)[0]?.value) break;
   return at;
 }
+
+/** Whether a line that options seem to follow may be in a key: "1. a) 7 b) 11", or a table's row. */
+export const mayBeEntry = (tokens: Token[], at: number): boolean =>
+  /^\||^[#*\s\uFDD0]*(?:\p{L}{1,9}[.:]?\s?)?\(?\d{1,5}[^\p{L}\d]*$/u.test(tokens[at]?.raw ?? "") ||
+  parseEntriesAt(tokens, at).length > 1;
 
 /** Whether a token begins a question: options follow it, perhaps after a further line. */
 export function beginsQuestion(tokens: Token[], at: number): boolean {

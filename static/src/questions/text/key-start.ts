@@ -12,6 +12,7 @@ import {
   beginsQuestion,
   hasOptionLetter,
   type KeyEntry,
+  mayBeEntry,
   parseEntriesAt,
   skipTitles,
 } from "./key-lines";
@@ -188,7 +189,11 @@ export function findFirstEntry(
   const [opening, current, before] = [tokens[from], last(blocks), blocks[blocks.length - 2]];
   if (!opening || !current || !before || opening.type === "letter") return undefined;
   const at = skipTitles(tokens, from);
-  const entries = beginsQuestion(tokens, at) ? [] : parseEntriesAt(tokens, at);
+  // Only a key's title tells "1. a) 7 b) 11" from options whose question is a blank in a text.
+  const isTitled = () =>
+    opening.type === "key" || opening.type === "answer" || (at > from && isKeyTitle(opening.raw));
+  const isQuestion = beginsQuestion(tokens, at) && !(isTitled() && mayBeEntry(tokens, at));
+  const entries = isQuestion ? [] : parseEntriesAt(tokens, at);
   const [entry] = entries;
   const [question] = entry ? findQuestions(entry.number) : [];
   if (!entry || !question) return undefined;

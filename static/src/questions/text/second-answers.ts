@@ -1,14 +1,13 @@
 /** Compares a question's right answer with what the file says about it elsewhere. */
 
 import { foldAnswer } from "../../answers/fold";
+import { isNameOfOption, parseAnswerLine } from "../answers/correct-options";
 import {
-  isNameOfOption,
-  parseAnswerLine,
   type RawOption,
   resolveAnswer,
   type StatedAnswer,
-} from "../answers/correct-options";
-import { removeMarksAndLabel } from "../answers/plain-key";
+  trimKey,
+} from "../answers/named-options";
 import { setAnswer } from "../answers/without-options";
 import { createNote, createQuestion, type FoundQuestion, last, TOLERATED } from "../model";
 import type { Block } from "./blocks";
@@ -46,7 +45,8 @@ function namesOtherOptions(
   typed: RawOption[],
   { value, line }: StatedAnswer,
 ): boolean {
-  const named = resolveAnswer({ value: removeMarksAndLabel(value), line }, typed);
+  const rights = options.flatMap(({ right }, at) => (right ? [at] : []));
+  const named = resolveAnswer({ value: trimKey(value, typed), line }, typed, [], rights);
   if (!named) return isNameOfOption(value);
   return options.some(({ right }, at) => right !== named.includes(at));
 }

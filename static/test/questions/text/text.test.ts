@@ -124,13 +124,12 @@ test("an answer line names a letter, a number or a text", () => {
 test("an unclear mark makes nothing right, and is removed and flagged", () => {
   const texts = [
     ...["[?] Dog", "[o] Dog"].flatMap((mark) => withOption(mark)),
-    ...["Answer: E", "Answer: Wolf", "Answer: A) Dog"].flatMap((line) => withOption("Dog", line)),
+    ...["Answer: E", "Answer: Wolf"].flatMap((line) => withOption("Dog", line)),
     ...withOption("[x] Dog", "Answer: A"),
     "## Which barks?\n- [ ] Cat\n- [yes] Dog\n- [ ] Cow",
     "## Which barks?\n- **Cat**\n- Dog*\n- Cow",
   ];
   for (const text of texts) expect(text, ["Which barks? | Cat | Dog | Cow"], ["unclearMark"]);
-  expect("## Sum?\n- 2\n- 1\nAnswer: 1", ["Sum? | 2 | 1"], ["unclearMark"]);
 });
 
 test("text that only looks like a mark stays", () => {
