@@ -40,7 +40,7 @@ export const readEntry = (entry: string): string =>
 export interface Extras {
   /** The right spellings of a short answer, or the right numbers, as `-3`, `6e23` or `9.81±0.05`. */
   accepted?: string[] | undefined;
-  /** Capitals and accents count in a short answer. */
+  /** Capitals and accents count in a short answer, and the form in a number. */
   strict?: boolean | undefined;
   unit?: string | undefined;
   /** In a matching question, the answers that belong to nothing. */
@@ -116,6 +116,10 @@ export const FLAGS = [
   "missingFigure",
   "markupShown",
   "unsureFormat",
+  "guessedBlank",
+  "instruction",
+  "joinedLine",
+  "unsureList",
 ] as const;
 /** What a flag may say about the whole file. The page asks about each once. */
 export type Fact =
@@ -130,6 +134,8 @@ export type Fact =
   | "quotes"
   | "numbers"
   | "times"
+  | "blanks"
+  | "instructions"
   | "kinds";
 /** What else was changed, guessed or left out. */
 export const REMARKS = [
@@ -152,6 +158,7 @@ export const REMARKS = [
   "part",
   "moodleGrade",
   "moodleDiffers",
+  "giftLoses",
   "keySplit",
   "keyCut",
 ] as const;
@@ -239,6 +246,8 @@ export interface FoundQuestion extends Extras {
   number?: number | undefined;
   /** It has no number, letters or boxes, as a test would. */
   informal?: boolean;
+  /** It begins with the instruction that stands above its group. */
+  instructed?: boolean;
   /** The import must reorder the options, since their order would give the answer away. */
   shuffle?: boolean;
 }
@@ -275,6 +284,8 @@ export interface SourceLine {
 export interface Accounted extends SourceLine {
   fate: "question" | "key" | "frame" | "skipped" | "unused";
   owner?: number;
+  /** The further questions that it belongs to, as a line of keys does to several. */
+  others?: number[];
 }
 
 export const ROLES = [
@@ -305,6 +316,8 @@ export interface Checked {
   line: number;
   draft: Draft;
   notes: Note[];
+  /** ftweb itself has exported it, so it is to come back unchanged. */
+  exported?: true;
 }
 
 /** The result for one file. `notes` has what belongs to no imported question. */
@@ -321,8 +334,11 @@ export interface Report {
 /** A sheet of a spreadsheet: the rows that are not empty, each with its number in the file. */
 export interface Sheet {
   name: string;
-  /** A row is `hidden` if Excel does not show it, as after filtering. */
-  rows: { line: number; cells: string[]; hidden?: true }[];
+  /**
+   * A row is `hidden` if Excel does not show it, as after filtering. `struck` has the places of the
+   * cells whose whole text is struck out.
+   */
+  rows: { line: number; cells: string[]; hidden?: true; struck?: number[] }[];
 }
 
 /**

@@ -32,9 +32,44 @@ const areLabels = (items: string[]): boolean =>
   items.every((item) => /^[a-h]$/i.test(item)) ||
   items.every((item) => /^\d$/.test(item) && Number(item) <= items.length);
 
+/** Whether a text tells students to match. "Which pair is right?" and "Who won the match?" do not. */
+export const isMatchCommand = (text: string): boolean =>
+  MATCH.test(text.replace(/[^.!:\n]*[?؟？]|\b(?:an?|the|one) (?:match|pair)\b/gi, ""));
+
+/** A remark on an item of a key: "hen (2 legs)", "hen – 2", "1/2 = 0.5". */
+const REMARK = /\s*[(（[][^()（[]*[)）\]]$|\s[-–—=≈]\s.*$/;
+
+const toWords = (text: string): string =>
+  ` ${
+    text
+      .toLowerCase()
+      .match(/\p{sc=Han}|[\p{L}\p{M}]+|\p{N}+/gu)
+      ?.join(" ") ?? text
+  } `;
+
+/**
+ * Returns a key's items as the question lists them, which is without the key's remarks. Flags the
+ * question if an item still says more than the question does, since it may show the solution.
+ */
+function removeRemarks(question: FoundQuestion, items: string[]): string[] {
+  const asked = toWords(question.question);
+  const isListed = (item: string) => asked.includes(toWords(item));
+  const bare = items.map((item) => (isListed(item) ? item : item.replace(REMARK, "")));
+  if (bare.every((item) => item && isListed(item))) return bare;
+  const list = /[:：?.\n]\s*(\S[^]*)/.exec(question.question)?.[1] ?? "";
+  const hasList = list.split(/[,;，、،\n|/]/).length >= Math.max(3, items.length);
+  // Years or ranks may also stand before the items: "1066 Hastings".
+  const areCounted = items.every((item) =>
+    /^\d[\d.,]*:? \p{Lu}\p{Ll}{2}|\p{L}{3},? \d{3,4}$/u.test(item),
+  );
+  const odd = items.find((item) => !isListed(item) && (hasList || areCounted || REMARK.test(item)));
+  if (odd) question.notes.push(createNote("oddOption", question.line, odd));
+  return items;
+}
+
 /** Reads "Oak = acorn; Pine = cone". Below "Match …", a dash or a colon also joins a pair. */
 function trySetListedPairs(question: FoundQuestion, answer: string): boolean {
-  const said = question.kind === "matching" || MATCH.test(question.question);
+  const said = question.kind === "matching" || isMatchCommand(question.question);
   const items = splitItems(answer, [...LISTS, COMMAS]);
   const pairs = items.flatMap(
     (item) =>
@@ -51,7 +86,10 @@ function trySetListedPairs(question: FoundQuestion, answer: string): boolean {
   if (!said && !announced) return false;
   if (!said) question.notes.push(createNote("guessedKind", question.line));
   question.kind = "matching";
-  question.options = pairs.map(({ text, match }) => ({ text, match, right: false }));
+  const shown = matches.some((one) => REMARK.test(one))
+    ? removeRemarks(question, matches)
+    : matches;
+  question.options = texts.map((text, at) => ({ text, match: shown[at], right: false }));
   return true;
 }
 
@@ -86,7 +124,9 @@ function trySetListedOrder(question: FoundQuestion, answer: string): boolean {
     return false;
   if (!said || items.length < 3) question.notes.push(createNote("guessedKind", question.line));
   question.kind = "ordering";
-  question.options = items.map((text) => ({ text, right: false }));
+  const shown = removeRemarks(question, items);
+  question.options = shown.map((text) => ({ text, right: false }));
+  if (String(shown) !== String(items)) question.explanation = answer;
   return true;
 }
 

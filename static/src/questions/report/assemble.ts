@@ -6,6 +6,7 @@
 import type { FindPicture } from "../files/pictures";
 import {
   type Accounted,
+  type Checked,
   createNote,
   FileRefusal,
   LIMITS,
@@ -13,7 +14,7 @@ import {
   type ReaderResult,
   type Report,
 } from "../model";
-import { flagQuestions, type ImportedQuestion } from "./flags";
+import { flagQuestions, type ImportedQuestion, isExported } from "./flags";
 import { validateQuestion } from "./validate";
 
 export function buildReport(reading: ReaderResult, file: string, findPicture: FindPicture): Report {
@@ -33,7 +34,7 @@ export function buildReport(reading: ReaderResult, file: string, findPicture: Fi
   for (const given of found) {
     const checked = validateQuestion(given, findPicture);
     const [used, owner] = [at(given.used), given.line];
-    for (const line of at(given.keyLines)) Object.assign(line, { fate: "key", owner });
+    for (const line of at(given.keyLines)) assignLine(line, "key", owner);
     if ("code" in checked) {
       for (const line of used) Object.assign(line, { fate: "skipped", owner });
       notes.push({ ...checked, lines: used.length });
@@ -46,9 +47,10 @@ export function buildReport(reading: ReaderResult, file: string, findPicture: Fi
       if (
         line.line === owner ||
         line.fate === "frame" ||
+        (line.fate === "question" && given.instructed) ||
         (line.fate === "unused" && holds(line.text))
       )
-        Object.assign(line, { fate: "question", owner });
+        assignLine(line, "question", owner);
   }
   const unused = source.filter(({ fate }) => fate === "unused");
   notes.push(...flagQuestions(results, found, unused));
@@ -62,11 +64,23 @@ export function buildReport(reading: ReaderResult, file: string, findPicture: Fi
     file,
     format: empty ? "" : format,
     title: empty ? "" : title.replace(/[\uFDD0-\uFDEF]/g, "").trim(),
-    questions: results.map(({ line, draft, notes: own }) => ({ line, draft, notes: own })),
+    questions: results.map(toChecked),
     notes: [...others, ...left].map(placed),
     source,
     ...(table && { table }),
   };
+}
+
+function toChecked(result: ImportedQuestion): Checked {
+  const { line, draft, notes } = result;
+  return isExported(result) ? { line, draft, notes, exported: true } : { line, draft, notes };
+}
+
+/** Gives a line to a question. Those that had it before are recorded as its `others`. */
+function assignLine(line: Accounted, fate: Accounted["fate"], owner: number): void {
+  if (line.owner !== undefined && line.owner !== owner) (line.others ??= []).push(line.owner);
+  line.fate = fate;
+  line.owner = owner;
 }
 
 const splitWords = (text: string): string[] =>

@@ -31,7 +31,7 @@ const hasRight = ({ options }: Draft): boolean => options.some(({ right }) => ri
 const hasKey = (draft: Draft): boolean =>
   hasRight(draft) || draft.accepted !== undefined || /^(matching|ordering)$/.test(draft.kind);
 
-const isExported = ({ given }: ImportedQuestion): boolean =>
+export const isExported = ({ given }: ImportedQuestion): boolean =>
   given.exact === true && !given.handwritten;
 
 function addFlag(
@@ -251,8 +251,8 @@ function flagStatements(results: ImportedQuestion[], quiz: boolean): void {
     if (behind && !areTasks) addFlag(result, "telling", behind);
     if (notes.some(({ code }) => code === "telling" || code === "missingList")) continue;
     const isStatement = statements.has(result);
-    if (lines > 2 || repeated.has(given.number) || (isStatement && (scrap || lines > 1)))
-      addFlag(result, "noOptions");
+    const isOdd = !given.instructed && (lines > 2 || (isStatement && (scrap || lines > 1)));
+    if (isOdd || repeated.has(given.number)) addFlag(result, "noOptions");
     else if (isStatement && quiz) addFact(result, "noOptions", "written");
   }
 }

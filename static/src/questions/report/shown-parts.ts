@@ -71,7 +71,7 @@ function findKeyBesideGap({ question, options, accepted = [] }: Draft): string |
 /** Finds a gap that is filled in, in a question without a key: "Bees carry [pollen]." */
 function findFilledGap({ kind, question }: Draft): string | undefined {
   if (kind !== "text" || /[?؟？]/.test(question) || isAboutCode(question)) return undefined;
-  return /(?:^|\s)(\[(?!sic\]|\d+ ?(?:marks?|p))[^[\]\n]{0,30}\p{L}{2}[^[\]\n]{0,30}\])(?!\()/u.exec(
+  return /(?:^|\s)(\[(?!sic\]|[A-Z]{2}\]|\d+ ?(?:marks?|p))[^[\]\n]{0,30}\p{L}{2}[^[\]\n]{0,30}\])(?!\()/u.exec(
     maskCode(question).replace(/^\[[^[\]]*\] (?=\p{Lu})|\[\d[^[\]]*\]$/gu, ""),
   )?.[1];
 }

@@ -100,8 +100,9 @@ function addSettings(given: FoundQuestion, draft: Draft, notes: Note[]): void {
     if (marking) Object.assign(draft, marking);
     else notes.push(createNote("badMarking", line, given.marking));
   }
-  for (const name of ["strict", "shuffled"] as const)
-    if (given[name] && KINDS_BY_SWITCH[name].includes(draft.kind)) draft[name] = true;
+  // A table's column "Case sensitive" says nothing about the form of a number.
+  if (given.strict && draft.kind === "short") draft.strict = true;
+  if (given.shuffled && KINDS_BY_SWITCH.shuffled.includes(draft.kind)) draft.shuffled = true;
 }
 
 function addExplanation(

@@ -45,17 +45,17 @@ const OTHER =
 const OPTION_NAME = new RegExp(`^(?:${OPTION}) (?=[a-h][.:)] )`, "iu");
 
 /** Moves emphasis that begins before a label behind it: `**b) Dog**` becomes `b) **Dog**`. */
-function moveLabelOutOfEmphasis(text: string): string {
+export function moveLabelOutOfEmphasis(text: string): string {
   const [, stars = "", label = "", rest = ""] =
-    /^(\*\*|__)(\p{L}{1,9} ?\d{1,5} ?(?:[-=]+>|: -|[-–—→/:])(?= )|\(?(?:\p{L}{0,9} ?\d{1,5}|\p{L})[.):]|\p{L}{1,9} ?\d{1,5}(?=\*\*|__)|\p{L}{1,9}:)(.*)$/su.exec(
+    /^(\*\*|__|[\uFDD0\uFDD1])(\p{L}{1,9}\s?(?:[nN]?[°º] ?)?\d{1,5}\s?(?:[-=]+>|: -|[-–—→/:：])(?= |\1)|\(?(?:\p{L}{0,9} ?\d{1,5}|\p{L})[.):]|\p{L}{1,9}\s?(?:[nN]?[°º] ?)?\d{1,5}(?=\1)|\p{L}{1,9}:)(.*)$/su.exec(
       text,
     ) ?? [];
   if (!stars) return text;
   if (!rest.startsWith(stars)) return `${label} ${stars}${rest.trimStart()}`;
   // A bold letter alone may mark the answer.
   return /^\(?\p{L}[.)]$/u.test(label)
-    ? `${label} ${stars}${rest.slice(2).trim()}${stars}`
-    : label + rest.slice(2);
+    ? `${label} ${stars}${rest.slice(stars.length).trim()}${stars}`
+    : label + rest.slice(stars.length);
 }
 
 /** Splits the number from a question's text, if it begins with one. */

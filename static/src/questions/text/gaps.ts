@@ -46,22 +46,22 @@ export function takeMoodleGap(question: FoundQuestion, text: string): string {
 
 /** A way to set the answer off in a sentence. */
 interface GapStyle {
-  mark: string;
   /** Its first group is the answer. */
   pattern: RegExp;
-  /** Whether a file may use it for nothing else, or also for stress, or for any remark. */
-  use: "gap" | "stress" | "remark";
+  /** Whether it is a format's sign, or mostly a gap, or also used for stress, or for any remark. */
+  use: "sign" | "gap" | "stress" | "remark";
 }
 
 const GAP_STYLES: GapStyle[] = [
-  { mark: "[[…]]", pattern: /\[\[([^[\]\n]+)\]\]/g, use: "gap" },
-  { mark: "{{…}}", pattern: /\{\{(?:c\d+::)?([^{}\n]+)\}\}/g, use: "gap" },
-  { mark: "[…]", pattern: /[[【]([^[\]【】\n]+)[\]】]/g, use: "gap" },
-  { mark: "{…}", pattern: /\{([^{}\n]+)\}/g, use: "gap" },
-  { mark: "_…_", pattern: /_{1,9}([^_\s](?:[^_\n]{0,60}[^_\s])?)_{1,9}/g, use: "stress" },
-  { mark: "**…**", pattern: /\*\*([^*\n]+)\*\*/g, use: "stress" },
-  { mark: "*…*", pattern: /\\?\*([^*\\\n]+)\\?\*/g, use: "stress" },
-  { mark: "(…)", pattern: /[(（]([^()（）\n]+)[)）]/g, use: "remark" },
+  { pattern: /\{\{c\d+::([^{}\n]+)\}\}/g, use: "sign" },
+  { pattern: /\[\[([^[\]\n]+)\]\]/g, use: "gap" },
+  { pattern: /\{\{([^{}\n]+)\}\}/g, use: "gap" },
+  { pattern: /[[【]([^[\]【】\n]+)[\]】]/g, use: "gap" },
+  { pattern: /\{([^{}\n]+)\}/g, use: "gap" },
+  { pattern: /_{1,9}([^_\s](?:[^_\n]{0,60}[^_\s])?)_{1,9}/g, use: "stress" },
+  { pattern: /\*\*([^*\n]+)\*\*/g, use: "stress" },
+  { pattern: /\\?\*([^*\\\n]+)\\?\*/g, use: "stress" },
+  { pattern: /[(（]([^()（）\n]+)[)）]/g, use: "remark" },
 ];
 
 const INSTRUCTION =
@@ -88,6 +88,10 @@ const isAside = (inside: string): boolean =>
     inside,
   ) ||
   removeMarksAndLabel(`x(${inside})`) === "x";
+
+/** Whether brackets may be mathematics: the segment "[AB]", the set "{a, b}" or "{x | x > 0}". */
+const isNotation = ([, inside = ""]: RegExpExecArray): boolean =>
+  /^(?:[A-Z]['′’₀-₉]?){2}$|^-?\w(?: ?[,;] ?-?\w)+$|^\w ?[|:∈]/.test(inside);
 
 /** Finds the gaps of one style that stand within a sentence, and not behind it or in a name. */
 function findGaps(text: string, { pattern }: GapStyle): RegExpExecArray[] {
@@ -118,7 +122,7 @@ function blankGaps(question: FoundQuestion, gaps: RegExpExecArray[]): string[] {
 /** Blanks a gap that repeats the question's answer line: "Bees carry [pollen]." */
 function blankAnsweredGap(question: FoundQuestion): void {
   const accepted = new Set(question.accepted?.map((one) => foldAnswer(one)));
-  const gaps = GAP_STYLES.filter(({ use }) => use === "gap")
+  const gaps = GAP_STYLES.filter(({ use }) => use === "sign" || use === "gap")
     .flatMap((style) => findGaps(question.question, style))
     .filter(([, inside = ""]) => accepted.has(foldAnswer(inside)));
   if (gaps.length === 0) return;
@@ -130,9 +134,8 @@ function blankAnsweredGap(question: FoundQuestion): void {
 /**
  * Turns the sentences that show their answer into questions with a blank.
  *
- * Brackets need a second sign, or are flagged: a second sentence with them, or an instruction such as
- * "Fill in the blanks". Stress counts only if most sentences have it, and is flagged without the
- * instruction. Round brackets need both signs, and are always flagged.
+ * Without a format's own sign, that is a guess about the whole file. It is made for stress only if
+ * most sentences have it, and for round brackets only below an instruction such as "Fill in the blanks".
  */
 export function takeMarkedGaps(found: FoundQuestion[], tokens: Token[]): void {
   const sentences = found.filter(
@@ -143,25 +146,24 @@ export function takeMarkedGaps(found: FoundQuestion[], tokens: Token[]): void {
     ({ kind = "short", accepted, keyLines = [] }) =>
       /^(short|number)$/.test(kind) && !accepted && keyLines.length === 0,
   );
-  const isInstructed = keyless.length > 0 && tokens.some(isInstruction);
   let open = keyless;
   for (const style of GAP_STYLES) {
+    const isWeak = style.use === "stress" || style.use === "remark";
     const gapped = open.filter(
       ({ question }) =>
-        (style.use === "gap" || isOneSentence(question)) && findGaps(question, style).length > 0,
+        (!isWeak || isOneSentence(question)) && findGaps(question, style).length > 0,
     );
-    const isHabit =
-      gapped.length > 1 && (style.use === "gap" || gapped.length * 2 > keyless.length);
-    const signs = Number(isInstructed) + Number(isHabit);
-    if (!{ gap: true, stress: isHabit, remark: signs > 1 }[style.use]) continue;
-    const isSure = { gap: signs > 0, stress: signs > 1, remark: false }[style.use];
+    if (gapped.every(({ question }) => findGaps(question, style).every(isNotation))) continue;
+    if (isWeak && gapped.length <= Math.max(1, keyless.length / 2)) continue;
+    if (style.use === "remark" && !tokens.some(isInstruction)) continue;
     for (const question of gapped) {
+      const { line, notes } = question;
       const answer = blankGaps(question, findGaps(question.question, style)).join("; ");
       setAnswer(question, [answer]);
-      if (!isSure) question.notes.push(createNote("guessedMark", question.line, style.mark));
+      if (style.use !== "sign")
+        notes.push({ ...createNote("guessedBlank", line, answer), fact: "blanks" });
       // "[is / are]" may be a choice, of which one is wrong.
-      else if (answer.includes(" / "))
-        question.notes.push(createNote("twoReadings", question.line, answer));
+      if (answer.includes(" / ")) notes.push(createNote("twoReadings", line, answer));
     }
     const taken = new Set(gapped);
     open = open.filter((one) => !taken.has(one));

@@ -3,6 +3,7 @@
 import { type Columns, last, type ReaderResult } from "../model";
 import { detectRoles, isHeader, type Row } from "../tables/columns";
 import { readEmbeddedTable, readSheet } from "../tables/table";
+import { isKeyAcross } from "./key-lines";
 import { readMarkdown } from "./markdown";
 
 /** The line of dashes below a table's header. */
@@ -44,7 +45,7 @@ export const hasQuizQuestions = ({ found }: ReaderResult): boolean =>
 
 /** Whether a table holds questions. An answer key has a column "Question" too, but no options. */
 function isQuestionTable([head, , ...body]: Row[], besideOthers: boolean): boolean {
-  if (!head || !isHeader(head)) return false;
+  if (!head || !isHeader(head) || isKeyAcross([head.cells, body[0]?.cells ?? []])) return false;
   const roles = detectRoles(head.cells);
   const counts = body.every(({ cells }) =>
     /^\W*\p{L}*\W*\d+\W*$/u.test(cells[roles.lastIndexOf("question")]?.slice(0, 50) ?? ""),

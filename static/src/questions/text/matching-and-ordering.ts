@@ -1,7 +1,8 @@
 /** Recognises matching and ordering questions in a text, as people type them. */
 
-import { matchByLabel, matchByText, type RawOption } from "../answers/correct-options";
 import { MATCH, ORDER } from "../answers/keywords";
+import { isMatchCommand } from "../answers/listed-items";
+import { matchByLabel, matchByText, type RawOption } from "../answers/named-options";
 import { parsePair } from "../answers/without-options";
 import { createNote, type FoundQuestion } from "../model";
 
@@ -73,7 +74,8 @@ export function trySetPairs(question: FoundQuestion): boolean {
   const joined =
     options.every(({ text }) => parsePair(text)) &&
     !pairs.some(({ match }) => /^\(?\w[.)] /.test(match));
-  if (!kind && !(said && joined)) question.notes.push(createNote("guessedKind", question.line));
+  if (!kind && !(joined && isMatchCommand(question.question)))
+    question.notes.push(createNote("guessedKind", question.line));
   question.kind = "matching";
   question.options = pairs.map(({ text, match }) => ({ text, match, right: false }));
   return true;

@@ -229,8 +229,9 @@ export function addNumberedLine(tokens: Token[], at: number, blocks: Block[]): n
     return at;
   }
   if (tryAddListToQuestion(list, current, blocks)) return lastItem;
-  if (continuesNumberedOptions(current, token) && !isOption(tokens[at + 1]))
-    current.options.push([token]);
+  const next = tokens[at + 1];
+  const hasOwnOptions = isOption(next) && Number(next?.label) !== Number(token.label) + 1;
+  if (continuesNumberedOptions(current, token) && !hasOwnOptions) current.options.push([token]);
   else blocks.push(createBlock([token]));
   return at;
 }

@@ -1,28 +1,29 @@
 /** Turns a block of lines into a question, and records which lines it has used. */
 
-import {
-  markCorrectOptions,
-  matchByList,
-  matchByText,
-  parseAnswerLine,
-  type RawOption,
-  resolveAnswer,
-  type StatedAnswer,
-  takeBox,
-} from "../answers/correct-options";
+import { markCorrectOptions, parseAnswerLine, takeBox } from "../answers/correct-options";
 import type { MarkUse } from "../answers/emphasis";
 import { looksLikeQuestion, ORDER, parseKind, setTime } from "../answers/keywords";
 import { trySetListedItems } from "../answers/listed-items";
-import { removeMarksAndLabel } from "../answers/plain-key";
+import {
+  type KeyStyles,
+  matchByList,
+  matchByText,
+  type RawOption,
+  resolveAnswer,
+  type StatedAnswer,
+  trimKey,
+} from "../answers/named-options";
 import { addExplanation, isTrueOrFalse, parsePair, setAnswer } from "../answers/without-options";
 import { createNote, createQuestion, type FoundQuestion, last, toLetter } from "../model";
 import { type Block, isAnswerBox, isPlaceholder } from "./blocks";
 import { takeLetter } from "./classify-line";
 import { takeMoodleGap } from "./gaps";
+import { findLineInOption, finishLastOption } from "./joined-lines";
+import { takeLetteredParts } from "./lettered-parts";
 import { trySetLinkedLists, trySetOrder, trySetPairs } from "./matching-and-ordering";
-import { continuesOption } from "./option-lines";
 import { countJoinedAnswers, noteDisagreements } from "./second-answers";
 import { listLineNumbers, type Token } from "./tokens";
+import { takeUnkeyedParts } from "./unkeyed-parts";
 
 /** What holds for all questions of a file. */
 export interface TextStyle {
@@ -32,6 +33,8 @@ export interface TextStyle {
   boxes: boolean;
   /** Collects the marks that are not certain, which are weighed when all questions are read. */
   uses: MarkUse[];
+  /** Lists how the file's keys name their options, for a key that has two readings. */
+  getKeyStyles: () => KeyStyles;
 }
 
 /** Reads a block as a question, and adds the tokens that it uses to `taken`. */
@@ -40,6 +43,8 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
   const line = (head ?? block.options[0]?.[0])?.line ?? 0;
   const question = createQuestion(line, { number: Number(head?.label) || undefined });
   const settings = readSettings(block, question);
+  takeLetteredParts(block, question, listRawOptions);
+  takeUnkeyedParts(block, question);
   const given = takeAnswerLines(block, question);
   const keyed = readKeyEntry(block, question);
   const inline = given.map(({ text, line: at }) => ({ value: text, line: at }));
@@ -49,6 +54,8 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
   const guess = given.some(({ label }) => label === "guess") ? "…: B" : undefined;
   const filled = takeFilledInAnswer(block, answers);
   finishLastOption(block);
+  const joined = findLineInOption(block);
+  if (joined) question.notes.push(createNote("joinedLine", line, joined));
   takeOptionsFromStem(block, answers[0]);
   const stem = removeHints(block.stem, question);
   const options = block.options.flat();
@@ -155,7 +162,9 @@ function takeAnswerLines({ stem, options, settings }: Block, question: FoundQues
   )
     given.push(...options.splice(0).map(([one]) => one));
   const arrow = /^(?:[→⇒➡👉]\uFE0F?|[-=]+>|[AR]\d* ?[:/]+)\s*(?=\S)/u;
-  const from = stem.findIndex(({ text }, at) => at > 0 && arrow.test(text));
+  const from = stem.findIndex(
+    ({ text }, at) => at > 0 && arrow.test(text) && !text.includes("___"),
+  );
   if (from > 0 && options.length + given.length === 0) {
     const lines = stem.splice(from);
     const text = joinLines(lines).replace(arrow, "");
@@ -206,9 +215,9 @@ function readAnswers(
 ): void {
   const typed = listRawOptions(block);
   const stated = answers.map(({ value, line }) => ({
-    // "B [1 mark]" names an option, unless an option reads just so.
-    value: typed.length === 0 || matchByText(value, typed) ? value : removeMarksAndLabel(value),
+    value: typed.length === 0 ? value : trimKey(value, typed),
     line,
+    getKeyStyles: style.getKeyStyles,
   }));
   const [answer] = stated;
   const values = stated.map(({ value }) => convertText(value, style));
@@ -434,33 +443,6 @@ function takeVerdictWithReason({ stem, options }: Block, answers: StatedAnswer[]
 }
 
 /**
- * Gives the last option the code or the line below it, if the others have such lines too, or if it
- * has no text of its own.
- */
-function finishLastOption({ options, rest }: Block): void {
-  const option = last(options);
-  if (!option) return;
-  const from = rest.findIndex(({ line }) => line > option[0].line);
-  const coded = options
-    .slice(0, -1)
-    .some((one) => one.some(({ type }) => type === "code" || type === "picture"));
-  const wrapped = options.slice(0, -1).some((one) => one.some(({ type }) => type === "text"));
-  for (let next = rest[from]; next && continuesOption(next, option); next = rest[from]) {
-    const placeholder =
-      option.length === 1 &&
-      isPlaceholder(option[0].text) &&
-      (coded || !/^\w/.test(option[0].text));
-    const fits =
-      next.type === "text"
-        ? next.indent > option[0].indent || (wrapped && /^\p{Ll}/u.test(next.text))
-        : coded && option.length === 1;
-    if (!placeholder && !fits) break;
-    option.push(next);
-    rest.splice(from, 1);
-  }
-}
-
-/**
  * Moves options without bullets out of the stem. They are known by a mark, or by an answer line
  * that repeats one.
  */
@@ -511,7 +493,7 @@ function removeHints(stem: Token[], question: FoundQuestion): Token[] {
   });
 }
 
-function listRawOptions({ options }: Block): RawOption[] {
+export function listRawOptions({ options }: Block): RawOption[] {
   const letters = options.map(([first]) =>
     first.type === "bullet" ? takeLetter(first.text) : undefined,
   );

@@ -14,8 +14,11 @@ import { convertMarkdown, convertPlainText, convertStylesToMarkup } from "../mar
 import { createNote, last, type ReaderResult, type SourceLine } from "../model";
 import type { Block } from "./blocks";
 import { convertStarredBlanks, takeMarkedGaps } from "./gaps";
+import { addInstruction, takeIntroductions } from "./instructions";
+import { splitOffHeading } from "./joined-lines";
+import { watchKeyStyles } from "./key-styles";
 import { buildOutline } from "./outline";
-import { readBlock, type TextStyle } from "./question";
+import { listRawOptions, readBlock, type TextStyle } from "./question";
 import { reclassifyTokens } from "./reclassify";
 import { tokenize } from "./tokenize";
 import { type Line, listLineNumbers, type Token } from "./tokens";
@@ -47,23 +50,29 @@ export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
     convert: markdown ? (text) => convertMarkdown(text).text : convertPlainText,
     boxes: tokens.some(({ box }) => box === ""),
     uses: [],
+    getKeyStyles: watchKeyStyles(blocks, listRawOptions),
   };
   const levels = new Set(
     blocks.filter(({ options }) => options.length > 0).map(({ stem }) => stem[0]?.level),
   );
 
-  let title = tokens.find(({ type }) => type === "title");
-  const asked = blocks.filter((block, at) => {
-    if (isQuestion(block, blocks[at + 1], levels)) return true;
-    const first = [...block.stem, ...block.rest].find(({ type }) => type !== "rule");
-    if (at < 2 && first && /^(heading|text)$/.test(first.type) && !looksLikeQuestion(first.text))
-      title ??= first;
-    return false;
-  });
+  const asked = blocks.filter((block, at) => isQuestion(block, blocks[at + 1], levels));
+  const joined = splitOffHeading(blocks, asked);
+  let title = tokens.find(({ type }) => type === "title") ?? findTitle(blocks, asked);
+  const introductions = takeIntroductions(blocks, asked);
   const taken = new Set<Token>();
   const found = asked.map((block) => readBlock(block, style, taken));
+  if (joined) found[0]?.notes.push(createNote("joinedLine", joined.line, joined.text));
   weighMarks(found, style.uses);
   takeMarkedGaps(found, tokens);
+  // Where later groups have a line above them too, a plain first line is one of those.
+  const isOneGroup = introductions.filter(({ places }) => places.length > 0).length < 2;
+  const sureTitle = isOneGroup || title?.type !== "text" ? title : undefined;
+  for (const introduction of introductions) {
+    const group = introduction.places.flatMap((at) => found[at] ?? []);
+    for (const one of addInstruction(group, introduction, sureTitle, style.convert)) taken.add(one);
+  }
+  if (title?.type === "text" && taken.has(title)) title = undefined;
   // What is understood of these is not their words.
   const understood = all.filter(
     (one) =>
@@ -90,6 +99,14 @@ export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
   };
 }
 
+/** Finds the first line above the questions, unless it asks something. */
+const findTitle = (blocks: Block[], asked: Block[]): Token | undefined =>
+  blocks
+    .slice(0, 2)
+    .filter((block) => !asked.includes(block))
+    .map(({ stem, rest }) => [...stem, ...rest].find(({ type }) => type !== "rule"))
+    .find((one) => one && /^(heading|text)$/.test(one.type) && !looksLikeQuestion(one.text));
+
 /**
  * Whether a block is a question. A heading without options may be a title, a section, or a question
  * with written answers.
@@ -100,7 +117,9 @@ function isQuestion(
   levels: Set<number | undefined>,
 ): boolean {
   const [head] = stem;
-  if (options.length + key.length > 0) return true;
+  // One letter by itself heads a section: "A. Round these."
+  if (options.length + key.length > (head || options[0]?.[0].type !== "letter" ? 0 : 1))
+    return true;
   if (head === undefined || head.section) return false;
   if (
     head.type !== "heading" ||
@@ -110,6 +129,8 @@ function isQuestion(
     return true;
   const below = next?.stem[0];
   const level = head.level ?? 1;
+  // A heading that asks may still head a list of questions: "For or since?"
+  if (below?.type === "number" && below.label === "1" && !head.label) return false;
   if (below && (below.type !== "heading" ? !/[?؟？]/.test(head.text) : (below.level ?? 1) > level))
     return false;
   return (

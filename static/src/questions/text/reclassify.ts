@@ -2,6 +2,7 @@
 
 import { looksLikeQuestion, parseKind } from "../answers/keywords";
 import { hasFirstLetter, isAnswerBox, isOption } from "./blocks";
+import { moveLabelOutOfEmphasis } from "./classify-line";
 import type { Token } from "./tokens";
 import {
   markPlainLinesAsOptions,
@@ -21,7 +22,7 @@ export function reclassifyTokens(given: Token[]): Token[] {
     // In "3. ( ) barks", with options below it, the brackets are a blank.
     if (token.type === "number" && token.box === "" && hasFirstLetter(tokens[at + 1] ?? token))
       Object.assign(token, { box: undefined, text: `( ) ${token.text}` });
-    markAnswerLetter(token, tokens[at - (tokens[at - 1]?.type === "rule" ? 2 : 1)], tokens[at + 1]);
+    if (token.type === "text") markAnswerBelowOptions(tokens, at, token);
     if (token.type === "number" || (!isOption(token) && endsWithQuestionMark(token)))
       markOptionsAroundSign(tokens, at + 1);
   });
@@ -31,7 +32,7 @@ export function reclassifyTokens(given: Token[]): Token[] {
 }
 
 /** A word or a tag, a number, and the question. */
-const PREFIXED = /^([^\s\d]{1,16}) ?(\d{1,4})[.)] +(\S.*)$/s;
+const PREFIXED = /^([^\s\d]{1,16}) ?(\d{1,4})(?:[.)]|\s?:) +(\S.*)$/s;
 
 /** Whether a prefix is a tag, and no word of the question: "@sata", "[MC]". */
 const isTag = (prefix: string): boolean =>
@@ -43,7 +44,8 @@ const isTag = (prefix: string): boolean =>
  */
 function markPrefixedQuestions(tokens: Token[]): void {
   const found = tokens.flatMap((token, at) => {
-    const [, prefix, label, text] = (token.type === "text" && PREFIXED.exec(token.text)) || [];
+    const [, prefix, label, text] =
+      (token.type === "text" && PREFIXED.exec(moveLabelOutOfEmphasis(token.text))) || [];
     const next = tokens[at + 1];
     if (!prefix || token.section || /[*_`\uFDD0-\uFDEF]/.test(prefix)) return [];
     const tagged = isTag(prefix);
@@ -80,21 +82,21 @@ function markUnpunctuatedNumbers(tokens: Token[]): void {
 
 /**
  * Marks a letter below the options as the answer. It stands alone, or behind a word of any
- * language.
+ * language. Behind a word, an option's text is an answer too: "Rpta= ocho".
  */
-function markAnswerLetter(token: Token, before: Token | undefined, next: Token | undefined): void {
-  if (
-    token.type !== "text" ||
-    !isOption(before) ||
-    before?.box !== undefined ||
-    (isOption(next) && !next?.apart)
-  )
-    return;
-  const text =
-    /^(?:[\p{L}\p{M}' ]{1,25}[:：]|→|[-=]>)?\s*([A-H]{1,4}|[a-hA-H](?:, ?[a-hA-H])*|[a-hA-H]\).*)\.?$/u.exec(
+function markAnswerBelowOptions(tokens: Token[], at: number, token: Token): void {
+  const [before, next] = [tokens[at - (tokens[at - 1]?.type === "rule" ? 2 : 1)], tokens[at + 1]];
+  if (!isOption(before) || before?.box !== undefined || (isOption(next) && !next?.apart)) return;
+  const [, label, text = ""] =
+    /^([\p{L}\p{M}.' ]{1,25}[:：=](?!>)|→|[-=]>)?\s*(.*?)\.?$/su.exec(
       token.text.replace(/[*\uFDD0\uFDD1]/g, ""),
-    )?.[1];
-  if (text) Object.assign(token, { type: "answer", text, label: "guess" });
+    ) ?? [];
+  const isRepeated = (one: Token) => isOption(one) && one.text.toLowerCase() === text.toLowerCase();
+  if (
+    /^(?:[A-H]{1,4}|[a-hA-H](?:, ?[a-hA-H])*|[a-hA-H]\).*)$/.test(text) ||
+    (label && text && tokens.slice(Math.max(0, at - 6), at).some(isRepeated))
+  )
+    Object.assign(token, { type: "answer", text, label: "guess" });
 }
 
 const hasCorrectSign = ({ type, raw }: Token) => type === "bullet" && /^[*+✓✔✅]/u.test(raw);

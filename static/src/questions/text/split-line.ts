@@ -48,7 +48,13 @@ function splitOptions(text: string, next: string): string[] {
     (/a/i.test(first[1] ?? "") && !/^\s*[-*+]\s/.test(text) && !/^\s*[-*+]\s/.test(next));
   // Two options on a line have two more above or below them.
   const paired = /[ce]/i.test(first[1] ?? "") || /^[cC][.] .* [dD][.] /.test(next.trim());
+  // In "C. D. Hume", the second letter is an initial.
+  const isBare = labels.some(
+    (one, at) =>
+      at > 0 && text.slice(labels[at - 1]?.index, one.index).trim() === labels[at - 1]?.[0],
+  );
   if (
+    isBare ||
     !ordered ||
     !begins ||
     (!wide && (continued || (labels.length < 3 && first[2] === "." && !paired)))

@@ -15,29 +15,24 @@ const GAPS = [
   "short: A plant takes up water through its ___. | =roots",
   "short: Bees carry ___ from one flower to the next. | =pollen",
 ];
+const GUESSED = GAPS.map((one) => `${one} !guessedBlank`);
 const writeGaps = (mark: string): string =>
   `1. A plant takes up water through its ${mark.replace("@", "roots")}.\n\n2. Bees carry ${mark.replace("@", "pollen")} from one flower to the next.`;
 
 test("an answer in the place of its blank is taken out", () => {
-  for (const mark of [
-    "[@]",
-    "[[@]]",
-    "{@}",
-    "{{c1::@}}",
-    "【@】",
-    "{1:SHORTANSWER:=@}",
-    "{:SA:=@}",
-  ])
+  for (const mark of ["{{c1::@}}", "{1:SHORTANSWER:=@}", "{:SA:=@}", "{=@}"])
     expect(toWord(writeGaps(mark)), ...GAPS);
-  for (const mark of ["[@]", "[[@]]", "{@}"]) expect(writeGaps(mark), ...GAPS);
-  expect(toWord(writeGaps("{=@}")), ...GAPS);
-  expect("1. [Bees] carry pollen.", "short: ___ carry pollen. | =Bees !guessedMark");
+  for (const mark of ["[@]", "[[@]]", "{@}", "【@】"]) {
+    expect(toWord(writeGaps(mark)), ...GUESSED);
+    expect(writeGaps(mark), ...GUESSED);
+  }
+  expect("1. [Bees] carry pollen.", "short: ___ carry pollen. | =Bees !guessedBlank");
   expect("1. Bees carry [pollen].\nAnswer: pollen", "short: Bees carry ___. | =pollen");
   expect(
     "1. A week has [7] days.\n2. [Bees] carry [pollen].\n3. It is [grey|gray].",
-    "number: A week has ___ days. | =7",
-    "___ carry ___. | (Bees; pollen)",
-    "short: It is ___. | =grey | =gray | =~~ grey | gray",
+    "number: A week has ___ days. | =7 !guessedBlank",
+    "___ carry ___. | (Bees; pollen) !guessedBlank",
+    "short: It is ___. | =grey | =gray | =~~ grey | gray !guessedBlank",
   );
   expect(toWord("1. Oaks have {1:MC:cones~=acorns}."), "Oaks have ___. | cones | +acorns");
   assert.ok(codes(read(toWord("1. {1:SA:=Bees} carry {1:SA:=pollen}."))).includes("otherKind"));
@@ -49,14 +44,14 @@ test("a star in brackets is a blank, and several blanks make a written question"
     "short: A ___ has acorns. | =oak",
     "___ and ___ make honey. | (Bees; flowers)",
   );
-  expect("1. [Bees] carry [pollen].\nkind: short", "___ carry ___. | (Bees; pollen) !guessedMark");
+  expect("1. [Bees] carry [pollen].\nkind: short", "___ carry ___. | (Bees; pollen) !guessedBlank");
 });
 
 test("stress within a sentence is an answer only with further signs", () => {
-  expect(writeGaps("___@___"), ...GAPS.map((one) => `${one} !guessedMark`));
-  expect(writeGaps("**@**"), ...GAPS.map((one) => `${one} !guessedMark`));
-  expect(`# Fill in the blanks\n\n${writeGaps("**@**")}`, ...GAPS);
-  expect(`# Lückentext\n\n${writeGaps("(@)")}`, ...GAPS.map((one) => `${one} !guessedMark`));
+  expect(writeGaps("___@___"), ...GUESSED);
+  expect(writeGaps("**@**"), ...GUESSED);
+  expect(`# Fill in the blanks\n\n${writeGaps("**@**")}`, ...GUESSED);
+  expect(`# Lückentext\n\n${writeGaps("(@)")}`, ...GUESSED);
   const underlined = writeGaps("|@|")
     .split("\n\n")
     .map((line) =>
@@ -66,7 +61,7 @@ test("stress within a sentence is an answer only with further signs", () => {
     docx(
       ["Fill in the gaps", ...underlined.map((runs) => runs.join(""))].map((one) => paragraph(one)),
     ),
-    ...GAPS,
+    ...GUESSED,
   );
 });
 
