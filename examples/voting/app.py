@@ -28,6 +28,7 @@ import erasing  # noqa: F401
 import filing  # noqa: F401 - this and the others that are unused have further handlers
 import late_votes  # noqa: F401
 import lessons
+import numerals
 import paced  # noqa: F401
 import preparing  # noqa: F401
 import rounds
@@ -102,6 +103,8 @@ def tally(source: Source, poll_id: str) -> Reply:
         if poll["kind"] in WRITTEN:  # what was written in another lesson is not for students
             find_poll(state, poll_id, presenter=source.presenter)
         counts = ballots.count(poll, with_secret=source.presenter and poll["kind"] == "text")
+        if poll["kind"] == "number":
+            counts = numerals.count_decimals(counts)
         return {"poll_id": poll_id, "counts": counts, "voters": poll["voters"]}
 
 

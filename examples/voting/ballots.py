@@ -21,6 +21,7 @@ from collections import Counter
 from typing import Any, Final
 
 from folds import choose_fold
+from numerals import FRACTION
 from questions import ARRANGED, WRITTEN, clean
 
 from ftweb import Refusal
@@ -94,10 +95,12 @@ def check_text(text: str, chars: int) -> str:
 
 
 def check_number(text: str) -> str:
-    """Return a number with a decimal point, or refuse it. ``1,500`` has two readings."""
+    """Return a fraction or a number with a point, or refuse it. ``1,500`` has two readings."""
+    if re.fullmatch(FRACTION, text, re.ASCII):
+        return text
     number = text.replace(",", ".")
     if not re.fullmatch(_NUMBER, text, re.ASCII) or not math.isfinite(float(number)):
-        raise Refusal("bad_choice", "Write a number such as 1500, -1.5 or 6e23.")
+        raise Refusal("bad_choice", "Write a number such as 1500, -1.5, 3/4 or 6e23.")
     return number
 
 

@@ -2,6 +2,7 @@
 
 A poll is marked by the rules that held when it was asked, so a better rule never changes a finished
 lesson. Its member ``rules`` names them. A poll without it was asked by ftweb 1.2 or earlier.
+From rules 3 on, the ballot of a number has the form in which it was typed (``numerals.py``).
 """
 
 from __future__ import annotations
@@ -10,13 +11,18 @@ from collections.abc import Sequence
 from typing import Final, NotRequired, TypedDict
 
 from ballots import spelling
-from spelling import fold_answer
+from numerals import has_form_of, is_same_numeral, read_value
+from spelling import fold_answer, is_spelling_of
 
-RULES: Final = 2
+RULES: Final = 3
 """The rules for polls that are asked today."""
 
 TOLERATED: Final = "~~ "
 """The prefix of a key's entry that counts, but that students are not shown."""
+
+REFUSED: Final = f"{TOLERATED}✗ "
+"""The prefix of an answer that earns nothing, although leniency would take it. To ftweb 1.3, such
+an entry is a hidden answer that nobody types."""
 
 ROUNDING: Final = 1e-15
 """In binary, 9.86 - 9.81 is not quite 0.05."""
@@ -42,7 +48,7 @@ def compute_credit(poll: MarkedPoll, choice: str | list[str]) -> float:
     """Return how right a choice is, from 0 to 1. Choosing every option earns no partial credit."""
     right = poll["right"]
     if isinstance(choice, str):
-        return float(any(_is_accepted(poll, choice, one.removeprefix(TOLERATED)) for one in right))
+        return float(_is_right(poll, choice))
     if poll["kind"] == "ordering":
         share = _compute_order_credit(poll, choice)
     elif poll["kind"] == "matching":
@@ -53,15 +59,40 @@ def compute_credit(poll: MarkedPoll, choice: str | list[str]) -> float:
     return share if poll.get("partial") else float(share == 1)
 
 
-def _is_accepted(poll: MarkedPoll, answer: str, accepted: str) -> bool:
+def _is_right(poll: MarkedPoll, answer: str) -> bool:
+    """Whether the key takes an answer. A refusal never hits one that the key itself lists."""
+    refused = [one.removeprefix(REFUSED) for one in poll["right"] if one.startswith(REFUSED)]
+    listed = [one.removeprefix(TOLERATED) for one in poll["right"] if not one.startswith(REFUSED)]
+    is_refused = any(_is_written_as(poll, answer, one) for one in refused)
+    fits = _is_written_as if is_refused else _is_accepted
+    return any(fits(poll, answer, one) for one in listed)
+
+
+def _has_forms(poll: MarkedPoll) -> bool:
+    """Whether a number's ballots say how they were typed. Earlier ones have only the value."""
+    return poll.get("rules", 0) >= 3
+
+
+def _is_written_as(poll: MarkedPoll, answer: str, entry: str) -> bool:
     if poll["kind"] == "number":
-        value, tolerance, *_ = map(float, f"{accepted}±0".split("±"))
-        return abs(float(answer) - value) <= tolerance + ROUNDING * (abs(value) + tolerance)
+        return _has_forms(poll) and is_same_numeral(answer, entry.partition("±")[0])
+    return _is_accepted({**poll, "strict": True}, answer, entry)
+
+
+def _is_accepted(poll: MarkedPoll, answer: str, accepted: str) -> bool:
+    strict = poll.get("strict", False)
+    if poll["kind"] == "number":
+        numeral, _, width = accepted.partition("±")
+        if strict and _has_forms(poll) and not has_form_of(answer, numeral):
+            return False
+        value, tolerance = read_value(numeral), float(width or 0)
+        return abs(read_value(answer) - value) <= tolerance + ROUNDING * (abs(value) + tolerance)
     if poll["kind"] != "short":
         return answer == accepted
     if "rules" not in poll:
         return spelling(poll, answer) == spelling(poll, accepted)
-    strict = poll.get("strict", False)
+    if poll["rules"] >= 3:
+        return is_spelling_of(answer, accepted, strict=strict)
     return fold_answer(answer, strict=strict) == fold_answer(accepted, strict=strict)
 
 

@@ -110,7 +110,7 @@ def _extras(draft: Draft) -> dict[str, Any]:
         "partial": kind in ("multiple", *ARRANGED) and draft.partial,
         "targets": kind == "matching" and check_options(kind, draft.targets or []),
         "unit": kind == "number" and unit,
-        "strict": kind == "short" and draft.strict,
+        "strict": kind in ("short", "number") and draft.strict,
         "shuffled": kind in ("single", "multiple", "ranking") and draft.shuffled,
         "page": kind == "slide" and draft.page,
         "_explanation": kind != "slide" and draft.explanation,

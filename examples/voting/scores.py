@@ -20,7 +20,8 @@ import msgspec
 import rounds
 import seats
 from cards import publish_names
-from marking import TOLERATED, compute_credit
+from marking import REFUSED, TOLERATED, compute_credit
+from numerals import FRACTION
 from questions import ARRANGED, SOLVED
 from roll import Earlier, copy_students, get_roll, list_attendees
 
@@ -29,7 +30,8 @@ from ftweb import Refusal
 POINTS: Final = 1000
 """Points for a right answer. With a timer they fall to half as the time runs out."""
 LEADERS: Final = 5
-_RANGE: Final = rf"({TOLERATED})?-?\d+(\.\d+)?(e[-+]?\d+)?(±\d+(\.\d+)?(e[-+]?\d+)?)?"
+_DIGITS: Final = r"\d+(\.\d+)?(e[-+]?\d+)?"
+_RANGE: Final = rf"({REFUSED}|{TOLERATED})?({FRACTION}|-?{_DIGITS})(±{_DIGITS})?"
 
 
 def right_options(poll: Any, key: str) -> list[str]:

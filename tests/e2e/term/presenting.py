@@ -76,7 +76,7 @@ async def open_other_views(school):
 @chapter.add_step
 async def accept_typed_answers(school):
     poll_id = await school.ask("short", "Which is the largest?", key='["Jupiter"]:salt')
-    for typed in ("Jupiter", "Jupitter", "Zeus", "Mars"):
+    for typed in ("jupiter", "Jupitter", "Zeus", "Mars"):
         await school.join(ballots={poll_id: typed})
     stage = school.page.locator("#stage")
     await school.advance("Reveal")
@@ -85,6 +85,9 @@ async def accept_typed_answers(school):
     await expect(stage).to_contain_text("Right: 2 of 4")
     await school.press_label("Accept: Zeus", stage)
     await expect(stage).to_contain_text("Right: 3 of 4")
+    for right in (2, 3):  # the second press takes the refusal back
+        await school.press("refuse")
+        await expect(stage).to_contain_text(f"Right: {right} of 4")
 
 
 @chapter.add_step

@@ -52,7 +52,7 @@ def find_member(ending):
 @pytest.mark.parametrize(
     "path, value, problem",
     [
-        ("version", 2, "packTooNew 2 1"),
+        ("version", 3, "packTooNew 3 2"),
         ("version", "1", "packWrongValue version"),
         ("format", "ftweb-term", "packWrongValue format"),
         ("title", GONE, "packLacks title"),
@@ -109,7 +109,7 @@ def test_a_mistake_in_a_lesson_is_named(read, path, value, problem):
 @pytest.mark.parametrize(
     "path, value, problem",
     [
-        ("ftweb-term.json version", 2, "packTooNew"),
+        ("ftweb-term.json version", 3, "packTooNew"),
         ("ftweb-term.json classes", [], "packWrongValue"),
         ("ftweb-term.json classes 0 list", {"a": {"name": 5}}, "packWrongValue"),
         ("ftweb-term.json runs", ["ftweb-runs/1.json"] * 2, "packTwice"),

@@ -1,8 +1,9 @@
 // The inputs for a short answer, a number and an ordering. matching.js has the fourth marked kind.
 
+import { writeNumber } from "/ftweb/answers.js";
 import { h, setText } from "/ftweb/kit.js";
 import { textField } from "./inputs.js";
-import { credit } from "./marks.js";
+import { credit, hasForms } from "./marks.js";
 import { markEach, matching } from "./matching.js";
 import { numberProblem, readings, showNumber } from "./numbers.js";
 import { listOf } from "./polls.js";
@@ -44,15 +45,19 @@ function short(poll, cast) {
 }
 
 /** A text field, since an iPhone's number pad has no minus. @type {MakeInputs} */
-function number({ mine, unit = "" }, cast) {
+function number(poll, cast) {
+  const { mine, unit = "" } = poll;
   const value = listOf(mine).map(showNumber)[0];
   const label = `${t("number")} ${unit}`.trim();
   const field = textField(200, { ...AS_TYPED, dir: "ltr", "aria-label": label, value });
   const problem = h("p", { class: "problem hint", role: "alert", "data-testid": "number-problem" });
-  const draft = () => readings(field.value, unit).join(" ");
+  const hint = h("p", { class: "soft hint", "data-testid": "form-hint" }, t("formHint"));
+  /** @param {number} one */
+  const write = (one) => (hasForms(poll) ? writeNumber(field.value, one) : one);
+  const draft = () => readings(field.value, unit).map(write).join(" ");
   field.addEventListener("input", ({ isTrusted }) => isTrusted && setText(problem, ""));
   return {
-    elements: [h("div", { class: "with-unit", dir: "ltr" }, field, ...rich(unit)), problem],
+    elements: [h("div", { class: "with-unit", dir: "ltr" }, field, ...rich(unit)), hint, problem],
     draft,
     isRight,
     describe: (_, choice) => listOf(choice).map(showNumber).join(),
@@ -60,7 +65,7 @@ function number({ mine, unit = "" }, cast) {
       setText(problem, numberProblem(readings(field.value, unit), t));
       if (!problem.textContent) void cast(draft());
     },
-    update() {},
+    update: ({ strict }) => void (hint.hidden = !strict || !hasForms(poll)),
   };
 }
 

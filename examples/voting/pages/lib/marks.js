@@ -1,8 +1,8 @@
 // The rules that mark a ballot, and that say which rounds count. marking.py, scores.py and rounds.py
 // have the same.
 
-import { foldAnswer } from "/ftweb/answers.js";
-import { isNear, showRange } from "./numbers.js";
+import { foldAnswer, isSpellingOf } from "/ftweb/answers.js";
+import { getNumeral, hasFormOf, isNear, isSameNumeral, readValue, showRange } from "./numbers.js";
 import { describe, fold } from "./polls.js";
 
 /** A ballot has an item for each option, and each is right or wrong. @param {{kind: Kind}} poll */
@@ -12,19 +12,34 @@ export const isArranged = ({ kind }) => kind === "matching" || kind === "orderin
 export const isTyped = ({ kind }) => kind === "short" || kind === "number";
 
 /** The rules for polls that are asked today, and the kinds that have them, as in marking.py. */
-export const RULES = { version: 2, kinds: ["short", "number", "ordering"] };
+export const RULES = { version: 3, kinds: ["short", "number", "ordering"] };
 
 /** The prefix of a key's entry that counts, but that students are not shown. */
 export const TOLERATED = "~~ ";
 
-/** Returns a key's entry without that prefix. @param {string} entry */
+/** The prefix of an answer that earns nothing, although leniency would take it. */
+export const REFUSED = `${TOLERATED}✗ `;
+
+/** @param {string} entry */
+export const isRefusal = (entry) => entry.startsWith(REFUSED);
+
+/** Returns a key's entry without `TOLERATED`. A refused one keeps its cross. @param {string} entry */
 export const readEntry = (entry) =>
   entry.startsWith(TOLERATED) ? entry.slice(TOLERATED.length) : entry;
+
+/** Returns an entry's prefix and the rest. @param {string} entry @returns {[string, string]} */
+export function splitEntry(entry) {
+  const prefix = [REFUSED, TOLERATED].find((one) => entry.startsWith(one)) ?? "";
+  return [prefix, entry.slice(prefix.length)];
+}
+
+/** Returns all that a key accepts, without prefixes. @param {string[]} right */
+export const listAccepted = (right) => right.filter((one) => !isRefusal(one)).map(readEntry);
 
 /** Returns the teacher's own answers. A key without any shows its first. @param {string[]} right */
 export function listOwnAnswers(right) {
   const own = right.filter((one) => !one.startsWith(TOLERATED));
-  return own.length > 0 ? own : right.slice(0, 1).map(readEntry);
+  return own.length > 0 ? own : listAccepted(right).slice(0, 1);
 }
 
 /** The key in words, as students see it. @param {Poll} poll */
@@ -41,12 +56,52 @@ function spelling(poll, text) {
   return poll.strict ? text.replace(/[‘’]/g, "'") : fold(text, poll);
 }
 
+/** Whether a number's ballots say how they were typed. @param {Pick<Poll, "rules">} poll */
+export const hasForms = ({ rules = 0 }) => rules >= 3;
+
 /** @param {Poll} poll @param {string} answer @param {string} accepted */
 function isAccepted(poll, answer, accepted) {
-  if (poll.kind === "number") return isNear(Number(answer), accepted);
-  if (poll.kind !== "short") return answer === accepted;
+  const { kind, rules = 0, strict = false } = poll;
+  if (kind === "number") {
+    if (strict && hasForms(poll) && !hasFormOf(answer, getNumeral(accepted))) return false;
+    return isNear(readValue(answer), accepted);
+  }
+  if (kind !== "short") return answer === accepted;
+  if (rules >= 3) return isSpellingOf(answer, accepted, { strict });
   return spelling(poll, answer) === spelling(poll, accepted);
 }
+
+/**
+ * Whether an answer is just this entry, without any leniency.
+ * @param {Poll} poll @param {string} answer @param {string} entry
+ */
+export const isWrittenAs = (poll, answer, entry) =>
+  poll.kind === "number"
+    ? hasForms(poll) && isSameNumeral(answer, getNumeral(entry))
+    : isAccepted({ ...poll, strict: true }, answer, entry);
+
+/** Whether a key's entry refuses an answer. @param {Poll} poll @param {string} answer @param {string} entry */
+export const isRefusedBy = (poll, answer, entry) =>
+  isRefusal(entry) && isWrittenAs(poll, answer, entry.slice(REFUSED.length));
+
+/**
+ * Whether the key takes an answer. A refusal never hits one that the key itself lists.
+ * @param {Poll} poll @param {string} answer
+ */
+function isRight(poll, answer) {
+  const { right = [] } = poll;
+  const fits = right.some((one) => isRefusedBy(poll, answer, one)) ? isWrittenAs : isAccepted;
+  return listAccepted(right).some((one) => fits(poll, answer, one));
+}
+
+/**
+ * Whether an answer is wrong only for the way in which it is written.
+ * @param {Poll} poll @param {Choice | undefined} answer
+ */
+export const hasWrongForm = (poll, answer) =>
+  typeof answer === "string" &&
+  !isRight(poll, answer) &&
+  listAccepted(poll.right ?? []).some((one) => isAccepted({ ...poll, strict: false }, answer, one));
 
 /**
  * Returns the places in `given` of a longest common subsequence.
@@ -102,8 +157,7 @@ function computeShare(poll, choice) {
  * @param {Choice} choice
  */
 export function credit(poll, choice) {
-  if (typeof choice === "string")
-    return Number(!!poll.right?.some((one) => isAccepted(poll, choice, readEntry(one))));
+  if (typeof choice === "string") return Number(isRight(poll, choice));
   const share = computeShare(poll, choice);
   return poll.partial ? share : Number(share === 1);
 }

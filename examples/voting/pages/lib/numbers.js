@@ -1,6 +1,8 @@
 // Numbers as people type them, and the accepted ranges of a key, such as `9.81±0.05`.
+// numerals.py says what a numeral is, and has the same rules.
 
 import { readNumber } from "/ftweb/answers.js";
+import { same } from "./polls.js";
 
 /** As in marking.py. */
 const ROUNDING = 1e-15;
@@ -37,9 +39,42 @@ export const showNumber = (value) =>
     .replace(".", ownSign())
     .replace(/e\+?(-?\d+)$/, showPower);
 
+/** Returns the number that a numeral stands for. @param {string} numeral */
+export function readValue(numeral) {
+  const [, minus, whole = 0, above, below] = /^(-)?(?:(\d+) )?(\d+)\/(\d+)$/.exec(numeral) ?? [];
+  if (!below) return Number(numeral);
+  return ((minus ? -1 : 1) * (Number(whole) * Number(below) + Number(above))) / Number(below);
+}
+
+/** Returns the sign of a numeral's form, empty for decimals, and its parts. @param {string} numeral */
+function splitNumeral(numeral) {
+  const written = findFraction(numeral) ?? numeral;
+  return { form: written.replace(/[^/e]/g, ""), parts: written.split(/[ /e]/).map(Number) };
+}
+
+/**
+ * Whether two numerals are written alike, but for needless zeros and signs.
+ * @param {string} one @param {string} other
+ */
+export const isSameNumeral = (one, other) =>
+  readValue(one) === readValue(other) && same(splitNumeral(one), splitNumeral(other));
+
+/**
+ * Whether a numeral has the form of a key's. `6/8` has not that of `3/4`.
+ * @param {string} answer @param {string} key
+ */
+export function hasFormOf(answer, key) {
+  const { form } = splitNumeral(key);
+  if (form === "/" && readValue(answer) === readValue(key)) return isSameNumeral(answer, key);
+  return splitNumeral(answer).form === form;
+}
+
+/** Returns a range without its tolerance. @param {string} accepted */
+export const getNumeral = (accepted) => accepted.split("±")[0] ?? "";
+
 /** @param {string} accepted @returns {[value: number, tolerance: number]} */
 export function rangeOf(accepted) {
-  const [value = 0, tolerance = 0] = accepted.split("±").map(Number);
+  const [value = 0, tolerance = 0] = accepted.split("±").map(readValue);
   return [value, tolerance];
 }
 

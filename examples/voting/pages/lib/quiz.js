@@ -5,7 +5,7 @@ import { loadStyles } from "/ftweb/client.js";
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { closeIfAnswered } from "./earlier.js";
 import { describeScore, LastScreen } from "./last-screen.js";
-import { listMarkedRounds, rightAnswer } from "./marks.js";
+import { hasWrongForm, listMarkedRounds, rightAnswer } from "./marks.js";
 import { describePairs } from "./matching.js";
 import { createName } from "./name.js";
 import { Pace, verdictOf } from "./paced.js";
@@ -88,6 +88,7 @@ function createVerdict() {
         t(verdict),
         scores?.mine && gained?.poll_id === current && !poll.isAnsweredEarlier ? t("gained", gained.mine ?? 0) : "",
         verdict === "correct" ? "" : `${t("rightAnswer")}:${describeKey(poll, poll.right)}`,
+        verdict === "wrong" && hasWrongForm(poll, earlier?.mine ?? poll.mine) ? t("wrongForm") : "",
         scores?.mine ? t("total", describeScore(scores.mine)) : "",
       ];
       setAttribute(element, "data-verdict", verdict);

@@ -11,7 +11,8 @@ import { FileProblem } from "./file-problem";
 import { normalizePath, readMember, ZipWriter } from "./zip";
 import type { Bytes, ZipMember } from "./zip";
 
-export const FORMAT_VERSION = 1;
+/** The latest. A file has the earliest version that can hold it (`ContainerWriter.version`). */
+export const FORMAT_VERSION = 2;
 export const FILES_FOLDER = "ftweb-files/";
 
 /** In megabytes. fflate writes no zip beyond 4 GiB, and slides.py takes no file beyond 100 MiB. */
@@ -268,6 +269,8 @@ const describeFile = (name: string, type: string, size: number, hash: string): M
 
 /** Writes a collection's documents and files. What two lessons share is written once. */
 export class ContainerWriter {
+  /** The version that what has been written so far needs. */
+  version = 1;
   readonly #source: Collection;
   readonly #zip = new ZipWriter();
   /** By the hash of the file as the collection has it. */

@@ -1,7 +1,7 @@
 // Reads what a lesson's edits have changed (versions.py), and takes a question apart into what can
 // change by itself: each member, its key, and each further accepted answer.
 
-import { isTyped } from "/lib/marks.js";
+import { isTyped, listAccepted } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { SETTINGS } from "../model/correction-times";
 import { parseRightAnswers } from "../model/corrections";
@@ -61,7 +61,7 @@ export function copyPart<Version extends Keyed>(to: Version, from: Keyed, part: 
     part === "key"
       ? [...from.right.slice(0, 1), ...rest]
       : [...rest, ...(readPart(from, part) ? [part.slice(1)] : [])];
-  return right.length > 0 ? { ...to, right: [...new Set(right)] } : to;
+  return listAccepted(right).length > 0 ? { ...to, right: [...new Set(right)] } : to;
 }
 
 /** Lists the parts that a correction can change, and in which two versions differ. */

@@ -2,7 +2,7 @@
 
 /* oxlint-disable no-await-in-loop -- few questions are corrected on both laptops */
 
-import { isTyped } from "/lib/marks.js";
+import { isTyped, listAccepted } from "/lib/marks.js";
 import { ownReader } from "../classes/runs";
 import { TICK } from "../model/amendments";
 import { getChangeTime, getSetting, SETTINGS } from "../model/correction-times";
@@ -35,7 +35,7 @@ function joinParts(poll: Poll, earlier: Correction, later: Correction): Correcti
   if (!isTyped(poll) || !joined.right) return joined;
   const answers = new Set([...joined.right, ...(earlier.right ?? []), ...(later.right ?? [])]);
   const right = [...answers].filter((one) => pick(`=${one}`).right?.includes(one));
-  return right.length > 0 ? { ...joined, right } : joined;
+  return listAccepted(right).length > 0 ? { ...joined, right } : joined;
 }
 
 /** Seals a joined correction for this laptop, with a key that fits its right answers. */

@@ -20,6 +20,7 @@ const WRITTEN_CHARS = 200;
 /** How many texts a ballot may list, and how long each may be, as in ballots.py. */
 const LISTS = { cloud: [3, 30], questions: [10, WRITTEN_CHARS] } as const;
 const UNMATCHED = "-";
+const FRACTION = /^-?(\d{1,15} )?\d{1,15}\/[1-9]\d{0,14}$/;
 const NUMBER = /^(?!-?[1-9]\d{0,2},\d{3}$)-?\d{1,30}([.,]\d{1,30})?(e[-+]?\d{1,3})?$/;
 const UNWANTED = /[\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069]/gu;
 
@@ -78,6 +79,7 @@ export function checkChoice(question: Question, choice: unknown): Choice | undef
   const text = Number.isInteger(choice) && kind !== "single" ? String(choice) : readText(choice);
   if (kind === "single") return listIds(options).includes(text) ? text : undefined;
   if (kind === "rating") return /^[1-5]$/.test(text) ? text : undefined;
+  if (kind === "number" && FRACTION.test(text)) return text;
   const number = text.replace(",", ".");
   return kind === "number" && NUMBER.test(text) && Number.isFinite(+number) ? number : undefined;
 }

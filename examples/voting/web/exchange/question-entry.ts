@@ -1,7 +1,7 @@
 // A question as a lesson file has it: with its right answers as the texts that students see.
 
 import * as v from "valibot";
-import { readEntry } from "/lib/marks.js";
+import { hasForms, isRefusal, isTyped, splitEntry } from "/lib/marks.js";
 import { parseRightAnswers } from "../model/corrections";
 import { findPlaces } from "../model/draft-key";
 import { KINDS } from "../model/fields";
@@ -14,7 +14,8 @@ const WITH_OPTIONS = new Set<Kind>(["single", "multiple", "ranking", "matching",
 const NEEDING_KEYS = new Set<Kind>(["short", "matching", "ordering"]);
 const VISIBLE = /[^\p{C}\p{M}\p{Z}]/u;
 /** A number, perhaps with its tolerance, as in scores.py. */
-const RANGE = /^-?\d+(\.\d+)?(e[-+]?\d+)?(±\d+(\.\d+)?(e[-+]?\d+)?)?$/;
+const RANGE =
+  /^-?((\d{1,15} )?\d{1,15}\/[1-9]\d{0,14}|\d+(\.\d+)?(e[-+]?\d+)?)(±\d+(\.\d+)?(e[-+]?\d+)?)?$/;
 
 /** A question is sent in one request of 64 KiB, and a sealed text has at most 60,000 digits. */
 const MOST_BYTES = { question: 65_000, sealed: 29_950 };
@@ -123,7 +124,7 @@ function findMisfit(entry: QuestionEntry): string | undefined {
     targets: kind === "matching" ? !isChoice(entry.targets) : entry.targets,
     partial: entry.partial && !["multiple", "matching", "ordering"].includes(kind),
     shuffled: entry.shuffled && !["single", "multiple", "ranking"].includes(kind),
-    strict: entry.strict && kind !== "short",
+    strict: entry.strict && !isTyped(entry),
     unit: entry.unit && (kind !== "number" || !VISIBLE.test(entry.unit)),
     page: entry.page && kind !== "slide",
     seconds: entry.seconds && kind === "slide",
@@ -142,7 +143,7 @@ function formatKeyOf({
   if (right.length === 0) return NEEDING_KEYS.has(kind) ? undefined : "";
   if (kind === "short") return formatKey(right);
   if (kind === "number")
-    return right.every((one) => RANGE.test(readEntry(one))) ? formatKey(right) : undefined;
+    return right.every((one) => RANGE.test(splitEntry(one)[1])) ? formatKey(right) : undefined;
   const places =
     kind === "ordering"
       ? findPlaces(right, options)
@@ -152,6 +153,22 @@ function formatKeyOf({
     return formatKey(options.map((_, at) => places.includes(at)));
   const isWhole = kind === "matching" || kind === "ordering";
   return isWhole && right.length === options.length ? formatKey(places.map(String)) : undefined;
+}
+
+/**
+ * Makes a file one of version 2 if ftweb 1.3 would mark a question otherwise, so that it refuses
+ * the file. `key` is opened.
+ */
+export function noteMarking(
+  writer: ContainerWriter,
+  question: Pick<Poll, "kind" | "strict" | "rules">,
+  key = "",
+): void {
+  if (!isTyped(question)) return;
+  const right = key.startsWith("[") ? parseRightAnswers(key) : [];
+  const hasForm =
+    question.kind === "number" && (question.strict || right.some((one) => one.includes("/")));
+  if (hasForm || hasForms(question) || right.some(isRefusal)) writer.version = 2;
 }
 
 /** Makes the entry of a stored question. `title` is its lesson's, for errors. */
@@ -165,6 +182,7 @@ export async function writeQuestion(
   const { kind, question, options, targets, picture, page } = stored;
   const { seconds, weight, partial, strict, shuffled, unit } = stored;
   const key = await open(stored._sealed);
+  noteMarking(writer, stored, key);
   return {
     id,
     kind,

@@ -13,7 +13,7 @@ import type { RunDocument } from "./collection";
 import { checkDocument, describePlace, FileReference } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
-import { Id, limitText } from "./question-entry";
+import { Id, limitText, noteMarking } from "./question-entry";
 
 /** The most that the server takes for a count (adding.py). */
 const MOST_VOTERS = 2_000_000_000;
@@ -210,10 +210,13 @@ export async function writeRun(
       ...(await convertSealed(poll, open)),
       ...(file && { picture: { file, alt: picture.alt } }),
     };
+    noteMarking(writer, poll, filed.run.polls[id]._sealed);
   }
   for (const [id, { at, sealed }] of Object.entries(corrections)) {
     const to = (await open(sealed)) as Correction | null;
     filed.corrections[id] = { at, to: to && (await convertSealed(to, open)) };
+    const poll = run.polls[id];
+    if (poll && to) noteMarking(writer, { ...poll, ...to }, filed.corrections[id].to?._sealed);
   }
   return filed;
 }

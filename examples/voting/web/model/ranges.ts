@@ -1,6 +1,7 @@
 // Reads a right number and its tolerance, as the teacher types them.
 
-import { readEntry, TOLERATED } from "/lib/marks.js";
+import { writeNumber } from "/ftweb/answers.js";
+import { splitEntry } from "/lib/marks.js";
 import { numberProblem, readings, showNumber } from "/lib/numbers.js";
 import { t } from "/lib/words.js";
 
@@ -12,7 +13,7 @@ export function readRange(
   [entry = "", ...rest]: string[],
   unit = "",
 ): { range: string; problem: string } {
-  const value = readEntry(entry);
+  const [prefix, value] = splitEntry(entry);
   const tolerance = rest.join("±").trim();
   if (!value.trim() && !tolerance) return { range: "", problem: "" };
   const relative = tolerance.endsWith("%") && unit.trim() !== "%";
@@ -24,12 +25,12 @@ export function readRange(
   if (problem) return { range: "", problem };
   const [[middle = 0], [width = 0]] = [values, widths];
   const absolute = Number(Math.abs(relative ? (middle * width) / 100 : width).toPrecision(15));
-  const range = absolute ? `${middle}±${absolute}` : String(middle);
-  return { range: value === entry ? range : TOLERATED + range, problem };
+  return { range: prefix + writeNumber(value, middle) + (absolute ? `±${absolute}` : ""), problem };
 }
 
 /** Returns the value and the tolerance of a key's entry, as `readRange` takes them. */
 export function formatRange(entry: string): string[] {
-  const [value = "", ...rest] = readEntry(entry).split("±").map(showNumber);
-  return [entry.startsWith(TOLERATED) ? TOLERATED + value : value, ...rest];
+  const [prefix, range] = splitEntry(entry);
+  const [value = "", ...rest] = range.split("±").map(showNumber);
+  return [prefix + value, ...rest];
 }

@@ -4,12 +4,12 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { isAnswered } from "/lib/lists.js";
 import { credit } from "/lib/marks.js";
-import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { listWrittenAnswers } from "../model/polls";
 import type { PollWithId } from "../model/polls";
 import { sendInRun } from "../model/server";
 import { AcceptButton } from "../results/accept-answer";
+import { tallyAnswers } from "../results/marks";
 import { Button, Switch } from "../ui/controls";
 import { compareIds, useCloud } from "./cloud";
 import type { CssVariables } from "./cloud";
@@ -39,7 +39,7 @@ export function WrittenAnswers({
 }: AnswerSource & { covered: boolean; columns: number }): VNode {
   const [most, chars] = PAGE[poll.kind as keyof typeof PAGE];
   const done = (row: Row): number => Number(isAnswered(poll, row.label));
-  const all = rows(poll).sort((a, b) => done(a) - done(b));
+  const all = tallyAnswers(poll).sort((a, b) => done(a) - done(b));
   const round = columns > 1 ? t("roundNumber", poll.round ?? 1) : "";
   const [page, pager] = usePages(all, most / columns, chars / columns, round);
   const waiting = listWrittenAnswers(poll).filter(({ standing }) => standing === "waiting").length;

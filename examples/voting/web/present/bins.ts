@@ -1,7 +1,8 @@
 // Groups the numbers that a class gave into the columns of a histogram.
 
-import { readEntry } from "/lib/marks.js";
-import { isNear, rangeOf } from "/lib/numbers.js";
+import { credit, hasWrongForm, listAccepted } from "/lib/marks.js";
+import { isNear, rangeOf, readValue } from "/lib/numbers.js";
+import { rows } from "/lib/polls.js";
 
 /** A column, with the least and the greatest number that it holds. */
 export interface Bin {
@@ -48,9 +49,44 @@ export function groupNumbers(values: number[], key: string[]): Bin[] {
   const findStep = new Set(sorted).size > MOST_SINGLES ? createStepFinder(sorted) : Number;
   const bins = new Map<string, Bin>();
   for (const value of sorted) {
-    const sides = key.map((entry) => compareToRange(value, readEntry(entry)));
+    const sides = listAccepted(key).map((range) => compareToRange(value, range));
     const id = [findStep(value), ...sides].join();
     bins.set(id, { least: bins.get(id)?.least ?? value, most: value });
   }
   return [...bins.values()];
+}
+
+export interface Column {
+  /** The numeral that names it, and its last one if it holds several. */
+  from: string;
+  to: string | undefined;
+  isRight: boolean;
+  votes: number;
+}
+
+/** Names a column by its values. Its forms name it if it has just one, or if they make it wrong. */
+function nameColumn(poll: Poll, numerals: string[]): Pick<Column, "from" | "to"> {
+  const isAsTyped = numerals.length === 1 || hasWrongForm(poll, numerals[0]);
+  const names = numerals.map((one) => (isAsTyped ? one : String(readValue(one))));
+  const [from = "", to] = [names[0], names.at(-1)];
+  return { from, to: to === from ? undefined : to };
+}
+
+/**
+ * Returns the columns of one of several `rounds`, which all have the same. A right value in a form
+ * that earns nothing has a column of its own.
+ */
+export function listColumns(poll: Poll, rounds: Poll[]): Column[] {
+  const [own, all] = [rows(poll), rounds.flatMap((one) => rows(one))];
+  const values = all.flatMap(({ id, votes }) => Array<number>(votes).fill(readValue(id)));
+  const numerals = [...new Set(all.map(({ id }) => id))];
+  numerals.sort((one, other) => readValue(one) - readValue(other));
+  return groupNumbers(values, poll.right ?? []).flatMap(({ least, most }) => {
+    const inside = numerals.filter((one) => readValue(one) >= least && readValue(one) <= most);
+    return [true, false].flatMap((isRight) => {
+      const held = inside.filter((one) => credit(poll, one) > 0 === isRight);
+      const votes = own.reduce((sum, row) => sum + (held.includes(row.id) ? row.votes : 0), 0);
+      return held.length > 0 ? Object.assign(nameColumn(poll, held), { isRight, votes }) : [];
+    });
+  });
 }

@@ -1,28 +1,22 @@
 // Shows the numbers that the class gave as a histogram. Each column is named by what it holds.
 
 import type { VNode } from "preact";
-import { credit } from "/lib/marks.js";
-import { showNumber } from "/lib/numbers.js";
+import { readValue, showNumber } from "/lib/numbers.js";
 import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { RichText } from "../ui/text";
-import { groupNumbers } from "./bins";
+import { listColumns } from "./bins";
 import { useHandle } from "./handles";
 
 const listNumbers = (poll: Poll): number[] =>
-  rows(poll).flatMap(({ id, votes }) => Array<number>(votes).fill(Number(id)));
+  rows(poll).flatMap(({ id, votes }) => Array<number>(votes).fill(readValue(id)));
 
 /** The histogram of one round. All `rounds` have the same columns. */
 export function Histogram({ poll, rounds }: { poll: Poll; rounds: Poll[] }): VNode {
-  const [handle, own] = [useHandle(), listNumbers(poll)];
-  const bins = groupNumbers(rounds.flatMap(listNumbers), poll.right ?? []);
-  const columns = bins.map(({ least, most }) => ({
-    least,
-    most,
-    votes: own.filter((one) => one >= least && one <= most).length,
-  }));
+  const handle = useHandle();
+  const columns = listColumns(poll, rounds);
   const tallest = Math.max(1, ...columns.map(({ votes }) => votes));
-  const hasRanges = columns.some(({ least, most }) => least < most);
+  const hasRanges = columns.some(({ to }) => to !== undefined);
   return (
     <ol
       class="histogram"
@@ -30,23 +24,20 @@ export function Histogram({ poll, rounds }: { poll: Poll; rounds: Poll[] }): VNo
       data-testid={handle("histogram")}
       style={{ "--lines": hasRanges ? 2 : 1 }}
     >
-      {columns.map(({ least, most, votes }) => {
-        const isRight = credit(poll, String(least)) > 0;
-        return (
-          <li data-votes={votes} style={{ "--all": votes / tallest }}>
-            <span class="axis">
-              {showNumber(least)}
-              {least < most && <span>…{showNumber(most)}</span>}
-            </span>
-            <span class="unseen">: </span>
-            <b>
-              {votes}
-              {isRight && <small> ✓</small>}
-            </b>
-            <span class={poll.right && !isRight ? "column missed" : "column"} />
-          </li>
-        );
-      })}
+      {columns.map(({ from, to, isRight, votes }) => (
+        <li data-votes={votes} style={{ "--all": votes / tallest }}>
+          <span class="axis">
+            {showNumber(from)}
+            {to !== undefined && <span>…{showNumber(to)}</span>}
+          </span>
+          <span class="unseen">: </span>
+          <b>
+            {votes}
+            {isRight && <small> ✓</small>}
+          </b>
+          <span class={poll.right && !isRight ? "column missed" : "column"} />
+        </li>
+      ))}
     </ol>
   );
 }

@@ -2,7 +2,6 @@
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
-import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { confirmClass } from "../handover/handover";
 import { stageOnly } from "../model/place";
@@ -10,6 +9,7 @@ import { covered, keptOpenId, shownId, shownPoll } from "../model/scene";
 import { lesson, createTag, send, sendInRun, state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
+import { tallyAnswers } from "../results/marks";
 import { NearMissList } from "../results/near-miss-list";
 import { Button, Switch } from "../ui/controls";
 import { CoverButton, StepButton } from "./controls";
@@ -70,11 +70,11 @@ export function Tools(): VNode {
   );
 }
 
-/** Offers the near misses among the answers on the screen, once the right one is revealed. */
+/** Offers to accept or refuse answers on the screen, once the right one is revealed. */
 function NearMisses(): VNode | null {
   const [id, poll] = [shownId.value, shownPoll.value];
   return id && poll && !covered.value ? (
-    <NearMissList id={id} poll={poll} answers={rows(poll)} />
+    <NearMissList id={id} poll={poll} tally={tallyAnswers} />
   ) : null;
 }
 

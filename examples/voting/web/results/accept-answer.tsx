@@ -1,9 +1,9 @@
-// The button that adds what a student typed to the key, or takes it out again. Everybody is marked
-// anew, but no class is shown that spelling.
+// The buttons that accept or refuse what a student typed, or take that back. Each corrects the key.
+// Everybody is marked anew, but no class is shown that spelling.
 
 import { signal } from "@preact/signals";
 import type { VNode } from "preact";
-import { credit, isTyped, TOLERATED } from "/lib/marks.js";
+import { credit, isRefusal, isRefusedBy, isTyped, REFUSED, TOLERATED } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { Button } from "../ui/controls";
 import { sendCorrection } from "./apply-correction";
@@ -45,20 +45,22 @@ const removeAnswer = (poll: Poll, right: string[], answer: string): string[] =>
       !credit({ ...poll, right: [one] }, answer),
   );
 
+const removeRefusal = (poll: Poll, right: string[], answer: string): string[] =>
+  right.filter((one) => !isRefusedBy(poll, answer, one));
+
+type KeyChange = (right: string[]) => string[];
+
 async function updateKey(
   { run, id, poll }: CorrectionTarget,
   answer: string,
-  accept: boolean,
+  change: KeyChange,
 ): Promise<void> {
   const target = formatTarget({ run, id, poll });
   if (lastSent.target !== target || !lastSent.commitments.has(poll.commitment)) {
     lastSent = { target, commitments: new Set([poll.commitment]), right: poll.right ?? [] };
     unshared.value = null;
   }
-  const right = [
-    ...removeAnswer(poll, lastSent.right, answer),
-    ...(accept ? [TOLERATED + answer] : []),
-  ];
+  const right = change(lastSent.right);
   const { question, options, weight = 1 } = poll;
   lastSent.commitments.add(
     await sendCorrection({ run, id, poll }, { question, options, weight }, right),
@@ -68,38 +70,73 @@ async function updateKey(
   lastSent.right = right;
 }
 
-/** Offers what has been accepted in a question to its other classes. */
+/** Offers what has been accepted or refused in a question to its other classes. */
 export async function shareAccepted(target: CorrectionTarget): Promise<void> {
   if (!unshared.value) return;
   const { before, after } = unshared.value;
   if (await offerCorrection({ ...target, poll: before }, after)) unshared.value = null;
 }
 
-export function acceptAnswer(
-  target: CorrectionTarget,
-  answer: string,
-  accept: boolean,
-): Promise<void> {
-  const done = queue.then(() => updateKey(target, answer, accept));
+function queueChange(target: CorrectionTarget, answer: string, change: KeyChange): Promise<void> {
+  const done = queue.then(() => updateKey(target, answer, change));
   queue = done.catch(() => undefined);
   return done;
 }
 
-type Props = CorrectionTarget & {
-  answer: string;
-  handle: string | undefined;
-  alias?: string | undefined;
-};
+export const acceptAnswer = (
+  target: CorrectionTarget,
+  answer: string,
+  accept: boolean,
+): Promise<void> =>
+  queueChange(target, answer, (right) => {
+    const { poll } = target;
+    if (!accept) return removeAnswer(poll, right, answer);
+    const rest = removeRefusal(poll, right, answer);
+    return credit({ ...poll, right: rest }, answer) ? rest : [...rest, TOLERATED + answer];
+  });
 
-export function AcceptButton({ answer, handle, alias, ...target }: Props): VNode | null {
+export const refuseAnswer = (
+  target: CorrectionTarget,
+  answer: string,
+  refuse: boolean,
+): Promise<void> =>
+  queueChange(target, answer, (right) => [
+    ...removeRefusal(target.poll, right, answer),
+    ...(refuse ? [REFUSED + answer] : []),
+  ]);
+
+type Props = CorrectionTarget & { answer: string };
+
+/** The button for the other classes, beside the answer that was changed last. */
+function ShareButton({
+  answer,
+  handle,
+  ...target
+}: Props & { handle: string | undefined }): VNode | null {
+  const { value: last } = unshared;
+  const isLast = last?.target === formatTarget(target) && last.answer === answer;
+  return isLast && hasOtherClasses(target) ? (
+    <Button class="quiet accept" data-testid={handle} onPress={() => shareAccepted(target)}>
+      {t("acceptElsewhere")}
+    </Button>
+  ) : null;
+}
+
+export function AcceptButton({
+  answer,
+  handle,
+  alias,
+  ...target
+}: Props & { handle: string | undefined; alias?: string | undefined }): VNode | null {
   const { poll } = target;
   if (!poll.right || !isTyped(poll) || (poll.kind === "number" && answer.includes("±")))
     return null;
-  if (credit({ ...poll, right: removeAnswer(poll, poll.right, answer) }, answer)) return null;
+  // A student could begin an answer with the cross, so that accepting it refuses another.
+  if (isRefusal(TOLERATED + answer)) return null;
+  const own = removeAnswer(poll, removeRefusal(poll, poll.right, answer), answer);
+  if (credit({ ...poll, right: own }, answer)) return null;
   const accepted = credit(poll, answer) === 1;
   const label = t(accepted ? "unacceptAnswer" : "acceptAnswer");
-  const { value: last } = unshared;
-  const isLast = last?.target === formatTarget(target) && last.answer === answer;
   return (
     <>
       <Button
@@ -110,21 +147,36 @@ export function AcceptButton({ answer, handle, alias, ...target }: Props): VNode
       >
         <span data-testid={alias}>{label}</span>
       </Button>
-      {isLast && hasOtherClasses(target) && (
-        <Button
-          class="quiet accept"
-          data-testid={handle && "accept-elsewhere"}
-          onPress={() => shareAccepted(target)}
-        >
-          {t("acceptElsewhere")}
-        </Button>
-      )}
+      <ShareButton {...target} answer={answer} handle={handle && "accept-elsewhere"} />
     </>
   );
 }
 
-/** Explains the prefix of accepted answers, if one of a key's `entries` has it. */
-export const ToleratedHint = ({ entries }: { entries: string[] }): VNode | null =>
-  entries.some((one) => one.startsWith(TOLERATED)) ? (
-    <p class="soft small">{t("toleratedHint", TOLERATED.trim())}</p>
-  ) : null;
+/** The button for an answer that counts only by leniency. */
+export function RefuseButton({ answer, ...target }: Props): VNode {
+  const refused = !credit(target.poll, answer);
+  const label = t(refused ? "unrefuseAnswer" : "refuseAnswer");
+  return (
+    <>
+      <Button
+        class="quiet accept"
+        data-testid="refuse"
+        aria-label={`${label}: ${answer}`}
+        onPress={() => refuseAnswer(target, answer, !refused)}
+      >
+        {label}
+      </Button>
+      <ShareButton {...target} answer={answer} handle="accept-elsewhere" />
+    </>
+  );
+}
+
+/** Explains the prefixes that a key's `entries` have. */
+export const ToleratedHint = ({ entries }: { entries: string[] }): VNode => (
+  <>
+    {entries.some((one) => one.startsWith(TOLERATED) && !isRefusal(one)) && (
+      <p class="soft small">{t("toleratedHint", TOLERATED.trim())}</p>
+    )}
+    {entries.some(isRefusal) && <p class="soft small">{t("refusedHint", REFUSED.trim())}</p>}
+  </>
+);

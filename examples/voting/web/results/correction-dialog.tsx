@@ -2,7 +2,7 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { isArranged, isTyped, readEntry } from "/lib/marks.js";
+import { isArranged, isRefusal, isTyped, readEntry } from "/lib/marks.js";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
@@ -187,7 +187,8 @@ export async function saveCorrection(
   form: FormData,
 ): Promise<void> {
   const [typed, right] = [readCorrection(form, poll), readKey(form, poll)];
-  if (poll.right && !right.some(Boolean)) throw new Error(t("correctNeedsKey"));
+  const hasKey = right.some((one) => one && !isRefusal(String(one)));
+  if (poll.right && !hasKey) throw new Error(t("correctNeedsKey"));
   await sendCorrection({ run, id, poll }, typed, right);
   const ticked = form.getAll("also");
   if (ticked.length === 0) return;

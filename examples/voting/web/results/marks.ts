@@ -56,6 +56,17 @@ export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
   });
 }
 
+/** Returns what `rows` does, but never counts a right and a wrong spelling together. */
+export function tallyAnswers(poll: Poll): Row[] {
+  if (!poll.right || !isTyped(poll)) return rows(poll);
+  const counts = Object.entries(poll._counts ?? poll._all ?? poll.counts);
+  const tallyEarning = (credit: number): Row[] => {
+    const own = counts.filter(([name]) => creditOf(poll, name.slice(1)) === credit);
+    return rows({ ...poll, _counts: Object.fromEntries(own) });
+  };
+  return [0, 1].flatMap(tallyEarning).sort(byVotes);
+}
+
 export type ResultRow = Row & { right?: boolean; hidden?: boolean; place?: number };
 
 /**
@@ -64,7 +75,7 @@ export type ResultRow = Row & { right?: boolean; hidden?: boolean; place?: numbe
  */
 export function tallyResults(poll: Poll): ResultRow[] {
   if (isArranged(poll)) return tallyParts(poll);
-  const all: ResultRow[] = rows(poll);
+  const all: ResultRow[] = tallyAnswers(poll);
   if (!isWritten(poll)) {
     const ranked = poll.kind === "ranking" && poll.voters ? [...all].sort(byVotes) : undefined;
     for (const row of all) {
@@ -83,7 +94,9 @@ export function tallyResults(poll: Poll): ResultRow[] {
   }
   const counts = Object.fromEntries([...unseen].filter(([, votes]) => votes > 0));
   all.push(
-    ...rows({ ...poll, _counts: counts }).map((row) => Object.assign(row, { hidden: true })),
+    ...tallyAnswers({ ...poll, _counts: counts }).map((row) =>
+      Object.assign(row, { hidden: true }),
+    ),
   );
   if (!isTyped(poll) || !poll.right) return all;
   for (const row of all) row.right = creditOf(poll, row.id) === 1;

@@ -3,7 +3,7 @@
 
 import { foldAnswer } from "/ftweb/answers.js";
 import { credit, isTyped, listOwnAnswers } from "/lib/marks.js";
-import { rangeOf, readings } from "/lib/numbers.js";
+import { rangeOf, readings, readValue } from "/lib/numbers.js";
 import { byVotes } from "/lib/polls.js";
 
 /** One letter in this many may be wrong. */
@@ -48,9 +48,10 @@ function isNearText(answer: string, key: string): boolean {
 }
 
 function isNearNumber(answer: string, key: string): boolean {
-  const [given, [value, tolerance]] = [Number(answer), rangeOf(key)];
+  const [given, [value, tolerance]] = [readValue(answer), rangeOf(key)];
   const isCount = [given, value].every(Number.isInteger) && Math.abs(value) < LARGEST_COUNT;
-  return !isCount && Math.abs(given - value) <= tolerance + SHARE_OFF * Math.abs(value);
+  // In a strict question, the right value in another form is wrong too.
+  return Math.abs(given - value) <= tolerance + (isCount ? 0 : SHARE_OFF * Math.abs(value));
 }
 
 /**

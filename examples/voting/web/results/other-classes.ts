@@ -1,7 +1,7 @@
 // Finds the other classes that had a question, and repeats a correction there. Only what the
 // correction changed is repeated, so each class keeps its own weight and accepted spellings.
 
-import { isTyped } from "/lib/marks.js";
+import { isTyped, listAccepted } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import { addRightAnswers, describeRun, listPastRuns, loadRun } from "../classes/runs";
@@ -156,7 +156,7 @@ function repeatAccepted(before: string[], after: string[], theirs: string[]): st
   const added = after.filter((one) => !before.includes(one) && !theirs.includes(one));
   // The first is the teacher's own answer, which "Don't accept" never removes.
   const all = added[0] === after[0] ? [...added, ...kept] : [...kept, ...added];
-  return all.length > 0 ? all : after;
+  return listAccepted(all).length > 0 ? all : after;
 }
 
 /** Returns a class's question as it is after the change from `before` to `after`. */

@@ -145,7 +145,7 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
             run={run}
             id={one.id}
             poll={one.poll}
-            answers={tallyResults(one.poll)}
+            tally={tallyResults}
             alias="accept-result"
           />
         ))}

@@ -3,6 +3,7 @@
  * "[1, 2]" or "1..2".
  */
 
+import { writeNumber } from "../../answers/number-forms";
 import { readNumber } from "../../answers/numbers";
 import { createNote, type FoundQuestion, LIMITS, readEntry, TOLERATED } from "../model";
 
@@ -32,6 +33,8 @@ const RANGE =
 
 interface Quantity {
   value: number;
+  /** The value in its form, which a strict question asks for. */
+  written: string;
   unit: string;
   /** It is like "1,500", which is over a thousand in one country and under two in the next. */
   doubtful: boolean;
@@ -46,7 +49,9 @@ function readQuantity(text: string): Quantity | undefined {
     const [byPoint, byComma] = [readNumber(digits), readNumber(digits, { sign: "," })];
     // Nobody writes one as "1.000".
     const [value] = digits.endsWith(".000") ? byComma : byPoint;
-    if (value !== undefined) return { value, unit, doubtful: byPoint.length + byComma.length > 2 };
+    if (value === undefined) continue;
+    const written = writeNumber(digits, value).replace("+", "");
+    return { value, written, unit, doubtful: byPoint.length + byComma.length > 2 };
   }
   return undefined;
 }
@@ -54,19 +59,21 @@ function readQuantity(text: string): Quantity | undefined {
 const formatNumber = (value: number, digits: number): string =>
   String(Number.isInteger(value) ? value : Number(value.toPrecision(digits))).replace("+", "");
 
+const formatTolerance = (tolerance: number): string =>
+  tolerance === 0 ? "" : `±${formatNumber(Math.abs(tolerance), 10)}`;
+
 /**
  * Formats an entry of `accepted`, such as "9.81±0.05". Rounding hides the errors of computing a
  * range's middle and width.
  */
 export function formatNumberKey(value: number, tolerance = 0): string {
-  return (
-    formatNumber(value, 15) + (tolerance === 0 ? "" : `±${formatNumber(Math.abs(tolerance), 10)}`)
-  );
+  return formatNumber(value, 15) + formatTolerance(tolerance);
 }
 
+/** Whether a text is an entry of a number's key. One that is refused begins with a cross. */
 export const isNumberKey = (text: string): boolean =>
-  /^-?[\d.]+(e[-+]?\d+)?(±[\d.]+(e[-+]?\d+)?)?$/i.test(text) &&
-  text.split("±").every((part) => Number.isFinite(Number(part)));
+  /^(✗ )?-?((\d+ )?\d+\/[1-9]\d*|[\d.]+(e[-+]?\d+)?)(±[\d.]+(e[-+]?\d+)?)?$/i.test(text) &&
+  text.split(/[✗ /±]/).every((part) => Number.isFinite(Number(part)));
 
 export interface NumberAnswer {
   key: string;
@@ -92,13 +99,14 @@ function readWithTolerance(text: string): NumberAnswer | undefined {
   const unit = middle.unit || (isRelative ? "" : width.unit);
   if (width.unit && !isRelative && width.unit !== unit) return undefined;
   const tolerance = isRelative ? (middle.value * width.value) / 100 : width.value;
-  // A fraction needs all its digits, to equal the one that a student types.
-  const key = tolerance ? formatNumberKey(middle.value, tolerance) : formatNumber(middle.value, 17);
+  const key = middle.written + formatTolerance(tolerance);
   return { key, unit, doubtful: middle.doubtful || width.doubtful };
 }
 
 export function parseNumberAnswer(given: string): NumberAnswer | undefined {
   if (given.length > LIMITS.acceptedChars || !/\p{N}/u.test(given)) return undefined;
+  // The base of "101₂" is no further digit, and the exponent of "2ⁿ" is no unit.
+  if (/\p{Nd}[₀-₉ⁿⁱ]/u.test(given)) return undefined;
   const text = given
     .trim()
     .replace(/\s+/g, " ")
@@ -107,6 +115,13 @@ export function parseNumberAnswer(given: string): NumberAnswer | undefined {
   return answer && isNumberKey(answer.key) && answer.unit.length <= LIMITS.unitChars
     ? answer
     : undefined;
+}
+
+/** Reads an accepted answer, or a refused one as an export has it. */
+function parseEntry(entry: string): NumberAnswer | undefined {
+  const text = readEntry(entry);
+  const isRefused = text !== entry && text.startsWith("✗ ") && isNumberKey(text);
+  return isRefused ? { key: text, unit: "", doubtful: false } : parseNumberAnswer(text);
 }
 
 /**
@@ -118,7 +133,7 @@ export function trySetNumbers(
   texts: string[],
   line = question.line,
 ): boolean {
-  const numbers = texts.flatMap((text) => parseNumberAnswer(readEntry(text)) ?? []);
+  const numbers = texts.flatMap((text) => parseEntry(text) ?? []);
   const [unit, other] = new Set(numbers.map((one) => one.unit).filter(Boolean));
   if (numbers.length === 0 || numbers.length < texts.length || other) return false;
   question.kind = "number";

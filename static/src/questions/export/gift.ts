@@ -3,6 +3,7 @@
  * `// ftweb: kind=ranking time=20`.
  */
 
+import { toPlainKey } from "../answers/plain-entries";
 import { writeMarking } from "../answers/scoring";
 import { escapeHtml, toHtml } from "../markup/round-trip-html";
 import { type Draft, readEntry, TOLERATED } from "../model";
@@ -97,5 +98,6 @@ function writeQuestion(draft: Draft): string {
 }
 
 export function writeGift(title: string, drafts: Draft[]): string {
-  return [`// ftweb title: ${escapeGift(title)}\n`, ...drafts.map(writeQuestion)].join("\n");
+  const questions = drafts.map(toPlainKey).map(writeQuestion);
+  return [`// ftweb title: ${escapeGift(title)}\n`, ...questions].join("\n");
 }

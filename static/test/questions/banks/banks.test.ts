@@ -228,7 +228,7 @@ test("a bank's numbers are read as a phone reads them", () => {
     "−0,5": "-0.5",
     "1.250": "1.25",
     "٣٫٥": "3.5",
-    "3/4": "0.75",
+    "3/4": "3/4",
   })) {
     assertFirstQuestion(`How many? {#${written}}`, { accepted: [key] });
     assertFirstQuestion(moodle("numerical", answer(written)), { accepted: [key] });

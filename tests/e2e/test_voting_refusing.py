@@ -1,0 +1,58 @@
+"""A phone sends a number as it was typed, and says why a strict or refused answer earns nothing."""
+
+from playwright.async_api import expect
+
+from tests.e2e.accessibility import PROJECTOR, check_page
+from tests.e2e.test_voting_stage import hall, vote  # noqa: F401 - a fixture
+
+WHY = "It had to be written like the right answer."
+
+
+async def ask_and_reveal(hall, teacher, phone, kind, fields, typed, others):  # noqa: F811
+    await teacher.get_by_test_id("to-edit").click()
+    await teacher.locator(f'[data-testid="kind"][data-kind="{kind}"]').click()
+    for field, value in fields.items():
+        control = teacher.get_by_test_id(f"new-{field}").first
+        await (control.check() if value is True else control.fill(value))
+    await teacher.get_by_test_id("create-poll").click()
+    await expect(phone.get_by_test_id("poll-question")).to_have_text(fields["question"])
+    await phone.get_by_test_id("text-answer").fill(typed)
+    await phone.get_by_test_id("submit-vote").click()
+    await expect(phone.get_by_test_id("my-vote")).to_contain_text(typed, timeout=30_000)
+    await check_page(phone, f"refusing-{kind}-asked")
+    poll_id = await phone.evaluate(
+        "import('/ftweb/client.js').then(m => m.connect()).then(one => one.state.current)"
+    )
+    await hall.crowd([[vote(poll_id, one)] for one in others])
+    await expect(teacher.get_by_test_id("next")).to_have_text("Reveal")
+    await teacher.get_by_test_id("next").click()
+
+
+async def test_a_copied_answer_loses_its_mark_and_the_phone_says_why(hall):  # noqa: F811
+    teacher, phone = await hall.open(presenter=True), await hall.open()
+    stage, verdict = teacher.locator("#stage"), phone.get_by_test_id("verdict")
+
+    fields = {"question": "Reduce six eighths.", "number": "3/4", "strict": True}
+    await ask_and_reveal(hall, teacher, phone, "number", fields, "6/8", ["3/4", "3/4", "0.5"])
+    await expect(phone.get_by_test_id("form-hint")).to_be_visible()
+    await expect(verdict).to_contain_text(WHY)
+    columns = stage.get_by_test_id("histogram").locator("li")
+    await expect(columns).to_have_text(["0.5: 1", "3/4: 2 ✓", "6/8: 1"])
+    await check_page(phone, "refusing-number-wrong")
+    await check_page(teacher, "refusing-number-projector", PROJECTOR)
+
+    fields = {"question": "Mothers, in German?", "accepted": "Mütter"}
+    others = ["Mütter", "mütter", "mütter", "Müter"]
+    await ask_and_reveal(hall, teacher, phone, "short", fields, "Mutter", others)
+    await expect(verdict).to_contain_text("Correct")
+    offered = teacher.get_by_test_id("lenient-answers").locator("bdi")
+    await expect(offered).to_have_text(["Mutter", "mütter"])
+    await teacher.get_by_label("Refuse: Mutter").click()
+    await expect(verdict).to_contain_text(WHY)
+    await expect(stage).to_contain_text("Right: 3 of 5")
+    await expect(stage.get_by_test_id("right-answer")).to_have_text("✓ Mütter")
+    await check_page(teacher, "refusing-short-projector", PROJECTOR)
+    await teacher.get_by_test_id("to-results").click()
+    await check_page(teacher, "refusing-results", PROJECTOR)
+    await teacher.get_by_test_id("results").get_by_label("Don’t refuse: Mutter").click()
+    await expect(verdict).to_contain_text("Correct")

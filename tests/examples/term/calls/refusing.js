@@ -1,0 +1,42 @@
+// The page's functions for answers that count only by leniency, and for the forms of numbers.
+
+import { writeNumber } from "/ftweb/answers.js";
+import { credit, hasWrongForm } from "/lib/marks.js";
+import { readings } from "/lib/numbers.js";
+import { formatRange } from "web/model/ranges";
+import { listColumns } from "web/present/bins";
+import { refuseAnswer } from "web/results/accept-answer";
+import { listLenientAnswers } from "web/results/lenient-answers";
+import { loadMarkedRun } from "web/results/loading";
+import { tallyResults } from "web/results/marks";
+import { exportNotes } from "../../../../static/src/questions/export/moodle-warnings";
+import { WRITERS } from "../../../../static/src/questions/export/writers";
+import { readFiles } from "../../../../static/src/questions/read";
+
+export default {
+  hasWrongForm,
+  formatRange,
+  listColumns: (poll) => listColumns(poll, [poll]).map((one) => [one.from, one.votes, one.isRight]),
+  creditEach: (cases) => cases.map(([poll, answer]) => credit(poll, answer)),
+  /** Returns what a phone sends for each text. */
+  typeNumerals: (texts, unit) => texts.map((text) => writeNumber(text, readings(text, unit)[0])),
+  async listLenient(runId, id) {
+    const poll = (await loadMarkedRun(runId)).polls[id];
+    const found = listLenientAnswers(poll, tallyResults({ ...poll, strict: true }));
+    return found.map((row) => [row.id, row.votes]);
+  },
+  /** Clicks that are quicker than the screen. */
+  async refuse(runId, id, answers, on) {
+    const run = await loadMarkedRun(runId);
+    const target = { run, id, poll: run.polls[id] };
+    await Promise.all(answers.map((answer) => refuseAnswer(target, answer, on)));
+  },
+  tallyMarked: (poll) => tallyResults(poll).map((row) => [row.id, row.votes, row.right]),
+  /** Returns the warnings of an export, and its questions as they are read back. */
+  exportAndRead(format, drafts) {
+    const bytes = new TextEncoder().encode(WRITERS[format]("Lesson", drafts));
+    const [report] = readFiles([{ name: `lesson.${format}`, bytes }]);
+    const notes = [...exportNotes(format, drafts), ...report.questions.flatMap((one) => one.notes)];
+    return [notes.map(({ code }) => code), report.questions.map(({ draft }) => draft)];
+  },
+};
