@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import datetime
 import io
+import itertools
 import json
 import zipfile
 from pathlib import Path
 from typing import Any
 
 import openpyxl
+from openpyxl.cell.rich_text import CellRichText, TextBlock
+from openpyxl.cell.text import InlineFont
+from openpyxl.styles import Font
 
 from tests.examples.test_voting_pages import PAGES, run
 
@@ -157,6 +161,73 @@ def test_nothing_is_dropped_in_silence(tmp_path: Path) -> None:
         "Ada\n?ukasz\nSam King, Jr.": ["Ada", "?ukasz (odd)", "Sam King, Jr. (odd)"],
     }
     check(tmp_path, cases)
+
+
+def test_blocks_side_by_side_lose_no_student(tmp_path: Path) -> None:
+    names = ["Ada Byron", "Ben Okri", "Cem Aydin", "Dora Maar", "Eli Roth"]
+    cases: dict[Any, Any] = {}
+    for headings, form in (
+        ("No;Name", "{0};{1} {2}"),
+        ("Name", "{1} {2}"),
+        ("Nr;Leerling", "{0};{1} {2}"),
+        ("Name;Vorname", "{2};{1}"),
+        ("Apellido;Nombre", "{2};{1}"),
+        ("No;First name;Last name;Email", "{0};{1};{2};{1}@s.example"),
+        ("", "{1} {2}"),
+        ("", "{1};{2}"),
+        ("", "{0};{1};{2}"),
+    ):
+        cells = [form.format(at + 1, *name.split()) for at, name in enumerate(names)]
+        for gap, height in itertools.product((";", ";;"), (2, 3, 4)):
+            lines = [gap.join(cells[at::height]) for at in range(height)]
+            if headings:
+                lines.insert(0, gap.join([headings] * len(cells[::height])))
+            text = "\n".join(lines)
+            sheet = workbook(a=[[None, *line.split(";")] for line in lines])
+            padded = "\n".join(
+                line + ";" * (lines[0].count(";") - line.count(";")) for line in lines
+            )
+            cases |= dict.fromkeys([text.replace(";", "\t"), padded.encode(), sheet], names)
+    cases["No;Name\n1;Ada Byron;;3;Cem Aydin\n2;Ben Okri;;4;Dora Maar"] = names[:4]
+    cases["No;Left;No;Right\n1;Ada Byron;1;Cem Aydin\n2;Ben Okri;2;Dora Maar"] = names[:4]
+    check(tmp_path, cases)
+
+
+def test_each_block_has_its_own_ids(tmp_path: Path) -> None:
+    text = "Class;Name;Email;Name;Email\n9a;Al Bo;a@s.example;Cy Do;c@s.example"
+    expected = [
+        ["Al Bo", {"email": "a@s.example", "section": "9a"}],
+        ["Cy Do", {"email": "c@s.example", "section": "9a"}],
+    ]
+    check(tmp_path, {text: expected}, with_ids=True)
+
+
+def test_parents_and_towns_are_no_further_block(tmp_path: Path) -> None:
+    cases = [
+        "Name;Parent name\nZoë Müller;Al Bo\nJosé Núñez;Cy Do",
+        "Name;Town\nZoë Müller;New York\nJosé Núñez;San Remo",
+        "Zoë Müller;Bonn\nJosé Núñez;Vigo",
+        "Zoë Müller;Eva Müller\nJosé Núñez;Ana Núñez",
+        "First;Last;First;Last\nZoë;Müller;Eva;Müller\nJosé;Núñez;Ana;Núñez",
+    ]
+    check(tmp_path, dict.fromkeys(cases, TWO))
+
+
+def test_struck_out_names_and_footnotes(tmp_path: Path) -> None:
+    book, saved = openpyxl.Workbook(), io.BytesIO()
+    sheet = book.worksheets[0]
+    raised, struck = InlineFont(vertAlign="superscript"), InlineFont(strike=True)
+    for parts in (
+        ["Name", TextBlock(raised, "1")],
+        ["Zoë Müller", TextBlock(raised, "2)")],
+        ["José ", TextBlock(struck, "Nunes "), "Núñez", TextBlock(raised, "a")],
+        ["Al M", TextBlock(raised, "c"), "Bo"],
+    ):
+        sheet.append([CellRichText(parts)])
+    sheet.append(["Cy Do"])
+    sheet["A5"].font = Font(strike=True)
+    book.save(saved)
+    check(tmp_path, {saved.getvalue(): [*TWO, "Al McBo", "Cy Do (left out)"]})
 
 
 def test_rows_that_a_filter_hides_are_not_listed(tmp_path: Path) -> None:

@@ -25,6 +25,12 @@ async def shorten_long_names(school):
     get = school.get
     await school.create_class("6a", "Eva Roth")
     await school.press("add-students")
+    await get("pasted-names").fill("No;Name;;No;Name\n1;Al Bo;;3;Ed Fox\n2;Cy Do;;4;Gil Ho")
+    await expect(get("found-name")).to_have_count(4)
+    await get("found-name").nth(2).fill("Edda Fox")
+    await expect(get("found-name").first).to_have_value("Al Bo")
+    await get("names-blocks").uncheck()
+    await expect(get("found-name")).to_have_count(2)
     await get("pasted-names").fill("\n".join(["Name", *LONG]))
     await expect(get("found-name")).to_have_count(3)
     await school.press_label("List these rows too")

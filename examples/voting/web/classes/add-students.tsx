@@ -14,7 +14,7 @@ import type { NameEntry } from "./list-entries";
 import { mustBeCorrected, shortenName } from "./list-matching";
 import type { Verdict } from "./list-matching";
 import { NameImport } from "./name-import";
-import { listUsedColumns } from "./spreadsheet";
+import { listBlockStarts, listUsedColumns } from "./spreadsheet";
 import { IDENTIFIERS } from "./student-ids";
 
 /** The most columns that make one name: a first name and two last names. */
@@ -88,7 +88,12 @@ function ColumnChoice({ intake }: Props): VNode {
   const { columns, ids, sure } = intake.layout.value;
   const all = listUsedColumns(rows);
   const label = (at: number) => labelColumn(intake, at);
-  const used = new Set([...columns, ...Object.values(ids)]);
+  const [first = 0, ...later] = listBlockStarts(intake.layout.value);
+  const used = new Set(
+    [...columns, ...Object.values(ids)].flatMap((at = -1) =>
+      at < first ? at : [first, ...later].map((start) => at + start - first),
+    ),
+  );
   const unused = all.filter((at) => !used.has(at)).map(label);
 
   function pick(part: number, column: number): void {
@@ -178,6 +183,7 @@ function LayoutOptions({ intake }: Props): VNode {
   const [rows, layout] = [intake.rows.value, intake.layout.value];
   const above = rows.filter(({ line }) => line < layout.from);
   const hidden = rows.filter((row) => row.hidden && row.line >= layout.from).length;
+  const { blocks } = layout;
   const again = intake.entries.value.filter((entry) => entry.again).map(({ name }) => name);
   return (
     <>
@@ -197,6 +203,17 @@ function LayoutOptions({ intake }: Props): VNode {
             onChange={() => intake.changeLayout({ hidden: !layout.hidden })}
           />
           {t("listHidden", hidden)}
+        </label>
+      )}
+      {blocks && (
+        <label class="switch">
+          <input
+            type="checkbox"
+            data-testid="names-blocks"
+            checked={blocks.wanted}
+            onChange={() => intake.changeLayout({ blocks: { ...blocks, wanted: !blocks.wanted } })}
+          />
+          {t("listBlocks")}
         </label>
       )}
       {hasLastNameFirst(rows, layout) && (
@@ -259,7 +276,7 @@ function FoundNames({ intake }: Props): VNode {
       )}
       <ul class="scroller" onKeyDown={ignoreEnter}>
         {entries.map((entry, at) => (
-          <NameRow key={entry.line} intake={intake} entry={entry} verdict={verdicts[at] ?? {}} />
+          <NameRow key={entry.place} intake={intake} entry={entry} verdict={verdicts[at] ?? {}} />
         ))}
       </ul>
     </div>
@@ -279,7 +296,7 @@ function NameRow({
   entry,
   verdict,
 }: Props & { entry: NameEntry; verdict: Verdict }): VNode {
-  const [{ line, name, ids, wanted }, { remark, student }] = [entry, verdict];
+  const [{ place, line, name, ids, wanted }, { remark, student }] = [entry, verdict];
   const wrong = mustBeCorrected(remark);
   const listed = student && intake.list.value[student]?.name;
   const rename = (text: string) =>
@@ -299,12 +316,12 @@ function NameRow({
         dir="auto"
         aria-label={t("listRow", line)}
         aria-invalid={wrong || undefined}
-        aria-describedby={remark && `remark-${line}`}
+        aria-describedby={remark && `remark-${place}`}
         value={name}
         onInput={(event) => rename(event.currentTarget.value)}
       />
       {remark && (
-        <p id={`remark-${line}`} class={wrong ? "problem small" : "soft small"}>
+        <p id={`remark-${place}`} class={wrong ? "problem small" : "soft small"}>
           {t("readRow", line, describeRemark(verdict, name, listed))}{" "}
           {wrong && <bdi>{IDENTIFIERS.flatMap((field) => ids[field] ?? []).join(" · ")} </bdi>}
           {remark === "namesake" && (

@@ -10,6 +10,10 @@ const TOTAL =
   /^((grand |sub)?total|sum|summe|gesamt|anzahl|((class|overall|group) )?average|mean|median|durchschnitt|mittelwert|moyenne|effectif|promedio|(max\.?|maximum|possible) (points|marks|score)|points possibles?|mögliche punkte|puntos posibles|المجموع|العدد|المتوسط)[\s\d]*$/i;
 /** What a meeting adds to the name of somebody from outside. */
 const GUEST = / ?\((guest|external|unverified|gast|extern[eo]?|invitée?|invitad[oa]|ضيف)\)/gi;
+/** `readTable` writes raised text as "¹", or else as "^a" or "^(1,2)". */
+const FOOTNOTE = /(\p{L}{2}\.?) ?(?:[⁰¹²³⁴-⁹⁺⁽⁾]+|\^\([^()]{1,9}\)|\^[^\s(]\)?)(?=[\s,]|$)/gu;
+/** As in "M^cDonald". */
+const RAISED_LETTERS = /\^(?:(\p{L})|\((\p{L}+)\))/gu;
 
 /**
  * Cleans a text as `clean` in questions.py does. It also drops what is invisible and joins no
@@ -23,18 +27,22 @@ export const cleanText = (text: string): string =>
     .trim();
 
 /**
- * Returns a cell without a list's number or bullet, an address in angle brackets, or a
- * spreadsheet's guard.
+ * Returns a cell without a list's number or bullet, an address in angle brackets, a footnote's mark,
+ * or a spreadsheet's guard.
  */
 export const cleanCell = (cell = ""): string =>
   cleanText(cell)
     .replace(/^="(.*)"$/, "$1")
     .replace(GUEST, "")
+    .replace(FOOTNOTE, "$1")
+    .replace(RAISED_LETTERS, "$1$2")
     .replace(/^(\p{Nd}+( ?[.)-] ?| )|[-•*–] )(?=\p{L})| ?<[^<\s]+>[,;]?$|[,;]$/gu, "");
 
 export const isName = (text: string): boolean =>
   /\p{L}/u.test(text) && !/[@:]|^[#=]/.test(text) && !TOTAL.test(text);
 export const hasDigit = (text: string): boolean => /\p{Nd}/u.test(text);
+export const isPlainName = (text: string): boolean =>
+  isName(text) && !hasDigit(text) && !/^[a-z]$/i.test(text);
 export const holdsForMost = <Item>(items: Item[], test: (item: Item) => unknown): boolean =>
   items.filter(test).length > items.length / 2;
 export const countFilledCells = ({ cells }: Rows[number]): number => cells.filter(cleanText).length;

@@ -2,6 +2,7 @@
 
 import { normalizeName } from "../model/names";
 import { guessIdColumns, hasRoundedId, readIds } from "./id-columns";
+import { splitBlocks } from "./list-blocks";
 import {
   cleanCell,
   cleanText,
@@ -14,7 +15,7 @@ import {
 } from "./list-cells";
 import type { Rows } from "./list-cells";
 import { guessColumnRole, isLogHeading, isRoleHeading } from "./name-headings";
-import { findColumnsByHeading } from "./spreadsheet";
+import { findColumnsByHeading, listBlockStarts } from "./spreadsheet";
 import type { Layout } from "./spreadsheet";
 import { compareIds, hasIdentifier } from "./student-ids";
 import type { StudentIds } from "./student-ids";
@@ -32,6 +33,8 @@ const STAFF =
   /organi[sz]|teacher|instructor|professor|^ta$|assistant|tutor|observer|designer|manager|lehr(er|kraft)|trainer|dozent|enseignant|professeur|profesor|docente|معلم|مدرس|منظم/i;
 
 export interface NameEntry {
+  /** Its place in the list. Blocks side by side share their lines. */
+  place: number;
   line: number;
   name: string;
   ids: StudentIds;
@@ -88,7 +91,7 @@ function splitTables(body: Rows, first: Layout): ListTable[] {
   return tables;
 }
 
-function readTable({ rows, layout }: ListTable): NameEntry[] {
+function readTable({ rows, layout }: ListTable): Omit<NameEntry, "place">[] {
   const { headings, columns, turn } = layout;
   const partsOf = (cells: string[]) => columns.map((at) => cleanCell(cells[at])).filter(Boolean);
   const [heading, wide] = [normalizeName(partsOf(headings).join(" ")), isWide(rows)];
@@ -103,7 +106,8 @@ function readTable({ rows, layout }: ListTable): NameEntry[] {
     const email = /<([^<>\s@]+@[^<>\s@]+)>/.exec(row.cells[columns[0] ?? 0] ?? "")?.[1];
     const ids = { ...readIds([email ?? ""], { email: 0 }), ...readIds(row.cells, layout.ids) };
     const isStudent = !PREVIEW.test(text) && !STAFF.test(cleanText(row.cells[role] ?? ""));
-    const wanted = isName(text) && normalizeName(text) !== heading && isStudent;
+    const isStruck = columns.some((at) => row.struck?.includes(at));
+    const wanted = isName(text) && normalizeName(text) !== heading && isStudent && !isStruck;
     const partial =
       parts.length < Math.min(2, columns.length) || (wide && countFilledCells(row) < 2);
     const garbled = /[?\ufffd,;|<>*]|Ã[\x80-\xbf]/.test(name) || (!numbered && hasDigit(name));
@@ -126,8 +130,11 @@ export function extractEntries(rows: Rows, layout: Layout): NameEntry[] {
   const body = rows.filter(({ line, hidden }) => line >= layout.from && (layout.hidden || !hidden));
   const entries: NameEntry[] = [];
   const byName = new Map<string, NameEntry[]>();
-  for (const table of splitTables(body, layout)) {
-    for (const entry of readTable(table)) {
+  const starts = listBlockStarts(layout);
+  const blocks = starts.length > 0 ? splitBlocks(body, starts) : [body];
+  for (const table of blocks.flatMap((block) => splitTables(block, layout))) {
+    for (const found of readTable(table)) {
+      const entry = { ...found, place: entries.length };
       const namesakes = byName.get(normalizeName(entry.name)) ?? [];
       const earlier = namesakes.find(({ ids }) => {
         const agreements = compareIds(ids, entry.ids);

@@ -30,10 +30,11 @@ const ROLES: [ColumnRole, RegExp][] = [
   ["student", new RegExp(`^(?:${STUDENT})$`)],
 ];
 
-/** Returns a heading without case, accents, spaces, signs, and remarks in brackets. */
-const normalizeHeading = (heading: string): string =>
+/** Returns a heading without case, accents, spaces, signs, footnotes, and remarks in brackets. */
+export const normalizeHeading = (heading: string): string =>
   heading
     .slice(0, 100)
+    .replace(/[¹²³⁴-⁹]/g, "")
     .normalize("NFKD")
     .toLowerCase()
     .replace(/[([].*?[)\]]|[^\p{L}\d]|ـ/gu, "");

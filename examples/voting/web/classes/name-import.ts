@@ -103,7 +103,9 @@ export class NameImport {
 
   correctEntry(entry: NameEntry, changes: Partial<NameEntry>): void {
     const changed = { ...entry, ...changes };
-    this.entries.value = this.entries.value.map((one) => (one.line === entry.line ? changed : one));
+    this.entries.value = this.entries.value.map((one) =>
+      one.place === entry.place ? changed : one,
+    );
   }
 
   /**
@@ -121,7 +123,7 @@ export class NameImport {
     if (count + verdicts.filter(({ isNew }) => isNew).length > MOST_NAMES)
       throw new Error(t("listFull", MOST_NAMES));
     const edit = buildImportEdit(
-      [...entries].sort((a, b) => a.line - b.line),
+      [...entries].sort((a, b) => a.place - b.place),
       list,
     );
     if (Object.keys(edit).length === 0) throw new Error(t("listNoneNew"));

@@ -2,6 +2,8 @@
 
 import { guessIdColumns } from "./id-columns";
 import type { IdColumns } from "./id-columns";
+import { findBlocks, splitBlocks } from "./list-blocks";
+import type { Blocks } from "./list-blocks";
 import {
   cleanCell,
   cleanText,
@@ -10,6 +12,7 @@ import {
   holdsForMost,
   isLoginColumn,
   isName,
+  isPlainName,
   isWide,
   SAMPLE,
   sampleColumn,
@@ -32,6 +35,8 @@ export interface Layout {
   ids: IdColumns;
   /** Whether rows count that the sheet hides, as a filter does. */
   hidden: boolean;
+  /** Undefined if the list has only one block. */
+  blocks: Blocks | undefined;
 }
 
 /** Returns the columns that hold anything. */
@@ -56,17 +61,25 @@ export function parsePastedRows(text: string): Rows {
   return rows.filter(countFilledCells);
 }
 
-type NameLayout = Omit<Layout, "ids" | "hidden">;
+type NameLayout = Omit<Layout, "ids" | "hidden" | "blocks">;
 
 export function guessLayout(all: Rows): Layout {
   const rows = all.filter(({ hidden }) => !hidden);
   const layout = guessNameLayout(rows);
   const below = rows.filter(({ line }) => line >= layout.from).slice(0, SAMPLE);
-  const ids = guessIdColumns(layout.headings, below);
+  const blocks = findBlocks(layout.headings, below, layout.columns);
+  const [first = below] = blocks?.wanted ? splitBlocks(below, blocks.starts) : [];
+  const ids = guessIdColumns(layout.headings, first);
   // Logins are better than no names, but the teacher should look.
   const sure = layout.sure && !layout.columns.some((at) => isLoginColumn(below, at));
   if (layout.columns.includes(ids.username ?? -1)) ids.username = undefined;
-  return { ...layout, sure, ids, hidden: false };
+  return { ...layout, sure: sure && blocks?.wanted !== false, ids, hidden: false, blocks };
+}
+
+/** Returns the first columns of the blocks that are listed. There are none if the teacher picks a later block. */
+export function listBlockStarts({ blocks, columns }: Layout): number[] {
+  const [, second = 0] = blocks?.starts ?? [];
+  return blocks?.wanted && columns.every((at) => at < second) ? blocks.starts : [];
 }
 
 function guessNameLayout(rows: Rows): NameLayout {
@@ -116,14 +129,12 @@ export function findColumnsByHeading(headings: string[], below: Rows): number[] 
     );
   if (includes(given, family)) return [given];
   if (includes(family, given)) return [family];
-  // In Spanish there are two last names.
-  return second && /apellido\b/i.test(headings[second] ?? "")
+  // In Spanish there are two last names. The same heading further on begins another block.
+  const isOwn = second === family + 1 || headings[second ?? -1] !== headings[family];
+  return second && isOwn && /apellido\b/i.test(headings[second] ?? "")
     ? [given, family, second]
     : [given, family];
 }
-
-const isPlain = (text: string): boolean =>
-  isName(text) && !hasDigit(text) && !/^[a-z]$/i.test(text);
 
 function guessLayoutByContent(top: Rows): NameLayout {
   const rows = isWide(top) ? top.slice(top.findIndex((row) => countFilledCells(row) > 1)) : top;
@@ -131,7 +142,7 @@ function guessLayoutByContent(top: Rows): NameLayout {
   const [one = all[0] ?? 0, next] = all.filter((column) => {
     const texts = sampleColumn(rows, column);
     return (
-      holdsForMost(texts, isPlain) &&
+      holdsForMost(texts, isPlainName) &&
       !isLoginColumn(rows, column) &&
       new Set(texts).size > rows.length / 3
     );
@@ -145,7 +156,7 @@ function guessLayoutByContent(top: Rows): NameLayout {
     !cells.some(hasDigit) &&
     all.some(
       (at) =>
-        isPlain(cleanCell(cells[at])) &&
+        isPlainName(cleanCell(cells[at])) &&
         holdsForMost(sampleColumn(others, at), (text) => !isName(text)),
     );
   return {
