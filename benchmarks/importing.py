@@ -5,7 +5,9 @@ loopback. Each question has four options. The time runs from the call to the che
 includes starting the worker. Sending them to the class is not part of it. A timer in the page notes
 its longest pause meanwhile.
 
-Baseline: a file of one question.
+Baselines: a file of one question, and the reader of commit 59c39e3d, from git's history. That
+reader and today's are bundled alike, and take turns at 500 questions, each time in a new worker.
+The run fails if today's is slower in any format by more than three standard errors.
 """
 
 from __future__ import annotations
@@ -15,8 +17,12 @@ import asyncio
 import base64
 import csv
 import io
+import math
 import statistics
+import subprocess
+import tempfile
 import zipfile
+from pathlib import Path
 from typing import Any
 
 from playwright.async_api import Page
@@ -24,11 +30,15 @@ from shared.results import finish, machine, say
 
 from tests.e2e.classroom import classroom
 
+ROOT = Path(__file__).resolve().parents[1]
+BASELINE = "59c39e3d"
 COUNTS = (1, 500, 5_000)
 MOST_MS = 2_000
 """For 500 questions."""
 MOST_GROWTH = 12
 """For ten times as many."""
+NOISE = 3
+"""In standard errors. With seven formats, two would often be exceeded by chance."""
 
 READ = """async ([data, runs]) => {
     const { readQuestions } = await import("/ftweb/questions.js");
@@ -49,6 +59,28 @@ READ = """async ([data, runs]) => {
     }
     clearInterval(timer);
     return { times, pause, right };
+}"""
+
+READ_IN_TURNS = """async ([scripts, data, pairs]) => {
+    const urls = scripts.map((script) => URL.createObjectURL(new Blob([script])));
+    const bytes = Uint8Array.from(atob(data), (one) => one.charCodeAt(0));
+    const [times, counts] = [[[], []], new Set()];
+    // The first pair only warms up. The readers swap places, so that neither gains by going first.
+    for (let pair = 0; pair <= pairs; pair++) {
+        for (const reader of pair % 2 ? [0, 1] : [1, 0]) {
+            const start = performance.now();
+            const worker = new Worker(urls[reader]);
+            const { data: [{ questions }] } = await new Promise((resolve, reject) => {
+                worker.onmessage = resolve;
+                worker.onerror = ({ message }) => reject(new Error(message));
+                worker.postMessage({ files: [{ name: "file", bytes }], picked: [], revision: 3 });
+            });
+            if (pair > 0) times[reader].push(performance.now() - start);
+            worker.terminate();
+            counts.add(questions.length);
+        }
+    }
+    return { times, counts: [...counts] };
 }"""
 
 
@@ -118,11 +150,57 @@ async def measure(page: Page, runs: int) -> tuple[dict[str, Any], bool]:
     return {"median_ms": formats, "longest_pause_ms": round(pause)}, ok
 
 
-async def run(runs: int) -> tuple[dict[str, Any], bool]:
+def bundle_reader(root: Path) -> str:
+    """Return the script of the worker whose source is below ``root``."""
+    entry = root / "static" / "src" / "entry" / "questions-worker.ts"
+    options = ["--bundle", "--minify", "--charset=utf8", "--log-level=error"]
+    command = ["npx", "--no", "--", "esbuild", str(entry), *options]
+    return subprocess.check_output(command, cwd=ROOT, encoding="utf-8")
+
+
+def bundle_baseline() -> str:
+    with tempfile.TemporaryDirectory() as folder:
+        sources = subprocess.check_output(["git", "archive", BASELINE, "static/src"], cwd=ROOT)
+        subprocess.run(["tar", "x"], input=sources, cwd=folder, check=True)
+        Path(folder, "node_modules").symlink_to(ROOT / "node_modules")
+        return bundle_reader(Path(folder))
+
+
+async def compare_readers(page: Page, pairs: int) -> tuple[dict[str, Any], bool]:
+    """Time today's reader and the baseline's at 500 questions. Today's must not be slower."""
+    scripts = [bundle_reader(ROOT), bundle_baseline()]
+    formats: dict[str, Any] = {}
+    ok = True
+    for name, data in files_of(500).items():
+        got = await page.evaluate(READ_IN_TURNS, [scripts, base64.b64encode(data).decode(), pairs])
+        today, baseline = got["times"]
+        differences = [new - old for new, old in zip(today, baseline, strict=True)]
+        slower = statistics.mean(differences)
+        noise = NOISE * statistics.stdev(differences) / math.sqrt(pairs)
+        formats[name] = {
+            "today": round(statistics.median(today)),
+            "baseline": round(statistics.median(baseline)),
+            "slower": round(slower, 1),
+            "noise": round(noise, 1),
+        }
+        ok = ok and got["counts"] == [500] and slower <= noise
+        say(f"{name} in turns")
+    return formats, ok
+
+
+async def run(runs: int, pairs: int) -> tuple[dict[str, Any], bool]:
     before = machine()
     async with classroom(phones=0) as made:
         result, ok = await measure(made.presenter.page, runs)
-        return {"machine": before, "runs": runs, **result}, ok and made.problems() == []
+        blank = await made.presenter.page.context.new_page()
+        in_turns, is_as_fast = await compare_readers(blank, pairs)
+        await blank.close()
+        result |= {"baseline": BASELINE, "pairs": pairs, "in_turns_ms": in_turns}
+        return {
+            "machine": before,
+            "runs": runs,
+            **result,
+        }, ok and is_as_fast and not made.problems()
 
 
 def main() -> None:
@@ -130,7 +208,9 @@ def main() -> None:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("--runs", type=int, default=3)
-    result, ok = asyncio.run(run(parser.parse_args().runs))
+    parser.add_argument("--pairs", type=int, default=20, help="turns of each reader, at least 2")
+    options = parser.parse_args()
+    result, ok = asyncio.run(run(options.runs, options.pairs))
     finish(result, ok=ok)
 
 
