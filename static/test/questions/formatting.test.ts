@@ -89,8 +89,8 @@ function writeInAllForms([question = "", ...rest]: string[]): Uint8Array[] {
 
 const CASES: [cells: string[], expected: string][] = [
   [["What is 2{sup:5}?", "32"], "number: What is 2⁵? | =32"],
-  [["How many?", "10{sup:3}"], "number: How many? | =1000"],
-  [["How many?", "10{sup:–}{sup:3}"], "number: How many? | =0.001"],
+  [["How many?", "10{sup:3}"], "number: How many? | =1e3"],
+  [["How many?", "10{sup:–}{sup:3}"], "number: How many? | =1e-3"],
   [["Which?", "{sup:1}/{sub:2}", "x", "A"], "Which? | +1/2 | x"],
   [["Which?", "H{sub:2}O", "2{sup:x}{sup:+1}", "A"], "Which? | +H₂O | 2^(x+1)"],
   [["Which is 1{sup:st}?", "90{sup:o}", "x", "A"], "Which is 1st? | +90° | x"],
