@@ -104,3 +104,71 @@ async def look_at_another_lesson(school):
     await expect(get("edit-poll")).to_have_count(6)
     await school.press_label("Ice", school.page.locator("#elsewhere"))
     await expect(get("edit-poll")).to_have_count(3)
+
+
+async def list_strictness(school, lesson, count):
+    order = f"c.state.lessons.{lesson}._order"
+    await school.wait_for(f"{order}.length === {count}")
+    return await school.read(f"{order}.map(id => !!c.state._questions[id].strict)")
+
+
+@chapter.add_step
+async def write_questions_that_give_their_answers_away(school):
+    get, lesson = school.get, await school.begin_lesson("Copying")
+    question, strict, note = get("new-question"), get("new-strict"), get("giveaway")
+    await school.press("to-edit")
+    await school.page.locator('[data-testid="kind"][data-kind="short"]').check()
+    await get("new-accepted").first.fill("Mütter")
+    await question.fill("What is the plural of Mutter?")
+    await expect(strict).to_be_checked()
+    await expect(note).to_contain_text("from the question would count, so capitals and accents")
+    await school.check_access("giveaway")
+    # A draft stores her choice, and not the default.
+    await school.reload()
+    await question.fill("What are mothers in German?")
+    await expect(strict).not_to_be_checked()
+    await expect(note).to_be_empty()
+    await question.fill("Give the plural of Mutter.")
+    await strict.uncheck()
+    await school.reload()
+    await expect(note).to_contain_text("unless you tick this box")
+    await school.press("save-poll")
+
+    await get("edit-poll").click()
+    await expect(question).to_have_value("Give the plural of Mutter.")
+    await question.fill("And the plural of Mutter?")
+    await expect(note).to_contain_text("unless you tick this box")
+    await school.press("save-poll")
+    await expect(get("edit-poll")).to_have_text(["And the plural of Mutter?"])
+    await get("edit-poll").click()
+    await school.press_label("Duplicate")
+    await expect(strict).to_be_checked()
+    await school.press("save-poll")
+
+    await expect(question).to_have_value("")
+    await school.page.locator('[data-testid="kind"][data-kind="number"]').check()
+    await question.fill("What is 84 ÷ 7?")
+    await get("new-number").fill("12")
+    await expect(note).to_contain_text("84/7")
+    await expect(get("preview").get_by_text("The form of the number counts")).to_be_visible()
+    await school.check_access("giveaway-number")
+    await school.press("save-poll")
+    assert await list_strictness(school, lesson, 3) == [False, True, True]
+
+
+@chapter.add_step
+async def import_questions_that_give_their_answers_away(school):
+    await school.unfold("manage")
+    handles = {"md": "export-lesson", "gift": "export-gift", "csv": "export-questions-csv"}
+    files = {f"own.{end}": (await school.save(one)).decode() for end, one in handles.items()}
+    files["typed.txt"] = (
+        "1. Is it Rome or Paris?\nAnswer: Paris\n\n2. Add the accent: cafe\nAnswer: café\n\n"
+        "3. Write 3/8 as a decimal.\nAnswer: 0.375\n"
+    )
+    for name, text in files.items():
+        before = await school.get("lessons").input_value()
+        await school.import_file(name, text)
+        await expect(school.get("lessons")).not_to_have_value(before)
+        lesson = await school.get("lessons").input_value()
+        assert await list_strictness(school, lesson, 3) == [False, True, True], name
+        await school.page.locator("#notice-close").click()

@@ -8,6 +8,7 @@ import { explain } from "/lib/words.js";
 import { toDraft } from "../model/drafts";
 import { fieldsToDraft, draftToFields } from "../model/fields";
 import type { EditedDraft, Fields } from "../model/fields";
+import { applyStrictDefault } from "../model/giveaway";
 import { readPicture } from "../model/pictures";
 import { chosenLesson, goTo, place, viewedLessonId } from "../model/place";
 import { createTag, state } from "../model/server";
@@ -26,9 +27,14 @@ interface OpenedDraft {
 
 export const openedDraft = signal<OpenedDraft>({ id: "", lesson: "" });
 export const fields = signal(draftToFields({ kind: "single", question: "", options: [] }));
-export const draft = computed(() => fieldsToDraft(fields.value));
+/** What the teacher herself has written and chosen. Only that is stored. */
+const written = computed(() => fieldsToDraft(fields.value));
 /** Whether the draft changes a question, and is no new one. */
 export const editing = computed(() => openedDraft.value.id in state.value._questions);
+/** The question as it would be saved. A stored one never becomes strict by itself. */
+export const draft = computed(() =>
+  editing.value ? written.value : applyStrictDefault(written.value),
+);
 export const problem = signal("");
 export const discarded = signal<UnsavedDraft | undefined>(undefined);
 /** Whether a question is being saved. What is typed meanwhile would not be part of it. */
@@ -51,8 +57,8 @@ const isBlank = ({ question, options, picture, accepted, explanation }: EditedDr
 export function changeFields(changes: Partial<Fields>): void {
   fields.value = { ...fields.value, ...changes };
   const { id, lesson, original } = openedDraft.value;
-  if (original ? isSameDraft(original, draft.value) : isBlank(draft.value)) deleteDraft(id);
-  else storeDraft({ id, lesson, at: Date.now(), draft: draft.value });
+  if (original ? isSameDraft(original, written.value) : isBlank(written.value)) deleteDraft(id);
+  else storeDraft({ id, lesson, at: Date.now(), draft: written.value });
   problem.value = "";
   discarded.value = undefined;
 }

@@ -6,6 +6,7 @@ import { createBallot, image } from "/lib/ballot.js";
 import { INPUTS } from "/lib/inputs.js";
 import { KINDS } from "/lib/kinds.js";
 import { LISTS } from "/lib/lists.js";
+import { RULES } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { listTargets } from "../model/draft-key";
 import { hasChoices } from "../model/fields";
@@ -76,6 +77,7 @@ function PhonePreview({
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const poll: Poll = { ...question, status: "open", shown: false, counts: {}, voters: 0 };
+    poll.rules = RULES.version;
     const make = { ...INPUTS, ...LISTS, ...KINDS }[poll.kind] as MakeInputs;
     const inputs = make(poll, () => Promise.resolve(false));
     const { element, update } = createBallot(poll, inputs, image(poll, source));

@@ -2,10 +2,11 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { QUESTION_LIMITS } from "../model/fields";
+import { isQuiz, QUESTION_LIMITS } from "../model/fields";
+import { findGiveaway } from "../model/giveaway";
 import { readRange } from "../model/ranges";
 import { ToleratedHint } from "../results/accept-answer";
-import { changeFields, fields } from "./editor";
+import { changeFields, draft, fields } from "./editor";
 import { TextField } from "./text-field";
 
 const replaceAt = <Item,>(items: Item[], at: number, item: Item): Item[] =>
@@ -50,21 +51,37 @@ function TextList({ member }: { member: keyof typeof LISTS }): VNode {
 
 export const DistractorFields = (): VNode => <TextList member="distractors" />;
 
+/** The box that makes a question strict, and what could be copied from the question without it. */
+function StrictChoice({ label, reason }: { label: string; reason: string }): VNode {
+  const [{ strict = false }, giveaway] = [draft.value, findGiveaway(draft.value)];
+  // The isolates keep 84/7 in order within Arabic.
+  const note = giveaway && t(strict ? reason : "giveawayCounts", `\u2068${giveaway}\u2069`);
+  return (
+    <>
+      <label>
+        <input
+          type="checkbox"
+          data-testid="new-strict"
+          aria-describedby="giveaway"
+          checked={strict}
+          onChange={() => changeFields({ strict: !strict })}
+        />
+        {t(label)}
+      </label>
+      <p id="giveaway" class="edit-note" data-testid="giveaway" role="status">
+        {note}
+      </p>
+    </>
+  );
+}
+
 export function SpellingFields(): VNode {
-  const { strict = false, accepted = [] } = fields.value;
+  const { accepted = [] } = fields.value;
   return (
     <>
       <TextList member="accepted" />
       <div class="inline-fields">
-        <label>
-          <input
-            type="checkbox"
-            data-testid="new-strict"
-            checked={strict}
-            onChange={() => changeFields({ strict: !strict })}
-          />
-          {t("strictHint")}
-        </label>
+        <StrictChoice label="strictHint" reason="strictBecause" />
         <p class="soft">{t("shortHint")}</p>
         <ToleratedHint entries={accepted} />
       </div>
@@ -115,7 +132,10 @@ export function NumberFields(): VNode {
           )}
         </div>
       ))}
-      <p class="soft small">{t("numberHint")}</p>
+      <div class="inline-fields">
+        {isQuiz(draft.value) && <StrictChoice label="formHint" reason="strictNumberBecause" />}
+        <p class="soft">{t("numberHint")}</p>
+      </div>
       <ToleratedHint entries={ranges.flat()} />
     </>
   );

@@ -117,6 +117,7 @@ function readExtraFields(fields: Fields): Partial<Draft> {
   return {
     ...(kind === "short" && { accepted: dropBlankTexts(fields.accepted), strict }),
     ...(kind === "number" && { accepted: dropBlankTexts(numbers), unit: unit.trim() }),
+    ...(kind === "number" && numbers.some(Boolean) && { strict }),
     ...(kind === "matching" && { distractors: dropBlankTexts(fields.distractors) }),
     shuffled: (canShuffle(kind) && fields.shuffled) || undefined,
     explanation: (kind !== "slide" && fields.explanation?.trim()) || undefined,

@@ -12,7 +12,7 @@ export type Marking = Pick<Draft, "weight" | (typeof SWITCHES)[number]>;
 /** The kinds of question that each switch applies to. */
 export const KINDS_BY_SWITCH: Record<(typeof SWITCHES)[number], Kind[]> = {
   partial: ["multiple", "matching", "ordering"],
-  strict: ["short"],
+  strict: ["short", "number"],
   shuffled: ["single", "multiple", "ranking"],
 };
 
