@@ -55,8 +55,12 @@ const STARTS_RIGHT = new RegExp(
   "iu",
 );
 
+/** Each of those marks has one of these signs. Most options have none, which is quicker to see. */
+const MARK_SIGNS = /[-:=#/([\u2013-\uFFFF]/;
+
 /** Whether an option says that it is wrong: "Cat (incorrect)". An empty box says nothing. */
 const isMarkedWrong = (option: RawOption | undefined): boolean =>
+  MARK_SIGNS.test(option?.text ?? "") &&
   /[^\s[\]]/.test(ENDS_WRONG.exec(option?.text.slice(1).slice(-200) ?? "")?.[0] ?? "");
 
 /** Whether an answer is meant to name an option, and is no explanation: "E", "B) Wolf". */
@@ -134,6 +138,7 @@ function readVerdicts(typed: RawOption[]): FoundQuestion["options"] | undefined 
 /** Reads and removes a mark that leaves no doubt, such as a ticked box or "(correct)". */
 function readExplicitMark({ text, box }: RawOption): FoundQuestion["options"][number] {
   const ticked = box !== undefined && TICKED.test(box);
+  if (!MARK_SIGNS.test(text)) return { text: text.trim() || text, right: ticked };
   // Marks are short. Looking at the end alone keeps long options quick.
   const end = text.slice(-200);
   const [right, wrong] = [ENDS_RIGHT.exec(end), ENDS_WRONG.exec(end)];

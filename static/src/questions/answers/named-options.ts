@@ -18,7 +18,7 @@ import {
   RIGHT,
   TRUE,
 } from "./keywords";
-import { removeBold, removeMarksAndLabel } from "./plain-key";
+import { convertToPlainKey, removeBold, removeMarksAndLabel } from "./plain-key";
 import { areEqualValues } from "./typed-key";
 
 /** An option as it stands in the file, before its marks are removed. */
@@ -47,13 +47,16 @@ export interface StatedAnswer {
   getKeyStyles?: (() => KeyStyles) | undefined;
 }
 
+/** Most texts have nothing to normalise, and each is compared many times. */
 const normalizeText = (text: string): string =>
-  text
-    .normalize("NFKC")
-    .replace(/[*`"“”„«»\uFDD0-\uFDEF]/g, "")
-    .replace(/\s+/g, " ")
-    .trim()
-    .replace(/(.)\.$/, "$1");
+  /[^ !#-)+-_a-~]|^ | {2}|[ .]$/.test(text)
+    ? text
+        .normalize("NFKC")
+        .replace(/[*`"“”„«»\uFDD0-\uFDEF]/g, "")
+        .replace(/\s+/g, " ")
+        .trim()
+        .replace(/(.)\.$/, "$1")
+    : text;
 
 const foldText = (text: string): string => normalizeText(text).toLowerCase();
 
@@ -81,7 +84,7 @@ const LABEL_FIRST = new RegExp(
 const LABEL_LAST = new RegExp(`^(.*\\S)\\s[([]${NAME}(\\p{L})\\)?[)\\]]\\.?$`, "isu");
 /** What may part "A) 2, C) 4". Before a label, a space is enough. */
 const BETWEEN_PAIRS = new RegExp(
-  `${BETWEEN_TEXTS.source}|,? e |\\s+(?=\\(?(?:${LABEL})[.)]\\s)`,
+  `${BETWEEN_TEXTS.source}|,? e\\s|\\s+(?=\\(?(?:${LABEL})[.)]\\s)`,
   "giu",
 );
 
@@ -102,9 +105,13 @@ function findByLabel(label: string, options: RawOption[]): number {
  */
 function findByTyping(answer: string, options: RawOption[]): number | undefined {
   if (answer.length > LIMITS.optionChars || /^[\d\s.,]+$|^\W*\w\W*$/.test(answer)) return undefined;
-  const folded = foldAnswer(answer);
+  let folded: string | undefined;
   const same = options.flatMap(({ text }, at) =>
-    text.length < answer.length * 2 && foldAnswer(text) === folded ? [at] : [],
+    text.length < answer.length * 2 &&
+    answer.length < text.length * 2 + 4 &&
+    foldAnswer(text) === (folded ??= foldAnswer(answer))
+      ? [at]
+      : [],
   );
   return same.length === 1 && answer.length > 2 ? same[0] : undefined;
 }
@@ -160,12 +167,13 @@ const INNER_SEPARATORS = 4;
 
 /** Finds an option for the whole of a key, or else for each item of it. The longest item wins. */
 function matchItems(
-  value: string,
+  given: string,
   between: RegExp,
   find: (item: string) => number,
 ): number[] | undefined {
-  const whole = find(value);
+  const whole = find(given);
   if (whole >= 0) return [whole];
+  const value = given.replace(/\s{2,}/g, (gap) => (gap.includes("\n") ? "\n" : " "));
   const gaps = Array.from(value.matchAll(between), (gap) => [gap.index, gap.index + gap[0].length]);
   if (gaps.length === 0) return undefined;
   const places: number[] = [];
@@ -181,6 +189,7 @@ function matchItems(
 const removeEmphasis = (value: string): string =>
   removeBold(value)
     .replace(/[\uFDD0\uFDD1]/g, "")
+    .replace(/[^\S\n]{2,}/g, " ")
     .replace(/^([*_]{1,2})(.+?)\1(?=\.?$|\s)/s, "$2")
     .trim();
 
@@ -253,11 +262,12 @@ function readName(name: string, options: RawOption[]): Readings | undefined {
 function readWholeKey(value: string, options: RawOption[]): Readings | undefined {
   const whole = readName(value, options);
   if (whole) return whole;
-  const bare = normalizeText(value)
+  const plain = normalizeText(value);
+  const bare = plain
     .replace(AROUND, "")
     // Between capitals, "e" is the "and" of Portuguese and Italian, and no option's letter.
     .replace(/\b([A-H]\)?) e (?=\(?[A-H]\b)/g, "$1, ");
-  return bare === value ? undefined : readName(bare, options);
+  return bare === plain ? undefined : readName(bare, options);
 }
 
 /** Returns the indexes of the options that an answer lists, if it says nothing else. */
@@ -300,7 +310,7 @@ const VERDICT = new RegExp(`^(?:is |ist |est |es )?${buildVerdictPattern(RIGHT)}
 /** Whether a text is just a number or a name, and not that of an option: "5" and "4", "Wolf" and "Dog". */
 function isOtherValue(given: string, option: string): boolean {
   const [text = "", own = ""] = [given, option].map((one) => {
-    const folded = foldText(one);
+    const folded = foldText(convertToPlainKey(one) ?? one);
     return String(readNumberWord(folded) ?? folded);
   });
   if (NUMBER.test(text))
@@ -309,7 +319,11 @@ function isOtherValue(given: string, option: string): boolean {
       !hasWords(own.replace(/(\d)(?=[^\d.,/])/g, "$1 "), text) &&
       !areEqualValues(own, text)
     );
-  if (!/^\p{L}{3,15}(?: \p{L}{1,15})?$/u.test(given) || VERDICT.test(text) || /\p{Lo}/u.test(text))
+  if (
+    !/^\p{L}{3,15}(?: \p{Lu}\p{L}{1,15})?$/u.test(given) ||
+    VERDICT.test(text) ||
+    /\p{Lo}/u.test(text)
+  )
     return false;
   const initials = own.replace(/(\p{L})\p{L}*\P{L}*/gu, "$1");
   return !text
@@ -352,7 +366,7 @@ function readBeginning(given: string, options: RawOption[]): Beginning | undefin
   const isRepeated = behind.toLowerCase().startsWith(own.toLowerCase());
   return {
     name: pair.label,
-    text: isRepeated || pair === last ? undefined : text,
+    text: isRepeated || pair === last ? undefined : matchByText(pair.label, options),
     label: [pair.at],
     rest: isRepeated ? behind.slice(own.length) : value.slice(value.lastIndexOf(pair.text) - 2),
     against: isContradiction(pair, options) ? removeBrackets(pair.text) : undefined,
@@ -362,6 +376,8 @@ function readBeginning(given: string, options: RawOption[]): Beginning | undefin
 /** In a longer sentence, these letters are words. */
 const ARTICLES =
   /(?:(?:[-–—.:)] |\()A|[^,] [aeав]) (?!(?:is|and|too|also)\b)(?=\p{L}{2})|\p{L}['’]\p{L}|\b(?:e\.g|i\.e)\./gu;
+/** Behind a capital, they are in a short one too: "B) Ivy is a vine". */
+const SMALL_ARTICLES = /(?<=^[A-H~].{0,80}[^,]) [aeав] (?=\p{L}{3})/gu;
 /** Letters with an unknown word between them, which may also mean "or", "to" or "not". */
 const LETTERS = /^[A-H](?:(?:, ?[A-H])+,?)?(?: ?[\p{Ll}\p{Lo}]{1,6} ?|, ?)[A-H]\b/u;
 
@@ -372,11 +388,11 @@ const LETTERS = /^[A-H](?:(?:, ?[A-H])+,?)?(?: ?[\p{Ll}\p{Lo}]{1,6} ?|, ?)[A-H]\
 function findMentionedOptions(sentence: string, options: RawOption[]): number[] {
   const long = sentence.split(" ").length > 7;
   const words: string[] =
-    (long ? sentence.replace(ARTICLES, " ~") : sentence).match(
-      /[\p{Lu}\p{Ll}\p{M}\d]+|(?!و)\p{sc=Arabic}+/gu,
-    ) ?? [];
+    sentence
+      .replace(long ? ARTICLES : SMALL_ARTICLES, " ~")
+      .match(/[\p{Lu}\p{Ll}\p{M}\d]+|(?!و)\p{sc=Arabic}+/gu) ?? [];
   const names = words.filter((word) =>
-    (/^\(?\d/.test(sentence) ? /^\d\d?$/ : /^(\p{L}|[A-H]+)$/u).test(word),
+    (/^\(?\d/.test(sentence) ? /^(\d\d?|[A-H])$/ : /^(\p{L}|[A-H]+)$/u).test(word),
   );
   const items = sentence
     .toLowerCase()
@@ -460,12 +476,12 @@ export function resolveAnswer(
   if (listed.length > 0) return flag(listed);
   const beginning = readBeginning(value, options);
   if (!beginning) return undefined;
-  const { name, label = [], rest, against } = beginning;
-  if (against !== undefined) {
+  const { name, label, rest, against } = beginning;
+  const [places, isSure] = choose(beginning);
+  if (against !== undefined && label && areSame(places, label)) {
     notes.push(createNote("signsDisagree", line, options[label[0] ?? 0]?.text ?? "", against));
     return label;
   }
-  const [places, isSure] = choose(beginning);
   // The name is left out, since "4" as a text is no mention of the fourth option.
   const start = places === beginning.text ? "~" : name;
   const mentioned = findMentionedOptions(normalizeText(start + rest), options);

@@ -6,11 +6,11 @@
  * alternatives, or an answer with a remark. Where only one sign says so, the key is `doubtful`.
  */
 
-import { readNumber } from "../../answers/numbers";
 import { listEndingForms, mayHaveEnding } from "./endings";
 import { isFormula, listClosedForms } from "./formulas";
 import { readNumberWord } from "./keywords";
 import { parseNumberAnswer } from "./numbers";
+import { writeAsDecimals } from "./plain-entries";
 import { convertToPlainKey, removeMarksAndLabel } from "./plain-key";
 
 export interface TypedKey {
@@ -99,9 +99,8 @@ const areSynonyms = (one: string, other: string): boolean =>
 /** Whether two texts are one value in two forms: "6/8" and "3/4", or "50%" and "0.5". */
 export function areEqualValues(one: string, other: string): boolean {
   const [a, b] = [one, other].map((text) => {
-    const { key = "", unit } = parseNumberAnswer(text) ?? {};
-    const [number = NaN] = key.includes("/") ? readNumber(key) : [key ? Number(key) : NaN];
-    const value = number / (unit === "%" ? 100 : 1);
+    const { key, unit } = parseNumberAnswer(text) ?? {};
+    const value = Number(key && writeAsDecimals(key)) / (unit === "%" ? 100 : 1);
     return Number.isNaN(value) ? undefined : value.toPrecision(12) + (unit === "%" ? "" : unit);
   });
   return a !== undefined && a === b;

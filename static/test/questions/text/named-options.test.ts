@@ -71,6 +71,7 @@ test("a reason, or the option in other words, is no doubt", () => {
   ])
     expectKey(CITIES, key, "the United States");
   expectKey(CITIES, "B) Paris", "Paris, France");
+  expectKey(CITIES, "D) Rome is a city", "Rome");
 });
 
 test("a number among numbers is no list of places", () => {
@@ -101,6 +102,7 @@ test("the file's other keys say whether a key is a label or a text", () => {
   assert.equal(readAmong(sums, "2", ["4"], "1234"), "1");
   assert.equal(readAmong(sums, "2", ["4"]), "1");
   assert.equal(readAmong(sums, "2", ["D"]), "2");
+  assert.equal(readAmong(sums, "2: one and one", ["D"]), "2");
   assert.equal(readAmong(["x", "y", "A and B"], "A and B", ["Rome"]), "A and B");
 });
 
