@@ -14,7 +14,7 @@ from tests.e2e.term.school import open_school
 from tests.e2e.term.steps import Progress
 
 NAMES = (
-    *("editing", "importing", "reviewing", "slides", "presenting", "pacing"),
+    *("editing", "importing", "reviewing", "sampling", "slides", "presenting", "pacing"),
     *("lists", "arrivals", "rounds", "sittings", "marking", "recovering"),
 )
 MODULES = [f"tests.e2e.term.{name}" for name in NAMES]

@@ -80,4 +80,4 @@ export async function loadModule(path) {
   if (path !== "/ftweb/verdicts.js") throw new Error(`${path} has no stand-in.`);
   return { getVerdicts: () => ask({ verdicts: true }) };
 }
-export const [h, newCode, save] = [];
+export const [deviceNumber, h, newCode, remove, rollCall, save] = [];

@@ -9,6 +9,7 @@ import { explain, t } from "/lib/words.js";
 import { sealDraft } from "../model/drafts";
 import { QUESTION_LIMITS } from "../model/fields";
 import { sealFlag } from "../model/flags";
+import { applyStrictDefaults } from "../model/giveaway";
 import { listQuestions } from "../model/lessons";
 import { loadReader } from "../model/question-reader";
 import { createTag, send, state } from "../model/server";
@@ -37,7 +38,9 @@ export interface ImportOutcome {
 
 /** Reads question files. The revision tells ftweb which flags and keys this page understands. */
 export const readReports = async (files: File[], picked: Picked[] = []): Promise<Report[]> =>
-  (await loadReader()).readQuestions(files, picked, { revision: 2 });
+  (await (await loadReader()).readQuestions(files, picked, { revision: 3 })).map(
+    applyStrictDefaults,
+  );
 
 export const describeNote = ({ code, values }: Note): string => t(`read_${code}`, ...values);
 

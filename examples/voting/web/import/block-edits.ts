@@ -69,6 +69,10 @@ export async function rewriteQuestion(
 
 let changing: Promise<unknown> = Promise.resolve();
 
+/** Does the `work` once the earlier changes are done, so that it builds on them. */
+export const queueChange = (work: () => Promise<void>): Promise<void> =>
+  (changing = changing.then(work, work));
+
 /**
  * Changes a block's question. Each change builds on the one before. The flag stays, since another
  * tick may follow.
@@ -88,7 +92,7 @@ export function changeBlock(
     block.id = now;
     await waitForState(({ _questions }) => _questions[id] !== stored);
   }
-  return (changing = changing.then(work, work));
+  return queueChange(work);
 }
 
 /** Shuffles the options of each block's question, unless one of them refers to the others. */
@@ -131,7 +135,7 @@ export function confirmFlags(ids: string[], confirmed: Confirmation): Promise<vo
       ids.every((id) => [undefined, left.get(id)].includes(_questions[id]?._flag)),
     );
   }
-  return (changing = changing.then(work, work));
+  return queueChange(work);
 }
 
 export function setOptionRight(draft: EditedDraft, text: string, right: boolean): EditedDraft {
@@ -231,6 +235,7 @@ export async function rereadBlock(
   for (const one of made) one.doubted = undefined;
   const edited = new Set(listOwnLines(block));
   own.lines.push(...block.lines.filter((one) => !edited.has(one)));
+  own.shared = block.shared ?? [];
   await replaceBlock(outcome, block, made);
 }
 

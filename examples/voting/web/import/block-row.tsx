@@ -2,17 +2,19 @@
 
 import { useComputed, useSignal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
-import type { VNode } from "preact";
+import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { readEntry } from "/lib/marks.js";
 import { explain, t } from "/lib/words.js";
 import { deleteQuestion } from "../authoring/deleting";
 import { openQuestion } from "../authoring/editor";
 import { toDraft } from "../model/drafts";
-import { canBeQuiz } from "../model/fields";
+import { canBeQuiz, isQuiz } from "../model/fields";
 import { getFlagParts } from "../model/flags";
+import { findGiveaway } from "../model/giveaway";
 import { getLessonTitle } from "../model/lessons";
 import { state } from "../model/server";
+import { Picture } from "../slides/picture";
 import { Button, Problems, Switch } from "../ui/controls";
 import { RichText } from "../ui/text";
 import type { ImportOutcome } from "./add-lessons";
@@ -45,35 +47,31 @@ interface BlockRowProps extends ReviewRow {
   named: boolean;
   /** The facts about the file that the teacher is checking question by question. */
   facts: string[];
+  /** It stands for its shape, and is only to be looked at. */
+  isSample?: boolean;
+  /** The buttons for all questions of its shape. */
+  children?: ComponentChildren;
 }
 
-export function BlockRow({ block, outcome, named, facts }: BlockRowProps): VNode {
-  const [element, editing] = [useRef<HTMLLIElement>(null), useSignal(block.typed !== undefined)];
+export function BlockRow(props: BlockRowProps): VNode {
+  const { block, outcome, named, facts, isSample = false } = props;
+  const element = useRef<HTMLLIElement>(null);
+  const editing = useSignal(!isSample && block.typed !== undefined);
   const id = useSignal(block.id ?? "");
+  useLayoutEffect(() => void (id.value = block.id ?? ""), [block.id]);
   const stored = useComputed(() => getStoredQuestion({ id: id.value })).value;
   const flag = useShownFlag(id, facts);
   const lesson = useComputed(() => getLessonTitle(state.value.lessons[findLessonId(id.value)]));
-  const { format = "", file, table } = outcome?.report ?? {};
+  const { format = "", file } = outcome?.report ?? {};
   const standing = stored ? t(`${stored.kind}Kind`) : t("reviewDeleted");
-  const text = () => (table ? getBlockText(block).replace(/ \| /g, "\n") : getBlockText(block));
-  const edit = (typed?: string) => {
-    block.typed = typed;
-    editing.value = typed !== undefined;
-  };
-  /** The button that has the focus is about to go. */
-  const leaving = (work: () => unknown) => () => {
-    element.current?.focus({ preventScroll: true });
-    return work();
-  };
   const save = (changed: Parameters<typeof changeBlock>[1]) =>
     changeBlock(block, changed).then(() => (id.value = block.id ?? ""));
   const hasLines = outcome && block.lines.length > 0;
-  const isText = !(table || /XML|QTI/.test(format)) || block.original;
 
   return (
     <li
       class="source-block"
-      data-testid="block"
+      data-testid={isSample ? "sample" : "block"}
       data-fate={flag ? "flagged" : block.fate}
       tabIndex={-1}
       ref={element}
@@ -89,81 +87,121 @@ export function BlockRow({ block, outcome, named, facts }: BlockRowProps): VNode
             </>
           )}
         </p>
-        <KeyRemark block={block} />
+        {!isSample && <KeyRemark block={block} />}
         <div class="block-sides">
           {editing.value ? (
             <SourceEditor block={block} />
           ) : (
-            hasLines && <SourceLines block={block} />
+            hasLines && <SourceLines block={block} isSample={isSample} />
           )}
-          {stored && <StoredQuestion stored={stored} save={save} />}
+          {stored && <StoredQuestion stored={stored} save={isSample ? undefined : save} />}
         </div>
-        {outcome && editing.value ? (
-          <div class="row" key="editing">
-            <Button
-              data-testid="read-again"
-              onPress={() => rereadBlock(outcome, block, block.typed ?? "")}
-            >
-              {t("reviewRead")}
-            </Button>
-            <Button class="quiet" onPress={leaving(edit)}>
-              {t("cancel")}
-            </Button>
-          </div>
-        ) : (
-          <div class="row" key="looking">
-            {flag && (
-              <Button
-                data-testid="confirm-flag"
-                onPress={leaving(() => confirmFlags([id.value], { own: true, facts }))}
-              >
-                {t("reviewConfirm")}
-              </Button>
-            )}
-            {hasLines && (isText || !stored) && (
-              <Button class="quiet" data-testid="edit-lines" onPress={() => edit(text())}>
-                {t("reviewLines")}
-              </Button>
-            )}
-            {hasLines && !stored && (
-              <Button
-                class="quiet"
-                data-testid="make-question"
-                onPress={() => makeQuestion(outcome, block, text())}
-              >
-                {t("reviewMake")}
-              </Button>
-            )}
-            {stored && (
-              <>
-                <Button
-                  class="quiet"
-                  data-testid={block.why ? "mend" : "open-block"}
-                  onPress={() => openQuestion(id.value, findLessonId(id.value))}
-                >
-                  {t("reviewOpen")}
-                  {/* Scripts find this button by its question. */}
-                  <span class="unseen">: {stored.question}</span>
-                </Button>
-                <Button
-                  class="quiet"
-                  data-testid="delete-block"
-                  onPress={() =>
-                    deleteQuestion(id.value, findLessonId(id.value)).then(() =>
-                      element.current?.focus(),
-                    )
-                  }
-                >
-                  {t("delete")}
-                </Button>
-              </>
-            )}
-          </div>
+        {!isSample && (
+          <BlockButtons
+            {...props}
+            id={id.value}
+            isFlagged={!!flag}
+            editing={editing}
+            onLeave={() => element.current?.focus({ preventScroll: true })}
+          />
         )}
+        {props.children}
       </Problems>
     </li>
   );
 }
+
+interface BlockButtonsProps extends BlockRowProps {
+  id: string;
+  isFlagged: boolean;
+  editing: Signal<boolean>;
+  /** Called before a button that has the focus goes. */
+  onLeave: () => void;
+}
+
+function BlockButtons(props: BlockButtonsProps): VNode {
+  const { block, outcome, facts, id, isFlagged, editing, onLeave } = props;
+  const { format = "", table } = outcome?.report ?? {};
+  const stored = useComputed(() => state.value._questions).value[id];
+  const hasLines = outcome && block.lines.length > 0;
+  const isText = !(table || /XML|QTI/.test(format)) || block.original;
+  const text = () => (table ? getBlockText(block).replace(/ \| /g, "\n") : getBlockText(block));
+  const edit = (typed?: string) => {
+    block.typed = typed;
+    editing.value = typed !== undefined;
+  };
+  const leaving = (work: () => unknown) => () => {
+    onLeave();
+    return work();
+  };
+  if (outcome && editing.value)
+    return (
+      <div class="row" key="editing">
+        <Button
+          data-testid="read-again"
+          onPress={() => rereadBlock(outcome, block, block.typed ?? "")}
+        >
+          {t("reviewRead")}
+        </Button>
+        <Button class="quiet" onPress={leaving(edit)}>
+          {t("cancel")}
+        </Button>
+      </div>
+    );
+  return (
+    <div class="row" key="looking">
+      {isFlagged && (
+        <Button
+          data-testid="confirm-flag"
+          onPress={leaving(() => confirmFlags([id], { own: true, facts }))}
+        >
+          {t("reviewConfirm")}
+        </Button>
+      )}
+      {hasLines && (isText || !stored) && (
+        <Button class="quiet" data-testid="edit-lines" onPress={() => edit(text())}>
+          {t("reviewLines")}
+        </Button>
+      )}
+      {hasLines && !stored && (
+        <Button
+          class="quiet"
+          data-testid="make-question"
+          onPress={() => makeQuestion(outcome, block, text())}
+        >
+          {t("reviewMake")}
+        </Button>
+      )}
+      {stored && <QuestionButtons {...props} question={stored.question} />}
+    </div>
+  );
+}
+
+const QuestionButtons = ({
+  block,
+  id,
+  question,
+  onLeave,
+}: BlockButtonsProps & { question: string }): VNode => (
+  <>
+    <Button
+      class="quiet"
+      data-testid={block.why ? "mend" : "open-block"}
+      onPress={() => openQuestion(id, findLessonId(id))}
+    >
+      {t("reviewOpen")}
+      {/* Scripts find this button by its question. */}
+      <span class="unseen">: {question}</span>
+    </Button>
+    <Button
+      class="quiet"
+      data-testid="delete-block"
+      onPress={() => deleteQuestion(id, findLessonId(id)).then(onLeave)}
+    >
+      {t("delete")}
+    </Button>
+  </>
+);
 
 /** Returns a question's own doubt, and those of the `facts` that it still waits for. */
 function useShownFlag(id: Signal<string>, facts: string[]): string {
@@ -192,16 +230,23 @@ function BlockReason(props: { block: Block; format: string; standing: string }):
   );
 }
 
-const SourceLines = ({ block: { lines } }: { block: Block }): VNode => (
-  <div class="block-lines" data-testid="source" dir="auto">
-    {lines.slice(0, SHOWN.lines).map(({ line, text }) => (
-      <p data-line={line}>
-        <span>{text.length > SHOWN.chars ? `${text.slice(0, SHOWN.chars)}…` : text}</span>
-      </p>
-    ))}
-    {lines.length > SHOWN.lines && t("readMore", lines.length - SHOWN.lines)}
-  </div>
-);
+function SourceLines({ block, isSample }: { block: Block; isSample: boolean }): VNode {
+  // Lines that were edited have new numbers, and so are not sorted.
+  const [above, below] = [true, false].map((isAbove) =>
+    (block.shared ?? []).filter(({ line }) => line < block.line === isAbove),
+  );
+  const lines = [above ?? [], block.lines, below ?? []].flat();
+  return (
+    <div class="block-lines" data-testid={isSample ? "sample-source" : "source"} dir="auto">
+      {lines.slice(0, SHOWN.lines).map(({ line, text }) => (
+        <p data-line={line}>
+          <span>{text.length > SHOWN.chars ? `${text.slice(0, SHOWN.chars)}…` : text}</span>
+        </p>
+      ))}
+      {lines.length > SHOWN.lines && t("readMore", lines.length - SHOWN.lines)}
+    </div>
+  );
+}
 
 function SourceEditor({ block }: { block: Block }): VNode {
   const field = useRef<HTMLTextAreaElement>(null);
@@ -224,7 +269,8 @@ function SourceEditor({ block }: { block: Block }): VNode {
 
 interface ResultProps {
   stored: Question;
-  save: (changed: (draft: Draft) => Draft) => unknown;
+  /** Without it, the right options cannot be changed. */
+  save: ((changed: (draft: Draft) => Draft) => unknown) | undefined;
 }
 
 /** Shows the question as the server has it, whoever has changed it. */
@@ -239,15 +285,7 @@ function StoredQuestion({ stored, save }: ResultProps): VNode {
     return () => (wanted = false);
   }, [stored]);
   if (typeof opened === "string") return <p>{opened}</p>;
-  const {
-    kind,
-    question,
-    options,
-    accepted = [],
-    distractors = [],
-    unit = "",
-    explanation,
-  } = opened;
+  const { question, accepted = [], distractors = [], unit = "", explanation } = opened;
   const facts = [
     [t("picture"), picture?.alt],
     [t("role_right"), accepted.length > 0 && `${accepted.map(readEntry).join(" | ")} ${unit}`],
@@ -255,32 +293,13 @@ function StoredQuestion({ stored, save }: ResultProps): VNode {
     [t("role_explanation"), explanation],
   ];
   return (
-    <div class="block-result" data-testid="result">
+    <div class="block-result" data-testid={save ? "result" : "sample-result"}>
       <b>
         <RichText text={question} />
       </b>
-      {options.map(({ text, right, match }, at) =>
-        canBeQuiz(kind) ? (
-          <Switch
-            on={right}
-            data-testid="tick-right"
-            onSwitch={(on) => save((draft) => setOptionRight(draft, text, on))}
-          >
-            <RichText text={text} />
-          </Switch>
-        ) : (
-          <p>
-            {at + 1}. <RichText text={text} />
-            {match && (
-              <>
-                {" "}
-                ↔ <RichText text={match} />
-              </>
-            )}
-          </p>
-        ),
-      )}
-      {opened.shuffled && <p class="soft small">{t("reviewShuffled")}</p>}
+      {picture && <Picture key={picture.id} picture={picture} source={undefined} />}
+      <StoredOptions draft={opened} save={save} />
+      <p class="soft small">{describeMarking(opened)}</p>
       {facts.map(
         ([name, text]) =>
           text && (
@@ -292,3 +311,50 @@ function StoredQuestion({ stored, save }: ResultProps): VNode {
     </div>
   );
 }
+
+function describeMarking(draft: Draft): string {
+  const { kind, shuffled, strict } = draft;
+  const canHaveKey = canBeQuiz(kind) || kind === "short" || kind === "number";
+  const giveaway = strict && findGiveaway(draft);
+  const because = kind === "number" ? "strictNumberBecause" : "strictBecause";
+  const remarks = [
+    canHaveKey && !isQuiz(draft) && t("sampleNoKey"),
+    kind === "ordering" && t("sampleOrder"),
+    shuffled && t("reviewShuffled"),
+    strict && t("sampleStrict"),
+    giveaway && t(because, giveaway),
+  ];
+  return remarks.filter(Boolean).join(" ");
+}
+
+const StoredOptions = ({ draft, save }: { draft: Draft; save: ResultProps["save"] }): VNode => (
+  <>
+    {draft.options.map(({ text, right, match }, at) =>
+      canBeQuiz(draft.kind) && save ? (
+        <Switch
+          on={right}
+          data-testid="tick-right"
+          onSwitch={(on) => save((now) => setOptionRight(now, text, on))}
+        >
+          <RichText text={text} />
+        </Switch>
+      ) : (
+        <p class="block-option" data-right={right || undefined}>
+          {right ? (
+            <span role="img" aria-label={t("role_right")}>
+              ✓
+            </span>
+          ) : (
+            <span class="soft">{canBeQuiz(draft.kind) ? "○" : `${at + 1}.`}</span>
+          )}
+          <RichText text={text} />
+          {match && (
+            <>
+              ↔ <RichText text={match} />
+            </>
+          )}
+        </p>
+      ),
+    )}
+  </>
+);

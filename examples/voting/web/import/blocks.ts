@@ -8,9 +8,13 @@ const LOOSE_LINES = 30;
 export interface Block {
   line: number;
   lines: Accounted[];
+  /** The lines that are another block's, but belong to its question too, as a line of keys does. */
+  shared?: Accounted[];
   fate: Accounted["fate"];
   /** Its question's own doubt, or why it was skipped. */
   why: string;
+  /** The notes that its question's own doubt was made of. */
+  doubts?: Note[];
   /** The facts about the whole file that its question waits for. */
   facts?: string[];
   /** What was made of its key, which the teacher should see but need not confirm. */
@@ -49,6 +53,7 @@ export function groupIntoBlocks(
       lines: [],
       fate: "question",
       why: doubts.map(say).join(" "),
+      doubts,
       facts: [...new Set(notes.flatMap(({ fact }) => fact ?? []))],
       remark: notes.filter(isKeyRemark).map(say).join(" "),
       doubted: doubts[0]?.line || line,
@@ -73,6 +78,8 @@ export function groupIntoBlocks(
     loose = owner === undefined ? block : undefined;
     block.lines.push(one);
     holders.set(line, block);
+    for (const other of (one.others ?? []).flatMap((at) => owners.get(at) ?? []))
+      (other.shared ??= []).push(one);
   }
   for (const note of report.notes.filter(({ code }) => codes.SKIPS.includes(code))) {
     const holder = holders.get(note.line);

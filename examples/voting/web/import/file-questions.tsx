@@ -6,6 +6,7 @@ import { getFlagParts } from "../model/flags";
 import { Button, Problems } from "../ui/controls";
 import { confirmFlags, shuffleBlocks } from "./block-edits";
 import type { ReviewRow } from "./block-row";
+import { correctRows } from "./shape-edits";
 
 /** A fact about a file that the teacher has yet to confirm, and the questions that wait for it. */
 export interface FileQuestion {
@@ -64,6 +65,14 @@ export function FileQuestionRow({ question, isOpen, onToggle, onLeave }: FileQue
           <Button data-testid="confirm-file" onPress={confirm}>
             {t(fact === "samePlace" ? "factKeepOrder" : "factConfirm", rows.length)}
           </Button>
+          {fact === "blanks" && rows[0]?.outcome && (
+            <Button
+              data-testid="refuse-blanks"
+              onPress={() => correctRows(rows, "written").then(onLeave)}
+            >
+              {t("factAsWritten")}
+            </Button>
+          )}
           <Button
             class="quiet"
             data-testid="open-file-question"

@@ -29,7 +29,7 @@ function listFileIds(): string[] {
 async function reviewFlags(): Promise<void> {
   goTo("edit");
   const waiting = (state.value.lessons[viewedLessonId.value]?._order ?? []).filter(getFlag);
-  if (waiting.every(isFromLatestImport)) return showLatestImport();
+  if (waiting.every(isFromLatestImport)) return showLatestImport(true);
   const ids = hasFileQuestion.value ? listFileIds() : waiting;
   await openFlags(ids);
   const rows = ids.filter(getFlag).map((id): ReviewRow => ({

@@ -52,6 +52,9 @@ function enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
   return (queue = queue.then(work, work));
 }
 
+/** Resolves once the imports that have begun are done. It is another promise after each new one. */
+export const waitForImports = (): Promise<unknown> => queue;
+
 function showError(error: unknown): false {
   showNotice(explain(error));
   return false;
@@ -113,9 +116,10 @@ async function showImport(made: Import, news: ImportOutcome[]): Promise<void> {
   showLatestImport();
 }
 
-export const showLatestImport = (): void =>
+/** Shows the latest report. For a check, the flagged questions come before the samples. */
+export const showLatestImport = (isCheck = false): void =>
   latestImport.value &&
-  showNotice(<ImportReport key={latestImport.value} made={latestImport.value} />);
+  showNotice(<ImportReport key={latestImport.value} made={latestImport.value} isCheck={isCheck} />);
 
 const replaceOutcome = (made: Import, old: ImportOutcome, now: ImportOutcome): Promise<void> =>
   showImport({ ...made, outcomes: made.outcomes.map((one) => (one === old ? now : one)) }, [now]);
@@ -211,7 +215,7 @@ export const isFromLatestImport = (id: string): boolean =>
     blocks.value.some((one) => one.id === id && (one.why || one.facts?.length)),
   );
 
-function ImportReport({ made }: { made: Import }): VNode {
+function ImportReport({ made, isCheck }: { made: Import; isCheck: boolean }): VNode {
   const rows = listReviewRows(made);
   return (
     <div class="report">
@@ -229,7 +233,7 @@ function ImportReport({ made }: { made: Import }): VNode {
           <ImportOffers made={made} outcome={outcome} />
         </Problems>
       ))}
-      {rows.length > 0 && <Review rows={rows} />}
+      {rows.length > 0 && <Review rows={rows} isCheck={isCheck} />}
     </div>
   );
 }
@@ -276,7 +280,7 @@ export const LatestImportButton = (): VNode => (
     class="quiet"
     data-testid="last-import"
     hidden={!latestImport.value}
-    onPress={showLatestImport}
+    onPress={() => showLatestImport()}
   >
     {t("reviewLatest")}
   </Button>

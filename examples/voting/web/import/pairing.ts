@@ -50,7 +50,7 @@ const RULES: [key: (draft: Draft) => string, fits: (old: Draft, fresh: Draft) =>
   [fingerprintDraft, () => true],
   [({ question }) => question, sharesOptions],
   [
-    (draft) => fingerprintDraft({ ...draft, question: "" }),
+    (draft) => fingerprintDraft({ ...draft, question: "", strict: undefined }),
     (a, b) => isRespelled(a.question, b.question),
   ],
 ];

@@ -4,6 +4,7 @@
 /* oxlint-disable no-await-in-loop -- the requests keep their order, and their rate */
 
 import { signal } from "@preact/signals";
+import { same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { toMessageMembers, toDraft } from "../model/drafts";
 import { clearFlags, getFlag } from "../model/flags";
@@ -152,6 +153,21 @@ async function arrangeLesson(
   if (settled.some(getFlag)) await clearFlags(settled);
 }
 
+/** Takes the strict default back where a file leaves a question and its key as they were. */
+function keepLeniency(
+  { report, blocks }: ImportOutcome,
+  pairs: Map<QuestionEntry, QuestionEntry>,
+): void {
+  const drafts = new Set(report.questions.flatMap((one) => ("madeStrict" in one ? one.draft : [])));
+  const ids = new Set(
+    blocks.value.flatMap(({ id, draft }) => (draft && drafts.has(draft) && id) || []),
+  );
+  for (const [{ id, draft }, { draft: old }] of pairs) {
+    if (ids.has(id) && draft.question === old.question && same(draft.accepted, old.accepted))
+      draft.strict = old.strict;
+  }
+}
+
 /**
  * Asks, and then corrects older lessons. Resolves to what the outcome has become, unless the
  * teacher cancels.
@@ -165,6 +181,7 @@ export async function replaceLessons(
   }
   const [old, fresh] = [await loadEntries(family), await loadEntries(outcome.lessons)];
   const pairs = pairQuestions(old, fresh);
+  keepLeniency(outcome, pairs);
   const changed = [...pairs].filter(
     ([a, b]) => fingerprintDraft(a.draft) !== fingerprintDraft(b.draft),
   );
@@ -179,7 +196,8 @@ export async function replaceLessons(
   const ids = new Map([...pairs].map(([a, b]) => [a.id, b.id]));
   for (const [entry, earlier] of changed) {
     const copy = await waitForTurn().then(() => getImportedCopy(entry));
-    ids.set(entry.id, await rewriteQuestion(earlier.id, await toDraft(copy), copy._flag ?? null));
+    const draft = { ...(await toDraft(copy)), strict: entry.draft.strict };
+    ids.set(entry.id, await rewriteQuestion(earlier.id, draft, copy._flag ?? null));
     if (!ids.get(entry.id)) throw new Error(t("replaceStopped"));
   }
   for (const { id } of gone.filter(getStoredQuestion))

@@ -1,5 +1,5 @@
-// Shows the questions about whole files, and below them the files' blocks, a page at a time: those in
-// doubt, those that one such question concerns, or all in the files' order.
+// Shows the questions about whole files, a sample of each shape, and the files' blocks, a page at a
+// time: those in doubt, those of one such question or shape, or all in the files' order.
 
 import type { VNode } from "preact";
 import { useRef, useState } from "preact/hooks";
@@ -13,13 +13,20 @@ import type { ReviewRow } from "./block-row";
 import { rankDoubt } from "./blocks";
 import { FileQuestionRow, listFileQuestions } from "./file-questions";
 import type { FileQuestion } from "./file-questions";
+import { listSamples } from "./samples";
+import type { Sample } from "./samples";
+import { ShapeActions, ShapeEditNote } from "./shape-actions";
 
 const PAGE = 20;
+/** So many blocks in doubt stand above the samples. More would bury them. */
+const FEW_DOUBTS = 4;
 
 interface View {
   all?: boolean;
   /** It keeps its rows, so that none moves when another is confirmed. */
   opened?: FileQuestion | undefined;
+  /** The rows that had a shape when the teacher asked for all of it. */
+  shape?: ReviewRow[];
   page: number;
 }
 
@@ -38,35 +45,39 @@ function summarizeDoubts(doubts: ReviewRow[], fileQuestions: number): string {
   return counts.join(" · ") || t("reviewDone");
 }
 
-/** Returns the rows that a question about the file concerned when it was opened, as they are. */
-function listConcerned(rows: ReviewRow[], opened: FileQuestion): ReviewRow[] {
-  const blocks = new Set(opened.rows.map(({ block }) => block.original ?? block));
+/** Returns the rows that were `chosen` earlier, as they are now. */
+function listChosen(rows: ReviewRow[], chosen: ReviewRow[]): ReviewRow[] {
+  const blocks = new Set(chosen.map(({ block }) => block.original ?? block));
   return rows.filter(({ block }) => blocks.has(block.original ?? block));
 }
 
-export function Review({ rows }: { rows: ReviewRow[] }): VNode {
+interface ReviewProps {
+  rows: ReviewRow[];
+  /** The teacher has come for the flagged questions. */
+  isCheck?: boolean;
+}
+
+export function Review({ rows, isCheck = false }: ReviewProps): VNode {
   const [view, setView] = useState<View>({ page: 0 });
   const element = useRef<HTMLDivElement>(null);
   const fileQuestions = listFileQuestions(rows);
-  const opened = fileQuestions.some(({ key }) => key === view.opened?.key)
-    ? view.opened
-    : undefined;
-  const [all, facts] = [view.all, opened ? [opened.fact] : []];
+  const opened = fileQuestions.find(({ key }) => key === view.opened?.key) && view.opened;
+  const [chosen, facts] = [opened?.rows ?? view.shape, opened ? [opened.fact] : []];
   const doubts = rows
     .filter(({ block }) => rankDoubt(block) >= 0)
     .sort((a, b) => rankDoubt(a.block) - rankDoubt(b.block));
-  const listed = opened ? listConcerned(rows, opened) : all ? rows : doubts;
-  const pages = Math.ceil(listed.length / PAGE);
-  const at = Math.max(0, Math.min(view.page, pages - 1));
-  const drawn = listed.slice(at * PAGE, (at + 1) * PAGE);
-  const flagged = listIds(drawn).filter(
-    (id) => getOwnFlag(id) || getFlagParts(id).facts.some((fact) => facts.includes(fact)),
-  );
+  const listed = chosen ? listChosen(rows, chosen) : view.all ? rows : doubts;
+  const samples = chosen || view.all ? [] : listSamples(rows);
+  const hasLeft = view.all || view.shape;
 
-  function turn(to: number): void {
-    setView({ ...view, page: to });
+  function returnToTop(): void {
     scrollUpTo(element.current);
     element.current?.focus({ preventScroll: true });
+  }
+
+  function turnTo(next: View): void {
+    setView(next);
+    returnToTop();
   }
 
   return (
@@ -75,16 +86,17 @@ export function Review({ rows }: { rows: ReviewRow[] }): VNode {
         <p class="heading" role="status" data-testid="doubts">
           {summarizeDoubts(doubts, fileQuestions.length)}
         </p>
-        {rows[0]?.outcome && rows.length > doubts.length && (
+        {rows[0]?.outcome && (hasLeft || rows.length > doubts.length) && (
           <Button
             class="quiet"
             data-testid="all-lines"
-            onPress={() => setView({ all: !all, page: 0 })}
+            onPress={() => setView({ all: !hasLeft, page: 0 })}
           >
-            {t(all ? "reviewDoubts" : "reviewAll")}
+            {t(hasLeft ? "shapeBack" : "reviewAll")}
           </Button>
         )}
       </div>
+      <ShapeEditNote rows={rows} onDone={returnToTop} />
       <ul>
         {fileQuestions.map((one) => (
           <FileQuestionRow
@@ -95,49 +107,116 @@ export function Review({ rows }: { rows: ReviewRow[] }): VNode {
             onLeave={() => element.current?.focus({ preventScroll: true })}
           />
         ))}
+      </ul>
+      <BlocksAndSamples
+        {...{ listed, samples, facts, view, setView, turnTo, returnToTop }}
+        named={rows[0]?.outcome !== rows.at(-1)?.outcome}
+        hasSamplesFirst={!isCheck && listed.length > FEW_DOUBTS}
+      />
+    </div>
+  );
+}
+
+interface BlocksAndSamplesProps {
+  listed: ReviewRow[];
+  samples: Sample[];
+  facts: string[];
+  named: boolean;
+  hasSamplesFirst: boolean;
+  view: View;
+  setView: (view: View) => void;
+  /** Sets the view, and moves the focus to its top. */
+  turnTo: (view: View) => void;
+  returnToTop: () => void;
+}
+
+/** Draws a page of blocks, and the samples. A block above them serves as its shape's sample. */
+function BlocksAndSamples(props: BlocksAndSamplesProps): VNode {
+  const { listed, samples, facts, named, hasSamplesFirst, view, turnTo, returnToTop } = props;
+  const at = Math.max(0, Math.min(view.page, Math.ceil(listed.length / PAGE) - 1));
+  const drawn = listed.slice(at * PAGE, (at + 1) * PAGE);
+  const apart = samples.filter(({ row }) => hasSamplesFirst || !drawn.includes(row));
+  const drawActions = (sample: Sample | undefined) =>
+    sample && (
+      <ShapeActions
+        rows={sample.rows}
+        hasOwnButtons={!apart.includes(sample)}
+        onShow={() => turnTo({ shape: sample.rows, page: 0 })}
+        onDone={returnToTop}
+      />
+    );
+  const blocks = (
+    <div key="blocks">
+      {hasSamplesFirst && apart.length > 0 && <p class="heading">{summarizeDoubts(listed, 0)}</p>}
+      <ul>
         {drawn.map((row) => (
-          <BlockRow
-            key={row.block}
-            {...row}
-            facts={facts}
-            named={rows[0]?.outcome !== rows.at(-1)?.outcome}
-          />
+          <BlockRow key={row.block} {...row} facts={facts} named={named}>
+            {drawActions(samples.find((one) => one.row === row && !apart.includes(one)))}
+          </BlockRow>
         ))}
       </ul>
-      <div class="row">
-        {flagged.length > 1 && (
-          <Button
-            data-testid="confirm-drawn"
-            onPress={() => confirmFlags(flagged, { own: true, facts })}
-          >
-            {t("reviewConfirmAll", flagged.length)}
-          </Button>
-        )}
-        {pages > 1 && (
-          <select
-            class="field"
-            aria-label={t("reviewPage")}
-            value={at}
-            onChange={(event) => setView({ ...view, page: Number(event.currentTarget.value) })}
-          >
-            {Array.from({ length: pages }, (_, one) => (
-              <option value={one}>
-                {t(
-                  "pageRange",
-                  one * PAGE + 1,
-                  Math.min((one + 1) * PAGE, listed.length),
-                  listed.length,
-                )}
-              </option>
-            ))}
-          </select>
-        )}
-        {at + 1 < pages && (
-          <Button data-testid="more-blocks" onPress={() => turn(at + 1)}>
-            {t("pageOn")}
-          </Button>
-        )}
-      </div>
+      <PageButtons {...props} drawn={drawn} at={at} />
+    </div>
+  );
+  // Later pages of blocks begin at the top.
+  const shown = hasSamplesFirst && at > 0 ? [] : apart;
+  const sampled = (
+    <div key="samples">
+      {(shown.length > 0 || apart.length < samples.length) && (
+        <p class="samples-why">{t("samplesWhy")}</p>
+      )}
+      <ul>
+        {shown.map((one) => (
+          <BlockRow key={one.key} {...one.row} facts={[]} named={named} isSample>
+            {drawActions(one)}
+          </BlockRow>
+        ))}
+      </ul>
+    </div>
+  );
+  return <>{hasSamplesFirst ? [sampled, blocks] : [blocks, sampled]}</>;
+}
+
+function PageButtons(props: BlocksAndSamplesProps & { drawn: ReviewRow[]; at: number }): VNode {
+  const { listed, drawn, facts, at, view, setView, turnTo } = props;
+  const pages = Math.ceil(listed.length / PAGE);
+  const flagged = listIds(drawn).filter(
+    (id) => getOwnFlag(id) || getFlagParts(id).facts.some((fact) => facts.includes(fact)),
+  );
+  return (
+    <div class="row">
+      {flagged.length > 1 && (
+        <Button
+          data-testid="confirm-drawn"
+          onPress={() => confirmFlags(flagged, { own: true, facts })}
+        >
+          {t("reviewConfirmAll", flagged.length)}
+        </Button>
+      )}
+      {pages > 1 && (
+        <select
+          class="field"
+          aria-label={t("reviewPage")}
+          value={at}
+          onChange={(event) => setView({ ...view, page: Number(event.currentTarget.value) })}
+        >
+          {Array.from({ length: pages }, (_, one) => (
+            <option value={one}>
+              {t(
+                "pageRange",
+                one * PAGE + 1,
+                Math.min((one + 1) * PAGE, listed.length),
+                listed.length,
+              )}
+            </option>
+          ))}
+        </select>
+      )}
+      {at + 1 < pages && (
+        <Button data-testid="more-blocks" onPress={() => turnTo({ ...view, page: at + 1 })}>
+          {t("pageOn")}
+        </Button>
+      )}
     </div>
   );
 }
