@@ -5,6 +5,7 @@ import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
 import { viewLesson } from "../handover/handover";
 import { addLessons, readReports, waitForState } from "../import/add-lessons";
+import { waitForImports } from "../import/import-files";
 import { getLessonTitle, isBlankLesson } from "../model/lessons";
 import { goTo, viewedLessonId } from "../model/place";
 import { loadReader } from "../model/question-reader";
@@ -19,10 +20,25 @@ export const hasLesson = computed(() =>
 
 let addingSample: Promise<unknown> = Promise.resolve();
 
-/** Resolves to today's lesson. That is the sample, if it is being added. */
+/** The lesson that the teacher last chose here, and the imports that had begun by then. */
+let chosen: { id: string; imports: Promise<unknown> } | undefined;
+
+/**
+ * Resolves to today's lesson. That is the sample or a file's lesson, if one is being added and the
+ * teacher has not chosen another since. A class that started earlier would have the wrong lesson, and
+ * could be paused when the page turns to the new one.
+ */
 export async function waitForLesson(): Promise<string> {
-  await addingSample.catch(() => undefined); // its button tells of that
+  const imports = waitForImports();
+  const kept = chosen?.imports === imports && chosen.id === viewedLessonId.value && chosen.id;
+  await Promise.allSettled([addingSample, imports]); // they tell of their own failures
+  if (kept && kept !== viewedLessonId.value) await viewLesson(kept);
   return viewedLessonId.value;
+}
+
+function chooseLesson(id: string): void {
+  chosen = { id, imports: waitForImports() };
+  viewLesson(id).catch((error) => showNotice(explain(error)));
 }
 
 async function addSampleLesson(): Promise<void> {
@@ -58,9 +74,7 @@ export const LessonField = (): VNode => (
         data-testid="today-lesson"
         tabIndex={hasLesson.value ? undefined : -1}
         value={viewedLessonId.value}
-        onChange={(event) =>
-          void viewLesson(event.currentTarget.value).catch((error) => showNotice(explain(error)))
-        }
+        onChange={(event) => chooseLesson(event.currentTarget.value)}
       >
         {Object.entries(lessons.value).map(([id, lesson]) => (
           <option

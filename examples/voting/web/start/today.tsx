@@ -52,8 +52,11 @@ const had = computed(() =>
   goesOn.value ? undefined : findEarlierColumn(className.value, viewedLessonId.value),
 );
 
-const startToday = async (column: string): Promise<boolean> =>
-  startClassNow(await waitForLesson(), className.value, column);
+async function startToday(column: string): Promise<boolean> {
+  const [shown, lessonId] = [viewedLessonId.value, await waitForLesson()];
+  // The column is one of the lesson that was shown.
+  return startClassNow(lessonId, className.value, lessonId === shown ? column : "");
+}
 
 const proposeClass = (): string =>
   typedClassName.value ?? (isClassUnderWay.value ? runName.value : lastClassName.value);
