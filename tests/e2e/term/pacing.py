@@ -148,4 +148,4 @@ async def count_what_is_only_filled_in(school):
     await expect(phone.get_by_test_id("my-vote")).to_contain_text("Peru = Lima, Norway = -")
     await school.check_access("half-matched", PHONE, page=phone, always=True)
     await press_enter(phone, "paced-next")
-    await expect(phone.get_by_test_id("my-vote")).to_have_text("Your vote: 1/3")
+    await expect(phone.get_by_test_id("my-vote")).to_have_text("Your vote: 2/6")

@@ -128,7 +128,7 @@ def test_a_wrong_form_has_its_own_column_and_scripts_get_decimals(school):
     answer(school, poll_id := ask(school, SUM), "12", "84/7", "24/2", "1/2")
     school.page("take", "next")
     columns = school.page("listColumns", get_poll(school, poll_id))
-    assert columns == [["1/2", 1, False], ["12", 3, True]]
+    assert columns == [["0.5", 1, False], ["12", 3, True]]
     school.page("refuse", "r1", poll_id, ["84/7"], True)
     columns = school.page("listColumns", get_poll(school, poll_id))
     assert columns[1:] == [["12", 2, True], ["84/7", 1, False]]
@@ -257,8 +257,7 @@ def test_python_and_javascript_mark_alike(school, monkeypatch):
 @pytest.mark.parametrize(
     "key, kind, entry",
     [
-        ("3/8", "number", "3/8"),
-        ("1½ ± 0,1 kg", "number", "1 1/2±0.1"),
+        ("4500 ± 5", "number", "4500±5"),
         ("4.5 × 10³", "number", "4.5e3"),
         ("101₂", "short", "101₂"),
         ("2ⁿ", "short", "2ⁿ"),

@@ -64,9 +64,10 @@ export interface Column {
   votes: number;
 }
 
-/** Names a column by its values. Its forms name it if it has just one, or if they make it wrong. */
+/** Names a column by its values, but as typed if it has one right answer or is wrong by its form. */
 function nameColumn(poll: Poll, numerals: string[]): Pick<Column, "from" | "to"> {
-  const isAsTyped = numerals.length === 1 || hasWrongForm(poll, numerals[0]);
+  const [first = ""] = numerals;
+  const isAsTyped = credit(poll, first) ? numerals.length === 1 : hasWrongForm(poll, first);
   const names = numerals.map((one) => (isAsTyped ? one : String(readValue(one))));
   const [from = "", to] = [names[0], names.at(-1)];
   return { from, to: to === from ? undefined : to };
