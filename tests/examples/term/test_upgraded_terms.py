@@ -37,7 +37,6 @@ def list_codes(students):
     }
 
 
-@pytest.mark.sample(4)
 @pytest.mark.parametrize("term, version", RECORDED)
 def test_a_recorded_term_stays_the_same(script, term, version, monkeypatch):
     monkeypatch.setenv("TZ", "UTC")  # the headings have dates

@@ -74,6 +74,8 @@ interface Names {
   _partial?: true;
   /** Whose list that is, how many of the class's edits it has, and since when. */
   _listed?: { class: string; edits: number; at: number };
+  /** How often the run has been reopened. */
+  _sitting?: number;
   codes_required?: true;
 
   /** The names that devices have asked to get back. */

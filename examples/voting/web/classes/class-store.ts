@@ -200,17 +200,19 @@ export async function sendList(): Promise<void> {
  * Returns the edit for those who typed a name before the run had its list, and whom that lacks. The
  * server would have matched them, or pointed them out.
  */
-function placeEarlyArrivals(listed: StudentList, { _seats = {}, _students = {} }: Names): ListEdit {
+function placeEarlyArrivals(listed: StudentList, names: Names): ListEdit {
+  const { _seats = {}, _students = {}, _sitting } = names;
   const edit: ListEdit = {};
   if (Object.values(listed).every(({ deleted }) => deleted)) return edit;
   const seated = new Set(
     Object.values(_seats).flatMap(({ student, late }) => (late ? [] : student)),
   );
-  const enrolled = state.peek().run._date ?? connection.time();
+  // Those in a reopened run have belonged to the class, and keep the lessons that count for them.
+  const since = _sitting ? {} : { enrolled: state.peek().run._date ?? connection.time() };
   for (const id of seated) {
     if (id in listed) continue;
     const into = matchName(listed, _students[id]?.name ?? "");
-    edit[id] = into && !seated.has(into) ? { into } : { unlisted: true, enrolled };
+    edit[id] = into && !seated.has(into) ? { into } : { unlisted: true, ...since };
   }
   return edit;
 }

@@ -13,7 +13,7 @@ import type { RunDocument } from "./collection";
 import { toCanonicalJson } from "./ids";
 import { translateStudents } from "./translate-run";
 
-type SavedRoll = Names & { _sitting?: number; _disowned?: Record<string, number> };
+type SavedRoll = Names & { _disowned?: Record<string, number> };
 
 /** The members of a poll that a correction can change. */
 const CORRECTED = [

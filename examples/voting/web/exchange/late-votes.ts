@@ -198,7 +198,7 @@ export function applyLateAddition(
   now: VotingState,
 ): ArchivedRun {
   const run = copyJson(given);
-  const roll: Names & { _sitting?: number } = run.names;
+  const roll: Names = run.names;
   roll._students = { ...students, ...roll._students };
   roll._seats = { ...roll._seats, ...seats };
   for (const [key, { student, left }] of Object.entries(seats))
