@@ -1,10 +1,12 @@
 /**
  * Rewrites a report for the voting apps that were copied from older releases (page.ts).
  *
- * They have no words for later codes and facts. That of 1.2 also asks no question about a whole file.
- * Its server refuses equal items in an ordering, and would take "~~ " for a part of an answer.
+ * They have no words for later codes and facts, and know neither fractions nor refused answers in a
+ * key. That of 1.2 also asks no question about a whole file. Its server refuses equal items in an
+ * ordering, and would take "~~ " for a part of an answer.
  */
 
+import { toPlainKey } from "./answers/plain-entries";
 import {
   type Checked,
   type Code,
@@ -21,6 +23,11 @@ type OlderCodes = Partial<Record<Code, Code | null>>;
 
 const CODES_OF_1_3: OlderCodes = {
   unsureFormat: "markupShown",
+  unsureList: "twoReadings",
+  guessedBlank: "guessedKind",
+  instruction: "missingList",
+  joinedLine: "telling",
+  giftLoses: null,
 };
 const CODES_OF_1_2: OlderCodes = {
   signsDisagree: "twoReadings",
@@ -30,8 +37,7 @@ const CODES_OF_1_2: OlderCodes = {
   keySplit: null,
   keyCut: null,
 };
-/** The app of 1.3 gets these as a flag of each question. */
-const FACTS_AFTER_1_3: ReadonlySet<Fact | undefined> = new Set<Fact>([]);
+const FACTS_OF_1_3: Partial<Record<Fact, Fact>> = { blanks: "layout", instructions: "layout" };
 
 function convertNotes({ draft, notes }: Checked, codes: OlderCodes): Note[] {
   const key = draft.accepted?.[0] ?? draft.options.find(({ right }) => right)?.text ?? "?";
@@ -39,16 +45,18 @@ function convertNotes({ draft, notes }: Checked, codes: OlderCodes): Note[] {
     const nearest = codes[note.code];
     if (nearest === undefined) return [note];
     if (nearest === null || notes.some(({ code }) => code === nearest)) return [];
-    return [createNote(nearest, note.line, note.values[0] ?? key)];
+    return [{ ...note, ...createNote(nearest, note.line, note.values[0] ?? key) }];
   });
 }
 
-function toQuestionOf13(question: Checked): Checked {
-  const notes = convertNotes(question, CODES_OF_1_3).map(({ fact, ...note }) =>
-    fact && !FACTS_AFTER_1_3.has(fact) ? { ...note, fact } : note,
-  );
-  return { ...question, notes };
-}
+const convertFact = (note: Note): Note =>
+  note.fact ? { ...note, fact: FACTS_OF_1_3[note.fact] ?? note.fact } : note;
+
+const toQuestionOf13 = (question: Checked): Checked => ({
+  line: question.line,
+  draft: toPlainKey(question.draft),
+  notes: convertNotes(question, CODES_OF_1_3).map(convertFact),
+});
 
 export const toSecondRevision = (report: Report): Report => ({
   ...report,

@@ -43,6 +43,22 @@ for (const [release, convert] of [
   });
 }
 
+test("1.3 is asked about a file's brackets in words that it has", () => {
+  const { questions } = toSecondRevision(read("1. Bees carry [pollen].\n2. Ants lay [eggs]."));
+  const facts = questions.flatMap(({ notes }) => notes.map(({ fact }) => fact));
+  assert.deepEqual(facts, ["layout", "layout"]);
+  assert.ok(readWords("1.3").includes(" fact_layout:"));
+});
+
+test("1.3 gets a fraction as a decimal, and no refused answer", () => {
+  const text = WRITERS.md("Sums", [
+    { kind: "number", question: "How much?", options: [], accepted: ["3/4"] },
+    { kind: "short", question: "Which?", options: [], accepted: ["Mütter", "~~ ✗ Mutter"] },
+  ]);
+  const keys = toSecondRevision(read(text)).questions.map(({ draft }) => draft.accepted);
+  assert.deepEqual(keys, [["0.75"], ["Mütter"]]);
+});
+
 test("a fact about the file is a flag of each question", () => {
   const { questions } = toFirstRevision(
     read("1. Which?\na) Ivy\nb) Oak *\n\n2. And?\na) Elm *\nb) Fern"),
