@@ -66,7 +66,7 @@ const areSame = (one: number[], other: number[]): boolean =>
 const AND = "and|und|sowie|et|y|и|và|dan|oraz|as well as";
 const LIST = new RegExp(`\\s*(?:[,;|&/+،、，]|\\s(?:${AND})\\s)\\s*(?:(?:${AND})\\s)?`, "i");
 /** What may part the texts in a key. A fraction is one number. */
-const BETWEEN_TEXTS = new RegExp(`(?!(?<=\\d)/\\d)${LIST.source}|\\s*\\n\\s*`, "gi");
+const BETWEEN_TEXTS = new RegExp(`(?!\\b/\\d)${LIST.source}|\\s*\\n\\s*`, "gi");
 /** What stands around the letters in "Both A and C are correct". */
 const AROUND = new RegExp(
   `^(?:(?:both|only|${OPTION}) )+| (?:(?:is|are|ist|sind|est|sont|es|son|both|all) )*(?:${buildVerdictPattern(RIGHT)}|only)$`,
@@ -76,9 +76,12 @@ const AROUND = new RegExp(
 const NAME = `(?:(?:${OPTION}|${ANSWER}|la |letra )[\\s_]*)?`;
 const LABEL = "[ivx]{2,4}|\\p{L}|\\d\\d?";
 const NAMED = new RegExp(`^${NAME}(?=\\S{1,2}$|\\p{L}[.):])`, "iu");
-/** A label and the text behind it. The second group is a sign that only a label has behind it. */
+/**
+ * A label and the text behind it. The second group is a sign that only a label has behind it, and the
+ * third is one that a number may have inside it.
+ */
 const LABEL_FIRST = new RegExp(
-  `^${NAME}[([（]?(${LABEL})(?:(\\.?[)\\]）][.:]?(?:\\s[-–—:]\\s)?|[.:,]\\s|[．：]|\\s(?:[-–—:=→]|[-=]>)\\s|\\s?(?=[(（]))|\\s|(?<!\\d)[-–—.:、])\\s*(.+)$`,
+  `^${NAME}[([（]?(${LABEL})(?:(\\.?[)\\]）][.:]?(?:\\s[-–—:]\\s)?|[.:,]\\s|[．：]|\\s(?:[-–—:=→]|[-=]>)\\s|\\s?(?=[(（]))|\\s|([-–—.:、]))\\s*(.+)$`,
   "isu",
 );
 const LABEL_LAST = new RegExp(`^(.*\\S)\\s[([]${NAME}(\\p{L})\\)?[)\\]]\\.?$`, "isu");
@@ -143,8 +146,8 @@ interface Pair {
 const removeBrackets = (text: string): string => text.replace(/^[(（](.*)[)）]\.?$/s, "$1");
 
 function parseLabelFirst(value: string, options: RawOption[]): Pair | undefined {
-  const [, label = "", sign, text = ""] = LABEL_FIRST.exec(value) ?? [];
-  const at = label ? findByLabel(label, options) : -1;
+  const [, label = "", sign, inner, text = ""] = LABEL_FIRST.exec(value) ?? [];
+  const at = label && !(inner && /\d/.test(label)) ? findByLabel(label, options) : -1;
   return at < 0 ? undefined : { at, label, text, isClear: sign !== undefined };
 }
 
@@ -377,9 +380,14 @@ function readBeginning(given: string, options: RawOption[]): Beginning | undefin
 const ARTICLES =
   /(?:(?:[-–—.:)] |\()A|[^,] [aeав]) (?!(?:is|and|too|also)\b)(?=\p{L}{2})|\p{L}['’]\p{L}|\b(?:e\.g|i\.e)\./gu;
 /** Behind a capital, they are in a short one too: "B) Ivy is a vine". */
-const SMALL_ARTICLES = /(?<=^[A-H~].{0,80}[^,]) [aeав] (?=\p{L}{3})/gu;
+const SMALL_ARTICLES = /(.[^,]) [aeав] (?=\p{L}{3})/gu;
 /** Letters with an unknown word between them, which may also mean "or", "to" or "not". */
 const LETTERS = /^[A-H](?:(?:, ?[A-H])+,?)?(?: ?[\p{Ll}\p{Lo}]{1,6} ?|, ?)[A-H]\b/u;
+
+function removeArticles(sentence: string, isLong: boolean): string {
+  if (isLong) return sentence.replace(ARTICLES, " ~");
+  return /^[A-H~]/.test(sentence) ? sentence.replace(SMALL_ARTICLES, "$1 ~") : sentence;
+}
 
 /**
  * Finds the options that a sentence seems to name: by letter or number, or by their text within a
@@ -388,15 +396,13 @@ const LETTERS = /^[A-H](?:(?:, ?[A-H])+,?)?(?: ?[\p{Ll}\p{Lo}]{1,6} ?|, ?)[A-H]\
 function findMentionedOptions(sentence: string, options: RawOption[]): number[] {
   const long = sentence.split(" ").length > 7;
   const words: string[] =
-    sentence
-      .replace(long ? ARTICLES : SMALL_ARTICLES, " ~")
-      .match(/[\p{Lu}\p{Ll}\p{M}\d]+|(?!و)\p{sc=Arabic}+/gu) ?? [];
+    removeArticles(sentence, long).match(/[\p{Lu}\p{Ll}\p{M}\d]+|(?!و)\p{sc=Arabic}+/gu) ?? [];
   const names = words.filter((word) =>
     (/^\(?\d/.test(sentence) ? /^(\d\d?|[A-H])$/ : /^(\p{L}|[A-H]+)$/u).test(word),
   );
-  const items = sentence
+  const items = (long ? sentence : sentence.replace(/(\D)\s(?=\S+\)$)/, "$1,"))
     .toLowerCase()
-    .split(long ? LIST : /[,;()]|(?<!\d)\s(?=\S+\)$)/)
+    .split(long ? LIST : /[,;()]/)
     .slice(1)
     .map((item) => item.trim());
   // A reason may begin with a number that is another option: "(2 pairs)".
@@ -408,7 +414,7 @@ function findMentionedOptions(sentence: string, options: RawOption[]): number[] 
 }
 
 function findLabelStyle(name: string): KeyStyle {
-  const [label = ""] = /(?<![\p{L}\d])(?:\p{L}(?!\p{Ll})|\d)/u.exec(name) ?? [];
+  const [, label = ""] = /(?:^|[^\p{L}\d])(\p{L}(?!\p{Ll})|\d)/u.exec(name) ?? [];
   return /\d/.test(label) ? "number" : /\p{Ll}/u.test(label) ? "small" : "capital";
 }
 

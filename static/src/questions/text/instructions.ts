@@ -39,7 +39,7 @@ function canStandAlone(text: string): boolean {
 const isFragment = (text: string): boolean =>
   TERM_AND_ROOM.test(text) ||
   !/\p{L}{3}/u.test(text.replace(/\$[^$]*\$/g, "")) ||
-  /^(?!\p{sc=Han}{5})\S{1,20}(?: \S{1,20})?(?<![.!。])$/u.test(text);
+  /^(?!\p{sc=Han}{5}|.*[.!。]$)\S{1,20}(?: \S{1,20})?$/u.test(text);
 
 /** Whether a line is a sentence or a command, and so no mere title. */
 const isSentence = ({ text }: Token): boolean =>

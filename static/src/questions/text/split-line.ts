@@ -51,10 +51,16 @@ function splitOptions(text: string, next: string): string[] {
   // In "C. D. Hume", the second letter is an initial.
   const isBare = labels.some(
     (one, at) =>
-      at > 0 && text.slice(labels[at - 1]?.index, one.index).trim() === labels[at - 1]?.[0],
+      at > 0 &&
+      text
+        .slice(labels[at - 1]?.index, one.index)
+        .replace(/\[.\]/, "")
+        .trim() === labels[at - 1]?.[0],
   );
+  const isKey = first.index > 0 && !!parseAnswerLine(text.slice(0, first.index));
   if (
     isBare ||
+    isKey ||
     !ordered ||
     !begins ||
     (!wide && (continued || (labels.length < 3 && first[2] === "." && !paired)))

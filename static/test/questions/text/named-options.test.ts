@@ -51,6 +51,11 @@ test("several labels with their texts name several options", () => {
   expectKey(["1, 2", "2", "1/2"], "A) 1, 2, C) 1/2", "1, 2 1/2");
 });
 
+test("neither an initial behind a box nor the labels in a key begin options", () => {
+  assert.deepEqual(readKeys("1. Which?\nA. [ ] -2   B. [x] C. elegans"), []);
+  expectKey(["oak", "elm", "fir", "ivy"], "oak (A) and elm (B) and fir (C)", "oak elm fir");
+});
+
 test("a label and a text that disagree are flagged", () => {
   for (const key of ["C) 3", "C) 5", "3 (C)", "C - 2, since each pair counts", "C) 2 and 4"])
     expectKey(NUMBERS, key, "4 !signsDisagree");
