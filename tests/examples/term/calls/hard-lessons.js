@@ -1,0 +1,16 @@
+// Reads a file's bytes as the teacher's page does.
+
+import { applyStrictDefaults } from "web/model/giveaway";
+import { FLAGS } from "../../../../static/src/questions/model";
+import { readFiles } from "../../../../static/src/questions/read";
+
+export default {
+  /** Returns the drafts, each with the codes of its flags. */
+  readQuestionFile(name, bytes) {
+    const [report] = readFiles([{ name, bytes: Uint8Array.from(bytes) }]);
+    return applyStrictDefaults(report).questions.map(({ draft, notes }) => ({
+      ...draft,
+      flags: notes.map(({ code }) => code).filter((code) => FLAGS.includes(code)),
+    }));
+  },
+};
