@@ -41,6 +41,8 @@ export default {
   matching: "Passende Paare antippen",
   ordering: "In die richtige Reihenfolge ziehen",
   strictHint: "Großschreibung und Akzente zählen",
+  formHint: "Die Schreibweise der Zahl zählt",
+  wrongForm: "Es musste wie die richtige Antwort geschrieben sein.",
   twoReadings: "Das kann zwei Zahlen bedeuten. Bitte {} oder {} eintippen",
   notANumber: "Bitte nur eine Zahl eintippen, etwa {} oder 3/4.",
   lookUp: "Bitte nach vorn schauen.",

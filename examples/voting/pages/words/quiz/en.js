@@ -38,6 +38,8 @@ export default {
   matching: "Tap the pairs that match",
   ordering: "Drag these into the right order",
   strictHint: "Capitals and accents count",
+  formHint: "The form of the number counts",
+  wrongForm: "It had to be written like the right answer.",
   twoReadings: "That can mean two numbers. Type {} or {}",
   notANumber: "Type just a number, such as {} or 3/4.",
   lookUp: "Look at the screen.",

@@ -39,6 +39,8 @@ export default {
   matching: "Toca las parejas",
   ordering: "Arrástralos al orden correcto",
   strictHint: "Cuentan las mayúsculas y las tildes",
+  formHint: "Cuenta la forma del número",
+  wrongForm: "Había que escribirlo como la respuesta correcta.",
   twoReadings: "Puede ser dos números. Escribe {} o {}",
   notANumber: "Escribe solo un número, como {} o 3/4.",
   lookUp: "Mira la pantalla.",

@@ -39,6 +39,8 @@ export default {
   matching: "Touchez les paires",
   ordering: "Faites glisser dans le bon ordre",
   strictHint: "Les majuscules et les accents comptent",
+  formHint: "L’écriture du nombre compte",
+  wrongForm: "Il fallait l’écrire comme la réponse attendue.",
   twoReadings: "Cela peut désigner deux nombres. Saisissez {} ou {}",
   notANumber: "Saisissez seulement un nombre, comme {} ou 3/4.",
   lookUp: "Regardez l’écran.",
