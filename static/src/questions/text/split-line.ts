@@ -57,7 +57,11 @@ function splitOptions(text: string, next: string): string[] {
         .replace(/\[.\]/, "")
         .trim() === labels[at - 1]?.[0],
   );
-  const isKey = first.index > 0 && !!parseAnswerLine(text.slice(0, first.index));
+  // In the key "oak (A), elm (B) and fir (C)", each label stands behind its text.
+  const isKey =
+    first.index > 0 &&
+    text.endsWith(` (${String.fromCharCode(code(labels.length - 1) + 1)})`) &&
+    !wide;
   if (
     isBare ||
     isKey ||
