@@ -58,10 +58,8 @@ function splitOptions(text: string, next: string): string[] {
         .trim() === labels[at - 1]?.[0],
   );
   // In the key "oak (A), elm (B) and fir (C)", each label stands behind its text.
-  const isKey =
-    first.index > 0 &&
-    text.endsWith(` (${String.fromCharCode(code(labels.length - 1) + 1)})`) &&
-    !wide;
+  const closing = / \((\w)\)\W{0,3}$/.exec(text)?.[1]?.charCodeAt(0);
+  const isKey = first.index > 0 && !wide && closing === code(labels.length - 1) + 1;
   if (
     isBare ||
     isKey ||
