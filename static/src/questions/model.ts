@@ -119,6 +119,7 @@ export const FLAGS = [
   "guessedBlank",
   "instruction",
   "joinedLine",
+  "leftLine",
   "unsureList",
 ] as const;
 /** What a flag may say about the whole file. The page asks about each once. */

@@ -27,6 +27,7 @@ const CODES_OF_1_3: OlderCodes = {
   guessedBlank: "guessedKind",
   instruction: "missingList",
   joinedLine: "telling",
+  leftLine: "missingList",
   giftLoses: null,
 };
 const CODES_OF_1_2: OlderCodes = {

@@ -92,6 +92,7 @@ const CASES: [cells: string[], expected: string][] = [
   [["How many?", "10{sup:3}"], "number: How many? | =1e3"],
   [["How many?", "10{sup:–}{sup:3}"], "number: How many? | =1e-3"],
   [["Which?", "{sup:1}/{sub:2}", "x", "A"], "Which? | +1/2 | x"],
+  [["Which?", "1{sup:1}/{sub:2}", "10{sup:3}/2", "A"], "Which? | +1 1/2 | 10³/2"],
   [["Which?", "H{sub:2}O", "2{sup:x}{sup:+1}", "A"], "Which? | +H₂O | 2^(x+1)"],
   [["Which is 1{sup:st}?", "90{sup:o}", "x", "A"], "Which is 1st? | +90° | x"],
   [["Which?", "30 {sym:m}m", "{sym:W}", "A"], "Which? | +30 μm | Ω"],
@@ -186,6 +187,7 @@ test("Word: styles, positions, symbols and tabs", () => {
     [`${run("Is ")}<w:r><w:sym w:font="Symbol" w:char="F0BB"/></w:r>`, "Is ≈"],
     [run("Bees") + TAB + run("home"), "Bees ___ home", "Line"],
     [run("Bees") + TAB + run("home"), "Bees home"],
+    [run("Pick one") + TAB + run("(2 marks)"), "Pick one (2 marks)", "Line"],
   ] as const) {
     const stem = paragraph(`<w:pPr><w:pStyle w:val="${style}"/></w:pPr>${runs}`);
     const body = [stem, ...["A. x", "B. y", "Answer: A"].map((line) => paragraph(line))];
@@ -208,5 +210,29 @@ test("Word does not count an option that is deleted or hidden", () => {
       readSummaries(docx([stem, paragraph("Cat", 1), gone, paragraph("Dog", 1), key])),
       ["Which barks? | Cat | +Dog"],
     );
+  }
+});
+
+test("a line to write on is no blank, whether it is typed or underlined", () => {
+  const reason = "It is less dense than water.";
+  for (const [text = "", ...expected] of [
+    [`1. Explain why ice floats. @\nAnswer: ${reason}`, `Explain why ice floats. | (${reason})`],
+    [`1. Why? @ @\n@ @\nAnswer: ${reason}`, `Why? | (${reason})`],
+    [`1. Explain why: @\nAnswer: ${reason}`, `Explain why: ___ | (${reason})`],
+    ["1. Who barks? @ (2 marks)\nAnswer: Dog", "short: Who barks? (2 marks) | =Dog"],
+    ["1. Who barks? @\na) Cat @\nb) Dog @\nAnswer: Dog", "Who barks? | Cat | +Dog"],
+    ["@ 1. Who barks?\n@ a) Cat\n@ b) Dog\nAnswer: b", "Who barks? | Cat | +Dog"],
+    [
+      "@1. Ice floats.\n@ 2. Iron floats.\nAnswers\n1. True\n2. False",
+      "Ice floats. | +True | False",
+      "Iron floats. | True | +False",
+    ],
+    ["1. The vet is Dr. @\nAnswer: Oke", "short: The vet is Dr. ___ | =Oke"],
+    ["1. Ice is cold. @ is hot.\nAnswer: Fire", "short: Ice is cold. ___ is hot. | =Fire"],
+    ["1. I won. @\na) Bravo\nb) Sorry\nAnswer: a", "I won. ___ | +Bravo | Sorry"],
+  ]) {
+    const word = writeDocument(...text.replaceAll("@", "{u:\t\t}").split("\n"));
+    for (const content of [text.replaceAll("@", "___"), word])
+      assert.deepEqual(readSummaries(content), expected, text);
   }
 });

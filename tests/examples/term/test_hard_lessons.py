@@ -39,7 +39,8 @@ def answer_each(school, drafts, answers):
 @pytest.mark.parametrize("name", EXPECTED)
 def test_a_file_is_read_as_its_author_meant_it(school, name):
     drafts = read_drafts(school, name)
-    assert [flag for draft in drafts for flag in draft["flags"]] == []
+    flags = ["instruction"] if name == "instruction-lost.txt" else []
+    assert [draft["flags"] for draft in drafts] == [flags] * len(drafts)
     for draft, wanted in zip(drafts, EXPECTED[name]["questions"], strict=True):
         found = {
             "text": draft["question"],

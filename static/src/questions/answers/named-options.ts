@@ -443,14 +443,15 @@ function chooseReading(
   const seen = new Set(styles.filter(Boolean));
   // In a file of texts or letters, "3" among numbers may be a result that no option has.
   if (!text) return [label, seen.size < 2];
-  if (seen.size === 1 && seen.has("text")) return [text, true];
+  const isExactLabel = options.some((one) => one.label === normalizeText(name));
+  if (seen.size === 1 && seen.has("text")) return [text, !isExactLabel];
   // Even in a file of letters, "A and B" may be the option that says so.
   if (label.length > text.length) return [text, false];
   if (seen.has(style) && !seen.has("text")) return [label, true];
   // Options with letters are not counted, unless all of several keys may count them.
   if (isPlace && isLettered)
     return [text, !seen.has(style) && (seen.size > 0 || styles.length < 2)];
-  return [options.some((one) => one.label === normalizeText(name)) ? label : text, false];
+  return [isExactLabel ? label : text, false];
 }
 
 /**

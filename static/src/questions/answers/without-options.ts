@@ -152,8 +152,11 @@ function trySetTypedAnswer(
     noteKeys(question, keys, texts, line);
     return true;
   }
+  // A line at the end may be room for a sentence: "Explain why: ___".
+  const isRoom = text.endsWith("___") && /^\p{Lu}.*[.!]$/u.test(texts[0] ?? "");
+  const words = blanks > 0 && !isRoom ? 6 : 3;
   const canBeTyped = (one: string): boolean =>
-    isShort(listEndingForms(one)[0] ?? one, blanks > 0 ? 6 : 3) || isNumber(one) || isFormula(one);
+    isShort(listEndingForms(one)[0] ?? one, words) || isNumber(one) || isFormula(one);
   if (!spellings.every(canBeTyped)) return false;
   setSpellings(question, keys, texts, line);
   // The answer to a statement may be "true" in an unknown language.

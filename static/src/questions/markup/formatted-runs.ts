@@ -100,6 +100,7 @@ export function convertRuns<Run extends FormattedRun>(given: Run[]): ConvertedRu
   const struck = isAllStruck(runs);
   if (!struck) rewrite((format) => format.struck, removeStruckText);
   rewrite(({ script }) => script, convertScriptText);
+  runs = flattenFractions(runs);
   rewrite(({ script, shift }) => !script && shift, convertShiftedText);
   rewrite(({ underlined }) => underlined, convertUnderlinedText);
   return { runs, struck, doubt };
@@ -154,14 +155,23 @@ function convertScriptText({ text, before, after }: Stretch, where: "sup" | "sub
   // Nothing is raised above nothing. A whole sentence is only set in small type.
   if ((before + after).trim() === "" || core.includes("\n"))
     return { unsure: !/\S\s+\S/.test(core) };
-  // The parts of a fraction are raised and lowered too.
-  const isInFraction =
-    where === "sup" ? /^[/⁄]\d/.test(after) && !/[\p{L})]$/u.test(before) : /\d[/⁄]$/.test(before);
-  if (isInFraction && /^\d+$/.test(core))
-    // Behind a digit it may be a power, which is divided.
-    return /\d$/.test(before) ? { text: convertScript(text, where), unsure: true } : {};
   const isDegree = where === "sup" && core === "o" && /\d ?$/.test(before);
   return { text: text.replace(core, () => (isDegree ? "°" : convertScript(core, where))) };
+}
+
+/** Writes ¹/₂ as it is typed, and 1¹/₂ as "1 1/2". Behind a letter it is a power. */
+function flattenFractions<Run extends FormattedRun>(runs: Run[]): Run[] {
+  return runs.reduce<Run[]>((result, run, at) => {
+    const three =
+      run.format?.script === "sub" && at > 1 ? joinRuns(runs.slice(at - 2, at + 1)) : "";
+    const before = runs[at - 3]?.text.slice(-1) ?? "";
+    if (!/^[⁰¹²³⁴-⁹]+[/⁄][₀-₉]+\s*$/.test(three) || /[\p{L})]/u.test(before)) result.push(run);
+    else {
+      const text = (/\d/.test(before) ? " " : "") + three.normalize("NFKC").replace("⁄", "/");
+      result.splice(-2, 2, { ...run, text });
+    }
+    return result;
+  }, []);
 }
 
 /** Half points. Converters from PDF move text by less, to match the page. */

@@ -36,12 +36,16 @@ const isFurtherPart = ([entry, other]: KeyEntry[], { stem, key }: Block): boolea
   /^\(?a[.)] /.test(key[0]?.text ?? "") &&
   new RegExp(`^\\(?${toLetter(key.length % 26)}[.)] `, "i").test(entry.value);
 
-/** Whether a line is a title between entries, and not more of the entry above it: "Part B". */
-const isInnerTitle = (token: Token, current: Block | undefined): boolean =>
+/**
+ * Whether a line is a title between entries, and not more of the entry above it: "Part B". Without a
+ * blank line above it, its wording or a count that begins again must show that.
+ */
+const isInnerTitle = (token: Token, current: Block | undefined, restarts: boolean): boolean =>
   isTitle(token) &&
   token.type !== "key" &&
   (token.type !== "text" ||
-    (token.apart && !/[.!]$/.test(token.raw) && last(current?.key ?? [])?.text !== ""));
+    ((token.section ?? ((token.apart || restarts) && !/[.!]$/.test(token.raw))) &&
+      last(current?.key ?? [])?.text !== ""));
 
 /** Finds the answer keys among the tokens, and hands each entry to the block of its question. */
 export class AnswerKeyReader {
@@ -82,6 +86,7 @@ export class AnswerKeyReader {
     for (let token = tokens[at]; token && !this.hasQuestionAt(at); token = tokens[++at]) {
       const entries = isPartOfEntry(token, first, current) ? [] : parseEntriesAt(tokens, at);
       if (this.hasNewQuestion(entries)) break;
+      const restarts = tokens[at + 1]?.label === "1" && this.findWaitingQuestion(1) !== undefined;
       if (current && isFurtherPart(entries, current)) {
         current.key.push({ ...token, raw: entries[0]?.value ?? "" });
       } else if (entries.some(({ number }) => this.findWaitingQuestion(number))) {
@@ -92,10 +97,10 @@ export class AnswerKeyReader {
         if (looksLikeQuestion(token.text) || tokens[at + 1]?.type === "answer") break;
         if (!current || hasOptionLetter(token.text)) this.taken.set(entries[0].number, Infinity);
         current = undefined;
-      } else if (isInnerTitle(token, current)) {
+      } else if (isInnerTitle(token, current, restarts)) {
         if (!this.hasEntryBelowTitles(at)) break;
         current = undefined;
-        if (token.type !== "text") this.frame.push(token);
+        if (token.type !== "text" || token.section) this.frame.push(token);
       } else current?.key.push(token);
     }
     return at;

@@ -6,6 +6,7 @@ import { BLANK, dropPlainFormat, type FormattedRun, joinRuns } from "../markup/f
 import { convertOmml } from "../markup/formulas";
 import { isSymbolFont } from "../markup/symbol-fonts";
 import type { Picture } from "../model";
+import { ONLY_MARKS } from "./gaps";
 
 export interface WordRun extends FormattedRun {
   /** What may mark an option as right, or stress a word. */
@@ -169,7 +170,8 @@ export function readRuns(paragraph: Tag, sources: RunSources, pictures: Picture[
 
 /**
  * Makes a blank of each tab that Word fills with a line or with dots. Text may run past the first
- * tab stops, so tabs and stops are paired from the end. A tab beside a label only indents.
+ * tab stops, so tabs and stops are paired from the end. A tab beside a label or before the marks
+ * only indents.
  */
 function convertLeaders(runs: WordRun[], properties: Tag[]): void {
   const stops = new Map<number, Tag["attributes"]>();
@@ -186,10 +188,11 @@ function convertLeaders(runs: WordRun[], properties: Tag[]): void {
     at -= run.text.length;
     if (run.text === "\n") later = 0;
     if (run.text !== "\t") continue;
-    const [before, after] = [whole.slice(Math.max(0, at - 20), at), whole.slice(at + 1, at + 9)];
+    const [before, after] = [whole.slice(Math.max(0, at - 20), at), whole.slice(at + 1, at + 21)];
     const isIndent =
       /(?:^|[\n\t])\s*\(?(?:\d+|\p{L})[.)]$/u.test(before) ||
-      /^\(?(?:\d+|\p{L})[.)]\s/u.test(after);
+      /^\(?(?:\d+|\p{L})[.)]\s/u.test(after) ||
+      ONLY_MARKS.test(after);
     if (leaders[Math.min(later++, leaders.length - 1)] && !isIndent)
       run.text = `${/\S$/.test(before) ? " " : ""}${BLANK}${/^[\p{L}\p{N}([]/u.test(after) ? " " : ""}`;
   }

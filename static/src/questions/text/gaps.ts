@@ -25,6 +25,27 @@ export function convertStarredBlanks(lines: Line[]): Line[] {
   );
 }
 
+/** What a question is worth: "(2 marks)", "[1]". */
+const MARKS = "[([]\\d[^()[\\]\\n]{0,12}[)\\]]";
+export const ONLY_MARKS = new RegExp(`^ *${MARKS} *(?:\\n|$)`);
+const LINE_BEHIND = new RegExp(
+  `([.?!؟？！。]["”»)*]{0,3}(?: ${MARKS})?)\\s*___[_\\s]*?(?=(?: ?${MARKS})?$(?!\\s*_[_ ]*$))`,
+  "gm",
+);
+
+/**
+ * Removes a line to write on from behind a whole sentence, where it is no blank: "Why? ______". Options
+ * may be the next sentence, so above them it stays unless it follows a question mark.
+ */
+export function removeWritingLines(text: string, hasOptions: boolean): string {
+  if (!text.includes("___")) return text;
+  return text.replace(LINE_BEHIND, (whole, end: string, at: number) => {
+    // A label, an abbreviation or dots end no sentence: "b.", "Mr.", "2, 4, ...".
+    const isOpen = /(?:(?:^|\n)\w*|\s\p{Lu}\p{Ll}{0,2}|\.)$/u.test(text.slice(0, at).slice(-40));
+    return (hasOptions ? /^[?؟？]/.test(end) : !end.startsWith(".") || !isOpen) ? end : whole;
+  });
+}
+
 /** Writes GIFT's gap "{=water =H2O}" as that of a cloze question. */
 const convertGiftGaps = (text: string): string =>
   text.replace(
@@ -90,8 +111,8 @@ const isAside = (inside: string): boolean =>
   removeMarksAndLabel(`x(${inside})`) === "x";
 
 /** Whether brackets may be mathematics: the segment "[AB]", the set "{a, b}" or "{x | x > 0}". */
-const isNotation = ([, inside = ""]: RegExpExecArray): boolean =>
-  /^(?:[A-Z]['′’₀-₉]?){2}$|^-?\w(?: ?[,;] ?-?\w)+$|^\w ?[|:∈]/.test(inside);
+const isNotation = ([whole]: RegExpExecArray): boolean =>
+  /^[[{(](?:(?:[A-Z]['′’₀-₉]?){2}.$|-?\w(?: ?[,;] ?-?\w)+.$|\w ?[|:∈])/.test(whole);
 
 /** Finds the gaps of one style that stand within a sentence, and not behind it or in a name. */
 function findGaps(text: string, { pattern }: GapStyle): RegExpExecArray[] {
@@ -151,9 +172,8 @@ export function takeMarkedGaps(found: FoundQuestion[], tokens: Token[]): void {
     const isWeak = style.use === "stress" || style.use === "remark";
     const gapped = open.filter(
       ({ question }) =>
-        (!isWeak || isOneSentence(question)) && findGaps(question, style).length > 0,
+        (!isWeak || isOneSentence(question)) && !findGaps(question, style).every(isNotation),
     );
-    if (gapped.every(({ question }) => findGaps(question, style).every(isNotation))) continue;
     if (isWeak && gapped.length <= Math.max(1, keyless.length / 2)) continue;
     if (style.use === "remark" && !tokens.some(isInstruction)) continue;
     for (const question of gapped) {

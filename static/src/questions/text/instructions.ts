@@ -1,6 +1,7 @@
 /**
  * Finds the instruction above a group of questions, and begins each question that needs it with it.
  * The class sees one question at a time, so "47" must say "Round to the nearest ten." itself.
+ * Nothing shows where an instruction ends, so the teacher confirms each question that gets one.
  */
 
 import { hasCommand, looksLikeQuestion } from "../answers/keywords";
@@ -18,8 +19,6 @@ const PASSAGE_CHARS = 150;
 /** The lines between a group of questions and the question or heading before it. */
 export interface Introduction {
   lines: Token[];
-  /** By their place, they may as well belong to the question before. */
-  isUnsure: boolean;
   /** The places of the group's questions among all. */
   places: number[];
 }
@@ -68,7 +67,7 @@ function findPassage({ options, rest }: Block): Introduction | undefined {
   if (options.length === 0 || rest.some(({ type }) => type === "feedback")) return undefined;
   const lines = rest.filter(({ type }) => type === "text").slice(-MOST_LINES);
   const isLong = lines.reduce((sum, { text }) => sum + text.length, 0) >= PASSAGE_CHARS;
-  return isLong ? { lines, isUnsure: true, places: [] } : undefined;
+  return isLong ? { lines, places: [] } : undefined;
 }
 
 /** Takes the lines with which a block ends, if they rather introduce the next question. */
@@ -76,7 +75,7 @@ function takeLastLines(block: Block, next: Block, isHabit: boolean): Introductio
   const lines = findLastLines(block);
   const [first, head] = [lines[0], next.stem[0]];
   if (!first || !head || (!first.apart && head.apart)) return undefined;
-  const isSure = (first.apart && !head.apart) || first.styles.length > 0 || head.label === "1";
+  const isHeading = first.apart && (!head.apart || first.styles.length > 0 || head.label === "1");
   const { stem, rest, settings } = block;
   const own = rest.length > 0 ? rest : stem;
   const isNeeded = mayNeedInstruction(next);
@@ -86,11 +85,11 @@ function takeLastLines(block: Block, next: Block, isHabit: boolean): Introductio
   const belongsBelow =
     own === stem
       ? isNeeded && !isHabit && mayNeedInstruction(block) && lines.some(isSentence)
-      : (isSure && first.apart) || (!isHabit && (isNeeded || isLoose));
+      : isHeading || (!isHabit && (isNeeded || isLoose));
   if (!belongsBelow) return isHabit || isNeeded ? undefined : findPassage(block);
   if (own[own.length - lines.length - 1]?.text === "") return undefined;
   own.length -= lines.length;
-  return { lines, isUnsure: !isSure, places: [] };
+  return { lines, places: [] };
 }
 
 /** Takes the sentence that touches a first fragment without a number: "Round these." above "47". */
@@ -100,7 +99,7 @@ function takeFirstLine({ stem }: Block, next: Block | undefined): Introduction |
   if (!isSentence(first) || !isFragment(own.text) || !mayNeedInstruction(next)) return undefined;
   // What asks by itself, as "Round 82." does, needs no line of the question before.
   if (!isFragment(next.stem[0]?.text ?? "") || canStandAlone(own.text)) return undefined;
-  return { lines: stem.splice(0, 1), isUnsure: true, places: [] };
+  return { lines: stem.splice(0, 1), places: [] };
 }
 
 const canIntroduce = (token: Token): boolean =>
@@ -121,7 +120,7 @@ export function takeIntroductions(blocks: Block[], asked: Block[]): Introduction
   blocks.forEach((block, at) => {
     if (block !== asked[place]) {
       const lines = [...block.stem, ...block.options.flat(), ...block.rest].filter(canIntroduce);
-      found.push({ lines: lines.slice(-MOST_LINES), isUnsure: false, places: [] });
+      found.push({ lines: lines.slice(-MOST_LINES), places: [] });
       return;
     }
     const before = asked[place - 1];
@@ -162,41 +161,26 @@ function needsInstruction({ question, options, kind = "text", pictures }: FoundQ
   return options.length === 0 || (isFragment(question) && !isTrueOrFalse(options[0]?.text ?? ""));
 }
 
-/** An instruction surely begins a question, or does so as a guess, or is only named in its flag. */
-type Verdict = "sure" | "guess" | "flag" | undefined;
-
 /** Whether a fragment asks for its own result: "3 + 4". */
 const isSum = (text: string): boolean =>
   /\d ?[-+×÷*·−] ?\d|\d [:/x] \d|=/.test(text) && !TERM_AND_ROOM.test(text);
 
-/** Judges a line that is no sentence, such as "Capitals" above "Peru". */
-function judgeHeading(
-  { question, keyLines }: FoundQuestion,
-  line: Token,
-  isTitle: boolean,
-): Verdict {
-  if (!keyLines?.length || isSum(question)) return undefined;
-  if (isFragment(question)) return isTitle ? "flag" : "guess";
-  return !isTitle && /(?:\p{L}+ ){2}\p{L}/u.test(line.text) ? "flag" : undefined;
-}
+const isBareSum = ({ question }: FoundQuestion): boolean =>
+  /^[^\p{L}=]*$/u.test(question) && isSum(question);
 
-/** Judges sentences, which may also be a greeting or the rules of the test. */
-function judgeSentences({ question, keyLines }: FoundQuestion, lines: Token[]): Verdict {
-  const text = lines.map((one) => one.text).join("\n");
-  if (lines.length > 3 || text.length > 300) return "flag";
-  if (hasCommand(text) || /[:：]\W*$/.test(text)) return lines.length > 1 ? "guess" : "sure";
-  if (isSum(question)) return "flag";
-  if (isFragment(question)) return lines.length > 1 || text.endsWith("!") ? "guess" : "sure";
-  return keyLines?.length ? "guess" : "flag";
-}
+/** Whether a line that is no sentence may say what is asked: "Capitals" above "Peru". */
+const mayDependOn = ({ question, keyLines }: FoundQuestion, line: Token, isTitle: boolean) =>
+  Boolean(keyLines?.length) &&
+  !isSum(question) &&
+  (isFragment(question) || (!isTitle && /(?:\p{L}+ ){2}\p{L}/u.test(line.text)));
 
 /**
- * Begins each question of a group with its instruction if it cannot stand alone, and flags it if that
- * is in doubt. Returns the lines that it used.
+ * Flags each question of a group that may depend on the lines above it. If they are short, they begin
+ * those that cannot stand alone. Returns the lines that it used.
  */
 export function addInstruction(
   group: FoundQuestion[],
-  { lines, isUnsure }: Introduction,
+  { lines }: Introduction,
   title: Token | undefined,
   convert: (text: string) => string,
 ): Token[] {
@@ -206,17 +190,19 @@ export function addInstruction(
   if (!first) return [];
   const prose = own.flatMap(({ type, text }) => (type === "heading" ? [] : text)).join("\n");
   const isShared = isPassage(prose, group);
-  for (const question of group) {
-    let verdict: Verdict;
-    if (!needsInstruction(question))
-      verdict = isShared || (from >= 0 && isNamedBy(question, prose)) ? "flag" : undefined;
-    else if (from < 0) verdict = judgeHeading(question, first, first === title);
-    else verdict = judgeSentences(question, own);
-    if (verdict && (verdict !== "sure" || isUnsure)) {
-      const note = createNote("instruction", question.line, first.text);
-      question.notes.push({ ...note, fact: "instructions" });
-    }
-    if (!verdict || verdict === "flag") continue;
+  const isTitle = from < 0 && first === title;
+  const isAdded = !isTitle && own.length <= 3 && prose.length <= 300;
+  const needs = group.map(needsInstruction);
+  // Above questions that mostly stand alone, the lines are the rules of the test.
+  const isNeeded = needs[0] === true || needs.filter(Boolean).length * 2 >= group.length;
+  const areSums = group.slice(0, 1).every(isBareSum);
+  for (const [at, question] of group.entries()) {
+    const depends = isNeeded && needs[at] && (from >= 0 || mayDependOn(question, first, isTitle));
+    if (!depends && !isShared && !(from >= 0 && isNamedBy(question, prose))) continue;
+    const note = createNote("instruction", question.line, first.text);
+    question.notes.push({ ...note, fact: "instructions" });
+    // A sum among questions of another sort may have lost its own heading.
+    if (!depends || !isAdded || (!areSums && isBareSum(question))) continue;
     question.question = [...own.map(({ text }) => convert(text)), question.question].join("\n");
     question.instructed = true;
     question.used.push(...own.flatMap(listLineNumbers));

@@ -1,8 +1,9 @@
-/** Decides on lines that touch an option or the first question, and may be no part of it. */
+/** Decides on lines that touch an option or a question, and may or may not be a part of it. */
 
 import { looksLikeQuestion } from "../answers/keywords";
-import { last } from "../model";
+import { createNote, type FoundQuestion, last } from "../model";
 import { type Block, createBlock, isPlaceholder } from "./blocks";
+import { ONLY_MARKS } from "./gaps";
 import { continuesOption } from "./option-lines";
 import type { Token } from "./tokens";
 
@@ -16,8 +17,8 @@ const hasFurtherText = (option: Token[]): boolean =>
   option.some(({ type }, at) => at > 0 && type === "text");
 
 /**
- * Gives the last option the code or the line below it, if the others have such lines too, or if it
- * has no text of its own.
+ * Gives the last option the code or the line below it, if the others have such lines too, if its own
+ * line is full, or if it has no text of its own.
  */
 export function finishLastOption({ options, rest }: Block): void {
   const option = last(options);
@@ -31,9 +32,13 @@ export function finishLastOption({ options, rest }: Block): void {
       option.length === 1 &&
       isPlaceholder(option[0].text) &&
       (coded || !/^\w/.test(option[0].text));
+    const { raw } = last(option) ?? option[0];
+    const isFull =
+      raw.length >= FULL_LINE_CHARS && !/[.!?。]$/.test(raw) && !LABELLED.test(next.text);
+    const goesOn = /^\p{Ll}/u.test(next.text) ? wrapped || isFull : wrapped && isFull;
     const fits =
       next.type === "text"
-        ? next.indent > option[0].indent || (wrapped && /^\p{Ll}/u.test(next.text))
+        ? next.indent > option[0].indent || goesOn
         : coded && option.length === 1;
     if (!placeholder && !fits) break;
     option.push(next);
@@ -100,4 +105,40 @@ export function splitOffHeading(blocks: Block[], [first, ...others]: Block[]): T
   if (!top || !second || others.length === 0 || /^\p{Ll}/u.test(second.text)) return undefined;
   const isTitle = !/[.!,;。]\W*$/.test(top.text) && !isAsking(top);
   return isTitle && top.raw.length < FULL_LINE_CHARS * 2 ? top : undefined;
+}
+
+/**
+ * Finds the line with which a numbered question ends, if it may rather head the next: a paragraph that
+ * asks nothing, or a few words that are no sentence.
+ */
+function findLineBeforeNext({ stem, options, settings, rest }: Block): Token | undefined {
+  const [above, line] = stem.slice(-2);
+  if (stem[0]?.type !== "number" || options.length + settings.length + rest.length > 0)
+    return undefined;
+  if (!above || line?.type !== "text" || line.label || line.indent > stem[0].indent)
+    return undefined;
+  if (/^$|[:：]\W*$/.test(above.text) || /[?؟？]|___/.test(line.text)) return undefined;
+  const isTitle = /^[\p{Lu}\p{Lo}][^.!。=]{0,40}$/u.test(line.text);
+  return line.apart || (isTitle && !isWrapped(line, above, stem[0])) ? line : undefined;
+}
+
+/** Flags the questions that may have taken the next one's heading, unless most end in such a line. */
+export function flagJoinedHeadings(asked: Block[], found: FoundQuestion[]): void {
+  const lines = asked.map(findLineBeforeNext);
+  if (lines.filter(Boolean).length * 2 > asked.length) return;
+  for (const [at, line] of lines.slice(0, -1).entries())
+    if (line) found[at]?.notes.push(createNote("joinedLine", line.line, line.text));
+}
+
+/** Flags each question that has an unused line right below one of its own, but for a title or marks. */
+export function flagLeftLines(tokens: Token[], found: FoundQuestion[], frame: number[]): void {
+  const owners = new Map<number, FoundQuestion>();
+  for (const one of found) for (const line of one.used) owners.set(line, one);
+  const known = new Set([...frame, ...found.flatMap(({ keyLines = [] }) => keyLines)]);
+  tokens.forEach(({ type, line, text, apart, section, styles }, at) => {
+    if (type !== "text" || apart || owners.has(line) || known.has(line)) return;
+    const above = tokens[at - 1];
+    if (!above || section || ONLY_MARKS.test(text) || styles.length > above.styles.length) return;
+    owners.get(above.line)?.notes.push(createNote("leftLine", line, text));
+  });
 }

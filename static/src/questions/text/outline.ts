@@ -74,7 +74,7 @@ export function buildOutline(given: Token[]): Outline {
     else if (/^(answer|time|kind|marking|title)$/.test(token.type)) {
       at = extendNumberedAnswer(tokens, at);
       addSetting(token, blocks);
-    } else if (text2qti && hasText2qtiBullet(current, token))
+    } else if (text2qti && hasText2qtiBullet(current, token, tokens[at + 1]))
       addText2qtiLine(token, tokens[at + 1], current, blocks);
     else if (isOption(token)) addOption(token, tokens[at + 1], blocks);
     else addToStemOrRest(token, current);
@@ -155,8 +155,12 @@ function isPartOfOption({ options, rest }: Block, token: Token): boolean {
 const isSignOfText2qti = ({ type, raw }: Token): boolean =>
   (type === "letter" && /^\*[^*]/.test(raw)) || /^(= +[-\d[]|Quiz title:)/.test(raw);
 
-/** Whether a line below a numbered question has a bullet that text2qti defines: "+ Well done". */
-const hasText2qtiBullet = ({ stem }: Block, token: Token): boolean =>
+/**
+ * Whether a line below a numbered question has a bullet that text2qti defines: "+ Well done". It has
+ * only one "-" for a question, so several are a list.
+ */
+const hasText2qtiBullet = ({ stem, options }: Block, token: Token, next?: Token): boolean =>
+  ![next, last(options)?.[0]].some((one) => one?.label === "-" && token.label === "-") &&
   token.type === "bullet" &&
   /^[-+*]$/.test(token.label ?? "") &&
   token.box === undefined &&

@@ -17,7 +17,7 @@ import { addExplanation, isTrueOrFalse, parsePair, setAnswer } from "../answers/
 import { createNote, createQuestion, type FoundQuestion, last, toLetter } from "../model";
 import { type Block, isAnswerBox, isPlaceholder } from "./blocks";
 import { takeLetter } from "./classify-line";
-import { takeMoodleGap } from "./gaps";
+import { removeWritingLines, takeMoodleGap } from "./gaps";
 import { findLineInOption, finishLastOption } from "./joined-lines";
 import { takeLetteredParts } from "./lettered-parts";
 import { trySetLinkedLists, trySetOrder, trySetPairs } from "./matching-and-ordering";
@@ -54,6 +54,7 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
   const guess = given.some(({ label }) => label === "guess") ? "…: B" : undefined;
   const filled = takeFilledInAnswer(block, answers);
   finishLastOption(block);
+  removeLinesBehindOptions(block);
   const joined = findLineInOption(block);
   if (joined) question.notes.push(createNote("joinedLine", line, joined));
   takeOptionsFromStem(block, answers[0]);
@@ -63,10 +64,8 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
     /^\*\*([^*]+)\*\*$/,
     "$1",
   );
-  question.question = convertText(
-    options.length > 0 ? asked : takeMoodleGap(question, asked),
-    style,
-  );
+  const gapped = options.length > 0 ? asked : takeMoodleGap(question, asked);
+  question.question = removeWritingLines(convertText(gapped, style), options.length > 0);
   question.pictures = stem.flatMap(({ pictures }) => pictures);
   if (options.some(({ pictures }) => pictures.length > 0))
     question.notes.push(createNote("pictureOptions", line));
@@ -107,6 +106,12 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
     );
   for (const token of used) taken.add(token);
   return question;
+}
+
+/** Removes the lines for a tick, if each option ends with one: "a) Rome ___". */
+function removeLinesBehindOptions({ options }: Block): void {
+  if (options.every(([{ text }]) => /^[^_]*[^_\s]\s*_{3,}$/.test(text)))
+    for (const [one] of options) one.text = one.text.slice(0, one.text.indexOf("_")).trimEnd();
 }
 
 /** Flags an answer that only its place has shown to be one, such as a letter below the options. */

@@ -15,7 +15,7 @@ import { createNote, last, type ReaderResult, type SourceLine } from "../model";
 import type { Block } from "./blocks";
 import { convertStarredBlanks, takeMarkedGaps } from "./gaps";
 import { addInstruction, takeIntroductions } from "./instructions";
-import { splitOffHeading } from "./joined-lines";
+import { flagJoinedHeadings, flagLeftLines, splitOffHeading } from "./joined-lines";
 import { watchKeyStyles } from "./key-styles";
 import { buildOutline } from "./outline";
 import { listRawOptions, readBlock, type TextStyle } from "./question";
@@ -63,6 +63,7 @@ export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
   const taken = new Set<Token>();
   const found = asked.map((block) => readBlock(block, style, taken));
   if (joined) found[0]?.notes.push(createNote("joinedLine", joined.line, joined.text));
+  flagJoinedHeadings(asked, found);
   weighMarks(found, style.uses);
   takeMarkedGaps(found, tokens);
   // Where later groups have a line above them too, a plain first line is one of those.
@@ -82,6 +83,8 @@ export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
       (taken.has(one) && (/^(time|kind|marking)$/.test(one.type) || one.text === "")),
   );
   for (const one of understood) taken.add(one);
+  const framing = [...frame, ...understood].flatMap(listLineNumbers);
+  flagLeftLines(tokens, found, framing);
   // A line may be used in part.
   const left = blocks.flatMap(({ rest }) => rest).filter((one) => !taken.has(one));
   const aiken =
@@ -95,7 +98,7 @@ export function readText(lines: Line[]): Omit<ReaderResult, "source"> {
     title: convertStylesToMarkup(title?.text ?? "").replaceAll("**", ""),
     found,
     notes: left.map(({ line, raw }) => createNote("ignored", line, raw)),
-    frame: [...frame, ...understood].flatMap(listLineNumbers),
+    frame: framing,
   };
 }
 

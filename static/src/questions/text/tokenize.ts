@@ -16,6 +16,10 @@ import { type Line, LINE_CHARS, measureIndent, type Token } from "./tokens";
 const MARKUP =
   /^(?:(?:<\/?(?:div|span|p|br|hr|center|section|ol|ul|quiz|a|blockquote)\b[^<>]*>|&nbsp;)\s*)+$|^(?:\{[:%].*\}|\{\{[<%].*\}\}|:{3,}\s*(?:\{.*\})?|\\newpage)$/i;
 
+/** The line on which a student writes her answer: "___ 1. Ice floats." */
+const LINE_BEFORE_LABEL =
+  /^(?:\\?_){3,}\s*(?=(?:\*\*|\uFDD0)?\(?(?:\d{1,3}|[a-hA-H])[.)][\s*\uFDD0])/;
+
 export function tokenize(lines: Line[], markdown: boolean): Token[] {
   const tokens: Token[] = [];
   const round = lines.some(({ text }) => /^[\s*+-]*\( ?\)\s/.test(text.slice(0, 40)));
@@ -61,7 +65,10 @@ export function tokenize(lines: Line[], markdown: boolean): Token[] {
     } else if (before && !apart && isUnderlinedHeading(before, text)) {
       markUnderlinedHeading(before, text, line);
     } else {
-      const parts = splitLine(trimLine(text, markdown), lines[at + 1]?.text ?? "");
+      const parts = splitLine(
+        trimLine(text, markdown).replace(LINE_BEFORE_LABEL, ""),
+        lines[at + 1]?.text ?? "",
+      );
       for (const token of createTokens(parts, base, round)) tokens.push(applyFold(fold, token));
     }
     apart = code ? true : text.trim() === "" && base.pictures.length === 0;

@@ -101,9 +101,9 @@ test("the file's other keys say whether a key is a label or a text", () => {
   assert.equal(readAmong(articles, "a", ["Lima", "Rome"]), "a");
   assert.equal(readAmong(articles, "a", ["a", "d"]), "an");
   assert.equal(readAmong(articles, "a (bee begins with no vowel)", ["Lima"]).split(" ")[0], "a");
-  assert.equal(readAmong(groups, "B", ["Lima"]), "B");
+  assert.equal(readAmong(groups, "B", ["Lima", "Rome"]), "B !twoReadings");
   assert.equal(readAmong(groups, "B", ["A", "D) Rome"]), "A");
-  assert.equal(readAmong(sums, "2", ["Rome"], "1234"), "2");
+  assert.equal(readAmong(sums, "2", ["Rome"], "1234"), "2 !twoReadings");
   assert.equal(readAmong(sums, "2", ["4"], "1234"), "1");
   assert.equal(readAmong(sums, "2", ["4"]), "1");
   assert.equal(readAmong(sums, "2", ["D"]), "2");

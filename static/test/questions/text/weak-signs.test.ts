@@ -15,7 +15,7 @@ const listTexts = (file: Content): string[] =>
 const bold = (text: string): string => run(text, "<w:b/>");
 
 test("brackets are blanks only if the teacher says so, once for the file", () => {
-  assert.deepEqual(readDoubts("1. Bees carry [pollen].\n2. The sun gives off [UV] light."), [
+  assert.deepEqual(readDoubts("1. Bees carry [pollen].\n2. The sun gives off [white] light."), [
     "#blanks",
     "#blanks",
   ]);
@@ -25,6 +25,10 @@ test("brackets are blanks only if the teacher says so, once for the file", () =>
   ])
     assert.deepEqual(listTexts(`1. ${texts[0]}\n2. ${texts[1]}`), texts);
   assert.deepEqual(readDoubts("1. Trace le segment [AB] en rouge."), [""]);
+  assert.deepEqual(listTexts("1. Trace [AB] en rouge.\n2. Bees carry [pollen]."), [
+    "Trace [AB] en rouge.",
+    "Bees carry ___.",
+  ]);
 });
 
 test("the remarks of a key are no part of the items to order or match", () => {
@@ -82,14 +86,14 @@ const SUMS = ["1. 47\nAnswer: 50\n2. 82\nAnswer: 80", "3. 470\nAnswer: 500\n4. 8
 const writeSections = (ten: string, hundred: string, [one, two] = SUMS): string =>
   `${ten}\n${one}\n\n${hundred}\n${two}`;
 
-test("an instruction begins each question of its group that cannot stand alone", () => {
+test("an instruction begins each question of its group that cannot stand alone, and is asked about", () => {
   const [ten, hundred] = ["Pyöristä kymmeniin.", "Pyöristä satoihin."];
   const wanted = [
     `number: ${ten}\n47 | =50`,
     `number: ${ten}\n82 | =80`,
     `number: ${hundred}\n470 | =500`,
     `number: ${hundred}\n820 | =800`,
-  ];
+  ].map((one) => `${one} !instruction`);
   const text = writeSections(ten, hundred);
   expect(text, ...wanted);
   assert.equal(read(text).title, "");
@@ -103,13 +107,15 @@ test("an instruction begins each question of its group that cannot stand alone",
     listTexts(text.replaceAll("in.", "in")),
     listTexts(text).map((one) => one.replace(".", "")),
   );
-  expect("Give the past.\n1. go → ___\nAnswer: went", "short: Give the past.\ngo → ___ | =went");
-  // Without blank lines, the second may as well explain the answer above it.
+  expect(
+    "Give the past.\n1. go → ___\nAnswer: went",
+    "short: Give the past.\ngo → ___ | =went !instruction",
+  );
   assert.deepEqual(listTexts(toWord(text)), listTexts(text));
-  assert.deepEqual(readDoubts(toWord(text)), ["", "", "#instructions", "#instructions"]);
+  assert.deepEqual(readDoubts(toWord(text)), Array(4).fill("#instructions"));
   expect(
     "Translate into French.\n1. I have a cat.\n2. Why is it here?",
-    "Translate into French.\nI have a cat.",
+    "Translate into French.\nI have a cat. !instruction",
     "Why is it here?",
   );
 });
@@ -146,8 +152,8 @@ test("questions that stand alone, and explanations, stay as they are", () => {
   for (const gap of ["\n", "\n\n"])
     expect(
       `Round these.\n1. 47\nAnswer: 50${gap}It goes up.${gap}2. 82\nAnswer: 80${gap}It goes down.`,
-      "number: Round these.\n47 | =50 | (It goes up.)",
-      "number: Round these.\n82 | =80 | (It goes down.)",
+      "number: Round these.\n47 | =50 | (It goes up.) !instruction",
+      "number: Round these.\n82 | =80 | (It goes down.) !instruction",
     );
   expect(
     "1. Who barks?\nAnswer: Dog\n\nNow to the birds.\n2. Who crows?\nAnswer: Cock",
@@ -208,4 +214,57 @@ test("parts that have their own answers, or each set a task, are no options", ()
   );
   expect("1. Which is 7?\na) 3 + 4\nb) 5 + 6", "Which is 7? | 3 + 4 | 5 + 6");
   expect(`1. ${task}\nAnswer: a`, "Work out: | +3 + 4 | 5 + 6");
+});
+
+test("an instruction is not added where a question stands alone", () => {
+  expect(
+    "Answer all questions.\n1. Who barks?\n2. Symbol for gold\n3. Who purrs?\n\nAnswers\n1. Dog\n2. Au\n3. Cat",
+    "short: Who barks? | =Dog",
+    "short: Symbol for gold | =Au",
+    "short: Who purrs? | =Cat",
+  );
+  expect(
+    "Solve for x.\n1. 2x = 8\nAnswer: 4\n2. 12 × 12\nAnswer: 144",
+    "number: Solve for x.\n2x = 8 | =4 !instruction",
+    "number: 12 × 12 | =144 !instruction",
+  );
+  assert.deepEqual(listTexts("Estimate.\n1. 48 × 21\nAnswer: 1000"), ["Estimate.\n48 × 21"]);
+});
+
+test("a heading does not join the question or the key above it in silence", () => {
+  const text = "1. Name a bird\n@\n2. Who purrs?\n\nAnswers\n1. Hen\n2. Cat";
+  for (const line of ["Mammals", "\nMammals", "\nNow to the mammals.", "\nNow to the mammals.\n"])
+    assert.deepEqual(readDoubts(text.replace("@", line)), ["joinedLine", ""], line);
+  for (const line of ["that lays our eggs", "\nWhich lays our eggs?"])
+    assert.deepEqual(readDoubts(text.replace("@", line)), ["", ""], line);
+  for (const [one, two] of [
+    ["Section A", "Section B"],
+    ["Osa yksi", "Osa kaksi"],
+  ])
+    expect(
+      `## ${one}\n1. Who barks?\n2. Who crows?\n## ${two}\n1. Who purrs?\n\nAnswers\n${one}\n1. Dog\n2. Cock\n${two}\n1. Cat`,
+      "short: Who barks? | =Dog",
+      "short: Who crows? | =Cock",
+      "short: Who purrs? | =Cat",
+    );
+});
+
+test("the last option keeps its second line, or the question is flagged", () => {
+  const full = "It pumps blood through the whole body and to";
+  const write = (first: string, below: string) =>
+    `1. Why?\na) ${first}\nb) ${full}\n${below}\nAnswer: a`;
+  expect(write("No", "the lungs"), `Why? | +No | ${full}\nthe lungs`);
+  expect(write(`${full}\nRome`, "Paris"), `Why? | +${full}\nRome | ${full}\nParis`);
+  expect(write("No", "Paris"), `Why? | +No | ${full} !leftLine`);
+  expect("1. Who?\na) Cat\n*b) Dog\nCow", "Who? | Cat | +Dog !leftLine");
+  for (const below of ["(2 marks)", "Part B", "\nBirds"])
+    expect(`1. Who?\na) Cat\n*b) Dog\n${below}`, "Who? | Cat | +Dog");
+});
+
+test("a list with dashes is no feedback, also where a star marks options", () => {
+  expect(
+    "1. Match the moons:\n- Titan -> Saturn\n- Io -> Jupiter\n\n2. Who?\n- Try again.\na) Cat\n*b) Dog",
+    "matching: Match the moons: | Titan>Saturn | Io>Jupiter",
+    "Who? | Cat | +Dog",
+  );
 });
