@@ -54,6 +54,8 @@ _HYPHEN: Final = re.compile(
 """A hyphen beside a word of three letters. That of ``a-b`` is a minus."""
 _AMOUNT: Final = re.compile(r"(.*[$=¢-¥฿₠-₿]|)(-?\d+[.,]\d+)([$%a-z\xa2-\uffff]\D*\d?|)")
 """One number with its currency or unit. That of ``Python 3.10`` has neither."""
+_THOUSANDS: Final = re.compile(r"[1-9]\d{0,2}\.\d\d0")
+"""A number whose final zero may be no decimal: ``1.500`` is 1500 in German."""
 _ABBREVIATION: Final = re.compile(r"[A-Za-z\xc0-\u1fff]\.[ A-Z\xc0-\xde\u0100-\u1fff]|\.[a-z]\.")
 """The dot of ``St. Louis``, ``Ph.D`` or ``a.m.``, but not that of ``os.path``."""
 _SEPARATOR: Final = re.compile(f"({_LETTER})[ ,.]+")
@@ -73,7 +75,15 @@ def is_spelling_of(typed: str, accepted: str, *, strict: bool = False) -> bool:
         return given == wanted
     if _ABBREVIATION.search(typed) or _ABBREVIATION.search(accepted):
         given, wanted = (_SEPARATOR.sub(r"\1", text) for text in (given, wanted))
-    return given == wanted and not _has_wrong_accent(typed, accepted)
+    if given != wanted or _list_thousands(typed) != _list_thousands(accepted):
+        return False
+    return not _has_wrong_accent(typed, accepted)
+
+
+def _list_thousands(answer: str) -> list[str]:
+    """Return the numbers whose final zeros count, although a fold removes them."""
+    numbers = re.findall(r"\d+\.\d+", fold_answer(answer, strict=True))
+    return [one for one in numbers if _THOUSANDS.fullmatch(one)]
 
 
 def _fold_further(answer: str, *, strict: bool) -> str:

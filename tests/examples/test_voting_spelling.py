@@ -94,8 +94,8 @@ def test_an_answer_counts_as_a_phone_types_it_but_not_as_another_word(language, 
 
 def test_the_fold_of_1_3_has_none_of_the_later_rules(tmp_path):
     """Finished lessons are marked by it, and so are the apps that were copied from 1.3."""
-    texts = ["St. Louis", "m/s²", "£4.50", "القاهرة", "徳川 家康", "X-ray", "má"]
-    folds = ["st.louis", "m/s^2", "£4.50", "القاهرة", "徳川 家康", "x-ray", "ma"]
+    texts = ["St. Louis", "m/s²", "£4.50", "القاهرة", "徳川 家康", "X-ray", "má", "1.500"]
+    folds = ["st.louis", "m/s^2", "£4.50", "القاهرة", "徳川 家康", "x-ray", "ma", "1,5"]
     for found in (fold_in_python(texts), run(tmp_path, FOLD, texts)):
         assert [lenient for lenient, _ in found] == folds
 

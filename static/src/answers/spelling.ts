@@ -19,6 +19,8 @@ const UNIT_POWER =
 const AROUND_HYPHEN = new RegExp(`${LETTER}{3}\n(?:${LETTER}|\\d)|${LETTER}\n${LETTER}{3}`);
 /** One number with its currency or unit. That of `Python 3.10` has neither. */
 const AMOUNT = /^(.*[$=¢-¥฿₠-₿]|)(-?\d+[.,]\d+)([$%a-z\xa2-\uffff]\D*\d?|)$/u;
+/** A number whose final zero may be no decimal: `1.500` is 1500 in German. */
+const THOUSANDS = /^[1-9]\d{0,2}\.\d\d0$/;
 /** The dot of `St. Louis`, `Ph.D` or `a.m.`, but not that of `os.path`. */
 const ABBREVIATION = /[A-Za-z\xc0-\u1fff]\.[ A-Z\xc0-\xde\u0100-\u1fff]|\.[a-z]\./;
 const SEPARATOR = new RegExp(`(${LETTER})[ ,.]+`, "g");
@@ -40,6 +42,12 @@ function foldFurther(answer: string, strict: boolean): string {
     (_, before: string, number: string, after: string) => before + normalizeDecimal(number) + after,
   );
 }
+
+/** Returns the numbers whose final zeros count, although a fold removes them. */
+const listThousands = (answer: string): string[] =>
+  (foldAnswer(answer, { strict: true }).match(/\d+\.\d+/g) ?? []).filter((one) =>
+    THOUSANDS.test(one),
+  );
 
 /** Returns the small letters of the alphabets that have accents, each followed by its own. */
 const listLetters = (answer: string): string =>
@@ -79,5 +87,7 @@ export function isSpellingOf(
   const [given, wanted] = [typed, accepted]
     .map((text) => foldFurther(text, strict))
     .map((text) => (isAbbreviated ? text.replace(SEPARATOR, "$1") : text));
-  return given === wanted && (strict || !hasWrongAccent(typed, accepted));
+  if (strict || given !== wanted) return given === wanted;
+  const hasSameZeros = listThousands(typed).join() === listThousands(accepted).join();
+  return hasSameZeros && !hasWrongAccent(typed, accepted);
 }
