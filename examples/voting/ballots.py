@@ -9,7 +9,8 @@
    (``digest.py``). The kinds in ``SOLVED`` stay in ``_counts``.
 4. Where students ask questions, a ballot lists the questions that the device supports. Asking and
    upvoting are the same message.
-5. Written answers with the same fold (``folds.py``) are one answer.
+5. Written answers with the same fold (``folds.py``) are one answer. Those that may get
+   different marks are counted apart (``marking.find_row``).
 6. Free text that a phone has sent unfinished waits for approval, until its student sends it.
 """
 
@@ -21,6 +22,7 @@ from collections import Counter
 from typing import Any, Final
 
 from folds import choose_fold
+from marking import find_row
 from numerals import FRACTION
 from questions import ARRANGED, WRITTEN, clean
 
@@ -46,12 +48,6 @@ ANSWER: Final = "="
 """The prefix of a written answer in ``counts``. A leading underscore would hide the answer."""
 
 _NUMBER: Final = r"(?!-?[1-9]\d{0,2},\d{3}$)-?\d{1,30}([.,]\d{1,30})?(e[-+]?\d{1,3})?"
-
-
-def spelling(poll: Any, answer: str) -> str:
-    """Return what counts of a written answer. Phones choose the apostrophe, so it never does."""
-    fold = choose_fold(poll)
-    return re.sub("[\u2018\u2019]", "'", answer) if poll.get("strict") else fold(answer)
 
 
 def option_ids(poll: Any) -> list[str]:
@@ -288,9 +284,9 @@ def count(poll: Any, *, with_secret: bool = False) -> dict[str, int]:
     def ranked(votes: dict[str, int]) -> list[tuple[str, int]]:
         return sorted(votes.items(), key=lambda one: (-one[1], one[0].encode("utf-16-be")))
 
-    spellings: dict[str, str] = {}
+    spellings: dict[object, str] = {}
     totals: Counter[str] = Counter()
     for name, votes in ranked(counts):
         answer = name.removeprefix(ANSWER)
-        totals[spellings.setdefault(spelling(poll, answer), answer)] += votes
+        totals[spellings.setdefault(find_row(poll, answer), answer)] += votes
     return dict(ranked(totals))

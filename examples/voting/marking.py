@@ -7,10 +7,11 @@ From rules 3 on, the ballot of a number has the form in which it was typed (``nu
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Hashable, Sequence
 from typing import Final, NotRequired, TypedDict
 
-from ballots import spelling
+from folds import choose_fold
 from numerals import has_form_of, is_same_numeral, read_value
 from spelling import fold_answer, is_spelling_of
 
@@ -59,6 +60,29 @@ def compute_credit(poll: MarkedPoll, choice: str | list[str]) -> float:
     return share if poll.get("partial") else float(share == 1)
 
 
+def find_row(poll: MarkedPoll, answer: str) -> Hashable:
+    """Return what the written answers share that are counted as one.
+
+    In a question with a key, they have the same mark, and accepting one accepts all. So from
+    rules 3 on they have the same accents.
+    """
+    row: list[object] = [_fold_as_first(poll, answer)]
+    if poll["kind"] == "short" and "rules" in poll and not poll.get("strict"):
+        if poll["rules"] >= 3:
+            row = [re.sub("[ !,.?¡¿]", "", fold_answer(answer.lower(), strict=True))]
+        row.append(fold_answer(answer))
+    for entry in poll.get("right", ()):
+        fits = _is_written_as if entry.startswith(REFUSED) else _is_accepted
+        row.append(fits(poll, answer, entry.removeprefix(REFUSED).removeprefix(TOLERATED)))
+    return tuple(row)
+
+
+def _fold_as_first(poll: MarkedPoll, answer: str) -> str:
+    """Fold an answer by the first rules. Phones choose the apostrophe, so it never counts."""
+    fold = choose_fold(poll)
+    return re.sub("[\u2018\u2019]", "'", answer) if poll.get("strict") else fold(answer)
+
+
 def _is_right(poll: MarkedPoll, answer: str) -> bool:
     """Whether the key takes an answer. A refusal never hits one that the key itself lists."""
     refused = [one.removeprefix(REFUSED) for one in poll["right"] if one.startswith(REFUSED)]
@@ -90,7 +114,7 @@ def _is_accepted(poll: MarkedPoll, answer: str, accepted: str) -> bool:
     if poll["kind"] != "short":
         return answer == accepted
     if "rules" not in poll:
-        return spelling(poll, answer) == spelling(poll, accepted)
+        return _fold_as_first(poll, answer) == _fold_as_first(poll, accepted)
     if poll["rules"] >= 3:
         return is_spelling_of(answer, accepted, strict=strict)
     return fold_answer(answer, strict=strict) == fold_answer(accepted, strict=strict)

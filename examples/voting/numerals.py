@@ -41,11 +41,17 @@ def is_same_numeral(one: str, other: str) -> bool:
 
 
 def has_form_of(answer: str, key: str) -> bool:
-    """Whether a numeral has the form of a key's. ``6/8`` has not that of ``3/4``."""
-    form = _split_numeral(key)[0]
+    """Whether a numeral has the form of a key's. ``6/8`` has not that of ``3/4``.
+
+    A power of ten needs the key's exponent, unless both are in standard form: ``1.01e4`` may be
+    within the tolerance of ``9.9e3``.
+    """
+    (form, wanted), (own_form, given) = _split_numeral(key), _split_numeral(answer)
     if form == "/" and read_value(answer) == read_value(key):
         return is_same_numeral(answer, key)
-    return _split_numeral(answer)[0] == form
+    if own_form == form == "e":
+        return given[1] == wanted[1] or all(1 <= abs(one[0]) < 10 for one in (given, wanted))
+    return own_form == form
 
 
 def count_decimals(votes: dict[str, int]) -> dict[str, int]:

@@ -56,3 +56,11 @@ async def test_a_copied_answer_loses_its_mark_and_the_phone_says_why(hall):  # n
     await check_page(teacher, "refusing-results", PROJECTOR)
     await teacher.get_by_test_id("results").get_by_label("Don’t refuse: Mutter").click()
     await expect(verdict).to_contain_text("Correct")
+
+    await teacher.get_by_test_id("correct").last.click()
+    await teacher.get_by_test_id("correct-strict").check()
+    await check_page(teacher, "refusing-correction", PROJECTOR)
+    await teacher.get_by_test_id("confirm-delete").click()
+    await expect(verdict).to_contain_text(WHY)
+    await teacher.get_by_test_id("correct").first.click()
+    await expect(teacher.get_by_test_id("correct-strict")).to_be_checked()

@@ -54,7 +54,9 @@ def test_a_ballot_and_a_key_keep_the_form_of_a_number(school):
         (["1/3", "0.01"], ["1/3", "33/100"], ["2/6", "0.33"]),
         (["1 1/2"], ["1½"], ["3/2", "1 2/4"]),
         (["0,375", "1%"], ["0.375", "0,376"], ["3/8", "375e-3"]),
-        (["4.5×10³", "100"], ["4,5e3", "4.6*10^3"], ["4500"]),
+        (["4.5×10³", "100"], ["4,5e3", "4.6*10^3"], ["4500", "4500e0", "45×10²", "46e2"]),
+        (["45×10²"], ["45e2"], ["4.5e3"]),
+        (["9.9×10³", "200"], ["10.1e3", "1.01e4"], ["0.99e4", "101e2"]),
         (["0.0000001"], ["0,0000001"], ["1e-7"]),
     ],
 )
@@ -114,7 +116,10 @@ def test_a_refusal_hits_those_who_typed_just_that(school, draft, answers, listed
 def test_the_class_sees_a_refused_spelling_apart_and_not_in_the_key(school):
     answer(school, poll_id := ask(school, PLURAL | {"accepted": ["été"]}), "ete", "ete", "été")
     school.page("take", "next")
-    assert school.page("tallyMarked", get_poll(school, poll_id)) == [["ete", 3, True]]
+    assert school.page("tallyMarked", get_poll(school, poll_id)) == [
+        ["ete", 2, True],
+        ["été", 1, True],
+    ]
     school.page("refuse", "r1", poll_id, ["ete"], True)
     poll = get_poll(school, poll_id)
     assert school.page("tallyMarked", poll) == [["ete", 2, False], ["été", 1, True]]
@@ -165,6 +170,23 @@ def test_a_refusal_reaches_other_classes_and_later_ones(school):
     school.page("repeatKey", a, poll_id, ["Mütter", "~~ ✗ Mutter"], [b, "lesson"])
     later = teach(school, "d", poll_id, "Mutter", "Mütter")
     assert [points_in(school, run)[0] for run in (b, c, later)] == [0, 1000, 0]
+
+
+@pytest.mark.parametrize("strict", [False, True])
+@pytest.mark.parametrize("draft, copied", [(PLURAL, "Mutter"), (SUM, "84/7")])
+def test_a_correction_changes_strictness_after_the_class(school, draft, copied, strict):
+    poll_id, key = prepare(school, draft | {"strict": not strict}), draft["accepted"][0]
+    a, b, c = (teach(school, group, poll_id, copied, key) for group in "abc")
+    school.start("")
+    question = school.page("toDraft", poll_id)["question"]
+    fields = [("question", question), ("accepted", key), ("weight", "1")]
+    fields += [("also", b), ("also", "lesson")] + [("strict", "on")] * strict
+    school.page("correct", a, poll_id, fields)
+    later = teach(school, "d", poll_id, copied, key)
+    now, was = (0, 1000) if strict else (1000, 0)
+    assert [points_in(school, run)[0] for run in (a, b, c, later)] == [now, now, was, now]
+    school.page("reopen", a)
+    assert school.room.state["polls"][poll_id].get("strict", False) == strict
 
 
 def test_refusals_on_two_laptops_are_joined(script):

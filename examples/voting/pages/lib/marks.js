@@ -95,6 +95,25 @@ function isRight(poll, answer) {
 }
 
 /**
+ * Returns what the typed answers share that are counted as one. They have the same mark, and
+ * accepting one accepts all. So from rules 3 on they have the same accents.
+ * @param {Poll} poll @param {string} answer
+ */
+export function findRow(poll, answer) {
+  const { kind, rules = 0, strict, right = [] } = poll;
+  let row = [strict ? answer : fold(answer, poll)];
+  if (kind === "short" && rules && !strict) {
+    if (rules >= 3)
+      row = [foldAnswer(answer.toLowerCase(), { strict: true }).replace(/[ !,.?¡¿]/g, "")];
+    row.push(foldAnswer(answer));
+  }
+  const fits = right.map((one) =>
+    isRefusal(one) ? isRefusedBy(poll, answer, one) : isAccepted(poll, answer, readEntry(one)),
+  );
+  return JSON.stringify([row, fits]);
+}
+
+/**
  * Whether an answer is wrong only for the way in which it is written.
  * @param {Poll} poll @param {Choice | undefined} answer
  */

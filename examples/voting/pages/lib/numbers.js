@@ -60,13 +60,16 @@ export const isSameNumeral = (one, other) =>
   readValue(one) === readValue(other) && same(splitNumeral(one), splitNumeral(other));
 
 /**
- * Whether a numeral has the form of a key's. `6/8` has not that of `3/4`.
+ * Whether a numeral has the form of a key's. `6/8` has not that of `3/4`. A power of ten needs the
+ * key's exponent, unless both are in standard form.
  * @param {string} answer @param {string} key
  */
 export function hasFormOf(answer, key) {
-  const { form } = splitNumeral(key);
+  const [{ form, parts }, given] = [splitNumeral(key), splitNumeral(answer)];
   if (form === "/" && readValue(answer) === readValue(key)) return isSameNumeral(answer, key);
-  return splitNumeral(answer).form === form;
+  if (given.form !== form) return false;
+  if (form !== "e" || given.parts[1] === parts[1]) return true;
+  return [given.parts, parts].every(([first = 0]) => Math.abs(first) >= 1 && Math.abs(first) < 10);
 }
 
 /** Returns a range without its tolerance. @param {string} accepted */

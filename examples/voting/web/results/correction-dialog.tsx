@@ -2,7 +2,7 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { isArranged, isRefusal, isTyped, readEntry } from "/lib/marks.js";
+import { hasForms, isArranged, isRefusal, isTyped, readEntry } from "/lib/marks.js";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
@@ -29,9 +29,20 @@ export async function askCorrection(run: ArchivedRun, id: string, poll: Poll): P
 const canBeMarked = ({ named, kind, right }: Poll): boolean =>
   !!named && (canBeQuiz(kind) || kind === "text" || !!right);
 
-const Checkbox = ({ name, on, label }: { name: string; on: boolean; label: string }): VNode => (
+/** Older ballots have only a number's value, so its form cannot count. */
+const canBeStrict = (poll: Poll): boolean =>
+  poll.kind === "short" || (poll.kind === "number" && hasForms(poll));
+
+interface CheckboxProps {
+  name: string;
+  on: boolean;
+  label: string;
+  handle?: string;
+}
+
+const Checkbox = ({ name, on, label, handle }: CheckboxProps): VNode => (
   <label class="switch">
-    <input type="checkbox" name={name} defaultChecked={on} />
+    <input type="checkbox" name={name} data-testid={handle} defaultChecked={on} />
     {label}
   </label>
 );
@@ -112,6 +123,14 @@ function CorrectionFields({ poll, others }: { poll: Poll; others: OtherClass[] }
         </p>
       )}
       {marks && isTyped(poll) && <AcceptedAnswers poll={poll} />}
+      {marks && canBeStrict(poll) && (
+        <Checkbox
+          name="strict"
+          handle="correct-strict"
+          on={!!poll.strict}
+          label={t(poll.kind === "number" ? "formHint" : "strictHint")}
+        />
+      )}
       {marks && (
         <>
           <label class="line">
@@ -158,6 +177,7 @@ function readCorrection(form: FormData, poll: Poll): Correction {
     options,
     weight: form.has("out") ? 0 : Number(form.get("weight")),
     partial: form.has("partial"),
+    ...(canBeStrict(poll) && { strict: form.has("strict") }),
   };
 }
 

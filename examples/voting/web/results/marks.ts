@@ -3,6 +3,7 @@
 
 import {
   credit as creditOf,
+  findRow,
   getBallot,
   isArranged,
   isTyped,
@@ -56,15 +57,18 @@ export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
   });
 }
 
-/** Returns what `rows` does, but never counts a right and a wrong spelling together. */
+/** Returns what `rows` does, but keeps apart the typed answers that may get different marks. */
 export function tallyAnswers(poll: Poll): Row[] {
-  if (!poll.right || !isTyped(poll)) return rows(poll);
-  const counts = Object.entries(poll._counts ?? poll._all ?? poll.counts);
-  const tallyEarning = (credit: number): Row[] => {
-    const own = counts.filter(([name]) => creditOf(poll, name.slice(1)) === credit);
-    return rows({ ...poll, _counts: Object.fromEntries(own) });
-  };
-  return [0, 1].flatMap(tallyEarning).sort(byVotes);
+  if (!isTyped(poll)) return rows(poll);
+  const found = new Map<string, Row>();
+  // A strict poll counts each spelling by itself.
+  for (const spelling of rows({ ...poll, strict: true })) {
+    const key = findRow(poll, spelling.id);
+    const row = found.get(key);
+    if (row) row.votes += spelling.votes;
+    else found.set(key, spelling);
+  }
+  return [...found.values()].sort(byVotes);
 }
 
 export type ResultRow = Row & { right?: boolean; hidden?: boolean; place?: number };

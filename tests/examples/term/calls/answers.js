@@ -2,13 +2,13 @@
 
 import { rightAnswer } from "/lib/marks.js";
 import { readings } from "/lib/numbers.js";
-import { rows } from "/lib/polls.js";
+import { tallyAnswers } from "web/results/marks";
 import { listNearMisses } from "web/results/near-misses";
 import { readFiles } from "../../../../static/src/questions/read";
 
 export default {
   rightAnswer,
-  listNearMisses: (poll) => listNearMisses(poll, rows(poll)).map(({ id }) => id),
+  listNearMisses: (poll) => listNearMisses(poll, tallyAnswers(poll)).map(({ id }) => id),
   /** Returns what a phone sends for each text, or null if it asks for a number. */
   typeNumbers: (texts, unit) =>
     texts.map((text) => readings(text, unit)).map((all) => (all.length === 1 ? `${all}` : null)),

@@ -1,19 +1,21 @@
 // The page's functions for answers that count only by leniency, and for the forms of numbers.
 
 import { writeNumber } from "/ftweb/answers.js";
-import { credit, hasWrongForm } from "/lib/marks.js";
+import { credit, findRow, hasWrongForm } from "/lib/marks.js";
 import { readings } from "/lib/numbers.js";
 import { formatRange } from "web/model/ranges";
 import { listColumns } from "web/present/bins";
 import { refuseAnswer } from "web/results/accept-answer";
 import { listLenientAnswers } from "web/results/lenient-answers";
 import { loadMarkedRun } from "web/results/loading";
-import { tallyResults } from "web/results/marks";
+import { tallyAnswers, tallyResults } from "web/results/marks";
+import { listNearMisses } from "web/results/near-misses";
 import { exportNotes } from "../../../../static/src/questions/export/moodle-warnings";
 import { WRITERS } from "../../../../static/src/questions/export/writers";
 import { readFiles } from "../../../../static/src/questions/read";
 
 export default {
+  findRow,
   hasWrongForm,
   formatRange,
   listColumns: (poll) => listColumns(poll, [poll]).map((one) => [one.from, one.votes, one.isRight]),
@@ -32,6 +34,9 @@ export default {
     await Promise.all(answers.map((answer) => refuseAnswer(target, answer, on)));
   },
   tallyMarked: (poll) => tallyResults(poll).map((row) => [row.id, row.votes, row.right]),
+  listCards: (poll) => tallyAnswers(poll).map((row) => [row.id, row.votes]),
+  listNearRows: (poll) =>
+    listNearMisses(poll, tallyAnswers(poll)).map((row) => [row.id, row.votes]),
   /** Returns the warnings of an export, and its questions as they are read back. */
   exportAndRead(format, drafts) {
     const bytes = new TextEncoder().encode(WRITERS[format]("Lesson", drafts));
