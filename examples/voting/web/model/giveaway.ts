@@ -22,6 +22,16 @@ const TOKEN = new RegExp(
 const CITATION =
   /(?:^|[^\p{L}\p{N}])(?:["'“”„‘‚«»]|[*`]+) ?([^"“”«»*`\n]+?) ?(?:["'“”‘’«»]|[*`]+)(?![\p{L}\p{N}])|[:\n] *([^:\n"“„«*`]+)$/gu;
 const SENTENCE_START = /(?:^|[.!?\n])[^\p{L}\p{N}]*$/u;
+const SENTENCE_END = /[.!?:;؟](?:\s|$)|[\n。？：]/;
+/**
+ * The word "or". Nothing else tells "Is it Rio or Brasilia?" from "What is the plural of Mutter?".
+ * The Dutch one is missing, since it is the English "of".
+ */
+const OR =
+  /\s(?:or|oder|o|u|ou|oppure|eller|eða|tai|vai|või|czy|lub|albo|nebo|alebo|ali|ili|sau|vagy|veya|atau|hoặc|или|чи|або|ή|או|[أا][وم]|یا)(?=\s)/giu;
+/** What parts an item from the one before. An article or a preposition may follow it. */
+const ITEM_START = /[,/] *(?:\p{L}+[ '’])?[^\p{L}\p{N}]*$/u;
+const ITEM_END = /^[^\p{L}\p{N}]*[,/]/u;
 
 const DIGITS = String.raw`\p{Nd}{1,3}(?:[ \u00a0\u202f]\p{Nd}{3})+(?!\p{Nd})|\p{Nd}+(?:[.,٫'’]\p{Nd}+)*`;
 const POWER = String.raw`10 ?(?:\^ ?\(?[-−+]?\d+\)?|[⁻⁺]?[⁰¹²³⁴-⁹]+)`;
@@ -29,6 +39,11 @@ const FRACTION = String.raw`(?:\p{Nd}+ ?)?[¼-¾⅐-⅞]|(?:\p{Nd}+ )?\p{Nd}+ ?[
 /** A number in any form that a phone takes. */
 const NUMBER = new RegExp(
   String.raw`${FRACTION}|${POWER}|(?:${DIGITS})(?: ?[×x*·⋅] ?${POWER}|e[-+]?\d+)?`,
+  "giu",
+);
+/** A number with the sign or the word for per cent or per mille. Turkish puts the sign first. */
+const PERCENTAGE = new RegExp(
+  String.raw`(${DIGITS})\s?(?:[%٪％‰]|p[eo]u?r ?ci?ent|pro[cz]ent|процент)|%(${DIGITS})`,
   "giu",
 );
 /** A table of more numbers than this is no sum, and has too many pairs to try with every key. */
@@ -39,6 +54,7 @@ const removeTex = (tex: string): string =>
   tex
     .replace(/\\[dt]?frac *(?:\{([^{}]*)\}|(\d)) *(?:\{([^{}]*)\}|(\d))/g, " $1$2/$3$4")
     .replace(/\\(?:times|cdot)(?![a-z])/g, "×")
+    .replaceAll("\\%", "%")
     .replace(/\\(?:div|over)(?![a-z])/g, "/")
     .replace(/\\[a-z]+(?=\{)|\\[,;!]|[{}_]/gi, "")
     .replace(/\\[a-z]*/gi, " ");
@@ -95,14 +111,39 @@ function isCited(question: string, text: string): boolean {
   return only !== undefined && other === undefined && isSpellingOf(only.trim(), text);
 }
 
+/** Returns what precedes and follows a passage in its sentence. A colon begins a new one. */
+function splitSentence(text: string, { text: own, at }: Passage): [string, string] {
+  const before = text.slice(0, at).split(SENTENCE_END).at(-1) ?? "";
+  const [after = ""] = text.slice(at + own.length).split(SENTENCE_END);
+  return [before, after];
+}
+
+/** Whether a passage is an item of a choice: "a fish or a mammal", "Rio, Lima, Quito". */
+function isAlternative(text: string, passage: Passage): boolean {
+  const [before = "", after = ""] = splitSentence(text, passage).map((one) => one.replace(OR, "/"));
+  return /\/|,.*,/.test(before + after) && (ITEM_START.test(before) || ITEM_END.test(after));
+}
+
 /**
- * Whether a question asks for the capitals in which a passage differs from the answer. Mostly it
- * does not: "Is a whale a fish or a mammal?" may well have the answer "Mammal".
+ * Whether a question asks for the capitals in which a passage differs from the answer. If it has
+ * students pick words from a text or a list, the answer's capitals are a matter of style.
  */
-function isAboutCapitals(question: string, text: string, answer: string, isBesideAnswer: boolean) {
+function isAboutCapitals(question: string, text: string, passage: Passage, answer: string) {
+  const sentence = splitSentence(text, passage).join("").replace(OR, "/");
+  if (!/\p{L}/u.test(sentence) || isCited(question, passage.text)) return true;
+  // The "a" of a question is not vitamin A.
+  if (answer.length === 1) return false;
+  const isAsking = /[?？؟]/.test(text);
+  const isOneSentence = text.split(SENTENCE_END).filter((one) => /\p{L}/u.test(one)).length === 1;
+  if (isOneSentence) return !isAsking || !/[,/]/.test(sentence);
+  return !isAsking && /\p{Lu}/u.test(answer) && passage.text.slice(1) !== answer.slice(1);
+}
+
+/** Whether a passage is a symbol that the answer's capitals would change. */
+function isOtherSymbol(text: string, passage: Passage, answer: string): boolean {
   // CO is not Co, but NO is No in "YES or NO".
-  const isFormula = /^\p{Lu}{2}$/u.test(text) && !/\p{Lu}{3}/u.test(question);
-  return isBesideAnswer || isFormula || [text, answer].some(isSymbol) || isCited(question, text);
+  const isFormula = /^\p{Lu}{2}$/u.test(passage.text) && !/\p{Lu}{3}/u.test(text);
+  return isFormula || [passage.text, answer].some(isSymbol);
 }
 
 function findCopiedWords(question: string, answers: string[]): string | undefined {
@@ -118,18 +159,34 @@ function findCopiedWords(question: string, answers: string[]): string | undefine
     isRight({ ...one, text: one.text.replace(/\p{L}/u, (first) => first.toLowerCase()) });
   for (const answer of answers) {
     const passages = findSpellings(tokens, text, answer);
-    const isBesideAnswer = passages.some((one) => isRight(one) && !beginsSentence(one));
+    // "Mütter or Mutter?" is a choice between spellings.
+    const isBesideAnswer =
+      answer.length > 1 &&
+      passages.some((one) => isRight(one) && (!beginsSentence(one) || isAlternative(text, one)));
     const copied = passages.find((one) => {
       if (isRight(one) || (beginsSentence(one) && isRightInLowerCase(one))) return false;
-      if (!isExact(one.text.toLowerCase(), answer.toLowerCase())) return true;
-      return isAboutCapitals(question, one.text, answer, isBesideAnswer && answer.length > 1);
+      const hasSameLetters = isExact(one.text.toLowerCase(), answer.toLowerCase());
+      if (isBesideAnswer || (hasSameLetters && isOtherSymbol(text, one, answer))) return true;
+      if (isAlternative(text, one)) return false;
+      return !hasSameLetters || isAboutCapitals(question, text, one, answer);
     });
     if (copied) return copied.text;
   }
   return undefined;
 }
 
-/** Returns a question's numbers as they are written, and the quotient of any two whole ones. */
+/** Returns each percentage as the fraction that it abbreviates, and as decimals. */
+const listPercentages = (text: string): string[] =>
+  Array.from(text.matchAll(PERCENTAGE)).flatMap(([all, before, after]) =>
+    readings(before ?? after ?? "").flatMap((value) => {
+      const [whole = "", decimals = ""] = String(value).split(".");
+      const above = Number(whole + decimals);
+      const below = 10 ** (decimals.length + (all.endsWith("‰") ? 3 : 2));
+      return [`${above}/${below}`, String(above / below)];
+    }),
+  );
+
+/** Returns a question's numbers and percentages, and the quotient of any two whole numbers. */
 function listSums(question: string): string[] {
   const text = removeEmphasis(question);
   const wholes = (text.match(new RegExp(DIGITS, "gu")) ?? [])
@@ -140,7 +197,7 @@ function listSums(question: string): string[] {
       above !== undefined && below > 1 && other !== at ? `${above}/${below}` : [],
     ),
   );
-  return [...new Set([...(text.match(NUMBER) ?? []), ...quotients])];
+  return [...new Set([...(text.match(NUMBER) ?? []), ...listPercentages(text), ...quotients])];
 }
 
 function countsOnlyIfLenient(kind: Kind, right: string[], ballot: string): boolean {
