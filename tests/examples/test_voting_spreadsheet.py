@@ -25,7 +25,10 @@ READ = (
     import { extractEntries } from "./web/classes/list-entries";
     import { judgeEntries } from "./web/classes/list-matching";
     function names({ rows }) {
-        const entries = extractEntries(rows, table.guessLayout(rows));
+        const layout = table.guessLayout(rows);
+        const isOffered = layout.blocks?.wanted === false && !layout.sure;
+        if (takesOffer && isOffered) layout.blocks.wanted = true;
+        const entries = extractEntries(rows, layout);
         const verdicts = judgeEntries(entries, { s1: { name: "Known" } });
         return entries.map(({ name, wanted, ids }, at) => {
             const remark = wanted ? verdicts[at].remark : "left out";
@@ -103,10 +106,12 @@ José Núñez\tUnmuted\t3/02/26, 9:10
 """
 
 
-def check(tmp_path: Path, cases: dict[Any, Any], *, with_ids: bool = False) -> None:
-    """A text is pasted, and bytes are a file."""
+def check(
+    tmp_path: Path, cases: dict[Any, Any], *, with_ids: bool = False, takes_offer: bool = False
+) -> None:
+    """A text is pasted, and bytes are a file. The offer is that of further blocks."""
     given = [one if isinstance(one, str) else list(one) for one in cases]
-    script = f"const withIds = {json.dumps(with_ids)}; {READ}"
+    script = f"const [withIds, takesOffer] = {json.dumps([with_ids, takes_offer])}; {READ}"
     for (case, expected), got in zip(cases.items(), run(tmp_path, script, given), strict=True):
         assert got == expected, case
 
@@ -165,7 +170,6 @@ def test_nothing_is_dropped_in_silence(tmp_path: Path) -> None:
 
 def test_blocks_side_by_side_lose_no_student(tmp_path: Path) -> None:
     names = ["Ada Byron", "Ben Okri", "Cem Aydin", "Dora Maar", "Eli Roth"]
-    cases: dict[Any, Any] = {}
     for headings, form in (
         ("No;Name", "{0};{1} {2}"),
         ("Name", "{1} {2}"),
@@ -177,6 +181,7 @@ def test_blocks_side_by_side_lose_no_student(tmp_path: Path) -> None:
         ("", "{1};{2}"),
         ("", "{0};{1};{2}"),
     ):
+        cases: dict[Any, Any] = {}
         cells = [form.format(at + 1, *name.split()) for at, name in enumerate(names)]
         for gap, height in itertools.product((";", ";;"), (2, 3, 4)):
             lines = [gap.join(cells[at::height]) for at in range(height)]
@@ -188,8 +193,37 @@ def test_blocks_side_by_side_lose_no_student(tmp_path: Path) -> None:
                 line + ";" * (lines[0].count(";") - line.count(";")) for line in lines
             )
             cases |= dict.fromkeys([text.replace(";", "\t"), padded.encode(), sheet], names)
-    cases["No;Name\n1;Ada Byron;;3;Cem Aydin\n2;Ben Okri;;4;Dora Maar"] = names[:4]
-    cases["No;Left;No;Right\n1;Ada Byron;1;Cem Aydin\n2;Ben Okri;2;Dora Maar"] = names[:4]
+        check(tmp_path, cases, takes_offer=not headings)
+
+
+def test_a_further_block_is_only_offered_without_strong_signs(tmp_path: Path) -> None:
+    rows = "Zoë Müller;z@s.example;Al Bo;{}\nJosé Núñez;j@s.example;Cy Do;{}"
+    phones, mails = rows.format("0171 1", "0171 2"), rows.format("a@s.example", "c@s.example")
+    cases = [
+        f"Student;;Emergency contact\nName;Email;Name;Phone\n{phones}",
+        f"Name;Email;Name;Phone\n{phones}",
+        f"Student;;Contact\nName;Email;Name;Email\n{mails}",
+        f";;Contact\nName;Email;Name;Email\n{mails}",
+        mails,
+        "No;Name;Name\n1;Zoë Müller;Al Bo\n2;José Núñez;Cy Do",
+        "No;Name\n1;Zoë Müller;;3;Al Bo\n2;José Núñez;;4;Cy Do",
+        "No;Left;No;Right\n1;Zoë Müller;1;Al Bo\n2;José Núñez;2;Cy Do",
+        "Boys;Girls\nZoë Müller;Al Bo\nJosé Núñez;Cy Do",
+        "Group A;;Group B\nZoë Müller;;Al Bo\nJosé Núñez;;Cy Do",
+    ]
+    check(tmp_path, dict.fromkeys(cases, TWO))
+    check(tmp_path, {one: [*TWO, "Al Bo", "Cy Do"] for one in cases}, takes_offer=True)
+    check(tmp_path, {f"Class 7b\nName;Email;Name;Email\n{mails}": [*TWO, "Al Bo", "Cy Do"]})
+
+
+def test_the_sex_is_no_part_of_a_name(tmp_path: Path) -> None:
+    twice = "序号;姓名;性别;序号;姓名;性别\n1;王伟;男;3;李娜;女\n2;张敏;女;4;刘洋;男"
+    cases = {
+        twice: ["王伟", "张敏", "李娜", "刘洋"],
+        "1;Ali;jongen\n2;Eva;meisje\n3;Tom;jongen\n4;Jan;jongen": ["Ali", "Eva", "Tom", "Jan"],
+        "1;王;伟\n2;张;敏": ["王 伟", "张 敏"],
+        "Cher;Bonn\nZoë Müller;Vigo\nJosé Núñez;Linz": ["Cher", *TWO],
+    }
     check(tmp_path, cases)
 
 

@@ -38,7 +38,10 @@ function judgeContent(rows: Rows, column: number): Content {
 /** Whether a column counts its rows, from any number on. */
 function isCounting(rows: Rows, column: number): boolean {
   const numbers = sampleColumn(rows, column).map((text) => Number.parseInt(text, 10));
-  return holdsForMost([...numbers.entries()], ([at, number]) => number - at === numbers[0]);
+  return (
+    numbers.length > 1 &&
+    holdsForMost([...numbers.entries()], ([at, number]) => number - at === numbers[0])
+  );
 }
 
 /** Whether the names in two columns mostly share a word in their row, as those of a family do. */
@@ -56,11 +59,34 @@ function areRelated(rows: Rows, columns: number[], shift: number): boolean {
   );
 }
 
+/** Whether each further block has the first one's headings, and no other title in the rows `above`. */
+function haveSameHeadings(starts: number[], headings: string[], above: Rows): boolean {
+  const joinByBlock = (cells: string[]) =>
+    starts.map((start, block) =>
+      cells
+        .slice(start, starts[block + 1])
+        .map(normalizeHeading)
+        .filter(Boolean)
+        .join(),
+    );
+  const [own, ...others] = joinByBlock(headings);
+  const titles = above.map(({ cells }) => joinByBlock(cells));
+  return (
+    !!own &&
+    others.every((one) => one === own) &&
+    titles.every(([first, ...further]) => further.every((one) => !one || one === first))
+  );
+}
+
 /**
- * Finds the blocks of a list whose first block has its names in `columns`. A further block has names in the
- * same places, under the same headings or under none. Under other headings it is only offered.
+ * Finds the blocks of a list whose first block has its names in `columns`. A further block has names
+ * in the same places. It is wanted only if it repeats all headings of the first, and else offered.
  */
-export function findBlocks(headings: string[], rows: Rows, columns: number[]): Blocks | undefined {
+export function findBlocks(
+  { headings, columns }: { headings: string[]; columns: number[] },
+  rows: Rows,
+  above: Rows,
+): Blocks | undefined {
   const [low, high] = [Math.min(...columns), Math.max(...columns)];
   const width = Math.min(MOST_COLUMNS, Math.max(0, ...rows.map(({ cells }) => cells.length)));
   const contents = Array.from({ length: width }, (_, at) => judgeContent(rows, at));
@@ -72,48 +98,47 @@ export function findBlocks(headings: string[], rows: Rows, columns: number[]): B
   const hasWholeNames = (at: number) =>
     holdsForMost(sampleColumn(rows, at), (text) => /\s|^\p{Lo}{2,4}$/u.test(text));
 
-  function judgeShift(shift: number): "same" | "other" | undefined {
-    const isHeaded = columns.every((at) => getHeading(at + shift) && isRepeated(at, shift));
+  const repeatsHeadings = (shift: number) =>
+    columns.every((at) => getHeading(at + shift) && isRepeated(at, shift));
+
+  function mayBeBlock(shift: number): boolean {
+    const isHeaded = repeatsHeadings(shift);
     const fits = (at: number) =>
       contents[at + shift] === "name" || (isHeaded && contents[at + shift] === "other");
-    if (!columns.every(fits)) return undefined;
-    if (isHeaded) return "same";
+    if (!columns.every(fits)) return false;
+    if (isHeaded) return true;
     // One word beside a name is more likely a town or a last name, unless a gap or a number parts them.
     const edge = contents[low + shift - 1];
     const isParted =
       (edge === "empty" && !getHeading(low + shift - 1)) ||
       (edge === "number" && contents[low - 1] === "number");
-    if (!isParted && columns.length === 1 && ![low, low + shift].every(hasWholeNames))
-      return undefined;
+    if (!isParted && columns.length === 1 && ![low, low + shift].every(hasWholeNames)) return false;
     const own = headings[low + shift] ?? "";
-    if (!own) return "same";
+    if (!own) return true;
     // A heading that is known to mean something else, or stands beside known ones, is no group's name.
     const isName = guessColumnRole(own) !== undefined;
     const mayBeGroup = isParted || isName || !guessColumnRole(headings[low] ?? "");
-    return mayBeGroup && !isOfParents(own) ? "other" : undefined;
+    return mayBeGroup && !isOfParents(own);
   }
 
-  const shifts: number[] = [];
-  let wanted = true;
+  const found: number[] = [];
   for (let shift = high - low + 1; high + shift < width; shift++) {
-    const verdict = judgeShift(shift);
-    if (!verdict) continue;
-    // A block that numbers its rows as the first does is a list of its own.
-    const isNumbered =
-      [low - 1, low - 1 + shift].every((at) => isCounting(rows, at)) && isRepeated(low - 1, shift);
-    if (!isNumbered && (verdict === "other" || areRelated(rows, columns, shift))) {
-      if (shifts.length > 0 && wanted) continue;
-      wanted = false;
-    }
-    shifts.push(shift);
+    if (!mayBeBlock(shift)) continue;
+    found.push(shift);
     shift += high - low;
   }
+  const shifts = found.some(repeatsHeadings) ? found.filter(repeatsHeadings) : found;
   const [first] = shifts;
   if (first === undefined) return undefined;
   // A block begins with the columns that stand before each block's names, such as their numbers.
   let start = low;
   while (start > Math.max(0, high - first + 1) && isRepeated(start - 1, first)) start--;
-  return { starts: [start, ...shifts.map((shift) => start + shift)], wanted };
+  const starts = [start, ...shifts.map((shift) => start + shift)];
+  // One number for a whole row says that the row is about one student.
+  const isRowNumbered = contents.slice(0, start).some((_, at) => isCounting(rows, at));
+  const areFamilies = shifts.some((shift) => areRelated(rows, columns, shift));
+  const wanted = haveSameHeadings(starts, headings, above) && !isRowNumbered && !areFamilies;
+  return { starts, wanted };
 }
 
 const isEmpty = (cells: string[]) => countFilledCells({ line: 0, cells }) === 0;

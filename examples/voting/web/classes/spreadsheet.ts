@@ -67,9 +67,12 @@ export function guessLayout(all: Rows): Layout {
   const rows = all.filter(({ hidden }) => !hidden);
   const layout = guessNameLayout(rows);
   const below = rows.filter(({ line }) => line >= layout.from).slice(0, SAMPLE);
-  const blocks = findBlocks(layout.headings, below, layout.columns);
-  const [first = below] = blocks?.wanted ? splitBlocks(below, blocks.starts) : [];
-  const ids = guessIdColumns(layout.headings, first);
+  const above = rows.filter(({ line }) => line < layout.from);
+  const blocks = findBlocks(layout, below, above);
+  const [first = below] = blocks ? splitBlocks(below, blocks.starts) : [];
+  const ids = guessIdColumns(layout.headings, blocks?.wanted ? first : below);
+  // Blocks that are only offered may each have a column of addresses.
+  ids.email ??= guessIdColumns(layout.headings, first).email;
   // Logins are better than no names, but the teacher should look.
   const sure = layout.sure && !layout.columns.some((at) => isLoginColumn(below, at));
   if (layout.columns.includes(ids.username ?? -1)) ids.username = undefined;
@@ -136,6 +139,23 @@ export function findColumnsByHeading(headings: string[], below: Rows): number[] 
     : [given, family];
 }
 
+/** Whether a column holds a code such as the sex: one letter beside longer names, or two values. */
+function isCodeColumn(rows: Rows, column: number, names: number): boolean {
+  const texts = sampleColumn(rows, column);
+  const hasLetters = (at: number) =>
+    holdsForMost(sampleColumn(rows, at), (text) => /^\p{L}\.?$/u.test(text));
+  const values = new Set(texts).size;
+  return values <= 2 && (texts.length > 3 || (hasLetters(column) && !hasLetters(names)));
+}
+
+/** A letter or number at the end, as in "Group B", is no word. */
+const hasSeveralWords = (text: string): boolean =>
+  text.replace(/ (\p{Lu}|\d\S?)$/u, "").includes(" ");
+
+/** Whether a text is one word, such as "Girls", above whole names. */
+const isGroupHeading = (text: string, below: string[]): boolean =>
+  isName(text) && !hasSeveralWords(text) && holdsForMost(below, hasSeveralWords);
+
 function guessLayoutByContent(top: Rows): NameLayout {
   const rows = isWide(top) ? top.slice(top.findIndex((row) => countFilledCells(row) > 1)) : top;
   const all = listUsedColumns(rows);
@@ -147,11 +167,12 @@ function guessLayoutByContent(top: Rows): NameLayout {
       new Set(texts).size > rows.length / 3
     );
   });
-  const whole =
-    next !== one + 1 || holdsForMost(sampleColumn(rows, one), (text) => text.includes(" "));
-  // Headings in another language: a word above numbers, dates or addresses.
   const [{ line, cells } = { line: 1, cells: [] }, ...others] = rows;
-  const headed =
+  // One word above whole names may be a student, but hardly two in a row.
+  const hasGroups =
+    all.filter((at) => isGroupHeading(cleanCell(cells[at]), sampleColumn(others, at))).length > 1;
+  // Headings in another language: a word above numbers, dates or addresses.
+  const hasLabels =
     all.length > 1 &&
     !cells.some(hasDigit) &&
     all.some(
@@ -159,6 +180,12 @@ function guessLayoutByContent(top: Rows): NameLayout {
         isPlainName(cleanCell(cells[at])) &&
         holdsForMost(sampleColumn(others, at), (text) => !isName(text)),
     );
+  const headed = hasGroups || hasLabels;
+  const body = headed ? others : rows;
+  const whole =
+    next !== one + 1 ||
+    holdsForMost(sampleColumn(body, one), (text) => text.includes(" ")) ||
+    isCodeColumn(body, next, one);
   return {
     headings: headed ? cells.map(cleanText) : [],
     from: headed ? line + 1 : line,
