@@ -41,3 +41,23 @@ def test_the_rarest_shape_comes_first(tmp_path: Path) -> None:
         draft("What?", "", kind="text"),
     ]
     assert run(tmp_path, GROUP, drafts) == [[5], [1, 3], [0, 2, 4]]
+
+
+def test_the_best_sample_differs_most_from_the_others(tmp_path: Path) -> None:
+    script = """
+        import { rankSamples } from "./web/import/shapes";
+        const pick = (drafts) => rankSamples(drafts.map((draft, at) => ({ draft, at })))[0].at;
+        console.log(JSON.stringify(given.map(pick)));
+    """
+    usual = draft("Which is the capital of Peru?", "Abc")
+    typed = draft("Capital of Peru?", "", kind="short", accepted=["Lima"])
+    long_option = [*usual["options"][:2], {"text": "c d) Cusco e) Puno", "right": False}]
+    shapes = [
+        [typed, typed, typed | {"accepted": ["It is less dense than water"]}, typed],
+        [usual, usual | {"explanation": "Section B"}],
+        [usual, usual, usual | {"question": "82"}],
+        [usual, usual | {"options": long_option}, usual],
+        [usual, usual, draft(usual["question"], "Abcdefg")],
+        [usual, usual, usual],
+    ]
+    assert run(tmp_path, script, shapes) == [2, 1, 2, 1, 2, 0]

@@ -35,6 +35,8 @@ c) eight
 Answers
 1. A 2. B 3. B
 """
+TOLD = "".join(f"{n}. {n} + 1?\nIt is {n + 1}.\nA) 2\nB) 3\nAnswer: {n + 1}\n\n" for n in (1, 2))
+ORDER = "# Sky\n\nPage 2\n## Sort from the Sun:\nkind: ordering\n- Venus\n- Earth\n- Mars\n"
 BRACKETS = "1. The word [bee] has three letters.\n2. The word [hive] has four letters.\n"
 PLURALS = "1. What is the plural of Mutter?\nAnswer: Mütter\n\n2. Who stings?\nAnswer: bees\n"
 
@@ -104,9 +106,11 @@ async def correct_shapes(school):
     )
     await expect(get("notice").get_by_text("1. A 2. B 3. B")).to_have_count(2)
     await school.press("shape-cut-options")
-    await expect(get("shape-edit")).to_contain_text("Moved to the explanation (1)or so")
+    await expect(get("shape-edit")).to_contain_text("Moved to the explanation: or so")
     await school.press("shape-last-line")
-    await expect(get("shape-edit")).to_contain_text("Lines taken out (2)Who lays eggs?")
+    await expect(get("shape-result")).to_have_text(
+        ["Think of the hive.Taken out: Who lays eggs?", "Think of the sting.Taken out: Who stings?"]
+    )
     await school.check_access("shape-edit")
     await school.press("shape-undo", "shape-first-line")
     await expect(get("edit-poll")).to_have_text(
@@ -115,6 +119,36 @@ async def correct_shapes(school):
     await get("shape-written").last.click()
     await expect(get("sample-result").last).to_contain_text("Who lays eggs? a) The queen b) A")
     await expect(get("sample-result").last).to_contain_text("Explanation: a) The queen")
+
+
+@chapter.add_step
+async def edit_lines_after_a_cut(school):
+    get = school.get
+    await school.import_file("sums.txt", TOLD)
+    await school.press("shape-first-line")
+    await expect(get("shape-result")).to_have_count(2)
+    await school.press("shape-show")
+    for _ in range(2):
+        await get("edit-lines").first.click()
+        await school.press("read-again")
+        await expect(get("lines")).to_have_count(0)
+        await expect(get("block").first).to_contain_text("without your earlier correction")
+        await expect(get("doubts")).to_contain_text("1")
+        await school.press("confirm-flag")
+        await expect(get("doubts")).to_have_text("Nothing is flagged")
+
+
+@chapter.add_step
+async def see_what_a_sample_has_lost_or_shows(school):
+    get = school.get
+    await school.import_file("order.txt", ORDER)
+    await expect(get("sample-source").locator("p").first).to_have_text("Page 2Not used")
+    await expect(get("unused-line")).to_have_count(1)
+    await school.check_access("sample-unused")
+    await school.press("shape-written")
+    await expect(get("block").first).to_contain_text("may show the class its answer")
+    await school.press("shape-undo")
+    await expect(get("confirm-flag")).to_have_count(0)
 
 
 @chapter.add_step

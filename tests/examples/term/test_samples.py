@@ -36,6 +36,10 @@ def write_sums(count, every=10):
     )
 
 
+def list_sampled(school):
+    return [one["question"] for one in school.page("samples")]
+
+
 def count_samples(school):
     return [one["count"] for one in school.page("samples")]
 
@@ -50,6 +54,38 @@ def test_each_file_has_its_samples_and_they_follow_edits(school):
     school.do("delete_poll", poll_id=second["id"])
     assert count_samples(school) == [1, 6, 9, 52]
     assert school.page("samples")[0]["corrections"] == ["first 1", "last 1", "written 1"]
+
+
+def test_a_sample_stays_while_others_are_corrected(school):
+    keys = ["Rome", "Oslo", "It is less dense than water", "Bern", "Ulan Bator"]
+    questions = [("1.", blank(f"Q{at}?", key)) for at, key in enumerate(keys)]
+    joiner = ("1.", blank("Why?\nSo.", "Because " * 9))
+    school.page("importQuestions", make_report(*questions, joiner))
+    assert list_sampled(school) == ["Why?\nSo.", "Q2?"]
+    school.page("correctShape", 0, "first")
+    assert list_sampled(school) == ["Q2?"]
+    drafts = school.page("importedDrafts")
+    members = school.page("seal", drafts[2] | {"accepted": ["Air"]}, drafts[2]["id"])
+    school.do("edit_poll", poll_id=drafts[2]["id"], **members["members"])
+    for one in drafts[:2]:
+        school.do("delete_poll", poll_id=one["id"])
+    assert list_sampled(school) == ["Q2?"]
+    school.do("delete_poll", poll_id=drafts[2]["id"])
+    assert list_sampled(school) == ["Q4?"]
+
+
+def test_a_sample_has_the_unused_lines_that_touch_it(school):
+    report = make_report(("Far\n\nAbove", {}), ("1. Why?\nlost\n!Key\nBelow", blank("Why?", "So")))
+    del report["questions"][0]
+    report["source"] = [
+        {"line": one["line"], "text": one["text"], "fate": "unused"}
+        if one["text"] not in ("1. Why?", "Key")
+        else one
+        for one in report["source"]
+        if one["text"]
+    ]
+    school.page("importQuestions", report)
+    assert school.page("samples")[0]["unused"] == ["Above", "lost", "Below"]
 
 
 def test_a_line_of_several_keys_is_shown_with_each_and_explains_none(school):
@@ -119,11 +155,61 @@ def test_questions_are_asked_as_the_file_has_them(school, source, draft, expecte
 
 def test_a_written_question_keeps_only_the_doubts_about_its_text(school):
     notes = [{"code": "guessedBlank", "fact": "blanks"}, {"code": "guessedKind"}]
-    draft = blank("See ___.", "AB") | {"notes": notes}
-    figure = draft | {"notes": [*notes, {"code": "missingFigure"}]}
-    school.page("importQuestions", make_report(("See [AB].", draft), ("See [AB].", figure)))
+    codes = ["missingFigure", "telling", "oddOption"]
+    drafts = [
+        blank("See ___.", "AB") | {"notes": notes + more}
+        for more in ([], *([{"code": code}] for code in codes))
+    ]
+    school.page("importQuestions", make_report(*(("See [AB].", one) for one in drafts)))
+    school.page("correctShape", 0, "written", {"areBlanksRefused": True})
+    flags = [one["flag"] for one in school.page("importedDrafts")]
+    assert flags == ["", *(f"read_{code}" for code in codes)]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "1. Put in order:\n- Venus\n- Earth\n- Mars\nkind: ordering",
+        "1. Put in order:\nA. Venus\nB. Earth\nC. Mars\nAnswer: A, B, C",
+        "1. Put the planets in order.\n- Venus\n- Earth\n- Mars\nAnswer: Venus, Earth, Mars",
+        "1. Bees carry [pollen].",
+        "1. Cows give {1:SHORTANSWER:=milk}.",
+        "1. Who?\nmarking: shuffled\n- [x] I\n- [ ] You",
+    ],
+)
+def test_a_written_question_that_may_show_its_key_is_flagged(school, text):
+    school.page("importQuestions", text)
+    (before,) = school.page("importedDrafts")
     school.page("correctShape", 0, "written")
-    assert [one["flag"] for one in school.page("importedDrafts")] == ["", "read_missingFigure"]
+    assert [one["flag"] for one in school.page("importedDrafts")] == ["shapeShowsKey"]
+    school.page("undoShapeEdit")
+    assert [one["flag"] for one in school.page("importedDrafts")] == [before["flag"]]
+
+
+@pytest.mark.parametrize(
+    "layout, right, wrong",
+    [
+        ("Who?\n- {} I\n- {} You", "[x]", "[ ]"),
+        ("Who?\n{}a) I\n{}b) You", "*", ""),
+        ("Who?\na) I{}\nb) You{}", " ✓", ""),
+        ("Who?\na) I{}\nb) You{}", " (correct)", ""),
+        ("Who?\na) {0}I{0}\nb) {1}You{1}", "**", ""),
+        ("Who?\n{} I\n{} You\n• We", "*", "•"),
+        ("Ice floats. ({})", "True", "False"),
+        ("Who?\na) I\nb) You\nAnswer: {}", "I", "You"),
+        ("Who?\nAnswer: {}", "bees", "hens"),
+        ("Put the planets in order.\nAnswer: {}, Earth, {}", "Venus", "Mars"),
+        ("Put in order:\nA. Io\nB. Sun\nC. Mars\nAnswer: {}, A, {}", "B", "C"),
+    ],
+)
+def test_a_written_question_is_the_same_whatever_its_key(school, layout, right, wrong):
+    for at, marks in enumerate([(right, wrong), (wrong, right)]):
+        school.page("importQuestions", f"1. {layout.format(*marks)}")
+        school.page("correctShape", at, "written")
+    one, other = school.page("importedDrafts")
+    assert one["question"] == other["question"]
+    assert one["explanation"] != other["explanation"]
+    assert one["flag"] == other["flag"] == ""
 
 
 @pytest.mark.parametrize(
@@ -140,7 +226,8 @@ def test_extra_lines_are_cut_and_named(school, name, question, last_option, expl
     school.page("importQuestions", make_report(("1.", draft), ("2.", code)))
     assert school.page("samples")[0]["corrections"][:3] == ["options 1", "first 1", "last 1"]
     edit = school.page("correctShape", 0, name)
-    assert {key: edit[key] for key in ("moved", "dropped") if edit[key]} == taken
+    left = last_option if name == "options" else question
+    assert edit["results"] == [{"left": [left], "moved": [], "dropped": []} | taken]
     now, kept = school.page("importedDrafts")
     assert (now["question"], now.get("explanation")) == (question, explanation)
     assert now["options"] == listed("+six", last_option)

@@ -231,6 +231,11 @@ export async function rereadBlock(
       own.why = isQuiz(own.draft) ? t("reviewKeyKept") : own.why || t("read_noAnswer");
     }
   }
+  // The lines may still hold the answer that the correction took out.
+  for (const one of block.isCorrected ? made.filter(({ draft }) => draft) : []) {
+    one.why = `${t("shapeReread")} ${one.why}`.trim();
+    one.isCorrected = true;
+  }
   for (const one of made.flatMap((part) => [part, ...part.lines])) one.line += block.line - 1;
   for (const one of made) one.doubted = undefined;
   const edited = new Set(listOwnLines(block));

@@ -4,6 +4,7 @@ import { useComputed, useSignal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
 import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Accounted } from "/ftweb/questions.js";
 import { readEntry } from "/lib/marks.js";
 import { explain, t } from "/lib/words.js";
 import { deleteQuestion } from "../authoring/deleting";
@@ -49,6 +50,8 @@ interface BlockRowProps extends ReviewRow {
   facts: string[];
   /** It stands for its shape, and is only to be looked at. */
   isSample?: boolean;
+  /** The unused lines to show with its own. */
+  unused?: Accounted[] | undefined;
   /** The buttons for all questions of its shape. */
   children?: ComponentChildren;
 }
@@ -89,11 +92,7 @@ export function BlockRow(props: BlockRowProps): VNode {
         </p>
         {!isSample && <KeyRemark block={block} />}
         <div class="block-sides">
-          {editing.value ? (
-            <SourceEditor block={block} />
-          ) : (
-            hasLines && <SourceLines block={block} isSample={isSample} />
-          )}
+          {editing.value ? <SourceEditor block={block} /> : hasLines && <SourceLines {...props} />}
           {stored && <StoredQuestion stored={stored} save={isSample ? undefined : save} />}
         </div>
         {!isSample && (
@@ -230,17 +229,23 @@ function BlockReason(props: { block: Block; format: string; standing: string }):
   );
 }
 
-function SourceLines({ block, isSample }: { block: Block; isSample: boolean }): VNode {
+function SourceLines({ block, isSample, unused = [] }: BlockRowProps): VNode {
   // Lines that were edited have new numbers, and so are not sorted.
   const [above, below] = [true, false].map((isAbove) =>
-    (block.shared ?? []).filter(({ line }) => line < block.line === isAbove),
+    [...(block.shared ?? []), ...unused]
+      .filter(({ line }) => line < block.line === isAbove)
+      .sort((a, b) => a.line - b.line),
   );
   const lines = [above ?? [], block.lines, below ?? []].flat();
+  if (!block.original) lines.sort((a, b) => a.line - b.line);
   return (
     <div class="block-lines" data-testid={isSample ? "sample-source" : "source"} dir="auto">
-      {lines.slice(0, SHOWN.lines).map(({ line, text }) => (
+      {lines.slice(0, SHOWN.lines).map(({ line, text, fate }) => (
         <p data-line={line}>
           <span>{text.length > SHOWN.chars ? `${text.slice(0, SHOWN.chars)}…` : text}</span>
+          {fate === "unused" && unused.length > 0 && (
+            <small data-testid="unused-line">{t("fate_unused")}</small>
+          )}
         </p>
       ))}
       {lines.length > SHOWN.lines && t("readMore", lines.length - SHOWN.lines)}

@@ -26,6 +26,8 @@ export interface Block {
   id?: string;
   /** The block of the file that the teacher made it from. */
   original?: Block;
+  /** Its question has had a shape's correction, which its lines do not show. */
+  isCorrected?: boolean | undefined;
   /** What the teacher has made of its lines, until they are read again. */
   typed?: string | undefined;
 }

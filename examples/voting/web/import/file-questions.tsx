@@ -68,7 +68,7 @@ export function FileQuestionRow({ question, isOpen, onToggle, onLeave }: FileQue
           {fact === "blanks" && rows[0]?.outcome && (
             <Button
               data-testid="refuse-blanks"
-              onPress={() => correctRows(rows, "written").then(onLeave)}
+              onPress={() => correctRows(rows, "written", { areBlanksRefused: true }).then(onLeave)}
             >
               {t("factAsWritten")}
             </Button>

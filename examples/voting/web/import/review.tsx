@@ -149,11 +149,14 @@ function BlocksAndSamples(props: BlocksAndSamplesProps): VNode {
     <div key="blocks">
       {hasSamplesFirst && apart.length > 0 && <p class="heading">{summarizeDoubts(listed, 0)}</p>}
       <ul>
-        {drawn.map((row) => (
-          <BlockRow key={row.block} {...row} facts={facts} named={named}>
-            {drawActions(samples.find((one) => one.row === row && !apart.includes(one)))}
-          </BlockRow>
-        ))}
+        {drawn.map((row) => {
+          const sample = samples.find((one) => one.row === row && !apart.includes(one));
+          return (
+            <BlockRow key={row.block} {...row} facts={facts} named={named} unused={sample?.unused}>
+              {drawActions(sample)}
+            </BlockRow>
+          );
+        })}
       </ul>
       <PageButtons {...props} drawn={drawn} at={at} />
     </div>
@@ -167,7 +170,14 @@ function BlocksAndSamples(props: BlocksAndSamplesProps): VNode {
       )}
       <ul>
         {shown.map((one) => (
-          <BlockRow key={one.key} {...one.row} facts={[]} named={named} isSample>
+          <BlockRow
+            key={one.key}
+            {...one.row}
+            facts={[]}
+            named={named}
+            unused={one.unused}
+            isSample
+          >
             {drawActions(one)}
           </BlockRow>
         ))}

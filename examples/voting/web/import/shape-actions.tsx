@@ -3,8 +3,10 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { Button, Problems } from "../ui/controls";
+import { RichText } from "../ui/text";
 import type { ReviewRow } from "./block-row";
 import { correctRows, leaveOutRows, listCorrections, shapeEdits, undoEdit } from "./shape-edits";
+import type { ShapeEdit } from "./shape-edits";
 
 const HANDLES = {
   written: "shape-written",
@@ -12,8 +14,6 @@ const HANDLES = {
   first: "shape-first-line",
   last: "shape-last-line",
 };
-/** How many of the texts that an edit took out are shown at once, and at all. */
-const LISTED = { open: 5, most: 300 };
 
 interface ShapeActionsProps {
   rows: ReviewRow[];
@@ -57,22 +57,28 @@ export function ShapeActions({ rows, hasOwnButtons, onShow, onDone }: ShapeActio
   );
 }
 
-function TakenTexts({ word, texts }: { word: string; texts: string[] }): VNode | null {
-  if (texts.length === 0) return null;
-  return (
-    <details class="small" open={texts.length <= LISTED.open}>
-      <summary>{t(word, texts.length)}</summary>
-      <ul>
-        {texts.slice(0, LISTED.most).map((text) => (
-          <li>
-            <bdi>{text}</bdi>
-          </li>
-        ))}
-        {texts.length > LISTED.most && <li>{t("readMore", texts.length - LISTED.most)}</li>}
-      </ul>
-    </details>
-  );
-}
+const TakenTexts = ({ word, texts }: { word: string; texts: string[] }): VNode | null =>
+  texts.length > 0 ? (
+    <p>
+      <span class="soft">{t(word)}:</span> <RichText text={texts.join("\n")} />
+    </p>
+  ) : null;
+
+/** Shows what each question has kept, beside what it has lost. */
+const EditResults = ({ edit: { results, summary } }: { edit: ShapeEdit }): VNode | null =>
+  results.length > 0 ? (
+    <ul class="scroller small" tabIndex={0} aria-label={summary} aria-live="off">
+      {results.map(({ left, moved, dropped }) => (
+        <li class="block-sides" data-testid="shape-result">
+          <b>
+            <RichText text={left.join("\n")} />
+          </b>
+          <TakenTexts word="shapeMoved" texts={moved} />
+          <TakenTexts word="shapeDropped" texts={dropped} />
+        </li>
+      ))}
+    </ul>
+  ) : null;
 
 /** Says what the latest action on these rows has done, and offers to undo it. */
 export function ShapeEditNote(props: { rows: ReviewRow[]; onDone: () => void }): VNode {
@@ -96,8 +102,7 @@ export function ShapeEditNote(props: { rows: ReviewRow[]; onDone: () => void }):
                 </Button>
               )}
             </div>
-            <TakenTexts word="shapeMoved" texts={edit.moved} />
-            <TakenTexts word="shapeDropped" texts={edit.dropped} />
+            <EditResults edit={edit} />
           </>
         )}
       </Problems>

@@ -13,9 +13,13 @@ export interface QuestionSource {
 
 export interface Corrected {
   draft: Draft;
+  /** What is left of each text that it has changed. */
+  left: string[];
   /** The texts that are now in the explanation, and those that are nowhere. */
   moved: string[];
   dropped: string[];
+  /** How the question may now give its key away: by the order of its parts, or in a blank's place. */
+  leak?: "order" | "blank" | undefined;
 }
 
 /** Cutting would break a block of code or a displayed formula, whose lines are meant. */
@@ -27,16 +31,17 @@ function splitLines(text: string): string[] {
   return text.split("\n").flatMap((line) => line.trim() || []);
 }
 
-function moveToExplanation(draft: Draft, moved: string[]): Corrected {
+function moveToExplanation(draft: Draft, moved: string[], left = [draft.question]): Corrected {
   const explanation = [...moved, draft.explanation ?? ""].join("\n").trim() || undefined;
-  return { draft: { ...draft, explanation }, moved, dropped: [] };
+  return { draft: { ...draft, explanation }, left, moved, dropped: [] };
 }
 
 /** For an option that has swallowed the line below it: "ten\nRpta= eight". */
 function cutOptions(draft: Draft): Corrected {
-  const moved: string[] = [];
+  const [left, moved]: [string[], string[]] = [[], []];
   function cut(text: string): string {
     const [first = "", ...rest] = splitLines(text);
+    if (rest.length > 0) left.push(first);
     moved.push(...rest);
     return first;
   }
@@ -46,7 +51,7 @@ function cutOptions(draft: Draft): Corrected {
     match: match && cut(match),
   }));
   const distractors = draft.distractors?.map(cut);
-  return moveToExplanation({ ...draft, options, distractors }, moved);
+  return moveToExplanation({ ...draft, options, distractors }, moved, left);
 }
 
 /** For an answer or a remark that has stayed in its question. */
@@ -58,7 +63,8 @@ function cutToFirstLine(draft: Draft): Corrected {
 /** For a heading that has joined its question. It explains nothing, so it is dropped. */
 function cutToLastLine(draft: Draft): Corrected {
   const dropped = splitLines(draft.question);
-  return { draft: { ...draft, question: dropped.pop() ?? "" }, moved: [], dropped };
+  const question = dropped.pop() ?? "";
+  return { draft: { ...draft, question }, left: [question], moved: [], dropped };
 }
 
 /** Leaves what a text in the pages' markup and its source have in common. */
@@ -93,7 +99,8 @@ function restoreBlanks(question: string, source: string): string {
   });
 }
 
-const LABEL = /^\s*(\(?(?:\p{L}|\d{1,2}|[ivx]{2,4})[.)）]|[-•])\s*/u;
+/** A bullet is not captured, since one that differs from the others may be a mark. */
+const LABEL = /^\s*(?:(\(?(?:\p{L}|\d{1,2}|[ivx]{2,4})[.)）])|[-•])\s*/u;
 
 /**
  * Lists a question's options as parts of its text, with the file's labels and order if each has its
@@ -129,6 +136,14 @@ function describeKey(draft: Draft, parts: Map<object, string>): string[] {
   return options.flatMap((one) => (one.right ? (parts.get(one) ?? one.text) : []));
 }
 
+/** Whether the parts stand in the order of the solution, or in one that the class was not to see. */
+function isOrderTelling({ kind, options, shuffled }: Draft, parts: Map<object, string>): boolean {
+  if (kind !== "ordering") return !!shuffled && options.some(({ right }) => right);
+  const shown = [...parts.keys()];
+  const solution = options.filter((one) => parts.has(one));
+  return shown.length > 1 && solution.every((one, at) => one === shown[at]);
+}
+
 /** Undoes a guessed blank or ordering, or options that are parts of a task. */
 function askAsWritten(draft: Draft, { lines, shared = [] }: QuestionSource): Corrected {
   const own = lines.flatMap(({ fate, text }) => (fate === "key" ? [] : text));
@@ -146,10 +161,12 @@ function askAsWritten(draft: Draft, { lines, shared = [] }: QuestionSource): Cor
   const key = (typed.length > 0 ? typed : read).filter((one) => !known.includes(stripMarkup(one)));
   const { seconds, weight, picture, explanation } = draft;
   const question = [text, ...parts.values()].join("\n");
-  return moveToExplanation(
+  const written = moveToExplanation(
     { kind: "text", question, options: [], seconds, weight, picture, explanation },
     key,
   );
+  if (isOrderTelling(draft, parts)) return { ...written, leak: "order" };
+  return { ...written, leak: text === draft.question ? undefined : "blank" };
 }
 
 export const CORRECTIONS: Record<Correction, (draft: Draft, source: QuestionSource) => Corrected> =

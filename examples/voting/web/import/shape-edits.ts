@@ -18,15 +18,17 @@ import type { ImportOutcome } from "./add-lessons";
 import { findLessonId, getStoredQuestion, queueChange, rewriteQuestion } from "./block-edits";
 import type { ReviewRow } from "./block-row";
 import { canCutLines, CORRECTIONS } from "./shape-corrections";
-import type { Correction } from "./shape-corrections";
+import type { Corrected, Correction } from "./shape-corrections";
 
 /** After an hour, the laptop deletes a picture that no lesson has. */
 const UNDO_MS = 1_800_000;
 /** The kinds that a reader may take a written task for. */
 const GUESSED_KINDS = new Set(["single", "multiple", "short", "number", "ordering"]);
-/** The flags and facts that are not about a key, options or a kind. A written question keeps them. */
+/** The flags and facts that are about what the class reads. A written question keeps them. */
 const TEXT_DOUBTS = new Set([
-  ..."missingPicture missingList missingFigure markupShown unsureFormat telling".split(" "),
+  ..."missingPicture missingList missingFigure markupShown unsureFormat telling oddOption".split(
+    " ",
+  ),
   ..."badTime quote gap instruction joinedLine times quotes numbers instructions".split(" "),
 ]);
 
@@ -39,8 +41,8 @@ export interface ShapeEdit {
   summary: string;
   /** What could not be done, and why. */
   problem: string;
-  moved: string[];
-  dropped: string[];
+  /** What became of each question. One shape may hold opposite faults. */
+  results: Omit<Corrected, "draft">[];
   undoSteps: UndoStep[];
 }
 
@@ -82,14 +84,7 @@ async function editRows(
   change: (row: ReviewRow, edit: ShapeEdit) => Promise<UndoStep | undefined>,
 ): Promise<void> {
   const [outcome, reasons] = [rows[0]?.outcome, new Set<string>()];
-  const edit: ShapeEdit = {
-    outcome,
-    summary: "",
-    problem: "",
-    moved: [],
-    dropped: [],
-    undoSteps: [],
-  };
+  const edit: ShapeEdit = { outcome, summary: "", problem: "", results: [], undoSteps: [] };
   for (const row of rows) {
     await waitForTurn();
     try {
@@ -123,6 +118,14 @@ function setRowId({ block, outcome }: ReviewRow, id: string): void {
   if (outcome) outcome.blocks.value = [...outcome.blocks.value];
 }
 
+/** Notes on a row whether its question is corrected, and the doubt that lists it in the report. */
+function markRow({ block, outcome }: ReviewRow, isCorrected: boolean, why: string): void {
+  block.isCorrected = isCorrected;
+  if (block.why === why) return;
+  block.why = why;
+  if (outcome) outcome.blocks.value = [...outcome.blocks.value];
+}
+
 /** Saves a draft over a row's question. Resolves to false if the teacher keeps it for its votes. */
 async function rewriteRow(row: ReviewRow, draft: Draft, flag: string | null): Promise<boolean> {
   const [id, stored] = requireQuestion(row);
@@ -133,13 +136,13 @@ async function rewriteRow(row: ReviewRow, draft: Draft, flag: string | null): Pr
   return true;
 }
 
-/** Returns a question's flag without the doubts that are void once it is a written question. */
-async function sealWrittenFlag({ block: { id = "", doubts = [] } }: ReviewRow) {
+/** Returns a question's flag without the doubts that are void once it is a written question, and with an `added` one. */
+async function sealWrittenFlag({ block: { id = "", doubts = [] } }: ReviewRow, added: string) {
   await openFlags([id]);
   const { own, facts } = getFlagParts(id);
   const voided = doubts.filter(({ code }) => !TEXT_DOUBTS.has(code)).map(describeNote);
   return sealFlag({
-    own: voided.reduce((rest, text) => rest.replace(text, ""), own).trim(),
+    own: `${added} ${voided.reduce((rest, text) => rest.replace(text, ""), own).trim()}`.trim(),
     facts: facts.filter((fact) => TEXT_DOUBTS.has(fact)),
   });
 }
@@ -148,22 +151,34 @@ async function sealWrittenFlag({ block: { id = "", doubts = [] } }: ReviewRow) {
 const listContent = (stored: Question | undefined): object | undefined =>
   stored && { ...toMessageMembers(stored), flag: null };
 
-export const correctRows = (rows: ReviewRow[], correction: Correction): Promise<void> =>
+/**
+ * Corrects the rows' questions, and flags those that may then show their key. With `areBlanksRefused`
+ * the teacher has said that the words in brackets are no answers.
+ */
+export const correctRows = (
+  rows: ReviewRow[],
+  correction: Correction,
+  { areBlanksRefused = false } = {},
+): Promise<void> =>
   queueChange(() =>
     editRows(rows, "shapeChanged", async (row, edit) => {
       const [, stored] = requireQuestion(row);
       const [before, flag] = [await toDraft(stored), stored._flag ?? null];
-      const { draft, moved, dropped } = CORRECTIONS[correction](before, row.block);
-      const kept = correction === "written" ? await sealWrittenFlag(row) : flag;
+      const { why, isCorrected = false } = row.block;
+      const { draft, ...result } = CORRECTIONS[correction](before, row.block);
+      const mayLeak = result.leak && !(result.leak === "blank" && areBlanksRefused);
+      const doubt = mayLeak ? t("shapeShowsKey") : "";
+      const kept = correction === "written" ? await sealWrittenFlag(row, doubt) : flag;
       const withPicture = { ...draft, shared: before.shared };
       if (!(await rewriteRow(row, withPicture, kept))) return undefined;
-      edit.moved.push(...moved);
-      edit.dropped.push(...dropped);
+      markRow(row, true, why || doubt);
+      edit.results.push(result);
       const left = arrival.then(() => listContent(getStoredQuestion(row.block)));
       return async () => {
         const now = getStoredQuestion(row.block);
         if (!now || !same(listContent(now), await left)) return false;
         if (!(await rewriteRow(row, before, flag))) throw new Error(t("shapeFailed", 1));
+        markRow(row, isCorrected, why);
         return true;
       };
     }),

@@ -7,6 +7,7 @@ export interface ShapedDraft {
   question: string;
   options: { text: string; right: boolean; match?: string | undefined }[];
   accepted?: string[] | undefined;
+  explanation?: string | undefined;
 }
 
 export interface Shape {
@@ -54,4 +55,40 @@ export function groupByShape<Item extends { draft: ShapedDraft }>(
     if (!groups.get(key)?.items.push(item)) groups.set(key, { key, shape, items: [item] });
   }
   return [...groups.values()].sort((a, b) => a.items.length - b.items.length);
+}
+
+/** It is added to each length, so that "7" and "12" are alike. */
+const SLACK = 8;
+
+/** Returns the lengths of a draft's parts as logarithms, so that their differences are ratios. */
+function measureParts(draft: ShapedDraft): number[] {
+  const { question, options, accepted = [], explanation = "" } = draft;
+  const lengths = options.map(({ text, match = "" }) => text.length + match.length);
+  const parts = [question, accepted.join(" "), explanation].map(({ length }) => length);
+  const counts = [options.length, options.filter(({ right }) => right).length];
+  return [
+    ...[...parts, Math.max(0, ...lengths)].map((length) => Math.log(length + SLACK)),
+    ...counts.map((count) => Math.log(count + 1)),
+  ];
+}
+
+/**
+ * Sorts the items of one shape so that the best sample comes first: the one that differs most from
+ * their median, in the lengths of its question, typed key, explanation and longest option, and in
+ * its numbers of options and right ones. A typical question would hide a misread one.
+ */
+export function rankSamples<Item extends { draft: ShapedDraft }>(items: readonly Item[]): Item[] {
+  const measured = items.map((item) => ({ item, parts: measureParts(item.draft) }));
+  // Of two in the middle it is the shorter, since a misread mostly adds text.
+  const medians = (measured[0]?.parts ?? []).map(
+    (_, at) =>
+      measured.map(({ parts }) => parts[at] ?? 0).sort((a, b) => a - b)[(items.length - 1) >> 1],
+  );
+  return measured
+    .map(({ item, parts }) => ({
+      item,
+      distance: Math.hypot(...parts.map((part, at) => part - (medians[at] ?? 0))),
+    }))
+    .sort((a, b) => b.distance - a.distance)
+    .map(({ item }) => item);
 }

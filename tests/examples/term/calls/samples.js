@@ -23,15 +23,16 @@ export default {
     return outcomes.at(-1).lessons;
   },
   samples: () =>
-    listSamples(listRows()).map(({ row: { block }, rows }) => ({
+    listSamples(listRows()).map(({ row: { block }, rows, unused }) => ({
       question: state.value._questions[block.id].question,
       count: rows.length,
       lines: [...block.lines, ...(block.shared ?? [])].map(({ text }) => text),
+      unused: unused.map(({ text }) => text),
       corrections: edits.listCorrections(rows).map(([name, some]) => `${name} ${some.length}`),
     })),
-  async correctShape(at, name) {
+  async correctShape(at, name, options = {}) {
     const rows = new Map(edits.listCorrections(getRows(at))).get(name);
-    await edits.correctRows(rows, name);
+    await edits.correctRows(rows, name, options);
     return edits.shapeEdits.value[0];
   },
   leaveOutShape: (at) => edits.leaveOutRows(getRows(at)).then(() => edits.shapeEdits.value[0]),
