@@ -28,7 +28,7 @@ export const MATCH =
 export const ORDER =
   /\b(order|sequence|sort|arrange|reihenfolge|ordre|ordonne|orden)|порядк|排序|[顺順]序|رتب/i;
 export const SECTION =
-  /^[#*\s\uFDD0]*(?:(?:part|section|chapter|round|teil|abschnitt|partie|parte|secci[óo]n|часть|раздел|phần|bagian|الجزء|القسم) (?:\d+|[a-h]|[ivx]+)(?=[*\uFDD0]*$|\s*[-–—:.()])|[一二三四五六七八九十]+、|第.{1,3}[章部])[^?？؟]*$/iu;
+  /^[#*\s\uFDD0]*(?:(?:part|section|chapter|round(?! \d+\.\d)|teil|abschnitt|partie|parte|secci[óo]n|часть|раздел|phần|bagian|الجزء|القسم) (?:\d+|[a-h]|[ivx]+)(?=[*\uFDD0]*$|\s*[-–—:.()])|[一二三四五六七八九十]+、|第.{1,3}[章部])[^?？؟]*$/iu;
 
 const KEY_TITLE = new RegExp(
   `answer (?:key|sheet|guide)|(?:teacher|instructor)\\S* key|mark(?:ing)? scheme|musterl(?:ö|oe)sung|l(?:ö|oe)sungs(?:schl(?:ü|ue)ssel|blatt)|solucionario|gabarito|kunci|答案|^\\P{L}*(?:(?:quiz|model|sample|suggested|clave de|hoja de|${RIGHT}) )?(?:${ANSWER}|key|corrigé|correction)(?:\\P{L}*$|\\s*[-–—(&]| (?:for|to|and|with|für|zu[mr]?|und|mit|du|des|aux|et|y|del?|${RIGHT})\\b)|[-–—:] (?:answers|solutions)\\W*$`,

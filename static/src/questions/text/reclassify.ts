@@ -14,6 +14,12 @@ const endsWithQuestionMark = (token: Token | undefined): boolean =>
   /[?؟？][*"”\uFDD0\uFDD1]*$/.test(token?.text ?? "");
 
 export function reclassifyTokens(given: Token[]): Token[] {
+  given.forEach((token, at) => {
+    // "Round 47 (to the nearest ten)" is no round of a quiz, since it has an answer.
+    const below = given[at + 1];
+    if (token.section && below?.type === "answer" && below.text && !below.apart)
+      delete token.section;
+  });
   markUnpunctuatedLetters(given);
   markPrefixedQuestions(given);
   const tokens = splitInlineOptions(given);

@@ -268,3 +268,13 @@ test("a list with dashes is no feedback, also where a star marks options", () =>
     "Who? | Cat | +Dog",
   );
 });
+
+test("a number to round is no round of a quiz", () => {
+  for (const head of ["## ", ""])
+    for (const task of ["Round 2.46 to one decimal place.", "Round 47 (to the nearest ten)."])
+      assert.deepEqual(
+        readSummaries(`# Sums\n\n${head}${task}\nAnswer: 5\n\n${head}Which city?\nAnswer: Lima`),
+        [`number: ${task} | =5`, "short: Which city? | =Lima"],
+      );
+  assert.equal(read("## Round 2.46 to a tenth.\n- 2.4\n- [x] 2.5").questions.length, 1);
+});
