@@ -29,7 +29,9 @@ const TEXT_DOUBTS = new Set([
   ..."missingPicture missingList missingFigure markupShown unsureFormat telling oddOption".split(
     " ",
   ),
-  ..."badTime quote gap instruction joinedLine times quotes numbers instructions".split(" "),
+  ..."badTime quote gap instruction joinedLine leftLine times quotes numbers instructions".split(
+    " ",
+  ),
 ]);
 
 /** Takes back the change of one question. Resolves to false if that has been changed again. */

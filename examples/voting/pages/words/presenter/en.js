@@ -614,11 +614,14 @@ kind: rating
   shape_last: "Cut {} to their last line",
   shape_last1: "Cut to its last line",
   shapeChanged: "Questions changed: {}.",
+  shapeShowsKey: "As the file has it, this may show the class its answer.",
+  shapeReread:
+    "These lines were read without your earlier correction. Check that the class sees no answer.",
   shapeLeft: "Questions left out: {}.",
   shapeFailed: "Not done: {}.",
   shapeKept: "Changed again since, and so not undone: {}.",
-  shapeMoved: "Moved to the explanation ({})",
-  shapeDropped: "Lines taken out ({})",
+  shapeMoved: "Moved to the explanation",
+  shapeDropped: "Taken out",
   shapeBack: "Back to the samples",
   sampleNoKey: "No right answer",
   sampleStrict: "It is marked strictly.",
@@ -1000,6 +1003,8 @@ kind: rating
   read_instruction:
     "The question may depend on “{}”, which stands above it. Check that it is clear.",
   read_joinedLine: "“{}” became a part of the question or of an option, but may not belong there.",
+  read_leftLine:
+    "“{}” stands right below the question, but was not used. Check that nothing is missing.",
   read_missingList: "The question says “{}”, but the options, items or text that it means are missing.",
   read_missingFigure: "The question says “{}”, but has no picture or table.",
   read_markupShown: "The class would see this code as it stands: “{}”",

@@ -666,11 +666,14 @@ kind: rating
   shape_last: "En réduire {} à leur dernière ligne",
   shape_last1: "Réduire à sa dernière ligne",
   shapeChanged: "Questions modifiées : {}.",
+  shapeShowsKey: "Telle qu’elle est dans le fichier, elle montre peut-être la réponse à la classe.",
+  shapeReread:
+    "Ces lignes ont été relues sans votre correction. Vérifiez que la classe ne voit pas la réponse.",
   shapeLeft: "Questions écartées : {}.",
   shapeFailed: "Non traitées : {}.",
   shapeKept: "Modifiées depuis, donc non rétablies : {}.",
-  shapeMoved: "Déplacé dans l’explication ({})",
-  shapeDropped: "Lignes retirées ({})",
+  shapeMoved: "Déplacé dans l’explication",
+  shapeDropped: "Retiré",
   shapeBack: "Retour aux exemples",
   sampleNoKey: "Pas de bonne réponse",
   sampleStrict: "Elle est corrigée strictement.",
@@ -1072,6 +1075,8 @@ kind: rating
   read_instruction: "La question dépend peut-être de « {} », placé au-dessus. Est-elle claire ?",
   read_joinedLine:
     "« {} » a été joint à la question ou à une option, mais n’en fait peut-être pas partie.",
+  read_leftLine:
+    "« {} » se trouve juste sous la question, mais n’a pas été utilisé. Manque-t-il quelque chose ?",
   read_missingList: "La question dit « {} », mais les options, les éléments ou le texte visés manquent.",
   read_missingFigure: "La question dit « {} », mais n’a ni image ni tableau.",
   read_markupShown: "La classe verrait ce code tel quel : « {} »",
