@@ -245,6 +245,8 @@ export interface FoundQuestion extends Extras {
   handwritten?: boolean;
   /** The number that the file gives it. */
   number?: number | undefined;
+  /** How many numbered questions just above it are struck out. They leave no gap. */
+  struckAbove?: number;
   /** It has no number, letters or boxes, as a test would. */
   informal?: boolean;
   /** It begins with the instruction that stands above its group. */

@@ -31,8 +31,8 @@ export interface RawOption {
   styles?: string[] | undefined;
 }
 
-/** How a key names its option: "Dog", "B", "b" or "2". */
-export type KeyStyle = "text" | "capital" | "small" | "number";
+/** How a key names its option: "Dog", "B", "b", "2", "AC" or "B) Dog". */
+export type KeyStyle = "text" | "capital" | "small" | "number" | "joined" | "pair";
 
 /** The styles of a file's keys. A key with two readings has none. */
 export type KeyStyles = (KeyStyle | undefined)[];
@@ -414,6 +414,7 @@ function findMentionedOptions(sentence: string, options: RawOption[]): number[] 
 }
 
 function findLabelStyle(name: string): KeyStyle {
+  if (/^[A-H]{2,6}$/.test(name)) return "joined";
   const [, label = ""] = /(?:^|[^\p{L}\d])(\p{L}(?!\p{Ll})|\d)/u.exec(name) ?? [];
   return /\d/.test(label) ? "number" : /\p{Ll}/u.test(label) ? "small" : "capital";
 }
@@ -423,7 +424,10 @@ export function findKeyStyle(value: string, options: RawOption[]): KeyStyle | un
   const { name, text, label } = readWholeKey(value, options) ?? readBeginning(value, options) ?? {};
   if (name === undefined || (text && label) || TRUE.test(name) || FALSE.test(name))
     return undefined;
-  return text ? "text" : findLabelStyle(name);
+  // Who writes "2) 7" may shorten it to either half.
+  if (text) return findByPair(parseLabelLast(name, options), options) < 0 ? "text" : "pair";
+  const isPair = value.length > 2 && label?.some((at) => hasWords(value, options[at]?.text ?? ""));
+  return isPair ? "pair" : findLabelStyle(name);
 }
 
 /** Returns the options of the reading that fits the file, and whether that leaves no doubt. */
@@ -445,8 +449,9 @@ function chooseReading(
   if (!text) return [label, seen.size < 2];
   const isExactLabel = options.some((one) => one.label === normalizeText(name));
   if (seen.size === 1 && seen.has("text")) return [text, !isExactLabel];
-  // Even in a file of letters, "A and B" may be the option that says so.
-  if (label.length > text.length) return [text, false];
+  // Even in a file of letters, "A and B" may be the option that says so. "AB" is that option, unless
+  // other keys join letters.
+  if (label.length > text.length) return [text, style === "joined" && !seen.has(style)];
   if (seen.has(style) && !seen.has("text")) return [label, true];
   // Options with letters are not counted, unless all of several keys may count them.
   if (isPlace && isLettered)

@@ -18,7 +18,7 @@ import {
   toLetter,
   TOLERATED,
 } from "../model";
-import { hasCommand } from "../answers/keywords";
+import { hasCommand, ORDER } from "../answers/keywords";
 import { asFact, markFileFacts } from "./file-facts";
 import { findMissingPart } from "./missing-parts";
 import { findShownAnswer, findShownMarkup } from "./shown-parts";
@@ -160,12 +160,24 @@ function mayBePairs(texts: string[]): boolean {
   return lengths.has(2) && !lengths.has(1);
 }
 
+/** Whether each option has its place beside it: "Bake (3)". A survey's codes count up or down. */
+function hasPlaces(texts: string[], question: string): boolean {
+  const places = texts.map((text) =>
+    /^[([_]+ ?(\d\d?) ?[)\]_]|[([_] ?(\d\d?) ?[)\]_]+$/.exec(text),
+  );
+  const numbers = places.map((one) => Number(one?.[1] ?? one?.[2]));
+  if (!numbers.every((_, at) => numbers.includes(at + 1))) return false;
+  return (
+    ORDER.test(question) || numbers.some((one, at) => Math.abs(one - (numbers[at - 1] ?? one)) > 1)
+  );
+}
+
 /** Finds an option whose look sets it apart, as a mark that was not recognised would. */
 function findOddOption(draft: Draft): string | undefined {
   const { options } = draft;
   const keyed = hasRight(draft);
   const texts = options.map(({ text }) => maskCode(text));
-  if (!keyed && mayBePairs(texts)) return options[0]?.text;
+  if (!keyed && (mayBePairs(texts) || hasPlaces(texts, draft.question))) return options[0]?.text;
   for (const pattern of ODDITIES) {
     const odd = options.filter((_, at) => pattern.test(texts[at] ?? ""));
     const tells = keyed
@@ -210,7 +222,7 @@ function flagGaps(results: ImportedQuestion[], found: FoundQuestion[]): void {
     const [{ number }, result] = [given, resultOf.get(given)];
     if (number === undefined) continue;
     const isRepeat = number === before && given.options.length > 0;
-    const follows = number > before && number <= before + 1 + repeats;
+    const follows = number > before && number <= before + 1 + repeats + (given.struckAbove ?? 0);
     if (result && number > 1 && !isRepeat && !follows) addFlag(result, "gap", number, before + 1);
     [before, repeats] = [number, isRepeat && number > 1 ? repeats + 1 : 0];
   }
@@ -219,6 +231,30 @@ function flagGaps(results: ImportedQuestion[], found: FoundQuestion[]): void {
 /** Finds the words behind the last question mark: "Which barks? The dog". */
 const findTextBehindQuestion = ({ draft }: ImportedQuestion): string | undefined =>
   /[?؟？][*\s]*(?!\(\d[^()]*\)$)([([]?[\p{L}\p{N}][^?؟？]*)$/u.exec(maskCode(draft.question))?.[1];
+
+/** No question is worth more marks than this, unless it is an essay. */
+const MOST_MARKS = 20;
+
+/**
+ * Flags a number behind a written question that may be its answer: "What is 7 x 8? (56)". Where most
+ * questions have one, it is their marks, unless it is too large for a sum's.
+ */
+function flagNumbersBehind(written: ImportedQuestion[], results: ImportedQuestion[]): void {
+  const countMarked = (some: ImportedQuestion[]) =>
+    some.filter(({ draft }) => /[([]\d[^()[\]]*[)\]]$/.test(draft.question.slice(-20))).length;
+  const marked = countMarked(written);
+  if (marked === 0) return;
+  const areMarks =
+    marked > Math.max(1, written.length / 2) || countMarked(results) * 2 > results.length;
+  for (const result of written) {
+    const { question } = result.draft;
+    const [, number] = /[\s?؟？][([](\d[\d.,/]*)[)\]]$/.exec(question.slice(-20)) ?? [];
+    if (!number) continue;
+    const isSum = /\d ?[-+×÷*·−:/x] ?\d/.test(question);
+    if (areMarks ? isSum && parseFloat(number) > MOST_MARKS : isSum || /[?؟？]/.test(question))
+      addFlag(result, "telling", number);
+  }
+}
 
 /** Whether a text is one sentence that sets a task: "Give an example." */
 const isFurtherTask = (text: string): boolean =>
@@ -232,6 +268,7 @@ function flagStatements(results: ImportedQuestion[], quiz: boolean): void {
   const written = results.filter(
     ({ draft, given }) => draft.kind === "text" && !given.kind && !draft.explanation,
   );
+  flagNumbersBehind(written, results);
   const numbers = countOccurrences(results.map(({ given }) => given.number));
   const statements = new Set(written.filter(({ draft }) => !/[?؟？]/.test(draft.question)));
   const repeated = new Set(

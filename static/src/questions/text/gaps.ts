@@ -105,7 +105,7 @@ const isTask = (text: string): boolean =>
 const isAside = (inside: string): boolean =>
   inside.length > 60 ||
   !/[\p{L}\p{N}]/u.test(inside) ||
-  /^[-\d\s.]+[,;] [-\d\s.,;]+$|^(?:sic|blank ?\d*|gap ?\d*|answer|name|\p{sc=Latin}|\w+[-+]|(?:fig(?:ure|\.)?|table|image|picture|page|p\.|see|hint|abb\.)(?: .*)?)$/iu.test(
+  /^[-\d\s.]+[,;] [-\d\s.,;]+$|^(?:sic|blank ?\d*|gap ?\d*|answer|name|\w+[-+]|(?:fig(?:ure|\.)?|table|image|picture|page|p\.|see|hint|abb\.)(?: .*)?)$/iu.test(
     inside,
   ) ||
   removeMarksAndLabel(`x(${inside})`) === "x";
@@ -114,8 +114,8 @@ const isAside = (inside: string): boolean =>
 const isNotation = ([whole]: RegExpExecArray): boolean =>
   /^[[{(](?:(?:[A-Z]['′’₀-₉]?){2}.$|-?\w(?: ?[,;] ?-?\w)+.$|\w ?[|:∈])/.test(whole);
 
-/** Finds the gaps of one style that stand within a sentence, and not behind it or in a name. */
-function findGaps(text: string, { pattern }: GapStyle): RegExpExecArray[] {
+/** Finds what one style sets off within a sentence, and not behind it or in a name. */
+function findMarkedParts(text: string, { pattern }: GapStyle): RegExpExecArray[] {
   const masked = maskCode(text);
   return [...masked.matchAll(pattern)].filter(({ 0: whole, 1: inside = "", index }) => {
     const [before, after] = [masked.slice(0, index), masked.slice(index + whole.length)];
@@ -126,6 +126,10 @@ function findGaps(text: string, { pattern }: GapStyle): RegExpExecArray[] {
     return !isAttached && !isOutside && !isAside(inside);
   });
 }
+
+/** Finds the gaps of one style. One letter may be a label or a variable: "[a]". */
+const findGaps = (text: string, style: GapStyle): RegExpExecArray[] =>
+  findMarkedParts(text, style).filter(([, inside = ""]) => !/^\p{sc=Latin}$/u.test(inside));
 
 /** Replaces gaps with blanks, and returns their answers. */
 function blankGaps(question: FoundQuestion, gaps: RegExpExecArray[]): string[] {
@@ -152,11 +156,29 @@ function blankAnsweredGap(question: FoundQuestion): void {
   question.notes = question.notes.filter(({ code }) => code !== "guessedKind");
 }
 
+/** Lists the sentences that have a style's gaps, and those with only a letter or notation: "[AB]". */
+function findGapped(
+  open: FoundQuestion[],
+  style: GapStyle,
+): Record<"sure" | "unsure", FoundQuestion[]> {
+  const isWeak = style.use === "stress" || style.use === "remark";
+  const marked = open.filter(
+    ({ question }) =>
+      (!isWeak || isOneSentence(question)) && findMarkedParts(question, style).length > 0,
+  );
+  const sure = new Set(
+    marked.filter(({ question }) => !findGaps(question, style).every(isNotation)),
+  );
+  const mayBeGaps = sure.size > 0 && style.use !== "remark";
+  return { sure: [...sure], unsure: mayBeGaps ? marked.filter((one) => !sure.has(one)) : [] };
+}
+
 /**
  * Turns the sentences that show their answer into questions with a blank.
  *
  * Without a format's own sign, that is a guess about the whole file. It is made for stress only if
  * most sentences have it, and for round brackets only below an instruction such as "Fill in the blanks".
+ * Stress or notation that is left may show the answer, and is flagged.
  */
 export function takeMarkedGaps(found: FoundQuestion[], tokens: Token[]): void {
   const sentences = found.filter(
@@ -168,18 +190,24 @@ export function takeMarkedGaps(found: FoundQuestion[], tokens: Token[]): void {
       /^(short|number)$/.test(kind) && !accepted && keyLines.length === 0,
   );
   let open = keyless;
+  const shown = new Map<FoundQuestion, GapStyle>();
   for (const style of GAP_STYLES) {
+    const { sure, unsure } = findGapped(open, style);
+    const marked = [...sure, ...unsure];
+    if (style.use !== "remark") for (const one of marked) shown.set(one, shown.get(one) ?? style);
     const isWeak = style.use === "stress" || style.use === "remark";
-    const gapped = open.filter(
-      ({ question }) =>
-        (!isWeak || isOneSentence(question)) && !findGaps(question, style).every(isNotation),
-    );
+    const gapped = sure.length > unsure.length ? marked : sure;
     if (isWeak && gapped.length <= Math.max(1, keyless.length / 2)) continue;
     if (style.use === "remark" && !tokens.some(isInstruction)) continue;
     for (const question of gapped) {
-      const { line, notes } = question;
-      const answer = blankGaps(question, findGaps(question.question, style)).join("; ");
+      const own = findGaps(question.question, style);
+      const gaps = own.length > 0 ? own : findMarkedParts(question.question, style);
+      const answer = blankGaps(question, gaps).join("; ");
       setAnswer(question, [answer]);
+      // A letter from within the sentence names no option.
+      if (own.length === 0)
+        question.notes = question.notes.filter(({ code }) => code !== "noOptions");
+      const { line, notes } = question;
       if (style.use !== "sign")
         notes.push({ ...createNote("guessedBlank", line, answer), fact: "blanks" });
       // "[is / are]" may be a choice, of which one is wrong.
@@ -187,5 +215,10 @@ export function takeMarkedGaps(found: FoundQuestion[], tokens: Token[]): void {
     }
     const taken = new Set(gapped);
     open = open.filter((one) => !taken.has(one));
+  }
+  for (const one of open) {
+    const style = shown.get(one);
+    const part = style && findMarkedParts(one.question, style)[0]?.[1];
+    if (part) one.notes.push(createNote("telling", one.line, part));
   }
 }

@@ -82,9 +82,11 @@ function takeLastLines(block: Block, next: Block, isHabit: boolean): Introductio
   // Below a short answer, a paragraph by itself has no sign of an explanation.
   const isLoose =
     first.apart && first === rest[0] && settings.every(({ text }) => text.length < 40);
+  const isTitle =
+    first.apart && isFragment(stem[0]?.text ?? "") && /^[*\uFDD0]*\p{Lu}/u.test(first.text);
   const belongsBelow =
     own === stem
-      ? isNeeded && !isHabit && mayNeedInstruction(block) && lines.some(isSentence)
+      ? isNeeded && !isHabit && mayNeedInstruction(block) && (isTitle || lines.some(isSentence))
       : isHeading || (!isHabit && (isNeeded || isLoose));
   if (!belongsBelow) return isHabit || isNeeded ? undefined : findPassage(block);
   if (own[own.length - lines.length - 1]?.text === "") return undefined;
@@ -143,7 +145,8 @@ function isNamedBy({ number = 0 }: FoundQuestion, text: string): boolean {
 
 /** Whether a text is one to read for a group of questions: it has the answers to a third of them. */
 function isPassage(text: string, group: FoundQuestion[]): boolean {
-  if (text.length < PASSAGE_CHARS || group.length < 2) return false;
+  const isProse = text.length >= PASSAGE_CHARS || /[.!:。]\s*\p{L}[^]*[.!。]/u.test(text);
+  if (!isProse || group.length < 2) return false;
   const words = text.toLowerCase();
   const answered = group.filter(({ options, accepted }) => {
     const key = accepted?.[0] ?? options.find(({ right }) => right)?.text ?? "";

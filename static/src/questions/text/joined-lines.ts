@@ -130,15 +130,45 @@ export function flagJoinedHeadings(asked: Block[], found: FoundQuestion[]): void
     if (line) found[at]?.notes.push(createNote("joinedLine", line.line, line.text));
 }
 
+/** Flags a typed key that may go on in the next line, which has a few words and is no sentence. */
+export function flagWrappedKey(
+  { rest, key }: Block,
+  given: Token[],
+  question: FoundQuestion,
+): void {
+  const [answer = key[0]] = given;
+  if (!answer || !question.accepted || !question.explanation) return;
+  const below = [...rest, ...key].find(({ line }) => line === (answer.end ?? answer.line) + 1);
+  if (below?.type !== "text" || below.apart || below.styles.length > answer.styles.length) return;
+  if (
+    /^\p{L}[^\s:：=]*(?: [^\s:：=]+){0,3}$/u.test(below.raw) &&
+    !/^\P{Ll}.* .*[.!]$|。$/u.test(below.raw)
+  )
+    question.notes.push(createNote("twoReadings", answer.line, `${answer.text} ${below.raw}`));
+}
+
+/** Whether a line is a hint that may hold what the question needs: "Hint: use 3 for pi." */
+const isHint = ({ label, raw }: Token, above: Token | undefined): boolean =>
+  label === "hint" && above?.type !== "feedback" && /^\W*hint/i.test(raw);
+
 /** Flags each question that has an unused line right below one of its own, but for a title or marks. */
 export function flagLeftLines(tokens: Token[], found: FoundQuestion[], frame: number[]): void {
   const owners = new Map<number, FoundQuestion>();
   for (const one of found) for (const line of one.used) owners.set(line, one);
   const known = new Set([...frame, ...found.flatMap(({ keyLines = [] }) => keyLines)]);
-  tokens.forEach(({ type, line, text, apart, section, styles }, at) => {
-    if (type !== "text" || apart || owners.has(line) || known.has(line)) return;
+  const hints = new Set(tokens.filter((one, at) => isHint(one, tokens[at - 1])));
+  // Hints on most questions are an aid that the file's author gives, and no part of the task.
+  if (hints.size > Math.max(2, found.length / 2)) hints.clear();
+  tokens.forEach((token, at) => {
+    const { type, line, text, apart, section, styles } = token;
     const above = tokens[at - 1];
-    if (!above || section || ONLY_MARKS.test(text) || styles.length > above.styles.length) return;
+    if (type !== "text" && !hints.has(token)) return;
+    if (!above || apart || owners.has(line) || known.has(line)) return;
+    if (
+      type === "text" &&
+      (section || ONLY_MARKS.test(text) || styles.length > above.styles.length)
+    )
+      return;
     owners.get(above.line)?.notes.push(createNote("leftLine", line, text));
   });
 }

@@ -179,6 +179,24 @@ function isKeyByEntries(
   );
 }
 
+/**
+ * Whether the first of the titles is rather the end of the question that it touches: "None of these"
+ * above "Answer key".
+ */
+function isEndOfQuestion(candidate: KeyCandidate, tokens: Token[], from: number): boolean {
+  const { opening, headed, at, entry, current } = candidate;
+  if (!headed || opening.type !== "text" || opening.apart || opening.section) return false;
+  if (hasKeyTitle(candidate) || opening.styles.length > (tokens[from - 1]?.styles.length ?? 0))
+    return false;
+  const titles = tokens.slice(from + 1, at).filter(({ raw }) => !raw.startsWith("|"));
+  if (titles.some(({ apart }) => apart)) return true;
+  if (!hasOptions(current)) return /^\p{Ll}/u.test(opening.raw) && titles.length > 0;
+  const isEntryApart = tokens[at]?.apart === true && tokens[at].type === "number";
+  return (
+    titles.some(({ raw }) => isKeyTitle(raw)) || (isEntryApart && hasOptionLetter(entry.value))
+  );
+}
+
 /** Returns the index of the first entry, if an answer key begins at `from`. */
 export function findFirstEntry(
   tokens: Token[],
@@ -199,6 +217,7 @@ export function findFirstEntry(
   if (!entry || !question) return undefined;
   const candidate = { opening, headed: at > from, at, entry, question, current };
   if (isAnswerToOneQuestion(candidate, tokens, before)) return undefined;
+  if (isEndOfQuestion(candidate, tokens, from)) return undefined;
   const signs = countSignsOfOwnAnswer(candidate, tokens);
   if (signs === 2) current.unsureKey = true;
   if (signs >= 2) return undefined;

@@ -81,6 +81,8 @@ export function trySetPairs(question: FoundQuestion): boolean {
   return true;
 }
 
+const NUMBER_THEM = /^\W*(?:number|nummerier|numérote|numer[ae])/i;
+
 /** Makes a question an ordering if its answer names every option once. Returns whether it did. */
 export function trySetOrder(question: FoundQuestion, typed: RawOption[], answer: string): boolean {
   const list = answer
@@ -102,6 +104,13 @@ export function trySetOrder(question: FoundQuestion, typed: RawOption[], answer:
   if ((question.kind ?? "ordering") !== "ordering" || (unmoved && !said)) return false;
   if (!question.kind && (unmoved || !said))
     question.notes.push(createNote("guessedKind", question.line));
+  // "3, 1, 2" may name the items in their order, or give each its place.
+  const mayBePlaces =
+    !named &&
+    /\d/.test(list) &&
+    (NUMBER_THEM.test(question.question) || !/\d/.test(typed[0]?.label ?? ""));
+  if (mayBePlaces && order.some((place, at) => order[place] !== at))
+    question.notes.push(createNote("twoReadings", question.line, answer));
   question.kind = "ordering";
   question.options = order.map((at) => ({ text: typed[at]?.text ?? "", right: false }));
   return true;

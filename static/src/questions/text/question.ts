@@ -18,7 +18,7 @@ import { createNote, createQuestion, type FoundQuestion, last, toLetter } from "
 import { type Block, isAnswerBox, isPlaceholder } from "./blocks";
 import { takeLetter } from "./classify-line";
 import { removeWritingLines, takeMoodleGap } from "./gaps";
-import { findLineInOption, finishLastOption } from "./joined-lines";
+import { findLineInOption, finishLastOption, flagWrappedKey } from "./joined-lines";
 import { takeLetteredParts } from "./lettered-parts";
 import { trySetLinkedLists, trySetOrder, trySetPairs } from "./matching-and-ordering";
 import { countJoinedAnswers, noteDisagreements } from "./second-answers";
@@ -82,6 +82,7 @@ export function readBlock(block: Block, style: TextStyle, taken: Set<Token>): Fo
     const own = options.length === 0 && inline.length > 0 ? inline : answers;
     readAnswers(block, question, own, style);
     addExplanation(question, explanation);
+    flagWrappedKey(block, given, question);
     for (const { value } of options.length > 0 ? [] : later)
       addExplanation(question, convertText(value, style));
     const seconds = answers

@@ -79,8 +79,10 @@ test("matching", () => {
 
 test("ordering", () => {
   const ordered = "ordering: Sort: | Seed | Bud | Fruit";
-  for (const answer of ["C, A, B", "c → a → b", "CAB", "3-1-2", "Seed, Bud, Fruit"])
+  for (const answer of ["C, A, B", "c → a → b", "CAB", "Seed, Bud, Fruit"])
     expect(`1. Sort:\na) Bud\nb) Fruit\nc) Seed\nAnswer: ${answer}`, ordered);
+  expect("1. Sort:\na) Bud\nb) Fruit\nc) Seed\nAnswer: 3-1-2", `${ordered} !twoReadings`);
+  expect("1. Sort:\n1) Bud\n2) Fruit\n3) Seed\nAnswer: 3-1-2", ordered);
   expect("# Trees\n\n## Sort:\nkind: ordering\n- Seed\n- Bud\n- Fruit", ordered);
   const [words] = readMarkdown(
     "1. Sort:\na) the\nb) dog\nc) the\nd) cat\ne) saw\nAnswer: the, cat, saw, the, dog",
