@@ -109,7 +109,12 @@ const CASES: [cells: string[], expected: string][] = [
   [["Which?", "{s:go}/goes", "y", "A"], "Which? | +/goes | y !unsureFormat"],
   [["Bees {u:    } home.", "fly", "flies", "A"], "Bees ___ home. | +fly | flies"],
   [["Bees {u:\t} home.", "fly", "flies", "A"], "Bees ___ home. | +fly | flies"],
-  [["Which{u: }one?", "x", "y", "A"], "Which one? | +x | y"],
+  [["Which{u: }one?", "x", "y", "A"], "Which one? | +x | y !unsureFormat"],
+  [["A c{u: }t purrs.", "a", "u", "A"], "A c___t purrs. | +a | u"],
+  [["What is {u:runs} here?", "x", "y", "A"], "What is *runs* here? | +x | y"],
+  [["Which is in 4{u:7}2?", "x", "y", "A"], "Which is in 472? | +x | y !unsureFormat"],
+  [["Which is in 4.{u:7}?", "x", "y", "A"], "Which is in 4.7? | +x | y !unsureFormat"],
+  [["Which?", "{u:ch}air", "s{u:ch}ool", "B"], "Which? | chair | +school !unsureFormat"],
 ];
 
 test("Word and Excel keep or flag the same formatting", () => {
@@ -142,6 +147,30 @@ test("a question that is struck out is left out, and reported", () => {
   assert.deepEqual(
     readSummaries(writeDocument("1. Which?", "a) x", "{s:b) y}", "b) z", "Answer: b")),
     ["Which? | x | +z !unsureFormat"],
+  );
+});
+
+test("a struck-out question gives nothing to the one above it", () => {
+  const [first, third] = [
+    ["1. Who barks?", "Answer: Dog"],
+    ["3. Who moos?", "Answer: Cow"],
+  ];
+  for (const [lines, ...kept] of [
+    [["2. {s:Who purrs?}", "Answer: Cat"], "short: Who purrs? | =Cat !unsureFormat"],
+    [["{s:2. Who?}", "{s:a) x}", "{s:b) y}", "Answer: b"], "Who? | x | +y !unsureFormat"],
+    [["{s:2. Who?}", "a) x", "b) y", "Answer: b"], "Who? | x | +y !unsureFormat"],
+    [["{s:2. Why?}", "Explanation: So."], "Why? | (So.) !unsureFormat"],
+    [["{s:2. Who purrs?}", "{s:Answer: Cat}"]],
+  ] as const)
+    assert.deepEqual(readSummaries(writeDocument(...first, ...lines, ...third)), [
+      "short: Who barks? | =Dog",
+      ...kept,
+      "short: Who moos? | =Cow",
+    ]);
+  const stems = ["1. Who barks?", "{s:2. Who purrs?}", "3. Who moos?", "{s:4. Who hums?}"];
+  assert.deepEqual(
+    readSummaries(writeDocument(...stems, "Answers", "1. Dog", "2. Cat", "3. Cow")),
+    ["short: Who barks? | =Dog", "short: Who moos? | =Cow"],
   );
 });
 

@@ -4,7 +4,7 @@
  *
  * - Raised and lowered text stays so: 10³ is not 103.
  * - Letters in a symbol font become the signs that it draws.
- * - Underlined spaces become a blank.
+ * - Underlined spaces become a blank. An underlined part of a word cannot be drawn.
  * - Struck-out text is removed. If that is all of the text, the caller decides.
  *
  * Where the plain text may say something else than the file shows, the result has a doubt, which
@@ -192,8 +192,19 @@ function convertShiftedText(stretch: Stretch, shift: number): Rewriting {
 const GAP = "(?:[^\\S\\n]{2}|[\\t\\u2003\\u3000])";
 const [HAS_GAP, STARTS_WITH_GAP] = [new RegExp(GAP), new RegExp(`^${GAP}`)];
 
+/** Whether two texts meet within a word or a number, where the pages' markup has no emphasis. */
+const areOneWord = (left: string, right: string): boolean =>
+  (/[\p{LC}\p{N}]\p{M}*$/u.test(left.slice(-4)) && /^[\p{LC}\p{N}]/u.test(right)) ||
+  (/\d[./]$/.test(left) && /^\d/.test(right));
+
 /** Makes a blank of underlined spaces. A word within them may be the answer, already filled in. */
 function convertUnderlinedText({ text, before, after }: Stretch): Rewriting {
+  // A missing letter, as in "c_t". Between longer parts it may be a slip between two words.
+  if (/^[ \u00A0]$/.test(text) && areOneWord(before, after))
+    return /(?:^|\s)\S$/.test(before) || /^.(?![\p{L}\p{N}])/u.test(after)
+      ? { text: BLANK }
+      : { unsure: true };
+  if (areOneWord(before, text) || areOneWord(text, after)) return { unsure: true };
   if (/^[\s_]+$/.test(text))
     return HAS_GAP.test(text) ? { text: text.replace(/[^\n]+/g, BLANK) } : {};
   // Options on one line are parted by spaces too, and an underlined one is the key.

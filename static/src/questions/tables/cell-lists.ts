@@ -61,10 +61,12 @@ function splitOutsideBrackets(text: string, separator: RegExp): string[] {
     .filter((_, place) => place % 2 === 0);
 }
 
+const countWords = (text: string): number => text.trim().split(/\s+/).length;
+
 /** Whether parts read like one sentence: "No, it sinks", "Salt, sand, and water". */
 function isSentence(parts: string[]): boolean {
   const [first = "", ...others] = parts;
-  const words = parts.map((part) => part.split(/\s+/).length);
+  const words = parts.map(countWords);
   return (
     (/^\p{Lu}\p{Ll}/u.test(first) && others.some((part) => /^\p{Ll}{2}/u.test(part))) ||
     (Math.max(...words) > 3 && !others.every((part) => /^[\p{Lu}\d]/u.test(part)))
@@ -102,8 +104,8 @@ export function countWeakItems(cell: string): number {
 
 /**
  * Splits the one cell that has a row's wrong options. The right answer shows what one option looks
- * like: beside "Rome, Italy", "Paris, France" is not two. With `isHabit`, most of the column's cells
- * are lists, so that two parts are enough.
+ * like: beside "Rome, Italy", "Paris, France" is not two, nor is "July 14, 1789" beside "4 July 1776".
+ * With `isHabit`, most of the column's cells are lists, so that two parts are enough.
  */
 export function splitWrongOptions(cell: string, right: string, isHabit: boolean): CellList {
   const { items, unsure, separator, weak } = splitList(cell);
@@ -112,5 +114,7 @@ export function splitWrongOptions(cell: string, right: string, isHabit: boolean)
   const own = separator ? splitOutsideBrackets(right, separator).length : 1;
   if (own > 1) return { items: weak || own === items.length ? whole : items, unsure: true };
   if (unsure) return { items: whole, unsure };
-  return { items, unsure: weak === true && items.length < 3 && !isHabit };
+  if (!weak || items.length > 2 || isHabit) return { items, unsure: false };
+  const areAlike = items.every(({ text }) => countWords(text) === countWords(right));
+  return { items: areAlike ? items : whole, unsure: true };
 }

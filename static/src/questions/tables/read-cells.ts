@@ -12,6 +12,7 @@ import {
   refuseKnownPackage,
 } from "../files/file-types";
 import { createUnzipBudget, unzip } from "../files/zip";
+import { ITALIC } from "../markup/convert";
 import { createNote, FileRefusal, type InputFile, LIMITS, type Sheets } from "../model";
 import { isFilled } from "./columns";
 import { parseRows } from "./csv";
@@ -43,8 +44,11 @@ function readWorkbookCells(bytes: Uint8Array): Sheets {
   const sheets = readSheets(files)
     .filter(({ hidden }) => !hidden)
     .map(({ name, rows }) => ({ name, rows: rows.filter(isFilled) }));
-  // Only questions are flagged.
-  for (const { rows } of sheets) for (const row of rows) delete row.doubts;
+  // Only questions have flags and emphasis.
+  for (const row of sheets.flatMap(({ rows }) => rows)) {
+    delete row.doubts;
+    row.cells = row.cells.map((cell) => cell.replaceAll(ITALIC, ""));
+  }
   if (sheets.length === 0) throw new FileRefusal("damaged");
   return { sheets, notes: [] };
 }

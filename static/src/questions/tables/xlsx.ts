@@ -11,6 +11,7 @@ import {
   readRelationships,
   type Tag,
 } from "../files/xml";
+import { ITALIC } from "../markup/convert";
 import {
   convertRuns,
   dropPlainFormat,
@@ -107,12 +108,21 @@ function readSheetRow(
     // An empty cell of an underlined row is no blank.
     const { runs, struck, doubt } = convertRuns(given.some(({ text }) => text.trim()) ? given : []);
     while (read.cells.length < at) read.cells.push("");
-    read.cells[at] = joinRuns(runs.length > 0 ? runs : given);
+    read.cells[at] = joinRuns(runs.length > 0 ? stressUnderlinedWords(runs) : given);
     if (struck) (read.struck ??= []).push(at);
     if (doubt) (read.doubts ??= [])[at] = doubt;
   }
   if (/^(1|true)$/.test(row.attributes["hidden"] ?? "")) read.hidden = true;
   return read;
+}
+
+/** Makes italics of underlined words, as in Word, unless they are all of their cell. */
+function stressUnderlinedWords(runs: FormattedRun[]): FormattedRun[] {
+  if (runs.length < 2) return runs;
+  const inked = runs.filter(({ text }) => /[\p{L}\p{N}]/u.test(text));
+  const stressed = new Set(inked.filter(({ format }) => format?.underlined));
+  if (stressed.size === inked.length) return runs;
+  return runs.map((run) => (stressed.has(run) ? { text: ITALIC + run.text + ITALIC } : run));
 }
 
 /**

@@ -21,7 +21,7 @@ import {
   type ReaderResult,
 } from "../model";
 import { readEmbeddedTable, readSheet, type Row } from "../tables/table";
-import { flagFormatDoubts, removeStruckLines, type WordLine } from "./docx-doubts";
+import { readStandingLines, type WordLine } from "./docx-doubts";
 import { getValue, isJoinedToNext, readRuns, type RunSources, type WordRun } from "./docx-runs";
 import { isKeyAcross } from "./key-lines";
 import { listSourceLines, readText } from "./read";
@@ -68,9 +68,7 @@ export function readDocx(files: InputFile[], path: string, picked?: Columns): Re
     if (Array.isArray(own)) for (const line of own) lines.push(line);
     else tables.push(own);
   }
-  const standing = removeStruckLines(lines);
-  const text = readText(addCodeFences(standing));
-  flagFormatDoubts(text.found, standing);
+  const text = readStandingLines(lines, (standing) => readText(addCodeFences(standing)));
   const found = [text, ...tables].flatMap((one) => one.found).sort((a, b) => a.line - b.line);
   // If a table is most of the document, and is not understood as text, the teacher picks its columns.
   const cells = document.wide.flatMap((row) => row.cells).filter(Boolean);

@@ -40,6 +40,8 @@ test("a separator that may be part of an option is flagged", () => {
   for (const [right, cell, ...expected] of [
     ["Rome, Italy", "Paris, France", "Paris, France"],
     ["Rome", "Paris, France", "France", "Paris"],
+    ["4 July 1776", "July 14, 1789", "July 14, 1789"],
+    ["Malcolm X", "Martin Luther King, Jr.", "Martin Luther King, Jr."],
     ["2", "1,5", "1,5"],
     ["Yes", "No, it sinks", "No, it sinks"],
     ["x = 1;", "x == 1;", "x == 1;"],
