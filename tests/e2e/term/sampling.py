@@ -122,6 +122,24 @@ async def correct_shapes(school):
 
 
 @chapter.add_step
+async def undo_a_cut_during_its_vote(school):
+    get = school.get
+    await school.import_file("live.txt", TOLD.replace("+ 1?", "plus 1?"))
+    await school.press("shape-first-line")
+    await expect(get("shape-result")).to_have_count(2)
+    poll_id = await school.read(f"c.state.lessons.{await get('lessons').input_value()}._order[0]")
+    await school.do("open_poll", poll_id=poll_id)
+    await school.wait_for(f"c.state.current === '{poll_id}'")
+    await school.press("shape-undo")
+    await expect(school.dialog).to_contain_text("The class sees this right now.")
+    await school.close_dialog()
+    await expect(get("shape-result")).to_have_count(2)
+    await school.press("shape-undo")
+    await school.confirm()
+    await expect(get("edit-poll").first).to_have_text("1 plus 1? …")
+
+
+@chapter.add_step
 async def edit_lines_after_a_cut(school):
     get = school.get
     await school.import_file("sums.txt", TOLD)

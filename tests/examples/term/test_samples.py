@@ -88,6 +88,13 @@ def test_a_sample_has_the_unused_lines_that_touch_it(school):
     assert school.page("samples")[0]["unused"] == ["Above", "lost", "Below"]
 
 
+def test_a_sample_has_a_heading_that_touches_it(school):
+    report = make_report(("1. Why?\nNone of these", blank("Why?", "So")))
+    report["source"][1] = {"line": 2, "text": "None of these", "fate": "frame"}
+    school.page("importQuestions", report)
+    assert school.page("samples")[0]["unused"] == ["None of these"]
+
+
 def test_a_line_of_several_keys_is_shown_with_each_and_explains_none(school):
     text = "1. Why?\na) So\nb) No\n\n2. Who?\na) I\nb) You\nc) We\n\nAnswers\n1. B 2. C\n"
     school.page("importQuestions", text)
@@ -172,6 +179,7 @@ def test_a_written_question_keeps_only_the_doubts_about_its_text(school):
         "1. Put in order:\n- Venus\n- Earth\n- Mars\nkind: ordering",
         "1. Put in order:\nA. Venus\nB. Earth\nC. Mars\nAnswer: A, B, C",
         "1. Put the planets in order.\n- Venus\n- Earth\n- Mars\nAnswer: Venus, Earth, Mars",
+        "1. Put in order: ant, cat, horse\nAnswer: ant, cat, horse",
         "1. Bees carry [pollen].",
         "1. Cows give {1:SHORTANSWER:=milk}.",
         "1. Who?\nmarking: shuffled\n- [x] I\n- [ ] You",
@@ -232,6 +240,36 @@ def test_extra_lines_are_cut_and_named(school, name, question, last_option, expl
     assert (now["question"], now.get("explanation")) == (question, explanation)
     assert now["options"] == listed("+six", last_option)
     assert {key: kept[key] for key in code} == code
+
+
+@pytest.mark.parametrize("note", [{"code": "noAnswer"}, {"code": "noAnswer", "fact": "noKey"}])
+def test_a_written_question_whose_key_was_in_doubt_stays_flagged(school, note):
+    draft = {"question": "Who?", "options": listed("I", "You Ans B"), "notes": [note]}
+    school.page("importQuestions", make_report(("1. Who?\nA. I\nB. You Ans B", draft)))
+    school.page("correctShape", 0, "written")
+    assert school.page("importedDrafts")[0]["flag"] == "shapeShowsKey"
+
+
+def test_a_written_question_has_the_key_that_the_teacher_gave_it(school):
+    school.page("importQuestions", "1. Who?\na) I\nb) You\nAnswer: a")
+    (draft,) = school.page("importedDrafts")
+    members = school.page("seal", draft | {"options": listed("I", "+You")}, draft["id"])
+    school.do("edit_poll", poll_id=draft["id"], **members["members"])
+    school.page("correctShape", 0, "written")
+    assert school.page("importedDrafts")[0]["explanation"] == "b) You"
+
+
+def test_a_cut_ends_the_doubt_about_the_line_that_it_takes(school):
+    draft = {"question": "Bees\nWho?", "options": listed("+six", "ten\nIt is six.")}
+    notes = [{"code": "joinedLine", "values": [text]} for text in ("It is…", "Bees")]
+    school.page(
+        "importQuestions", make_report(*(("1.", draft | {"notes": [one]}) for one in notes))
+    )
+    before = school.page("importedDrafts")
+    school.page("correctShape", 0, "options")
+    assert [one["flag"] for one in school.page("importedDrafts")] == ["", before[1]["flag"]]
+    school.page("undoShapeEdit")
+    assert school.page("importedDrafts") == before
 
 
 def test_a_bank_is_not_offered_as_written(school):

@@ -50,7 +50,7 @@ interface BlockRowProps extends ReviewRow {
   facts: string[];
   /** It stands for its shape, and is only to be looked at. */
   isSample?: boolean;
-  /** The unused lines to show with its own. */
+  /** The lines of no question to show with its own. */
   unused?: Accounted[] | undefined;
   /** The buttons for all questions of its shape. */
   children?: ComponentChildren;
@@ -246,6 +246,7 @@ function SourceLines({ block, isSample, unused = [] }: BlockRowProps): VNode {
           {fate === "unused" && unused.length > 0 && (
             <small data-testid="unused-line">{t("fate_unused")}</small>
           )}
+          {fate === "frame" && unused.length > 0 && <small>{t("fate_frame")}</small>}
         </p>
       ))}
       {lines.length > SHOWN.lines && t("readMore", lines.length - SHOWN.lines)}

@@ -13,7 +13,7 @@ export interface Sample {
   row: ReviewRow;
   /** All rows of its shape. */
   rows: ReviewRow[];
-  /** The unused lines that touch its own. Its question may have lost them. */
+  /** The lines of no question that touch its own, even headings. Its question may have lost them. */
   unused: Accounted[];
 }
 
@@ -68,7 +68,9 @@ function listTouchingLines({ block }: ReviewRow, unused: Map<number, Accounted>)
 
 function mapUnusedLines({ blocks }: ImportOutcome): Map<number, Accounted> {
   // Lines that were edited have new numbers.
-  const unused = blocks.value.filter(({ fate, original }) => fate === "unused" && !original);
+  const unused = blocks.value.filter(
+    ({ fate, original }) => (fate === "unused" || fate === "frame") && !original,
+  );
   return new Map(unused.flatMap(({ lines }) => lines.map((one) => [one.line, one] as const)));
 }
 

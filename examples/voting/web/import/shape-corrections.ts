@@ -9,6 +9,8 @@ export type Correction = "written" | "options" | "first" | "last";
 export interface QuestionSource {
   lines: Accounted[];
   shared?: Accounted[];
+  /** The question as it was read from them. */
+  draft?: Draft;
 }
 
 export interface Corrected {
@@ -68,7 +70,7 @@ function cutToLastLine(draft: Draft): Corrected {
 }
 
 /** Leaves what a text in the pages' markup and its source have in common. */
-const stripMarkup = (text: string): string => text.replace(/[\s*_`$\\\uFDD0-\uFDEF]/g, "");
+export const stripMarkup = (text: string): string => text.replace(/[\s*_`$\\\uFDD0-\uFDEF]/g, "");
 
 const SET_OFF = /\[\[.+?\]\]|\{\{.+?\}\}|[[【].+?[\]】]|\{.+?\}|[(（].+?[)）]|(\*+|_+)[^*_]+\1/g;
 const BLANK = /_{3,}/g;
@@ -137,15 +139,23 @@ function describeKey(draft: Draft, parts: Map<object, string>): string[] {
 }
 
 /** Whether the parts stand in the order of the solution, or in one that the class was not to see. */
-function isOrderTelling({ kind, options, shuffled }: Draft, parts: Map<object, string>): boolean {
+function isOrderTelling(draft: Draft, parts: Map<object, string>): boolean {
+  const { kind, question, options, shuffled } = draft;
   if (kind !== "ordering") return !!shuffled && options.some(({ right }) => right);
+  const asked = stripMarkup(question).toLowerCase();
+  let at = -1;
+  const follows = (text: string) => (at = asked.indexOf(text.toLowerCase(), at + 1)) >= 0;
+  if (options.every(({ text }) => follows(stripMarkup(text)))) return true;
   const shown = [...parts.keys()];
   const solution = options.filter((one) => parts.has(one));
-  return shown.length > 1 && solution.every((one, at) => one === shown[at]);
+  return shown.length > 1 && solution.every((one, place) => one === shown[place]);
 }
 
+const joinKey = (draft: Draft): string => describeKey(draft, new Map()).sort().join("\n");
+
 /** Undoes a guessed blank or ordering, or options that are parts of a task. */
-function askAsWritten(draft: Draft, { lines, shared = [] }: QuestionSource): Corrected {
+function askAsWritten(draft: Draft, source: QuestionSource): Corrected {
+  const { lines, shared = [], draft: asRead = draft } = source;
   const own = lines.flatMap(({ fate, text }) => (fate === "key" ? [] : text));
   const keyLines = [...lines, ...shared].filter(({ fate }) => fate === "key");
   // Brackets that repeat a line of the key do hold the answer.
@@ -154,9 +164,10 @@ function askAsWritten(draft: Draft, { lines, shared = [] }: QuestionSource): Cor
   const parts = listParts(draft, own);
   // A line with the keys of several questions would give the others away.
   const isOwnKey = keyLines.length > 0 && keyLines.every(({ others }) => !others);
-  // The file's own words say more than a key that was misread.
+  // The file's own words say more than a key that was misread, unless the teacher has corrected it.
+  const isKeyAsRead = joinKey(draft) === joinKey(asRead);
   const read = text === draft.question ? describeKey(draft, parts) : [];
-  const typed = isOwnKey ? keyLines.map((one) => one.text.trim()) : [];
+  const typed = isOwnKey && isKeyAsRead ? keyLines.map((one) => one.text.trim()) : [];
   const known = stripMarkup(draft.explanation ?? "");
   const key = (typed.length > 0 ? typed : read).filter((one) => !known.includes(stripMarkup(one)));
   const { seconds, weight, picture, explanation } = draft;

@@ -3,6 +3,7 @@
 /* oxlint-disable no-await-in-loop -- the requests keep their order, and their rate */
 
 import { signal } from "@preact/signals";
+import type { Note } from "/ftweb/questions.js";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import { openedDraft, switchToLesson } from "../authoring/editor";
@@ -17,7 +18,7 @@ import { describeNote, waitForState } from "./add-lessons";
 import type { ImportOutcome } from "./add-lessons";
 import { findLessonId, getStoredQuestion, queueChange, rewriteQuestion } from "./block-edits";
 import type { ReviewRow } from "./block-row";
-import { canCutLines, CORRECTIONS } from "./shape-corrections";
+import { canCutLines, CORRECTIONS, stripMarkup } from "./shape-corrections";
 import type { Corrected, Correction } from "./shape-corrections";
 
 /** After an hour, the laptop deletes a picture that no lesson has. */
@@ -34,12 +35,19 @@ const TEXT_DOUBTS = new Set([
   ),
 ]);
 
+/** The flags and facts that a written question settles. Any other may mean a key left in its text. */
+const SETTLED_DOUBTS = new Set(
+  "guessedBlank blanks guessedKind layout guessedMark marks".split(" "),
+);
+
 /** Takes back the change of one question. Resolves to false if that has been changed again. */
 type UndoStep = () => Promise<boolean>;
 
 /** What an action has done. */
 export interface ShapeEdit {
   outcome: ImportOutcome | undefined;
+  /** The questions that it has changed. */
+  ids: string[];
   summary: string;
   /** What could not be done, and why. */
   problem: string;
@@ -86,13 +94,21 @@ async function editRows(
   change: (row: ReviewRow, edit: ShapeEdit) => Promise<UndoStep | undefined>,
 ): Promise<void> {
   const [outcome, reasons] = [rows[0]?.outcome, new Set<string>()];
-  const edit: ShapeEdit = { outcome, summary: "", problem: "", results: [], undoSteps: [] };
+  const edit: ShapeEdit = {
+    outcome,
+    ids: [],
+    summary: "",
+    problem: "",
+    results: [],
+    undoSteps: [],
+  };
   for (const row of rows) {
     await waitForTurn();
     try {
       const step = await change(row, edit);
       if (!step) break;
       edit.undoSteps.push(step);
+      edit.ids.push(row.block.id ?? "");
     } catch (error) {
       reasons.add(explain(error));
     }
@@ -138,16 +154,41 @@ async function rewriteRow(row: ReviewRow, draft: Draft, flag: string | null): Pr
   return true;
 }
 
+const removeDoubts = (own: string, doubts: Note[]): string =>
+  doubts.reduce((rest, one) => rest.replace(describeNote(one), ""), own).trim();
+
 /** Returns a question's flag without the doubts that are void once it is a written question, and with an `added` one. */
 async function sealWrittenFlag({ block: { id = "", doubts = [] } }: ReviewRow, added: string) {
   await openFlags([id]);
   const { own, facts } = getFlagParts(id);
-  const voided = doubts.filter(({ code }) => !TEXT_DOUBTS.has(code)).map(describeNote);
+  const voided = doubts.filter(
+    (one) => !TEXT_DOUBTS.has(one.code) && own.includes(describeNote(one)),
+  );
+  const isUnsettled = [...voided.map(({ code }) => code), ...facts].some(
+    (one) => !TEXT_DOUBTS.has(one) && !SETTLED_DOUBTS.has(one),
+  );
   return sealFlag({
-    own: `${added} ${voided.reduce((rest, text) => rest.replace(text, ""), own).trim()}`.trim(),
+    own: `${isUnsettled ? t("shapeShowsKey") : added} ${removeDoubts(own, voided)}`.trim(),
     facts: facts.filter((fact) => TEXT_DOUBTS.has(fact)),
   });
 }
+
+/** Returns a question's flag without the doubts about lines that a cut has `taken` out. */
+async function sealCutFlag({ block: { id = "", doubts = [] } }: ReviewRow, taken: string[]) {
+  await openFlags([id]);
+  const { own, facts } = getFlagParts(id);
+  const gone = stripMarkup(taken.join(""));
+  const voided = doubts.filter(
+    ({ code, values: [text] }) =>
+      code === "joinedLine" && gone.includes(stripMarkup(String(text).replace(/…$/, ""))),
+  );
+  if (voided.length === 0) return getStoredQuestion({ id })?._flag ?? null;
+  return sealFlag({ own: removeDoubts(own, voided), facts });
+}
+
+/** Asks before a change that the class would see. */
+const confirmIfLive = async (ids: string[], action: string): Promise<boolean> =>
+  !ids.some((id) => isLive(state.value, id)) || showDialog(t("isLive"), action);
 
 /** Returns what a question is made of, whether or not the teacher has confirmed it. */
 const listContent = (stored: Question | undefined): object | undefined =>
@@ -162,15 +203,19 @@ export const correctRows = (
   correction: Correction,
   { areBlanksRefused = false } = {},
 ): Promise<void> =>
-  queueChange(() =>
-    editRows(rows, "shapeChanged", async (row, edit) => {
+  queueChange(async () => {
+    const ids = rows.map(({ block }) => block.id ?? "");
+    if (!(await confirmIfLive(ids, t(`shape_${correction}`, rows.length)))) return;
+    await editRows(rows, "shapeChanged", async (row, edit) => {
       const [, stored] = requireQuestion(row);
       const [before, flag] = [await toDraft(stored), stored._flag ?? null];
       const { why, isCorrected = false } = row.block;
       const { draft, ...result } = CORRECTIONS[correction](before, row.block);
       const mayLeak = result.leak && !(result.leak === "blank" && areBlanksRefused);
       const doubt = mayLeak ? t("shapeShowsKey") : "";
-      const kept = correction === "written" ? await sealWrittenFlag(row, doubt) : flag;
+      const kept = await (correction === "written"
+        ? sealWrittenFlag(row, doubt)
+        : sealCutFlag(row, [...result.moved, ...result.dropped]));
       const withPicture = { ...draft, shared: before.shared };
       if (!(await rewriteRow(row, withPicture, kept))) return undefined;
       markRow(row, true, why || doubt);
@@ -183,8 +228,8 @@ export const correctRows = (
         markRow(row, isCorrected, why);
         return true;
       };
-    }),
-  );
+    });
+  });
 
 async function confirmLeavingOut(ids: string[]): Promise<boolean> {
   const votes = ids.reduce((sum, id) => sum + countVotes(state.value, findLessonId(id), id), 0);
@@ -228,6 +273,7 @@ export const leaveOutRows = (rows: ReviewRow[]): Promise<void> =>
 /** Undoes an edit, but spares questions that have changed since. It can be repeated after a failure. */
 export const undoEdit = (edit: ShapeEdit): Promise<void> =>
   queueChange(async () => {
+    if (!(await confirmIfLive(edit.ids, t("undoCorrection")))) return;
     let kept = 0;
     while (edit.undoSteps[0]) {
       await waitForTurn();
