@@ -216,6 +216,19 @@ def test_a_further_block_is_only_offered_without_strong_signs(tmp_path: Path) ->
     check(tmp_path, {f"Class 7b\nName;Email;Name;Email\n{mails}": [*TWO, "Al Bo", "Cy Do"]})
 
 
+def test_the_title_of_a_block_below_is_no_student(tmp_path: Path) -> None:
+    a, b = "Group A (left out)", "Group B (left out)"
+    headed = "Group {}\nName;Email\n{};{}@s.example\n\n"
+    cases = {
+        "Group A\nZoë Müller\nJosé Núñez\n\nGroup B\nAl Bo": [a, *TWO, b, "Al Bo"],
+        headed.format("A", "Al Bo", "a") + headed.format("B", "Cy Do", "c"): (
+            ["Al Bo", b, "Name (left out)", "Cy Do"]
+        ),
+        "Anna K\nAl Bo\nAnna M\nCy Do": ["Anna K", "Al Bo", "Anna M", "Cy Do"],
+    }
+    check(tmp_path, cases)
+
+
 def test_the_sex_is_no_part_of_a_name(tmp_path: Path) -> None:
     twice = "序号;姓名;性别;序号;姓名;性别\n1;王伟;男;3;李娜;女\n2;张敏;女;4;刘洋;男"
     cases = {

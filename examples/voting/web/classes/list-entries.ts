@@ -122,6 +122,18 @@ function readTable({ rows, layout }: ListTable): Omit<NameEntry, "place">[] {
   });
 }
 
+/** Finds the lines of titles such as "Group A" and "Group B", each at the top of its block of rows. */
+function findBlockTitles(rows: Rows): Set<number> {
+  const linesByStem = new Map<string, number[]>();
+  for (const [at, row] of rows.entries()) {
+    const isTop = rows[at - 1]?.line !== row.line - 1 && rows[at + 1]?.line === row.line + 1;
+    const text = isTop && countFilledCells(row) === 1 ? joinCells(row.cells) : "";
+    const stem = /^(.+)\s(?:\p{L}|\d\S{0,3}):?$/u.exec(text)?.[1];
+    if (stem) linesByStem.set(stem, [...(linesByStem.get(stem) ?? []), row.line]);
+  }
+  return new Set([...linesByStem.values()].filter((lines) => lines.length > 1).flat());
+}
+
 /**
  * Returns the entries from the first name on. A row without a student is there too, unwanted. Rows
  * with one name are one entry if their ids agree, or in a meeting's log if none differs.
@@ -130,11 +142,13 @@ export function extractEntries(rows: Rows, layout: Layout): NameEntry[] {
   const body = rows.filter(({ line, hidden }) => line >= layout.from && (layout.hidden || !hidden));
   const entries: NameEntry[] = [];
   const byName = new Map<string, NameEntry[]>();
+  const titles = findBlockTitles(rows);
   const starts = listBlockStarts(layout);
   const blocks = starts.length > 0 ? splitBlocks(body, starts) : [body];
   for (const table of blocks.flatMap((block) => splitTables(block, layout))) {
     for (const found of readTable(table)) {
       const entry = { ...found, place: entries.length };
+      if (titles.has(entry.line)) Object.assign(entry, { wanted: false, odd: true });
       const namesakes = byName.get(normalizeName(entry.name)) ?? [];
       const earlier = namesakes.find(({ ids }) => {
         const agreements = compareIds(ids, entry.ids);
