@@ -141,7 +141,7 @@ def _normalize_typing(given: str) -> str:
     text = re.sub("[²³¹⁰-ⁿ]+", lambda run: run[0] if run[0][-1] in "⁺⁻" else f"^{run[0]}", given)
     text = re.sub("[¼-¾⅐-⅞]", r" \g<0>", text).replace("´", "'")
     text = "".join(map(_replace_character, unicodedata.normalize("NFKC", text)))
-    text = re.sub(r"\^[({]([-+]?\d+|\d*[-+]|[a-z])[)}]", r"^\1", text.replace("''", '"'))
+    text = re.sub(r"\^[({]([-+]?\d+|\d*[-+]|-?[a-z])[)}]", r"^\1", text.replace("''", '"'))
     return " ".join(text.split())
 
 

@@ -48,7 +48,7 @@ export function normalizeTyping(text: string): string {
     .normalize("NFKC")
     .replace(/[^ -~]/gu, replaceCharacter)
     .replaceAll("''", '"')
-    .replace(/\^[({]([-+]?\d+|\d*[-+]|[a-z])[)}]/g, "^$1")
+    .replace(/\^[({]([-+]?\d+|\d*[-+]|-?[a-z])[)}]/g, "^$1")
     .replace(/\s+/g, " ")
     .trim();
 }
