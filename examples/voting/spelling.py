@@ -52,7 +52,7 @@ _HYPHEN: Final = re.compile(
     f"(?<={_LETTER}{{3}})-(?={_LETTER}|\\d)|(?<={_LETTER})-(?={_LETTER}{{3}})"
 )
 """A hyphen beside a word of three letters. That of ``a-b`` is a minus."""
-_AMOUNT: Final = re.compile(r"(.*[$=¢-¥฿₠-₿]|)(-?\d+[.,]\d+)([$%a-z\xa2-\uffff]\D*\d?|)")
+_AMOUNT: Final = re.compile(r"(.*[$=¢-¥฿₠-₿]|)(-?\d*[.,]\d+)([$%a-z\xa2-\uffff]\D*\d?|)")
 """One number with its currency or unit. That of ``Python 3.10`` has neither."""
 _THOUSANDS: Final = re.compile(r"[1-9]\d{0,2}\.\d\d0")
 """A number whose final zero may be no decimal: ``1.500`` is 1500 in German."""
@@ -93,7 +93,9 @@ def _fold_further(answer: str, *, strict: bool) -> str:
         return text
     text = _remove_spaces(_HYPHEN.sub(" ", text.replace("ة", "ه").replace("ى", "ي")))
     amount = _AMOUNT.fullmatch(text)
-    return amount[1] + _normalize_decimal(amount[2]) + amount[3] if amount else text
+    if not amount:
+        return text
+    return amount[1] + _normalize_decimal(re.sub("^-?(?=[.,])", r"\g<0>0", amount[2])) + amount[3]
 
 
 def _has_wrong_accent(typed: str, accepted: str) -> bool:

@@ -18,7 +18,7 @@ const UNIT_POWER =
 /** What precedes and follows a hyphen beside a word of three letters. That of `a-b` is a minus. */
 const AROUND_HYPHEN = new RegExp(`${LETTER}{3}\n(?:${LETTER}|\\d)|${LETTER}\n${LETTER}{3}`);
 /** One number with its currency or unit. That of `Python 3.10` has neither. */
-const AMOUNT = /^(.*[$=¢-¥฿₠-₿]|)(-?\d+[.,]\d+)([$%a-z\xa2-\uffff]\D*\d?|)$/u;
+const AMOUNT = /^(.*[$=¢-¥฿₠-₿]|)(-?\d*[.,]\d+)([$%a-z\xa2-\uffff]\D*\d?|)$/u;
 /** A number whose final zero may be no decimal: `1.500` is 1500 in German. */
 const THOUSANDS = /^[1-9]\d{0,2}\.\d\d0$/;
 /** The dot of `St. Louis`, `Ph.D` or `a.m.`, but not that of `os.path`. */
@@ -39,7 +39,8 @@ function foldFurther(answer: string, strict: boolean): string {
   if (strict) return text;
   return removeSpaces(replaceHyphens(text.replaceAll("ة", "ه").replaceAll("ى", "ي"))).replace(
     AMOUNT,
-    (_, before: string, number: string, after: string) => before + normalizeDecimal(number) + after,
+    (_, before: string, number: string, after: string) =>
+      before + normalizeDecimal(number.replace(/^-?(?=[.,])/, "$&0")) + after,
   );
 }
 
