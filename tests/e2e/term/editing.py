@@ -144,6 +144,13 @@ async def write_questions_that_give_their_answers_away(school):
     await school.press_label("Duplicate")
     await expect(strict).to_be_checked()
     await school.press("save-poll")
+    await expect(get("edit-poll")).to_have_count(2)
+    await get("edit-poll").last.click()
+    await expect(strict).to_be_checked()
+    await school.press_label("Duplicate")
+    await question.fill("What are mothers in German?")
+    await expect(strict).not_to_be_checked()
+    await school.press("save-poll")
 
     await expect(question).to_have_value("")
     await school.page.locator('[data-testid="kind"][data-kind="number"]').check()
@@ -153,7 +160,7 @@ async def write_questions_that_give_their_answers_away(school):
     await expect(get("preview").get_by_text("The form of the number counts")).to_be_visible()
     await school.check_access("giveaway-number")
     await school.press("save-poll")
-    assert await list_strictness(school, lesson, 3) == [False, True, True]
+    assert await list_strictness(school, lesson, 4) == [False, True, False, True]
 
 
 @chapter.add_step
@@ -163,12 +170,13 @@ async def import_questions_that_give_their_answers_away(school):
     files = {f"own.{end}": (await school.save(one)).decode() for end, one in handles.items()}
     files["typed.txt"] = (
         "1. Is it Rome or Paris?\nAnswer: Paris\n\n2. Add the accent: cafe\nAnswer: café\n\n"
-        "3. Write 3/8 as a decimal.\nAnswer: 0.375\n"
+        "3. Which metal is in a tin can?\nAnswer: Tin\n\n"
+        "4. Write 3/8 as a decimal.\nAnswer: 0.375\n"
     )
     for name, text in files.items():
         before = await school.get("lessons").input_value()
         await school.import_file(name, text)
         await expect(school.get("lessons")).not_to_have_value(before)
         lesson = await school.get("lessons").input_value()
-        assert await list_strictness(school, lesson, 3) == [False, True, True], name
+        assert await list_strictness(school, lesson, 4) == [False, True, False, True], name
         await school.page.locator("#notice-close").click()

@@ -2,6 +2,7 @@
 
 import { computed, signal } from "@preact/signals";
 import { t } from "/lib/words.js";
+import { findGiveaway } from "../model/giveaway";
 import { abbreviateQuestion, listQuestions } from "../model/lessons";
 import { send, state } from "../model/server";
 import { showDialog } from "../ui/dialog";
@@ -59,6 +60,9 @@ function openDraftAfter(id: string, content: ReturnType<typeof createBlankDraft>
  */
 export function duplicateQuestion(): void {
   const { id, lesson } = openedDraft.value;
-  openDraftAfter(id, { ...createBlankDraft(lesson), draft: draft.value });
+  const { strict, ...rest } = draft.value;
+  // A tick that a giveaway explains must go when the copy gets another text.
+  const copy = strict && findGiveaway(draft.value) ? rest : draft.value;
+  openDraftAfter(id, { ...createBlankDraft(lesson), draft: copy });
   changeFields({}); // stores the draft
 }

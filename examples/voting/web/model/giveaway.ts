@@ -18,20 +18,10 @@ const TOKEN = new RegExp(
   String.raw`(?:\p{Nd}[.,](?=\p{Nd})|(?![${UNSPACED}])[\p{L}\p{M}\p{N}])+|\S\p{M}*`,
   "gu",
 );
-/** A text in quotes, emphasis or code, or the last line or what follows the last colon. */
-const CITATION =
-  /(?:^|[^\p{L}\p{N}])(?:["'“”„‘‚«»]|[*`]+) ?([^"“”«»*`\n]+?) ?(?:["'“”‘’«»]|[*`]+)(?![\p{L}\p{N}])|[:\n] *([^:\n"“„«*`]+)$/gu;
 const SENTENCE_START = /(?:^|[.!?\n])[^\p{L}\p{N}]*$/u;
-const SENTENCE_END = /[.!?:;؟](?:\s|$)|[\n。？：]/;
-/**
- * The word "or". Nothing else tells "Is it Rio or Brasilia?" from "What is the plural of Mutter?".
- * The Dutch one is missing, since it is the English "of".
- */
-const OR =
-  /\s(?:or|oder|o|u|ou|oppure|eller|eða|tai|vai|või|czy|lub|albo|nebo|alebo|ali|ili|sau|vagy|veya|atau|hoặc|или|чи|або|ή|או|[أا][وم]|یا)(?=\s)/giu;
-/** What parts an item from the one before. An article or a preposition may follow it. */
-const ITEM_START = /[,/] *(?:\p{L}+[ '’])?[^\p{L}\p{N}]*$/u;
-const ITEM_END = /^[^\p{L}\p{N}]*[,/]/u;
+/** How the pages' languages speak of capital and small letters, but not of a country's capital. */
+const ABOUT_CAPITALS =
+  /capitali[sz](?:e|ing|ation)|capital letter|\b(?:a capital|capitals)\b(?! (?:of|cit|d[aeo]\b))|(?:upp|low)er.?case|small letter|(?:gro(?:ß|ss)|klein) ?(?:(?:ge|zu)?schr|buchst)|schreib.* (?:gro(?:ß|ss)|klein)[.!?]|ma[jy][uú]scul|min[uú]scul|حرو?ف\S* (?:ال)?(?:كبير|صغير)/iu;
 
 const DIGITS = String.raw`\p{Nd}{1,3}(?:[ \u00a0\u202f]\p{Nd}{3})+(?!\p{Nd})|\p{Nd}+(?:[.,٫'’]\p{Nd}+)*`;
 const POWER = String.raw`10 ?(?:\^ ?\(?[-−+]?\d+\)?|[⁻⁺]?[⁰¹²³⁴-⁹]+)`;
@@ -105,38 +95,12 @@ const removeFullStop = (answer: string): string =>
 const isSymbol = (text: string): boolean =>
   /\p{Ll}\p{Lu}/u.test(text) || /^(\p{L})\1$/iu.test(text);
 
-/** Whether the question is about just these words: "Write 'paris' properly". */
-function isCited(question: string, text: string): boolean {
-  const [only, other] = Array.from(question.matchAll(CITATION), (one) => one[1] ?? one[2] ?? "");
-  return only !== undefined && other === undefined && isSpellingOf(only.trim(), text);
-}
-
-/** Returns what precedes and follows a passage in its sentence. A colon begins a new one. */
-function splitSentence(text: string, { text: own, at }: Passage): [string, string] {
-  const before = text.slice(0, at).split(SENTENCE_END).at(-1) ?? "";
-  const [after = ""] = text.slice(at + own.length).split(SENTENCE_END);
-  return [before, after];
-}
-
-/** Whether a passage is an item of a choice: "a fish or a mammal", "Rio, Lima, Quito". */
-function isAlternative(text: string, passage: Passage): boolean {
-  const [before = "", after = ""] = splitSentence(text, passage).map((one) => one.replace(OR, "/"));
-  return /\/|,.*,/.test(before + after) && (ITEM_START.test(before) || ITEM_END.test(after));
-}
-
-/**
- * Whether a question asks for the capitals in which a passage differs from the answer. If it has
- * students pick words from a text or a list, the answer's capitals are a matter of style.
- */
-function isAboutCapitals(question: string, text: string, passage: Passage, answer: string) {
-  const sentence = splitSentence(text, passage).join("").replace(OR, "/");
-  if (!/\p{L}/u.test(sentence) || isCited(question, passage.text)) return true;
-  // The "a" of a question is not vitamin A.
-  if (answer.length === 1) return false;
-  const isAsking = /[?？؟]/.test(text);
-  const isOneSentence = text.split(SENTENCE_END).filter((one) => /\p{L}/u.test(one)).length === 1;
-  if (isOneSentence) return !isAsking || !/[,/]/.test(sentence);
-  return !isAsking && /\p{Lu}/u.test(answer) && passage.text.slice(1) !== answer.slice(1);
+/** Whether a text has capitals that no style of writing keys explains: `I live in London`. */
+function hasOwnCapitals(text: string): boolean {
+  const words = text.match(/\p{L}[\p{L}\p{M}]*/gu) ?? [];
+  // Title Case leaves out words as short as "of" and "the".
+  const isTitle = words.every((word) => /^(?:\p{Lu}\P{Lu}*|\p{Ll}{1,3})$/u.test(word));
+  return !isTitle && /\p{Ll}/u.test(text) && /\p{Lu}/u.test(words.join("").slice(1));
 }
 
 /** Whether a passage is a symbol that the answer's capitals would change. */
@@ -145,6 +109,11 @@ function isOtherSymbol(text: string, passage: Passage, answer: string): boolean 
   const isFormula = /^\p{Lu}{2}$/u.test(passage.text) && !/\p{Lu}{3}/u.test(text);
   return isFormula || [passage.text, answer].some(isSymbol);
 }
+
+/** Whether at most one word parts two passages of a sentence. */
+const isJustBefore = (text: string, first: Passage, second: Passage): boolean =>
+  first.at < second.at &&
+  /^[^\p{L}.!?]*\p{L}*[^\p{L}.!?]*$/u.test(text.slice(first.at + first.text.length, second.at));
 
 function findCopiedWords(question: string, answers: string[]): string | undefined {
   const text = removeEmphasis(question);
@@ -159,16 +128,21 @@ function findCopiedWords(question: string, answers: string[]): string | undefine
     isRight({ ...one, text: one.text.replace(/\p{L}/u, (first) => first.toLowerCase()) });
   for (const answer of answers) {
     const passages = findSpellings(tokens, text, answer);
-    // "Mütter or Mutter?" is a choice between spellings.
-    const isBesideAnswer =
+    // A sentence's first capital says nothing, unless the word comes again at once: "Paris or paris?"
+    const isBothWays = (one: Passage) =>
       answer.length > 1 &&
-      passages.some((one) => isRight(one) && (!beginsSentence(one) || isAlternative(text, one)));
+      passages.some(
+        (other) => isRight(other) && (!beginsSentence(other) || isJustBefore(text, other, one)),
+      );
     const copied = passages.find((one) => {
       if (isRight(one) || (beginsSentence(one) && isRightInLowerCase(one))) return false;
-      const hasSameLetters = isExact(one.text.toLowerCase(), answer.toLowerCase());
-      if (isBesideAnswer || (hasSameLetters && isOtherSymbol(text, one, answer))) return true;
-      if (isAlternative(text, one)) return false;
-      return !hasSameLetters || isAboutCapitals(question, text, one, answer);
+      return (
+        !isExact(one.text.toLowerCase(), answer.toLowerCase()) ||
+        isOtherSymbol(text, one, answer) ||
+        isBothWays(one) ||
+        (hasOwnCapitals(answer) && one.text.slice(1) !== answer.slice(1)) ||
+        ABOUT_CAPITALS.test(text)
+      );
     });
     if (copied) return copied.text;
   }
@@ -186,12 +160,16 @@ const listPercentages = (text: string): string[] =>
     }),
   );
 
+/** Returns the whole number that digits may mean. A question need not be in the browser's language. */
+const readWhole = (digits: string): number | undefined =>
+  [...readings(digits, "", "."), ...readings(digits, "", ",")]
+    .sort((one, other) => other - one)
+    .find(Number.isInteger);
+
 /** Returns a question's numbers and percentages, and the quotient of any two whole numbers. */
 function listSums(question: string): string[] {
   const text = removeEmphasis(question);
-  const wholes = (text.match(new RegExp(DIGITS, "gu")) ?? [])
-    .slice(0, MOST_NUMBERS)
-    .map((one) => readings(one).find(Number.isInteger));
+  const wholes = (text.match(new RegExp(DIGITS, "gu")) ?? []).slice(0, MOST_NUMBERS).map(readWhole);
   const quotients = wholes.flatMap((above, at) =>
     wholes.flatMap((below = 0, other) =>
       above !== undefined && below > 1 && other !== at ? `${above}/${below}` : [],
