@@ -64,3 +64,28 @@ async def test_a_copied_answer_loses_its_mark_and_the_phone_says_why(hall):  # n
     await expect(verdict).to_contain_text(WHY)
     await teacher.get_by_test_id("correct").first.click()
     await expect(teacher.get_by_test_id("correct-strict")).to_be_checked()
+
+
+async def test_the_lists_have_the_answers_of_an_earlier_round(hall):  # noqa: F811
+    teacher = await hall.open(presenter=True)
+    await teacher.get_by_test_id("to-edit").click()
+    await teacher.locator('[data-testid="kind"][data-kind="short"]').click()
+    await teacher.get_by_test_id("new-question").fill("Summer, in French?")
+    await teacher.get_by_test_id("new-accepted").first.fill("été")
+    await teacher.get_by_test_id("create-poll").click()
+    await expect(teacher.locator("#stage")).to_contain_text("Summer")
+    read_current = "import('/ftweb/client.js').then(m => m.connect()).then(c => c.state.current)"
+    first = await teacher.evaluate(read_current)
+    await hall.crowd([[vote(first, one)] for one in ("ete", "étée")])
+    await expect(teacher.locator("#stage")).to_contain_text("étée")
+    second = (await hall.do("ask_again", poll_id=first))["poll_id"]
+    await expect(teacher.locator("#stage")).not_to_contain_text("étée")
+    await hall.crowd([[vote(second, "été")]])
+    await teacher.get_by_test_id("next").filter(has_text="Reveal").click()
+    await expect(teacher.get_by_test_id("near-misses").locator("bdi")).to_have_text(["étée"])
+    await teacher.get_by_label("Refuse: ete").click()
+    await teacher.get_by_test_id("to-results").click()
+    results = teacher.get_by_test_id("results")
+    await expect(results.get_by_label("Don’t refuse: ete")).to_be_visible()
+    await results.get_by_label("Accept: étée").click()
+    await expect(results.get_by_label("Don’t accept: étée")).to_be_visible()

@@ -9,6 +9,7 @@ import { covered, keptOpenId, shownId, shownPoll } from "../model/scene";
 import { lesson, createTag, send, sendInRun, state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
+import { listCountedRounds, listOfferedAnswers } from "../results/counted-answers";
 import { tallyAnswers } from "../results/marks";
 import { NearMissList } from "../results/near-miss-list";
 import { Button, Switch } from "../ui/controls";
@@ -70,12 +71,16 @@ export function Tools(): VNode {
   );
 }
 
-/** Offers to accept or refuse answers on the screen, once the right one is revealed. */
+/** Offers to accept or refuse the answers that count or are on the screen, after the reveal. */
 function NearMisses(): VNode | null {
   const [id, poll] = [shownId.value, shownPoll.value];
-  return id && poll && !covered.value ? (
-    <NearMissList id={id} poll={poll} tally={tallyAnswers} />
-  ) : null;
+  if (!id || !poll?.right || covered.value) return null;
+  const { right } = poll;
+  // All rounds have one key, but an earlier one may not have been revealed.
+  const others = listCountedRounds({ polls: state.value.polls, names: lesson.value.names }, id)
+    .filter((one) => one.id !== id)
+    .map((one) => ({ id: one.id, poll: { ...one.poll, right } }));
+  return <NearMissList {...listOfferedAnswers([{ id, poll }, ...others], tallyAnswers)} />;
 }
 
 async function takeQuestions(on: boolean): Promise<void> {

@@ -3,19 +3,35 @@
 
 import { signal } from "@preact/signals";
 import type { VNode } from "preact";
-import { credit, isRefusal, isRefusedBy, isTyped, REFUSED, TOLERATED } from "/lib/marks.js";
+import {
+  credit,
+  isRefusal,
+  isRefusedBy,
+  isTyped,
+  isWrittenAs,
+  readEntry,
+  REFUSED,
+  TOLERATED,
+} from "/lib/marks.js";
+import { same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { Button } from "../ui/controls";
 import { sendCorrection } from "./apply-correction";
 import type { CorrectionTarget } from "./apply-correction";
+import { isSameTask } from "./counted-answers";
 import { offerCorrection } from "./offer-correction";
 import { hasOtherClasses } from "./other-classes";
 
+interface SentKey {
+  commitments: Set<string | undefined>;
+  right: string[];
+}
+
 /**
- * The key that was sent last. The screen lags behind quick clicks, so each builds on the one
- * before.
+ * The keys of one question that were sent last, by sitting. The screen lags behind quick clicks, so
+ * each builds on the one before.
  */
-let lastSent = { target: "", commitments: new Set<string | undefined>(), right: [""] };
+let lastSent = { target: "", keys: new Map<string | undefined, SentKey>() };
 let queue = Promise.resolve();
 
 /**
@@ -24,7 +40,8 @@ let queue = Promise.resolve();
  */
 const unshared = signal<{ target: string; answer: string; before: Poll; after: Poll } | null>(null);
 
-const formatTarget = ({ run, id }: CorrectionTarget): string => `${run?.id} ${id}`;
+const formatTarget = ({ run, id, poll }: CorrectionTarget): string =>
+  `${run?.id} ${poll.first ?? id}`;
 
 /** Makes the next click build on the key on the screen. */
 export function forgetAccepted(): void {
@@ -48,26 +65,51 @@ const removeAnswer = (poll: Poll, right: string[], answer: string): string[] =>
 const removeRefusal = (poll: Poll, right: string[], answer: string): string[] =>
   right.filter((one) => !isRefusedBy(poll, answer, one));
 
-type KeyChange = (right: string[]) => string[];
+type KeyChange = (poll: Poll, right: string[]) => string[];
+
+/** Returns the question as each sitting had it. Their keys may differ, so each is changed apart. */
+function listSittings(target: CorrectionTarget): CorrectionTarget[] {
+  const id = target.poll.first ?? target.id;
+  return (
+    target.run?.sittings?.flatMap((run) => {
+      const poll = run.polls[id];
+      return poll?.right && isSameTask(poll, target.poll) ? { run, id, poll } : [];
+    }) ?? [target]
+  );
+}
+
+/** Returns a sitting's newest key. One that was changed in another way replaces what was sent. */
+function findSentKey({ run, poll }: CorrectionTarget): SentKey {
+  const known = lastSent.keys.get(run?.id);
+  if (known?.commitments.has(poll.commitment)) return known;
+  const key = { commitments: new Set([poll.commitment]), right: poll.right ?? [] };
+  lastSent.keys.set(run?.id, key);
+  unshared.value = null;
+  return key;
+}
+
+async function changeSitting(sitting: CorrectionTarget, change: KeyChange): Promise<void> {
+  const key = findSentKey(sitting);
+  const right = change(sitting.poll, key.right);
+  if (same(right, key.right)) return;
+  const { question, options, weight = 1 } = sitting.poll;
+  key.commitments.add(await sendCorrection(sitting, { question, options, weight }, right));
+  key.right = right;
+}
 
 async function updateKey(
-  { run, id, poll }: CorrectionTarget,
+  shown: CorrectionTarget,
   answer: string,
   change: KeyChange,
 ): Promise<void> {
-  const target = formatTarget({ run, id, poll });
-  if (lastSent.target !== target || !lastSent.commitments.has(poll.commitment)) {
-    lastSent = { target, commitments: new Set([poll.commitment]), right: poll.right ?? [] };
-    unshared.value = null;
-  }
-  const right = change(lastSent.right);
-  const { question, options, weight = 1 } = poll;
-  lastSent.commitments.add(
-    await sendCorrection({ run, id, poll }, { question, options, weight }, right),
-  );
-  const before = unshared.value?.before ?? { ...poll, right: lastSent.right };
+  const [target, { poll }, sittings] = [formatTarget(shown), shown, listSittings(shown)];
+  if (lastSent.target !== target) lastSent = { target, keys: new Map() };
+  const own = sittings.find((one) => same(one.poll.right, poll.right));
+  const now = { ...poll, right: own ? findSentKey(own).right : (poll.right ?? []) };
+  await Promise.all(sittings.map((one) => changeSitting(one, change)));
+  const { before, after } = unshared.value ?? { before: now, after: now };
+  const right = change(poll, after.right ?? []);
   unshared.value = { target, answer, before, after: { ...before, right } };
-  lastSent.right = right;
 }
 
 /** Offers what has been accepted or refused in a question to its other classes. */
@@ -88,8 +130,7 @@ export const acceptAnswer = (
   answer: string,
   accept: boolean,
 ): Promise<void> =>
-  queueChange(target, answer, (right) => {
-    const { poll } = target;
+  queueChange(target, answer, (poll, right) => {
     if (!accept) return removeAnswer(poll, right, answer);
     const rest = removeRefusal(poll, right, answer);
     return credit({ ...poll, right: rest }, answer) ? rest : [...rest, TOLERATED + answer];
@@ -100,10 +141,17 @@ export const refuseAnswer = (
   answer: string,
   refuse: boolean,
 ): Promise<void> =>
-  queueChange(target, answer, (right) => [
-    ...removeRefusal(target.poll, right, answer),
-    ...(refuse ? [REFUSED + answer] : []),
-  ]);
+  queueChange(target, answer, (poll, right) => {
+    const rest = removeRefusal(poll, right, answer);
+    if (!refuse) return rest;
+    // Another sitting may have accepted just this answer, which would outweigh the refusal.
+    const isAccepting = (one: string, at: number): boolean =>
+      at > 0 &&
+      one.startsWith(TOLERATED) &&
+      !isRefusal(one) &&
+      isWrittenAs(poll, answer, readEntry(one));
+    return [...rest.filter((one, at) => !isAccepting(one, at)), REFUSED + answer];
+  });
 
 type Props = CorrectionTarget & { answer: string };
 

@@ -23,7 +23,7 @@ export function isLenient(poll: Poll, answer: string): boolean {
   return taking.length > 0 && !taking.some((one) => isExact(poll, answer, one));
 }
 
-const hasOnlyOtherCapitals = (poll: Poll, answer: string): boolean =>
+export const hasOnlyOtherCapitals = (poll: Poll, answer: string): boolean =>
   listAccepted(poll.right ?? []).some((one) =>
     isWrittenAs(poll, answer.toLowerCase(), one.toLowerCase()),
   );

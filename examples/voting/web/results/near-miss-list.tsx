@@ -6,47 +6,34 @@ import { credit } from "/lib/marks.js";
 import { showNumber } from "/lib/numbers.js";
 import { t } from "/lib/words.js";
 import { AcceptButton, RefuseButton } from "./accept-answer";
-import type { CorrectionTarget } from "./apply-correction";
-import { listLenientAnswers } from "./lenient-answers";
-import { listNearMisses } from "./near-misses";
-
-const MOST_OFFERED = 8;
-
-export const listOffered = (poll: Poll, answers: Row[]): Row[] =>
-  listNearMisses(poll, answers).slice(0, MOST_OFFERED);
+import type { OfferedAnswer, OfferedAnswers } from "./counted-answers";
 
 function Offer({
-  poll,
-  row: { id, votes },
+  row: { id, votes, round },
   sign,
   children,
 }: {
-  poll: Poll;
-  row: Row;
+  row: OfferedAnswer;
   sign: string | false;
   children: ComponentChildren;
 }): VNode {
   return (
     <li data-answer={id}>
       {sign}
-      <bdi>{poll.kind === "number" ? showNumber(id) : id}</bdi>
+      <bdi>{round.poll.kind === "number" ? showNumber(id) : id}</bdi>
       <span class="soft">{t("votes", votes)}</span>
       {children}
     </li>
   );
 }
 
-/** `tally` counts the answers that may be shown. `alias` is a further handle of Accept. */
+/** `alias` is a further handle of Accept. */
 export function NearMissList({
-  tally,
+  near,
+  lenient,
+  run,
   alias,
-  ...target
-}: CorrectionTarget & { tally: (poll: Poll) => Row[]; alias?: string }): VNode | null {
-  const { poll } = target;
-  if (!poll.right) return null;
-  const near = listOffered(poll, tally(poll));
-  // A strict poll counts each spelling by itself.
-  const lenient = listLenientAnswers(poll, tally({ ...poll, strict: true }));
+}: OfferedAnswers & { run?: Run; alias?: string }): VNode {
   return (
     <>
       {near.length > 0 && (
@@ -54,8 +41,14 @@ export function NearMissList({
           <b>{t("nearMisses")}</b>
           <ul>
             {near.map((row) => (
-              <Offer key={row.id} poll={poll} row={row} sign={!!credit(poll, row.id) && "✓"}>
-                <AcceptButton {...target} answer={row.id} handle="accept-near-miss" alias={alias} />
+              <Offer key={row.id} row={row} sign={!!credit(row.round.poll, row.id) && "✓"}>
+                <AcceptButton
+                  {...row.round}
+                  run={run}
+                  answer={row.id}
+                  handle="accept-near-miss"
+                  alias={alias}
+                />
               </Offer>
             ))}
           </ul>
@@ -66,8 +59,8 @@ export function NearMissList({
           <b>{t("lenientAnswers")}</b>
           <ul>
             {lenient.map((row) => (
-              <Offer key={row.id} poll={poll} row={row} sign={!credit(poll, row.id) && "✗"}>
-                <RefuseButton {...target} answer={row.id} />
+              <Offer key={row.id} row={row} sign={!credit(row.round.poll, row.id) && "✗"}>
+                <RefuseButton {...row.round} run={run} answer={row.id} />
               </Offer>
             ))}
           </ul>

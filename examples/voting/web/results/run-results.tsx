@@ -2,7 +2,7 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { isTyped, listRounds, rightAnswer } from "/lib/marks.js";
+import { findRow, isTyped, listRounds, rightAnswer } from "/lib/marks.js";
 import { showRange } from "/lib/numbers.js";
 import { byVotes, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
@@ -15,11 +15,13 @@ import { undoCorrection } from "./apply-correction";
 import { ResultsByStudent } from "./by-student";
 import { ColumnNotes } from "./column-notes";
 import { askCorrection } from "./correction-dialog";
+import { isSameTask, listCountedRounds, listOfferedAnswers } from "./counted-answers";
+import type { OfferedAnswer } from "./counted-answers";
 import { translateHeadings } from "./export";
 import { Loader, loadMarkedRun } from "./loading";
 import { listAskedQuestions, listWaitingAnswers, tallyResults } from "./marks";
 import type { AskedQuestion, MarkedRun } from "./marks";
-import { listOffered, NearMissList } from "./near-miss-list";
+import { NearMissList } from "./near-miss-list";
 import { RoundChoice } from "./round-choice";
 import { formatNumber, TableHead } from "./table-parts";
 import { VerdictLine } from "./verdict";
@@ -100,6 +102,8 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
       await undoCorrection(run, id);
       forgetAccepted();
     });
+  const counted = rounds.some(({ counts }) => counts) ? listCountedRounds(run, id) : [];
+  const offered = listOfferedAnswers(counted, tallyResults);
   return (
     <article class="asked">
       <div class="row">
@@ -138,20 +142,10 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
           {t("votesAfterReveal")}
         </p>
       )}
-      {rounds
-        .filter(({ counts }) => counts)
-        .map((one) => (
-          <NearMissList
-            run={run}
-            id={one.id}
-            poll={one.poll}
-            tally={tallyResults}
-            alias="accept-result"
-          />
-        ))}
+      <NearMissList {...offered} run={run} alias="accept-result" />
       <div class="side-by-side">
         {rounds.map((one) => (
-          <AnswerTable key={one.id} run={run} question={one} />
+          <AnswerTable key={one.id} run={run} question={one} near={offered.near} />
         ))}
       </div>
     </article>
@@ -173,14 +167,22 @@ function describeRound({ poll, counts, marked, written }: AskedQuestion): string
   return poll.practice ? t("remarkPractice") : "";
 }
 
-function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestion }): VNode {
+interface TableProps {
+  run: MarkedRun;
+  question: AskedQuestion;
+  /** These have their button above the table. */
+  near: OfferedAnswer[];
+}
+
+function AnswerTable({ run, question, near }: TableProps): VNode {
   const { id, poll, round, counts } = question;
   const isUnrevealed = listRounds(run.polls, id).every((one) => run.polls[one]?.unrevealed);
   const w = translateHeadings();
   const ranking = poll.kind === "ranking";
   const rows = ranking ? tallyResults(poll).sort(byVotes) : tallyResults(poll);
-  // These have their button above the table.
-  const offered = new Set(counts ? listOffered(poll, rows).map((row) => row.id) : []);
+  const offered = new Set(
+    near.flatMap((one) => (isSameTask(one.round.poll, poll) ? findRow(poll, one.id) : [])),
+  );
   const facts = [
     round && `${w.colRound} ${formatNumber(round)}`,
     t("votes", poll.voters),
@@ -207,7 +209,7 @@ function AnswerTable({ run, question }: { run: MarkedRun; question: AskedQuestio
               )}
               {row.right && <b> ✓ {w.cellRight}</b>}
               {row.hidden && <span class="soft"> ({w.colHidden})</span>}
-              {!offered.has(row.id) && (
+              {isTyped(poll) && !offered.has(findRow(poll, row.id)) && (
                 <AcceptButton
                   run={run}
                   id={id}

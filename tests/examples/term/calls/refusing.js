@@ -5,7 +5,8 @@ import { credit, findRow, hasWrongForm } from "/lib/marks.js";
 import { readings } from "/lib/numbers.js";
 import { formatRange } from "web/model/ranges";
 import { listColumns } from "web/present/bins";
-import { refuseAnswer } from "web/results/accept-answer";
+import { acceptAnswer, refuseAnswer } from "web/results/accept-answer";
+import { listCountedRounds, listOfferedAnswers } from "web/results/counted-answers";
 import { listLenientAnswers } from "web/results/lenient-answers";
 import { loadMarkedRun } from "web/results/loading";
 import { tallyAnswers, tallyResults } from "web/results/marks";
@@ -14,7 +15,31 @@ import { exportNotes } from "../../../../static/src/questions/export/moodle-warn
 import { WRITERS } from "../../../../static/src/questions/export/writers";
 import { readFiles } from "../../../../static/src/questions/read";
 
+async function loadOffers(runId, id) {
+  const run = await loadMarkedRun(runId);
+  return { run, ...listOfferedAnswers(listCountedRounds(run, id), tallyResults) };
+}
+
 export default {
+  /** Returns both lists of Results: each answer, its votes, and whether it is shown as right. */
+  async listOffers(runId, id) {
+    const { near, lenient } = await loadOffers(runId, id);
+    const describe = (row) => [row.id, row.votes, credit(row.round.poll, row.id)];
+    return [near.map(describe), lenient.map(describe)];
+  },
+  /** Presses the buttons beside some answers in those lists, quicker than the screen. */
+  async pressOffers(runId, id, answers) {
+    const { run, near, lenient } = await loadOffers(runId, id);
+    const presses = [...near, ...lenient].filter((row) => answers.includes(row.id));
+    await Promise.all(
+      presses.map((row) => {
+        const [target, isRight] = [{ run, ...row.round }, !!credit(row.round.poll, row.id)];
+        return near.includes(row)
+          ? acceptAnswer(target, row.id, !isRight)
+          : refuseAnswer(target, row.id, isRight);
+      }),
+    );
+  },
   findRow,
   hasWrongForm,
   formatRange,
