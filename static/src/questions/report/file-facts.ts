@@ -16,6 +16,7 @@ const HABITS: Habit[] = [
   ["guessedMark", "marks", byKind],
   ["noAnswer", "noKey", byKind],
   ["guessedKind", "layout", byKind],
+  ["unsureList", "layout", asOne],
   ["quote", "quotes", asOne],
   ["gap", "numbers", asOne],
   ["badTime", "times", asOne],

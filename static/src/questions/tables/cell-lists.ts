@@ -105,7 +105,7 @@ export function countWeakItems(cell: string): number {
 /**
  * Splits the one cell that has a row's wrong options. The right answer shows what one option looks
  * like: beside "Rome, Italy", "Paris, France" is not two, nor is "July 14, 1789" beside "4 July 1776".
- * With `isHabit`, most of the column's cells are lists, so that two parts are enough.
+ * With `isHabit`, most of the column's cells are lists. Two parts are a guess even then.
  */
 export function splitWrongOptions(cell: string, right: string, isHabit: boolean): CellList {
   const { items, unsure, separator, weak } = splitList(cell);
@@ -114,7 +114,7 @@ export function splitWrongOptions(cell: string, right: string, isHabit: boolean)
   const own = separator ? splitOutsideBrackets(right, separator).length : 1;
   if (own > 1) return { items: weak || own === items.length ? whole : items, unsure: true };
   if (unsure) return { items: whole, unsure };
-  if (!weak || items.length > 2 || isHabit) return { items, unsure: false };
+  if (!weak || items.length > 2) return { items, unsure: false };
   const areAlike = items.every(({ text }) => countWords(text) === countWords(right));
-  return { items: areAlike ? items : whole, unsure: true };
+  return { items: isHabit || areAlike ? items : whole, unsure: true };
 }

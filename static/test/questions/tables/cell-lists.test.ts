@@ -51,13 +51,13 @@ test("a separator that may be part of an option is flagged", () => {
   assert.match(String(readSummaries("Question;Options;Answer\nWhich?;1,5,2,5;B")), /!unsureList/);
 });
 
-test("the other rows and the header settle a comma", () => {
+test("the other rows suggest what one comma means, and the header settles it", () => {
   const rows = [
     ["Bee", "Ant, Fly"],
     ["Oak", "Elm, Fir"],
     ["Cod", "Eel, Ray"],
   ];
-  assert.deepEqual(readWrongOptions(rows), ["Ant", "Fly"]);
+  assert.deepEqual(readWrongOptions(rows), ["Ant", "Fly", "unsureList"]);
   assert.deepEqual(readWrongOptions([["Rome", "Paris, France"]], ["Wrong answer 1"]), [
     "Paris, France",
   ]);
