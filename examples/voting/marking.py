@@ -69,7 +69,7 @@ def find_row(poll: MarkedPoll, answer: str) -> Hashable:
     row: list[object] = [_fold_as_first(poll, answer)]
     if poll["kind"] == "short" and "rules" in poll and not poll.get("strict"):
         if poll["rules"] >= 3:
-            row = [re.sub("[ !,.?¡¿]", "", fold_answer(answer.lower(), strict=True))]
+            row = [re.sub("[ !,.?¡¿0-9]", "", fold_answer(answer.lower(), strict=True))]
         row.append(fold_answer(answer))
     for entry in poll.get("right", ()):
         fits = _is_written_as if entry.startswith(REFUSED) else _is_accepted

@@ -75,7 +75,7 @@ def is_spelling_of(typed: str, accepted: str, *, strict: bool = False) -> bool:
         return given == wanted
     if _ABBREVIATION.search(typed) or _ABBREVIATION.search(accepted):
         given, wanted = (_SEPARATOR.sub(r"\1", text) for text in (given, wanted))
-    if given != wanted or _list_thousands(typed) != _list_thousands(accepted):
+    if given != wanted or _list_thousands(accepted) not in ([], _list_thousands(typed)):
         return False
     return not _has_wrong_accent(typed, accepted)
 

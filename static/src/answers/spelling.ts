@@ -89,6 +89,6 @@ export function isSpellingOf(
     .map((text) => foldFurther(text, strict))
     .map((text) => (isAbbreviated ? text.replace(SEPARATOR, "$1") : text));
   if (strict || given !== wanted) return given === wanted;
-  const hasSameZeros = listThousands(typed).join() === listThousands(accepted).join();
-  return hasSameZeros && !hasWrongAccent(typed, accepted);
+  const keepsZeros = ["", listThousands(typed).join()].includes(listThousands(accepted).join());
+  return keepsZeros && !hasWrongAccent(typed, accepted);
 }

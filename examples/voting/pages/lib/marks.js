@@ -104,7 +104,7 @@ export function findRow(poll, answer) {
   let row = [strict ? answer : fold(answer, poll)];
   if (kind === "short" && rules && !strict) {
     if (rules >= 3)
-      row = [foldAnswer(answer.toLowerCase(), { strict: true }).replace(/[ !,.?¡¿]/g, "")];
+      row = [foldAnswer(answer.toLowerCase(), { strict: true }).replace(/[ !,.?¡¿\d]/g, "")];
     row.push(foldAnswer(answer));
   }
   const fits = right.map((one) =>
