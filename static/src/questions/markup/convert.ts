@@ -56,6 +56,12 @@ export function formatCode(code: string): string {
   return longest > 0 ? `${ticks} ${code} ${ticks}` : ticks + code + ticks;
 }
 
+/** Whether a style begins or ends within a word or number, where `4*5*6` would show its stars. */
+const isWithinWord = (text: string, from: number, to: number): boolean =>
+  [from, to - 1].some((at) =>
+    /[\p{LC}\p{N}]\uFDD1[\p{LC}\p{N}]/u.test(text.slice(Math.max(0, at - 1), at + 2)),
+  );
+
 /**
  * Replaces the noncharacters that enclose a style with markup. Spaces move outside, since emphasis
  * is drawn only around words.
@@ -68,8 +74,8 @@ export function convertStylesToMarkup(text: string): string {
       (_, tex: string) => tex.trim() && `$${tex.trim().replace(/\s+/g, " ")}$`,
     )
     .replace(/([\uFDD0\uFDD1])\1/g, "")
-    .replace(/\uFDD1([^\uFDD1]*)\uFDD1/g, (_, words: string) =>
-      words.replace(/\S(?:.*\S)?/g, "*$&*"),
+    .replace(/\uFDD1([^\uFDD1]*)\uFDD1/g, (part, words: string, at: number, all: string) =>
+      isWithinWord(all, at, at + part.length) ? words : words.replace(/\S(?:.*\S)?/g, "*$&*"),
     )
     .replace(/\uFDD0([^\uFDD0]*)\uFDD0/g, (_, words: string) =>
       words.replace(/\S(?:.*\S)?/g, "**$&**"),

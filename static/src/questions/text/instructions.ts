@@ -199,9 +199,12 @@ export function addInstruction(
   // Above questions that mostly stand alone, the lines are the rules of the test.
   const isNeeded = needs[0] === true || needs.filter(Boolean).length * 2 >= group.length;
   const areSums = group.slice(0, 1).every(isBareSum);
+  // Between two that need it, "How are you?" may be one to translate too.
+  const lastInNeed = isNeeded && from >= 0 ? needs.lastIndexOf(true) : -1;
   for (const [at, question] of group.entries()) {
+    const isBetween = at < lastInNeed && question.options.length === 0;
     const depends = isNeeded && needs[at] && (from >= 0 || mayDependOn(question, first, isTitle));
-    if (!depends && !isShared && !(from >= 0 && isNamedBy(question, prose))) continue;
+    if (!depends && !isBetween && !isShared && !(from >= 0 && isNamedBy(question, prose))) continue;
     const note = createNote("instruction", question.line, first.text);
     question.notes.push({ ...note, fact: "instructions" });
     // A sum among questions of another sort may have lost its own heading.

@@ -278,3 +278,15 @@ test("a number to round is no round of a quiz", () => {
       );
   assert.equal(read("## Round 2.46 to a tenth.\n- 2.4\n- [x] 2.5").questions.length, 1);
 });
+
+test("a question between two that need the instruction is asked about too", () => {
+  const text =
+    "Translate into French.\n1. the dog\nAnswer: le chien\n2. How are you?\nAnswer: Ça va\n3. the cat\nAnswer: le chat";
+  assert.deepEqual(readDoubts(text), ["#instructions", "#instructions", "#instructions"]);
+});
+
+test("an underlined digit gets no stars in a document with headings", () => {
+  const number = run("1. Which is in 4") + run("5", '<w:u w:val="single"/>') + run("6?");
+  const file = docx([paragraph("## Digits"), paragraph(number), paragraph("Answer: 50")]);
+  assert.deepEqual(readSummaries(file), ["number: Which is in 456? | =50 !unsureFormat"]);
+});
