@@ -8,6 +8,7 @@ PRELUDE = """
 """
 
 COPIED_WORDS = [
+    ("Groß oder klein? Beim laufen wurde ihm warm.", "Laufen", "laufen"),
     ("What is the plural of Mutter?", "Mütter", "Mutter"),
     ("Mutter: what is its plural?", "Mütter", "Mutter"),
     ("What is the plural of **Mutter**?", "Mütter", "Mutter"),
@@ -89,6 +90,7 @@ HARMLESS_WORDS = [
     ("What is the plural of Mutter?",),
 ]
 COPIED_NUMBERS = [
+    ("What is 10 divided by 4?", "2.5", "10/4"),
     ("What is 84 ÷ 7?", "12", "84/7"),
     ("84 : 7 =", "12", "84/7"),
     ("What is 84 divided by 7?", "12", "84/7"),
@@ -127,6 +129,8 @@ COPIED_NUMBERS = [
     ("What is 10³?", "1000", "10³"),
 ]
 HARMLESS_NUMBERS = [
+    ("Solve 2x = 1", "0.5"),
+    ("A coin has 2 sides. How likely is heads in 1 throw?", "0.5"),
     ("What is 84 − 7?", "77"),
     ("Which is larger, 12 or 1?", "12"),
     ("3 of 4 marbles are red. Which fraction is that?", "3/4"),

@@ -25,6 +25,7 @@ def test_each_part_of_a_shape_sets_a_question_apart(tmp_path: Path) -> None:
         draft("Why?") | {"options": [{"text": one, "right": True} for one in ("a", "b", "c\nd")]},
         draft("Why?", "", kind="number"),
         draft("Why?", "", kind="number", accepted=["3"]),
+        draft("Why?", "", kind="number", accepted=["3"], strict=True),
         draft("Why?", kind="matching") | {"options": [pair, pair]},
         draft("Why?", kind="matching") | {"options": [pair, pair | {"match": "b\nc"}]},
     ]

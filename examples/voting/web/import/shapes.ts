@@ -8,11 +8,14 @@ export interface ShapedDraft {
   options: { text: string; right: boolean; match?: string | undefined }[];
   accepted?: string[] | undefined;
   explanation?: string | undefined;
+  strict?: boolean | undefined;
 }
 
 export interface Shape {
   kind: string;
   hasKey: boolean;
+  /** The import may have made it so, which changes marks. */
+  isStrict: boolean;
   options: "none" | "two" | "more";
   /** Whether the question spans several lines. */
   hasLongQuestion: boolean;
@@ -30,11 +33,12 @@ export interface ShapeGroup<Item> {
 
 const hasSeveralLines = (text = ""): boolean => text.trim().includes("\n");
 
-export function findShape({ kind, question, options, accepted }: ShapedDraft): Shape {
+export function findShape({ kind, question, options, accepted, strict }: ShapedDraft): Shape {
   const isArranged = kind === "matching" || kind === "ordering";
   return {
     kind,
     hasKey: isArranged || !!accepted?.length || options.some(({ right }) => right),
+    isStrict: !!strict,
     options: options.length === 0 ? "none" : options.length <= 2 ? "two" : "more",
     hasLongQuestion: hasSeveralLines(question),
     hasLongOption: options.some(({ text, match }) => [text, match].some(hasSeveralLines)),

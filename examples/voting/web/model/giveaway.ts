@@ -21,7 +21,7 @@ const TOKEN = new RegExp(
 const SENTENCE_START = /(?:^|[.!?\n])[^\p{L}\p{N}]*$/u;
 /** How the pages' languages speak of capital and small letters, but not of a country's capital. */
 const ABOUT_CAPITALS =
-  /capitali[sz](?:e|ing|ation)|capital letter|\b(?:a capital|capitals)\b(?! (?:of|cit|d[aeo]\b))|(?:upp|low)er.?case|small letter|(?:gro(?:ß|ss)|klein) ?(?:(?:ge|zu)?schr|buchst)|schreib.* (?:gro(?:ß|ss)|klein)[.!?]|ma[jy][uú]scul|min[uú]scul|حرو?ف\S* (?:ال)?(?:كبير|صغير)/iu;
+  /capitali[sz](?:e|ing|ation)|capital letter|\b(?:a capital|capitals)\b(?! (?:of|cit|d[aeo]\b))|(?:upp|low)er.?case|small letter|(?:gro(?:ß|ss)|klein) ?(?:(?:ge|zu)?schr|buchst)|gro(?:ß|ss) oder klein|klein oder gro|schreib.* (?:gro(?:ß|ss)|klein)[.!?]|ma[jy][uú]scul|min[uú]scul|حرو?ف\S* (?:ال)?(?:كبير|صغير)/iu;
 
 const DIGITS = String.raw`\p{Nd}{1,3}(?:[ \u00a0\u202f]\p{Nd}{3})+(?!\p{Nd})|\p{Nd}+(?:[.,٫'’]\p{Nd}+)*`;
 const POWER = String.raw`10 ?(?:\^ ?\(?[-−+]?\d+\)?|[⁻⁺]?[⁰¹²³⁴-⁹]+)`;
@@ -166,13 +166,19 @@ const readWhole = (digits: string): number | undefined =>
     .sort((one, other) => other - one)
     .find(Number.isInteger);
 
-/** Returns a question's numbers and percentages, and the quotient of any two whole numbers. */
+/**
+ * Returns a question's numbers and percentages, and the quotients of its whole numbers. One that does
+ * not come out even needs a division in the question, since 1/2 is a fair answer to "Solve 2x = 1".
+ */
 function listSums(question: string): string[] {
   const text = removeEmphasis(question);
   const wholes = (text.match(new RegExp(DIGITS, "gu")) ?? []).slice(0, MOST_NUMBERS).map(readWhole);
+  const divides = /[÷/]|\d ?: ?\d|divi[ds]|geteilt|قسم/i.test(text);
   const quotients = wholes.flatMap((above, at) =>
     wholes.flatMap((below = 0, other) =>
-      above !== undefined && below > 1 && other !== at ? `${above}/${below}` : [],
+      above !== undefined && below > 1 && other !== at && (divides || above % below === 0)
+        ? `${above}/${below}`
+        : [],
     ),
   );
   return [...new Set([...(text.match(NUMBER) ?? []), ...listPercentages(text), ...quotients])];
