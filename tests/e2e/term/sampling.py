@@ -202,20 +202,27 @@ async def refuse_guessed_blanks(school):
 async def see_that_a_question_is_strict(school):
     get = school.get
     await school.import_file("plurals.txt", PLURALS)
-    await expect(get("sample-result")).to_contain_text("It is marked strictly. “Mutter” from")
+    await expect(get("sample-result")).to_contain_text(
+        ["It is marked strictly. “Mutter” from", "Who stings?"]
+    )
     lesson = await get("lessons").input_value()
-    await school.press("shape-show")
+    await get("shape-show").first.click()
     await get("open-block").first.click()
     await get("new-strict").uncheck()
     await school.press("save-poll")
     is_strict = f"c.state._questions[c.state.lessons.{lesson}._order[0]].strict"
     await school.wait_for(f"!{is_strict}")
+    # The empty form keeps the last kind, and later steps expect the usual one.
+    await expect(get("new-question")).to_have_value("")
+    await school.page.locator('[data-testid="kind"][data-kind="single"]').check()
 
     await school.import_file("plurals.txt", PLURALS.replace("Mütter", "Mütter\nExplanation: So."))
     await school.confirm("replace-lesson")
     await expect(get("notice")).to_contain_text("It has replaced")
-    await expect(get("sample-result")).to_contain_text("Explanation: So.")
-    await expect(get("sample-result")).not_to_contain_text("strictly")
+    await expect(get("shape-count")).to_have_text(["2 questions like this"])
+    await school.press("shape-show")
+    await expect(get("result").first).to_contain_text("Explanation: So.")
+    await expect(get("result").first).not_to_contain_text("strictly")
 
 
 @chapter.add_step

@@ -88,7 +88,7 @@ function createVerdict() {
         t(verdict),
         scores?.mine && gained?.poll_id === current && !poll.isAnsweredEarlier ? t("gained", gained.mine ?? 0) : "",
         verdict === "correct" ? "" : `${t("rightAnswer")}:${describeKey(poll, poll.right)}`,
-        verdict === "wrong" && hasWrongForm(poll, earlier?.mine ?? poll.mine) ? t("wrongForm") : "",
+        ...(verdict === "wrong" && hasWrongForm(poll, earlier?.mine ?? poll.mine) ? [t("wrongForm")] : []),
         scores?.mine ? t("total", describeScore(scores.mine)) : "",
       ];
       setAttribute(element, "data-verdict", verdict);

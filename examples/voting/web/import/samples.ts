@@ -76,13 +76,14 @@ function mapUnusedLines({ blocks }: ImportOutcome): Map<number, Accounted> {
 
 /** Tells a stored question's shape without opening its key, which would take long for 500. */
 function outlineQuestion(stored: Question): ShapedDraft {
-  const { kind, question, options, targets, commitment } = stored;
+  const { kind, question, options, targets, commitment, strict } = stored;
   const match = targets?.find((one) => one.includes("\n"));
   return {
     kind,
     question,
     options: options.map((text) => ({ text, right: false, match })),
     accepted: commitment ? [commitment] : [],
+    strict,
   };
 }
 
