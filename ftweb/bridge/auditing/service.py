@@ -32,7 +32,8 @@ from ftweb.bridge.auditing.storage import load_ledger, save_ledger
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.data.checked import LEDGER_SECONDS
-from ftweb.bridge.data.upgrade import mark_as_settled_work, save_upgrade_copy
+from ftweb.bridge.data.settled import mark_as_settled_work
+from ftweb.bridge.data.upgrade import save_upgrade_copy
 from ftweb.bridge.finding.takeover import is_just_rescued
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.sqlite import SqliteStorage

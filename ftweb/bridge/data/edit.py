@@ -21,7 +21,8 @@ from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE, make_private
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.migrate import run_migrations
-from ftweb.bridge.data.upgrade import mark_as_settled_work, save_upgrade_copy
+from ftweb.bridge.data.settled import mark_as_settled_work
+from ftweb.bridge.data.upgrade import save_upgrade_copy
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol.stamps import Stamp

@@ -26,7 +26,7 @@ from ftweb.bridge.base.config import BRIDGE_ID_FILE, IDENTITY_FILE, load_bridge_
 from ftweb.bridge.base.private import DATABASE_FILE, write_private
 from ftweb.bridge.data.database import Database, read_database
 from ftweb.bridge.data.label import LABEL_FILE
-from ftweb.bridge.data.upgrade import mark_as_settled_work
+from ftweb.bridge.data.settled import mark_as_settled_work
 from ftweb.bridge.replica.bootstrap import EPOCH_FILE, NODES_FILE, RecordFiles, last_epoch
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError

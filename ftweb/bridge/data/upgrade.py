@@ -13,15 +13,11 @@ A site's data is upgraded in its log instead, once a majority is there (:mod:`.s
 
 from __future__ import annotations
 
-import dataclasses
 import logging
 import tempfile
 import time
-from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-
-from msgspec.structs import replace
 
 from ftweb.app import Machine
 from ftweb.app.api.loader import uses_disk
@@ -38,7 +34,6 @@ from ftweb.bridge.data.copies import COPIES, start_expiry
 from ftweb.bridge.data.migrate import run_migrations, run_upgrades
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
-from ftweb.raft.snapshot import checksum
 from ftweb.rejoin.genesis import apply_log, is_site
 from ftweb.replica.storage import Saved
 
@@ -130,27 +125,6 @@ def upgrade_data(config: BridgeConfig, disk_for: str, data: AppData) -> list[str
         if disk.files and disk.files != data.disk.files:
             changes.append("The app's import has changed its database or files.")
     return changes
-
-
-def mark_as_settled_work(first: Saved, change: Callable[[Machine], None] | None = None) -> Saved:
-    """Return the start of an epoch, marked as having one more change that is past merging.
-
-    This is for data that a person has replaced. No merge could replay that, so it counts as settled
-    work. ``change`` makes that change, unless ``first`` has it already.
-    """
-    snapshot, machine = first.snapshot, Machine()
-    assert snapshot is not None
-    machine.restore(snapshot.data)
-    if change is not None:
-        change(machine)
-    lineage, position = machine.lineage, (first.epoch, snapshot.last_term, snapshot.last_index)
-    mark = lineage.work.last.followed_by(position, int(time.time() * 1000))
-    lineage.work = replace(lineage.work, last=mark, finished=mark)
-    lineage.settle(first.epoch)
-    data = machine.snapshot()
-    return dataclasses.replace(
-        first, snapshot=replace(snapshot, data=data, checksum=checksum(data))
-    )
 
 
 def save_upgrade_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
