@@ -24,8 +24,8 @@ from playwright.async_api import Browser, expect
 from shared.results import finish, machine, say
 
 from ftweb.app import Machine, load_app
+from ftweb.bridge.backups.backup import write_backup
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.replica.bootstrap import make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.rejoin.genesis import build_epoch

@@ -14,7 +14,7 @@ has of it.
   number in a gap, or beyond the end of the log, comes from another branch.
 - **Work** is a request that has changed something. Elections, presence, jobs and automatic messages
   are not work, since any branch has them by itself. Work decides which history survives when two
-  meet (:mod:`ftweb.rejoin.verdict`).
+  meet (:mod:`ftweb.rejoin.survivor`).
 """
 
 from __future__ import annotations

@@ -20,7 +20,7 @@ from ftweb.epochs import (
     generation_of,
     next_epoch,
 )
-from ftweb.rejoin.verdict import LEAVES, Verdict, is_awaited, judge, should_begin_epoch
+from ftweb.rejoin.survivor import LEAVES, Verdict, is_awaited, judge, should_begin_epoch
 
 
 @dataclass(frozen=True)

@@ -9,14 +9,19 @@ Each part imports only from those below it::
     web          the routes: everything that answers at the bridge's port
     status/      health, metrics, and the notices and advice that a presenter sees
     archivist    encrypts what an app archives, and saves it as a file
-    reading/     lets a presenter's page read a backup, or data that was set aside
-    finding/     lets pages find the bridge at a new address, and takes a lesson over from them
+    auditing/    has the host's results checked, and acts on a difference
+    rescue/      takes a lesson over from the phones
+    finding/     lets pages find the bridge at a new address
+    notices/     what presenters are told about merges, rescues and wrong results
+    maintenance/ checks, upgrades and edits the data directory as a whole
+    backups/     backups, dated copies and data that was set aside
+    ledger/      the auditor's process, and its ledger on disk
     member       the bridge's replica and relay, through all epochs
     dev/         live reload and simulated devices, for ``ftweb dev``
     group/       other bridges of the same server, and the links to them
     http/        passes HTTP and WebSockets to a tab
     files/       shared files, stored as chunks
-    data/        the data directory as a whole: checks, dated copies, backups and upgrades
+    data/        reads the data directory, and saves the small files in it
     pages/       the files that browsers load, with their headers
     sockets/     the sockets of pages and scripts: joining, limits and the reading loop
     replica/     the replica's storage in SQLite, and its start

@@ -27,23 +27,23 @@ from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.access.started import Started, describe
 from ftweb.bridge.access.trusted_origins import read_trusted_origins
 from ftweb.bridge.auditing.service import Auditing
+from ftweb.bridge.backups.copies import Copier
+from ftweb.bridge.backups.download import BackupDownload
+from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.bridge.base.private import make_private
 from ftweb.bridge.base.time_zone import find_time_zone
-from ftweb.bridge.data.check import check_database
-from ftweb.bridge.data.copies import Copier
-from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.data.hosting import load_order, save_order, sign_order
-from ftweb.bridge.data.set_aside import FolderKeeper
-from ftweb.bridge.data.site_editor import SiteEditor
-from ftweb.bridge.data.upgrade import open_records
 from ftweb.bridge.dev.playground import Playground
 from ftweb.bridge.group.group import BridgeGroup, local_names
 from ftweb.bridge.group.twins import renew_bridge_id
 from ftweb.bridge.group.updater import AppUpdater, Installer
+from ftweb.bridge.maintenance.check import check_database
+from ftweb.bridge.maintenance.site_editor import SiteEditor
+from ftweb.bridge.maintenance.upgrade import open_records
 from ftweb.bridge.member import Member
 from ftweb.bridge.native_host import run_native_host
 from ftweb.bridge.pages import host_page

@@ -1,8 +1,8 @@
 """Edits an app's databases and folders from one of several machines, whose bridge is stopped.
 
 That machine's data may be behind. So it takes part for a moment, without serving anybody: it dials
-the others, catches up, and logs the change (:mod:`ftweb.bridge.data.site_editor`). One of only two
-machines goes on alone if the other does not answer, as after any restart.
+the others, catches up, and logs the change (:mod:`ftweb.bridge.maintenance.site_editor`). One of
+only two machines goes on alone if the other does not answer, as after any restart.
 """
 
 from __future__ import annotations
@@ -14,13 +14,13 @@ from collections.abc import AsyncIterator, Callable
 
 from ftweb.app.disk.image import DiskImage
 from ftweb.bridge.access.security import AllowedHosts
+from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.data.check import check_database
-from ftweb.bridge.data.set_aside import FolderKeeper
-from ftweb.bridge.data.site_editor import Outcome, SiteEditor
 from ftweb.bridge.group.group import BridgeGroup
+from ftweb.bridge.maintenance.check import check_database
+from ftweb.bridge.maintenance.site_editor import Outcome, SiteEditor
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity, next_start
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -32,7 +32,7 @@ from ftweb.relay.identity import RelayInfo
 async def edit_site(
     config: BridgeConfig, change: Callable[[DiskImage], DiskImage], *, ends_logins: bool = False
 ) -> Outcome:
-    """Do for a site what :func:`ftweb.bridge.data.edit.edit_disk` does for one machine.
+    """Do for a site what :func:`ftweb.bridge.maintenance.edit.edit_disk` does for one machine.
 
     Raises:
         FtwebError: the change cannot be made, or too few machines answer (``no_majority``).

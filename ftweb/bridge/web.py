@@ -12,13 +12,13 @@ from ftweb.bridge.access.security import VERDICTS_PATH, AllowedHosts, App, Secur
 from ftweb.bridge.archivist import Archivist
 from ftweb.bridge.auditing.endpoint import VerdictsEndpoint
 from ftweb.bridge.auditing.service import Auditing
+from ftweb.bridge.backups.download import BackupDownload
+from ftweb.bridge.backups.endpoint import BackupReading
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.printed import Printed
-from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.dev.playground import Playground
 from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
-from ftweb.bridge.finding.catch_up import CatchUp
 from ftweb.bridge.finding.endpoint import FindEndpoint
 from ftweb.bridge.group.links import LINK_PATH, LinkEndpoint
 from ftweb.bridge.group.outdated import refuse_outdated_bridges
@@ -35,7 +35,7 @@ from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.pages.bundle_access import guard_bundle
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.bridge.pages.sharing import shared_with_pages
-from ftweb.bridge.reading.endpoint import BackupReading
+from ftweb.bridge.rescue.catch_up import CatchUp
 from ftweb.bridge.sockets.clients import Sockets
 from ftweb.bridge.status.advice import Advice
 from ftweb.bridge.status.data_size import SizeWarnings

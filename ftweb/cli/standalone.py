@@ -90,7 +90,7 @@ def _vote() -> None:
     # Imported late: the process that checks an app must not load the bridge.
     from ftweb.bridge.base.app_in_bridge import import_app_here
     from ftweb.bridge.base.lock import try_lock
-    from ftweb.bridge.data.check import load_keys
+    from ftweb.bridge.maintenance.check import load_keys
     from ftweb.cli.builtin import built_in_apps
     from ftweb.cli.data.adopt import find_data_dir
     from ftweb.cli.network import free_port

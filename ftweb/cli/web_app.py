@@ -144,7 +144,7 @@ def _choose_directory(folder: Path, *, recalls: bool) -> Path:
 
 def format_arguments(web_app: WebApp, folder: str = ".") -> str:
     """Return the arguments that start a web app in its folder."""
-    from ftweb.bridge.data.check import quote_for_shell  # late: it loads the whole bridge
+    from ftweb.bridge.maintenance.check import quote_for_shell  # late: it loads the whole bridge
 
     words = [] if web_app.target == MANAGE else [web_app.target]
     for option, values in (

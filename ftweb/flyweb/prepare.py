@@ -1,6 +1,6 @@
 """Runs an app's import and start-up against a disk, and returns the disk that they leave.
 
-A bridge has a child process do that (:mod:`ftweb.bridge.data.migrate`).
+A bridge has a child process do that (:mod:`ftweb.bridge.maintenance.migrate`).
 """
 
 from __future__ import annotations

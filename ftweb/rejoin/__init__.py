@@ -18,7 +18,7 @@ Beginning an epoch::
 Merging two epochs::
 
     history      describes this replica's history to others
-    verdict      decides which of two histories survives
+    survivor     decides which of two histories survives
     recall       recovers requests that only tabs have
     backlog      holds the requests that await replay
     replay       runs the requests of another epoch again

@@ -13,7 +13,7 @@ phase          what it waits for
 ``Running``    Nothing.
 ``NoQuorum``   The voters. A new epoch begins if they are silent and the app wants to continue, if a
                presenter says so, or if another epoch waits to join this one.
-``Joining``    Another epoch survives (:mod:`ftweb.rejoin.verdict`). A new replica catches up with
+``Joining``    Another epoch survives (:mod:`ftweb.rejoin.survivor`). A new replica catches up with
                it in memory, while the old one stays on disk. Then the old one is copied, and one
                transaction replaces it with the new one and the old epoch's journal. If the other
                epoch cannot be reached for ARRIVE_SECONDS, a new epoch begins from the old replica.
@@ -77,7 +77,7 @@ from ftweb.rejoin.recall import RecallSource, RequestRecovery
 from ftweb.rejoin.replay import Replay
 from ftweb.rejoin.restart import Startup, resume_node
 from ftweb.rejoin.set_aside import Conflict, OwnWork
-from ftweb.rejoin.verdict import (
+from ftweb.rejoin.survivor import (
     Verdict,
     choose_goal,
     is_awaited,

@@ -1,7 +1,7 @@
 """Defines the interface for saving what a merge leaves out, and the records that describe it.
 
 Data that cannot be merged is *set aside*: it is saved apart from the results, and the presenter is
-told. :mod:`ftweb.bridge.data.set_aside` implements this on a bridge's disk.
+told. :mod:`ftweb.bridge.backups.set_aside` implements this on a bridge's disk.
 """
 
 from __future__ import annotations

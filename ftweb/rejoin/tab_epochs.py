@@ -15,7 +15,7 @@ with ``on_quorum_loss="continue"`` then goes on like this:
    begun at once.
 4. The epoch misses every bridge, so it is provisional and keeps a journal. That reaches back to
    before the bridge was lost, since the tabs may have gone on without it. When a bridge returns,
-   one of them joins the other (:mod:`ftweb.rejoin.verdict`).
+   one of them joins the other (:mod:`ftweb.rejoin.survivor`).
 """
 
 from __future__ import annotations

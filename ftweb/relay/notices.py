@@ -28,5 +28,5 @@ class Board:
     """What presenters are told."""
     answers: deque[frames.Answer] = field(default_factory=lambda: deque(maxlen=NOTICES))
     comparison: frames.Comparison = field(default_factory=frames.Comparison)
-    """What the other bridges are told by :mod:`ftweb.bridge.status.comparing`."""
+    """What the other bridges are told by :mod:`ftweb.bridge.notices.comparing`."""
     pieces: deque[frames.LinkDescribe] = field(default_factory=lambda: deque(maxlen=PIECES))

@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from ftweb.bridge import BridgeConfig
-from ftweb.bridge.data.copies import list_dated_copies
+from ftweb.bridge.backups.copies import list_dated_copies
 from ftweb.files import describe
 from tests.bridge.conftest import Bridge, app_dir, config, eventually, runtime_dir
 

@@ -13,12 +13,12 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.app.machine import archive
+from ftweb.bridge.backups import loading
+from ftweb.bridge.backups.backup import write_backup
+from ftweb.bridge.backups.restore import restore
 from ftweb.bridge.base.config import load_bridge_id
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.data.checked import LEDGER_FILE
-from ftweb.bridge.data.restore import restore
-from ftweb.bridge.reading import loading
 from ftweb.protocol import frames
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 from tests.bridge.laptops import KEY, QUESTION, files_of, teacher_at

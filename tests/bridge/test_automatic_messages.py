@@ -2,7 +2,7 @@
 
 import pytest
 
-from ftweb.bridge.data.set_aside import read_set_aside_records
+from ftweb.bridge.backups.set_aside import read_set_aside_records
 from tests.bridge.conftest import PATIENCE
 from tests.bridge.laptops import WEEK, files_of, hosting
 from tests.bridge.test_bridges import on_phones

@@ -9,12 +9,12 @@ import zipfile
 import pytest
 
 from ftweb.bridge.auditing import service
+from ftweb.bridge.backups import copies
+from ftweb.bridge.backups.restore import restore
 from ftweb.bridge.base.config import load_bridge_id
-from ftweb.bridge.data import copies
-from ftweb.bridge.data.restore import restore
+from tests.bridge.backups.backups import BackupReader, take_backup
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 from tests.bridge.laptops import teacher_at
-from tests.bridge.reading.backups import BackupReader, take_backup
 from tests.bridge.test_auditing import (
     FIRST,
     ask_a_quiz,
@@ -99,7 +99,7 @@ async def test_what_a_backup_has_unchecked_is_checked_when_it_is_read(
     with monkeypatch.context() as patch:
         patch.setattr(service.Auditing, "_do_round", lambda _: asyncio.sleep(0))
         patch.setattr(service, "LEDGER_SECONDS", 0)
-        patch.setattr("ftweb.bridge.data.backup.may_have_continued", lambda _: False)
+        patch.setattr("ftweb.bridge.backups.backup.may_have_continued", lambda _: False)
         backup = await take_backup(bridge)
     assert await read_both_ways(bridge, backup, tmp_path) == ({FIRST: verdict},) * 2
     assert b"Deleted before" not in zipfile.ZipFile(io.BytesIO(backup)).read("replica.sqlite3")

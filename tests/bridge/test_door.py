@@ -13,8 +13,8 @@ from websockets.asyncio.client import connect
 
 import ftweb
 from ftweb.app.machine.door import DoorState
-from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.group.join import Presenter, ask
+from ftweb.bridge.maintenance.check import load_keys
 from ftweb.errors import ConnectError, RequestError
 from ftweb.protocol import frames
 from ftweb.protocol.tokens import BEARER, fingerprint

@@ -7,32 +7,32 @@ import asyncio
 import contextlib
 import dataclasses
 
+from ftweb.bridge.backups import restore as restoring
+from ftweb.bridge.backups.copies import list_dated_copies
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import save_identity
 from ftweb.bridge.base.layout import LAYOUT, NATIVE_FOLDER, USERS_BACKUP
-from ftweb.bridge.data import restore as restoring
-from ftweb.bridge.data.check import load_keys
-from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.data.hosting import restrict_hosting
 from ftweb.bridge.data.label import Label, save_label
 from ftweb.bridge.files.store import FileStore
-from ftweb.bridge.finding.histories import read_history
 from ftweb.bridge.finding.moved import Audience, MoveWatch
-from ftweb.bridge.finding.takeover import take_over
 from ftweb.bridge.group.join import Presenter, ask, join, remember_nats, save_bridges
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.tokens import TokenFilter
+from ftweb.bridge.maintenance.check import load_keys
 from ftweb.bridge.nats import embedded
+from ftweb.bridge.rescue.histories import read_history
+from ftweb.bridge.rescue.takeover import take_over
 from ftweb.cli import commands, network, standalone
 from ftweb.cli.data import adopt
 from ftweb.cli.data.audit import note_app
 from ftweb.native.folder import HostFolder
 from tests.bridge.conftest import eventually
 from tests.bridge.data.test_classes import PICTURE, PIXELS, chunk, running, upload
-from tests.bridge.data.test_upgrade import lesson, version_of
 from tests.bridge.http.test_journal import add
 from tests.bridge.laptops import teacher_at
-from tests.bridge.status.test_notices import laptops, teach_apart, told
+from tests.bridge.maintenance.test_upgrade import lesson, version_of
+from tests.bridge.notices.test_notices import laptops, teach_apart, told
 from tests.layout_guard import find_unnamed, list_files
 
 __all__ = ["laptops"]

@@ -6,7 +6,7 @@ import msgspec
 import pytest
 
 from ftweb.bridge.data.hosting import HOSTING_FILE, load_order, restrict_hosting
-from ftweb.bridge.data.presenter_token import replace_presenter_token
+from ftweb.bridge.maintenance.presenter_token import replace_presenter_token
 from ftweb.errors import StorageError
 from ftweb.protocol import frames
 from tests.bridge.conftest import eventually

@@ -6,9 +6,9 @@ import shutil
 
 import pytest
 
+from ftweb.bridge.backups.set_aside import read_set_aside_records
 from ftweb.bridge.base.config import load_bridge_id, load_identity
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.cli.data.backup import DataOptions, back_up, restore_backup
 from ftweb.files import parse_manifest
 from ftweb.limits import SETTLE_SECONDS

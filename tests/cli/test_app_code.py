@@ -128,7 +128,7 @@ def serve_and_look_back(recorded):
     recorded.write_counter("audit=True")
     first, info = recorded.start("run", ".", "--native", "--audit", *LISTEN)
     send(info)
-    recorded.take("run", "handler", "ftweb.native.host", "ftweb.bridge.auditing.process")
+    recorded.take("run", "handler", "ftweb.native.host", "ftweb.bridge.ledger.auditor_process")
     second, _ = recorded.start("bridge", info["presenter_url"], "--native", *LISTEN)
     recorded.take("bridge", "ftweb.native.host")
     recorded.stop(second)

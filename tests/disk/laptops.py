@@ -6,7 +6,7 @@ import dataclasses
 import httpx
 
 from ftweb.app import load_app
-from ftweb.bridge.data.set_aside import read_set_aside_records
+from ftweb.bridge.backups.set_aside import read_set_aside_records
 from ftweb.bridge.group import links
 from ftweb.errors import ConnectError
 from tests.bridge.conftest import Bridge, eventually

@@ -17,9 +17,9 @@ import httpx
 
 from ftweb.app import Host, Machine, commands, load_app
 from ftweb.app.disk.image import DiskImage
-from ftweb.bridge.data.migrate import run_migrations
-from ftweb.bridge.data.set_aside import FolderKeeper, list_exports, read_set_aside_records
+from ftweb.bridge.backups.set_aside import FolderKeeper, list_exports, read_set_aside_records
 from ftweb.bridge.http.journal import HttpJournal
+from ftweb.bridge.maintenance.migrate import run_migrations
 from ftweb.epochs import Fork, first_index
 from ftweb.flyweb.exchange import WITHHELD
 from ftweb.raft import Configuration

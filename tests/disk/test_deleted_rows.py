@@ -2,9 +2,9 @@
 
 import pytest
 
-from ftweb.bridge.data import copies
+from ftweb.bridge.backups import copies
+from ftweb.bridge.backups.restore import restore
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.restore import restore
 from tests.bridge.conftest import eventually
 from tests.bridge.data.test_classes import days_pass, traces
 from tests.disk.conftest import Room, add

@@ -10,7 +10,7 @@ from urllib.parse import quote
 import pytest
 
 from ftweb.app import load_app
-from ftweb.bridge.data.set_aside import read_set_aside_records
+from ftweb.bridge.backups.set_aside import read_set_aside_records
 from tests.bridge.conftest import eventually
 from tests.disk.conftest import add, rows
 from tests.flyweb import test_merge

@@ -12,8 +12,8 @@ from ftweb.app import Machine, init_server, load_app
 from ftweb.app.disk import schema
 from ftweb.app.disk.image import DiskImage
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.data.migrate import run_migrations
-from ftweb.bridge.data.upgrade import open_records
+from ftweb.bridge.maintenance.migrate import run_migrations
+from ftweb.bridge.maintenance.upgrade import open_records
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.errors import AppLoadError
 from ftweb.rejoin.genesis import apply_log

@@ -6,7 +6,7 @@ import zipfile
 
 import pytest
 
-from ftweb.bridge.data.set_aside import read_requests, read_set_aside_records
+from ftweb.bridge.backups.set_aside import read_requests, read_set_aside_records
 from tests.disk.people import Person, Story
 from tests.disk.sides import Sides, make_first_machine, select
 

@@ -11,12 +11,12 @@ import time
 import pytest
 from websockets.asyncio.client import connect
 
-from ftweb.bridge.data.set_aside import read_set_aside_records
+from ftweb.bridge.backups.set_aside import read_set_aside_records
 from ftweb.bridge.http.tokens import TOKENS_FILE, TokenFilter
 from ftweb.rejoin.replay import Replay
 from tests.bridge.conftest import eventually
 from tests.bridge.laptops import teacher_at
-from tests.bridge.status.test_notices import run, told
+from tests.bridge.notices.test_notices import run, told
 from tests.disk.laptops import Laptops
 from tests.disk.people import Person, Story
 from tests.disk.sides import select

@@ -9,7 +9,7 @@ from tests.versions.releases import PROGRAMS, RELEASES, ROOT
 GUARANTEES = {
     "Acknowledged means durable": [
         "e2e/test_no_bridge.py::test_the_bridge_comes_back_and_nothing_is_lost",
-        "bridge/data/test_check.py::test_a_kill_alone_loses_nothing",
+        "bridge/maintenance/test_check.py::test_a_kill_alone_loses_nothing",
     ],
     "Exactly once": [
         "e2e/test_takeover.py::test_two_takeovers_in_a_row",

@@ -8,8 +8,8 @@ import shlex
 import pytest
 from playwright.async_api import expect
 
-from ftweb.bridge.data.set_aside import read_set_aside_records
-from ftweb.bridge.finding.histories import read_history
+from ftweb.bridge.backups.set_aside import read_set_aside_records
+from ftweb.bridge.rescue.histories import read_history
 from tests.e2e import finding
 from tests.e2e.accessibility import check_page
 from tests.e2e.classroom import VOTING, Bridge, Classroom, Tab, until

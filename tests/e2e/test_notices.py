@@ -12,7 +12,7 @@ from ftweb.bridge import BridgeConfig
 from ftweb.bridge.group.join import Presenter, ask, join
 from tests.bridge.conftest import PATIENCE, QUICK
 from tests.bridge.laptops import Laptops
-from tests.bridge.status.test_notices import teach_apart
+from tests.bridge.notices.test_notices import teach_apart
 from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.controls import check_controls, check_uncovered
 from tests.lan.diagnosis import chromium

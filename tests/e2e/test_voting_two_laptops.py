@@ -7,8 +7,8 @@ import pytest
 from PIL import Image
 from playwright.async_api import expect
 
-from ftweb.bridge.data.restore import restore
-from ftweb.bridge.reading.source import FOLDER_PREFIX
+from ftweb.bridge.backups.restore import restore
+from ftweb.bridge.backups.source import FOLDER_PREFIX
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
 from tests.e2e.classroom import PATIENCE, until
 from tests.e2e.pdf import make_pdf

@@ -63,7 +63,7 @@ def test_fasthtml_in_an_authors_test_and_on_the_laptop(tmp_path):
     )
     code = f"""
 from pathlib import Path
-from ftweb.bridge.data.migrate import run_migrations
+from ftweb.bridge.maintenance.migrate import run_migrations
 from ftweb.testing import play
 
 app = Path({str(app)!r})

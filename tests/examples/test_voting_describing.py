@@ -11,7 +11,7 @@ import pytest
 import ftweb
 from ftweb.app import Machine, load_app
 from ftweb.bridge.base.bundle import make_bundle
-from ftweb.bridge.data.contents import describe_requests, describe_state
+from ftweb.bridge.notices.contents import describe_requests, describe_state
 from ftweb.cli.checks.check import check_app
 from tests.examples.conftest import EXAMPLES, ada, teacher
 

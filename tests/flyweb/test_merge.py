@@ -18,7 +18,7 @@ from starlette.routing import Route
 from ftweb.app import init_server
 from ftweb.app.api.hashing import urandom
 from ftweb.bridge.access.security import AllowedHosts
-from ftweb.bridge.data.set_aside import read_requests, read_set_aside_records
+from ftweb.bridge.backups.set_aside import read_requests, read_set_aside_records
 from ftweb.bridge.http.journal import JOURNAL_FILE
 from ftweb.client.socket import ClientSocket
 from ftweb.limits import HTTP_WRITE_BYTES

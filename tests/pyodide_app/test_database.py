@@ -10,7 +10,7 @@ import pytest
 
 from ftweb.app.disk import schema
 from ftweb.app.disk.image import DiskImage
-from ftweb.bridge.data.migrate import run_migrations
+from ftweb.bridge.maintenance.migrate import run_migrations
 from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol import codec

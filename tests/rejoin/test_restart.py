@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ftweb.bridge.data.set_aside import FolderKeeper
+from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId

@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ftweb.app import Effect, Replied, SessionOpened
-from ftweb.bridge.data.set_aside import FolderKeeper
+from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol import codec, frames

@@ -7,8 +7,8 @@ import contextlib
 
 import ftweb
 from ftweb.bridge import BridgeConfig
+from tests.bridge.backups.backups import BackupReader
 from tests.bridge.conftest import PATIENCE, QUICK, Bridge
-from tests.bridge.reading.backups import BackupReader
 from tests.versions.lessons import TEACHER
 
 

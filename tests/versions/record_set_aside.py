@@ -26,19 +26,19 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.app.machine.lineage import Replayable
+from ftweb.bridge.backups.restore import restore
+from ftweb.bridge.backups.set_aside import FolderKeeper, read_set_aside_records
 from ftweb.bridge.base.config import save_identity
 from ftweb.bridge.data.label import save_label
-from ftweb.bridge.data.restore import restore
-from ftweb.bridge.data.set_aside import FolderKeeper, read_set_aside_records
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.cli.datadir import label_of
 from ftweb.rejoin.set_aside import OwnWork
 from tests.bridge.conftest import eventually
 from tests.bridge.finding.phones import offer
-from tests.bridge.finding.test_own_work import save_as_from_phones
-from tests.bridge.finding.test_rescue import lesson, running
 from tests.bridge.laptops import VOTING, WEEK, Laptops, files_of, teacher_at
-from tests.bridge.status.test_notices import run, teach_apart, told
+from tests.bridge.notices.test_notices import run, teach_apart, told
+from tests.bridge.rescue.test_own_work import save_as_from_phones
+from tests.bridge.rescue.test_rescue import lesson, running
 from tests.disk.laptops import Laptops as SiteLaptops
 from tests.disk.sides import ACCOUNTS
 from tests.disk.test_two_laptops import sign_up_on_each_side

@@ -7,9 +7,9 @@ import shutil
 
 import pytest
 
-from ftweb.bridge.data.copies import list_dated_copies
+from ftweb.bridge.backups.copies import list_dated_copies
+from ftweb.bridge.backups.restore import restore
 from ftweb.bridge.data.database import read_machine
-from ftweb.bridge.data.restore import restore
 from tests.disk.sides import select
 from tests.versions.lessons import ACCOUNT
 from tests.versions.native import MACHINES, RUN, UPLOADS, run_machine, wait_for_site

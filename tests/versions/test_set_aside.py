@@ -8,9 +8,9 @@ import msgspec
 import pytest
 
 from ftweb.app import load_app
+from ftweb.bridge.backups.set_aside import list_exports, read_set_aside_records
+from ftweb.bridge.backups.throwaway import make_throwaway
 from ftweb.bridge.data.database import read_machine
-from ftweb.bridge.data.set_aside import list_exports, read_set_aside_records
-from ftweb.bridge.data.throwaway import make_throwaway
 from ftweb.cli.commands import cli
 from tests.bridge.conftest import eventually, runtime_dir
 from tests.bridge.laptops import VOTING

@@ -1,6 +1,6 @@
 """Calls an app's functions that put its data into words.
 
-:mod:`ftweb.bridge.data.contents` has a child process do that, so that an app that hangs or fails
+:mod:`ftweb.bridge.notices.contents` has a child process do that, so that an app that hangs or fails
 harms no bridge.
 """
 

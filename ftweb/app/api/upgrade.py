@@ -1,8 +1,8 @@
 """Brings a saved state to the app's version.
 
-The laptop does this before its bridge starts (:mod:`ftweb.bridge.data.upgrade`), and not a tab
-in a log entry. There a large state needs no pieces and has minutes, a copy can be kept first, and
-a failure reaches the terminal before anybody has joined.
+The laptop does this before its bridge starts (:mod:`ftweb.bridge.maintenance.upgrade`), and not a
+tab in a log entry. There a large state needs no pieces and has minutes, a copy can be kept first,
+and a failure reaches the terminal before anybody has joined.
 """
 
 from __future__ import annotations

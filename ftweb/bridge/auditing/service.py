@@ -26,17 +26,17 @@ from ftweb.app import Machine
 from ftweb.audit.jobs import Job, Report
 from ftweb.audit.ledger import OPEN_TO_OTHERS, Ledger, Record, SignedResults, Verdict, choose_worst
 from ftweb.audit.trail import Trail
-from ftweb.bridge.auditing.notice import SIGNED, make_notice
-from ftweb.bridge.auditing.process import AuditorProcess, Orders
-from ftweb.bridge.auditing.storage import load_ledger, save_ledger
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.data.checked import LEDGER_SECONDS
 from ftweb.bridge.data.settled import mark_as_settled_work
-from ftweb.bridge.data.upgrade import save_upgrade_copy
-from ftweb.bridge.finding.takeover import is_just_rescued
+from ftweb.bridge.ledger.auditor_process import AuditorProcess, Orders
+from ftweb.bridge.ledger.storage import load_ledger, save_ledger
+from ftweb.bridge.maintenance.upgrade import save_upgrade_copy
 from ftweb.bridge.member import Member
+from ftweb.bridge.notices.difference import SIGNED, make_notice
 from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.bridge.rescue.takeover import is_just_rescued
 from ftweb.errors import FtwebError
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.life import Listening

@@ -107,7 +107,7 @@ class BridgeConfig:
     audits: bool = False
     """Check every result while the class runs (:mod:`ftweb.audit`)."""
     copies: bool = True
-    """Take dated copies of the data (:mod:`ftweb.bridge.data.copies`)."""
+    """Take dated copies of the data (:mod:`ftweb.bridge.backups.copies`)."""
     borrows_port: bool = False
     """A class may return to this port. Its open pages are put off: a refusal would end them."""
     mdns: bool = True

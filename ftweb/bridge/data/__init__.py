@@ -1,12 +1,8 @@
-"""Looks after the data directory as a whole: checks, backups, restores and upgrades.
+"""Reads a data directory, and saves the small files beside its database.
 
-- :mod:`.database` reads the database without changing it. :mod:`.check` uses that to stop a bridge
-  from starting on damaged data, and :mod:`.survey` checks the shared files.
-- :mod:`.backup` writes and reads backups. :mod:`.copies` takes small ones automatically,
-  :mod:`.download` gives one to the presenter's page, and :mod:`.restore` puts one back.
-- :mod:`.upgrade` and :mod:`.migrate` bring the data to a new version of the app.
-- :mod:`.set_aside` saves what a merge leaves out, and :mod:`.wording` describes it to teachers.
-  :mod:`.contents` asks the app for its own words.
-- :mod:`.edit`, :mod:`.export`, :mod:`.label`, :mod:`.presenter_token` and :mod:`.throwaway` each do
-  one job for a command.
+- :mod:`.database` reads the database without changing it, and :mod:`.checked` copies it together
+  with its ledger. :mod:`.survey` checks the shared files.
+- :mod:`.export` writes an app's databases and folders as files.
+- :mod:`.label` says which app the data belongs to, and :mod:`.hosting` who may host.
+- :mod:`.settled` marks data that a person has replaced.
 """

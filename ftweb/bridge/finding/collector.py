@@ -18,8 +18,8 @@ from ftweb.app import Machine
 from ftweb.app.api.describer import VersionedState
 from ftweb.app.machine import archive
 from ftweb.bridge.access.vouchers import Voucher
-from ftweb.bridge.data import contents, wording
 from ftweb.bridge.data.survey import list_required_files, survey_files
+from ftweb.bridge.notices import contents, wording
 from ftweb.bridge.replica.chunks import Chunks
 from ftweb.bridge.replica.inventory import RequiredFile, describe_files
 from ftweb.errors import FrameError

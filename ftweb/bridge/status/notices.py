@@ -20,14 +20,14 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from ftweb.bridge.auditing.service import Auditing
-from ftweb.bridge.data import wording
-from ftweb.bridge.data.check import quote_for_shell
-from ftweb.bridge.data.set_aside import FolderKeeper, list_exports
+from ftweb.bridge.backups.set_aside import FolderKeeper, list_exports
 from ftweb.bridge.finding.moved import Audience, MoveWatch
-from ftweb.bridge.finding.saver import mark_merged_classes
 from ftweb.bridge.group.updater import AppUpdater
+from ftweb.bridge.maintenance.check import quote_for_shell
 from ftweb.bridge.member import Member
-from ftweb.bridge.status.comparing import DescriptionClient, DescriptionServer
+from ftweb.bridge.notices import wording
+from ftweb.bridge.notices.comparing import DescriptionClient, DescriptionServer
+from ftweb.bridge.rescue.saver import mark_merged_classes
 from ftweb.errors import StorageError
 from ftweb.limits import HEAD_COUNT_SECONDS, HEAD_COUNTS_PER_SECOND
 from ftweb.protocol import codec, frames

@@ -14,11 +14,11 @@ from typing import Any
 
 import click
 
+from ftweb.bridge.backups.restore import copy_files
 from ftweb.bridge.base.disk import make_storage_error
 from ftweb.bridge.base.layout import LOCK
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.label import read_label
-from ftweb.bridge.data.restore import copy_files
 from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.datadir import data_dir_by_path, data_dir_of, label_of
 from ftweb.errors import StorageError

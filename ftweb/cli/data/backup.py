@@ -10,18 +10,23 @@ from pathlib import Path
 import click
 
 from ftweb.app.web_app import read_web_app
+from ftweb.bridge.backups.backup import open_backup, write_backup
+from ftweb.bridge.backups.restore import has_data, restore
+from ftweb.bridge.backups.set_aside import dismiss_restored_records
+from ftweb.bridge.backups.site_restore import read_site
 from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.data.backup import open_backup, write_backup
-from ftweb.bridge.data.check import DataLostError, load_keys, make_data_lost_error, quote_for_shell
 from ftweb.bridge.data.checked import read_checked_database
 from ftweb.bridge.data.database import Database, format_time, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
-from ftweb.bridge.data.restore import has_data, restore
-from ftweb.bridge.data.set_aside import dismiss_restored_records
-from ftweb.bridge.data.site_restore import read_site
 from ftweb.bridge.data.survey import describe_earlier_data, survey_directory
 from ftweb.bridge.group.join import SERVER_FILE
+from ftweb.bridge.maintenance.check import (
+    DataLostError,
+    load_keys,
+    make_data_lost_error,
+    quote_for_shell,
+)
 from ftweb.bridge.replica.bootstrap import own_nodes
 from ftweb.bridge.replica.chunks import how_to_mend
 from ftweb.bridge.replica.inventory import describe_files, printable

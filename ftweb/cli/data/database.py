@@ -22,12 +22,12 @@ from ftweb.bridge.base.environment import make_app_environment
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import writing_private
 from ftweb.bridge.base.virtual_environment import VirtualEnvironment
-from ftweb.bridge.data.check import load_keys, make_data_lost_error
 from ftweb.bridge.data.database import is_in_use, read_database, read_machine
-from ftweb.bridge.data.edit import edit_disk
 from ftweb.bridge.data.export import write_zip
 from ftweb.bridge.data.label import read_label, save_label
-from ftweb.bridge.data.migrate import run_migrations
+from ftweb.bridge.maintenance.check import load_keys, make_data_lost_error
+from ftweb.bridge.maintenance.edit import edit_disk
+from ftweb.bridge.maintenance.migrate import run_migrations
 from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.site_edit import edit_site
 from ftweb.cli.builtin import find_app

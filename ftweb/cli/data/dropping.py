@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Final
 
 from ftweb.app import Machine
+from ftweb.bridge.backups.backup import open_backup
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.data import contents
-from ftweb.bridge.data.backup import open_backup
 from ftweb.bridge.data.database import read_machine
-from ftweb.bridge.data.wording import describe_work
+from ftweb.bridge.notices import contents
+from ftweb.bridge.notices.wording import describe_work
 from ftweb.errors import StorageError
 from ftweb.rejoin.set_aside import OwnWork
 

@@ -16,7 +16,6 @@ from pathlib import Path
 import click
 
 from ftweb.bridge import BridgeConfig
-from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.group.join import (
     Presenter,
@@ -29,6 +28,7 @@ from ftweb.bridge.group.join import (
     save_bridges,
     to_config_fields,
 )
+from ftweb.bridge.maintenance.check import load_keys
 from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.checks.native_packages import install_for_host

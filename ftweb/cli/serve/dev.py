@@ -19,8 +19,8 @@ from typing import Any
 import click
 
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.backups.restore import clear_data
 from ftweb.bridge.base.bundle import Bundle, make_bundle
-from ftweb.bridge.data.restore import clear_data
 from ftweb.bridge.dev.playground import NAMES, PATH, Playground, server_part
 from ftweb.cli.checks.check import AppFacts
 from ftweb.cli.checks.report import notes

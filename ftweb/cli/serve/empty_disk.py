@@ -12,9 +12,9 @@ import asyncio
 import contextlib
 from pathlib import Path
 
-from ftweb.bridge.data.check import quote_for_shell
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.group.join import SERVER_FILE, load_joined
+from ftweb.bridge.maintenance.check import quote_for_shell
 from ftweb.bridge.replica.bootstrap import last_epoch, own_nodes
 from ftweb.cli.datadir import list_joined_data_dirs
 from ftweb.cli.network import NetworkOptions

@@ -19,20 +19,20 @@ import msgspec
 from ftweb.app.api.describing import PastRequest
 from ftweb.app.api.messages import Source
 from ftweb.bridge import BridgeConfig, Started, serve
-from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
-from ftweb.bridge.base.layout import APP_BUNDLE, find_paths
-from ftweb.bridge.data.contents import describe_requests
-from ftweb.bridge.data.database import read_machine
-from ftweb.bridge.data.set_aside import (
+from ftweb.bridge.backups.set_aside import (
     SetAsideRecord,
     SetAsideRequest,
     list_exports,
     read_requests,
     read_set_aside_record,
 )
-from ftweb.bridge.data.throwaway import make_throwaway
-from ftweb.bridge.data.wording import describe_set_aside, format_moment
+from ftweb.bridge.backups.throwaway import make_throwaway
+from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
+from ftweb.bridge.base.layout import APP_BUNDLE, find_paths
+from ftweb.bridge.data.database import read_machine
 from ftweb.bridge.group.join import load_joined
+from ftweb.bridge.notices.contents import describe_requests
+from ftweb.bridge.notices.wording import describe_set_aside, format_moment
 from ftweb.bridge.replica.chunks import Chunks
 from ftweb.bridge.replica.inventory import Inventory
 from ftweb.cli.builtin import find_app

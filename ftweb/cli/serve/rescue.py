@@ -15,18 +15,18 @@ from urllib.parse import urlsplit
 
 import click
 
+from ftweb.bridge.backups.restore import has_data
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import is_token
-from ftweb.bridge.data.check import quote_for_shell
 from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.data.label import read_label, save_label
-from ftweb.bridge.data.restore import has_data
 from ftweb.bridge.finding.collector import ReplicaOffer
-from ftweb.bridge.finding.histories import has_work, read_history
-from ftweb.bridge.finding.rescue import Rescue, Search
-from ftweb.bridge.finding.takeover import is_just_rescued, read_keys, set_aside_installation
 from ftweb.bridge.group.join import parse_presenter
+from ftweb.bridge.maintenance.check import quote_for_shell
 from ftweb.bridge.replica.sqlite import make_in_use_error
+from ftweb.bridge.rescue.histories import has_work, read_history
+from ftweb.bridge.rescue.rescue import Rescue, Search
+from ftweb.bridge.rescue.takeover import is_just_rescued, read_keys, set_aside_installation
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.data.adopt import find_data_dir
 from ftweb.cli.datadir import data_dir_of, label_of, user_data_dir

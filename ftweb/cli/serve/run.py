@@ -22,15 +22,15 @@ from ftweb.app import Server
 from ftweb.app.api.server import check_name
 from ftweb.app.web_app import read_web_app
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.backups.site_restore import read_site
 from ftweb.bridge.base.app_in_bridge import import_app_here
 from ftweb.bridge.base.bundle import Bundle, make_bundle
-from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.data.hosting import load_order, restrict_hosting
 from ftweb.bridge.data.label import save_label
-from ftweb.bridge.data.presenter_token import replace_presenter_token
-from ftweb.bridge.data.site_restore import read_site
 from ftweb.bridge.group.updater import Installer
+from ftweb.bridge.maintenance.check import load_keys
+from ftweb.bridge.maintenance.presenter_token import replace_presenter_token
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.bridge.site_edit import leave_other_machines

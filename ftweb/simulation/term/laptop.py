@@ -15,15 +15,15 @@ from ftweb.alarm import Alarm
 from ftweb.app import Changed, Effect, Machine, Server
 from ftweb.app.machine import archive
 from ftweb.bridge.archivist import Archivist
+from ftweb.bridge.backups.backup import write_backup
+from ftweb.bridge.backups.restore import restore
+from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.data.backup import write_backup
-from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.restore import restore
-from ftweb.bridge.data.set_aside import FolderKeeper
-from ftweb.bridge.data.upgrade import open_records
 from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.group.twins import renew_bridge_id
+from ftweb.bridge.maintenance.check import check_database
+from ftweb.bridge.maintenance.upgrade import open_records
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.bootstrap import next_start, own_nodes
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage

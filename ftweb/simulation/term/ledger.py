@@ -26,8 +26,8 @@ from pathlib import Path
 from typing import Any, Final
 
 from ftweb.app import Effect, Machine, commands
+from ftweb.bridge.backups.set_aside import read_requests, read_set_aside_records
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.set_aside import read_requests, read_set_aside_records
 from ftweb.client.events import ReplyReceived
 from ftweb.files import Manifest
 from ftweb.simulation.checks.history import History

@@ -1,6 +1,6 @@
 /**
  * The phrases of a presenter's notices, by their English. notice-translator.ts explains the gaps.
- * tests/bridge/status/test_notice_words.py fails if a bridge says something that is not here.
+ * tests/bridge/notices/test_notice_words.py fails if a bridge says something that is not here.
  */
 
 export const NOTICE_WORDS: Readonly<Record<string, Record<"de" | "es" | "fr" | "ar", string>>> = {
@@ -144,7 +144,7 @@ export const NOTICE_WORDS: Readonly<Record<string, Record<"de" | "es" | "fr" | "
     ar: "للاطلاع عليها شغّل هذا في الطرفية على ذلك الحاسوب:",
   },
 
-  // ftweb/bridge/data/wording.py and contents.py, status/notices.py, and finding/moved.py
+  // ftweb/bridge/notices/wording.py and contents.py, status/notices.py, and finding/moved.py
   "The laptops were used apart, and have different results.": {
     de: "Die Laptops wurden getrennt benutzt und haben verschiedene Ergebnisse.",
     es: "Los portátiles se usaron por separado y tienen resultados distintos.",
@@ -434,7 +434,7 @@ export const NOTICE_WORDS: Readonly<Record<string, Record<"de" | "es" | "fr" | "
     ar: "أبقِ صفحاتها مفتوحة، واكتب هذا عنوانًا للحاسوب على أحدها:",
   },
 
-  // ftweb/bridge/auditing/notice.py
+  // ftweb/bridge/notices/difference.py
   "The phone {} gave": {
     de: "Das Handy {} lieferte",
     es: "El móvil {} dio",

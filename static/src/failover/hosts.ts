@@ -29,7 +29,7 @@ function outranks(one: Host, other: Host): boolean {
 }
 
 /**
- * As `_rank` in ftweb/rejoin/verdict.py: a branch without a journal back to the common ancestor
+ * As `_rank` in ftweb/rejoin/survivor.py: a branch without a journal back to the common ancestor
  * comes first, and then the one with more of that ancestor's log.
  */
 function rank(one: Host, other: Host): readonly number[] {

@@ -1,4 +1,4 @@
-/** Notices in the page's language. tests/bridge/status/test_notice_words.py has all wordings. */
+/** Notices in the page's language. tests/bridge/notices/test_notice_words.py has all wordings. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
+from ftweb.bridge.backups.backup import ABOUT_FILE, open_backup
+from ftweb.bridge.backups.restore import clear_data, has_data, restore
+from ftweb.bridge.backups.set_aside import copy_all_but_database
 from ftweb.bridge.base.layout import LAYOUT, InBackup, OnRestore, find_paths, find_row
 from ftweb.bridge.base.private import make_private
-from ftweb.bridge.data.backup import ABOUT_FILE, open_backup
-from ftweb.bridge.data.restore import clear_data, has_data, restore
-from ftweb.bridge.data.set_aside import copy_all_but_database
 from ftweb.bridge.data.survey import describe_earlier_data
 from tests.bridge.data.test_classes import running
 from tests.cli.data.test_backup import command, data, file

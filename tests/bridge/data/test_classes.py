@@ -17,9 +17,9 @@ import pytest
 from ftweb.bridge import archivist
 from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.access.security import AllowedHosts
+from ftweb.bridge.backups import backup, copies
+from ftweb.bridge.backups.copies import list_dated_copies
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
-from ftweb.bridge.data import backup, copies
-from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.files import mirror, upkeep
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.files.store import FileStore
@@ -27,8 +27,8 @@ from ftweb.bridge.replica.chunks import chunk_name
 from ftweb.cli.diagnose.doctor import check_data
 from ftweb.files import describe, parse_manifest
 from ftweb.rejoin import life
+from tests.bridge.backups.test_download import post, proven
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
-from tests.bridge.data.test_download import post, proven
 from tests.bridge.test_archivist import config, tab, teacher_at
 from tests.cli.data.test_backup import command, contents
 

@@ -11,6 +11,7 @@ from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.files import mirror, upkeep
 from ftweb.errors import RequestError
 from ftweb.files import describe, parse_manifest
+from tests.bridge.backups.test_download import post, proven
 from tests.bridge.conftest import PATIENCE, eventually
 from tests.bridge.data.test_classes import (
     PICTURE,
@@ -23,7 +24,6 @@ from tests.bridge.data.test_classes import (
     traces,
     upload,
 )
-from tests.bridge.data.test_download import post, proven
 from tests.bridge.test_archivist import config
 from tests.examples.term.conftest import script
 

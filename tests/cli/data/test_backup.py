@@ -15,7 +15,7 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
-from ftweb.bridge.data.backup import FORMAT
+from ftweb.bridge.backups.backup import FORMAT
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.label import Label, save_label
 from ftweb.cli.commands import main

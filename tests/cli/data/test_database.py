@@ -10,8 +10,8 @@ from contextlib import closing
 import pytest
 
 from ftweb.app.machine.ancestry import FIRST_CONTENT
+from ftweb.bridge.backups.copies import list_dated_copies
 from ftweb.bridge.base.bundle import make_bundle
-from ftweb.bridge.data.copies import list_dated_copies
 from ftweb.bridge.data.database import read_database
 from ftweb.cli.checks.data_mistakes import data_mistakes
 

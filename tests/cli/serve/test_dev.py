@@ -10,7 +10,7 @@ from typing import Any
 
 import httpx
 
-from ftweb.bridge.data.restore import clear_data
+from ftweb.bridge.backups.restore import clear_data
 from ftweb.cli.serve.saves import saves, source_stamps
 from tests.cli.conftest import GOOD_APP, SECONDS
 

@@ -7,9 +7,9 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
+from ftweb.bridge.backups.set_aside import read_set_aside_records
 from ftweb.bridge.base.config import load_identity
-from ftweb.bridge.data.set_aside import read_set_aside_records
-from ftweb.bridge.finding.histories import read_history
+from ftweb.bridge.rescue.histories import read_history
 from ftweb.cli.datadir import data_dir_of, label_of
 from tests.bridge.conftest import Bridge
 from tests.bridge.finding.phones import offer, phone_at

@@ -11,9 +11,9 @@ import zipfile
 from playwright.async_api import expect
 
 from ftweb.app.machine.lineage import Replayable
+from ftweb.bridge.backups.restore import restore
+from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.data.restore import restore
-from ftweb.bridge.data.set_aside import FolderKeeper
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.rejoin.set_aside import OwnWork
 from tests.e2e.term.school import CONNECTION

@@ -12,8 +12,8 @@ from ftweb.epochs import Summary
 from ftweb.rejoin import life
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.recall import RequestRecovery
-from ftweb.rejoin.verdict import Verdict
-from ftweb.rejoin.verdict import judge as real_judge
+from ftweb.rejoin.survivor import Verdict
+from ftweb.rejoin.survivor import judge as real_judge
 from ftweb.replica.storage import SwitchableStorage
 from ftweb.simulation.schedule.plan import Fault, Plan, draw_apart, draw_cut_off
 from tests.simulation.planted.bugs import Patch, bug
@@ -115,7 +115,7 @@ def both_sides_keep(patch: Patch) -> None:
         return Verdict.STAY if verdict is Verdict.JOIN and mine.epoch else verdict
 
     patch.setattr(life, "judge", judge)
-    patch.setattr("ftweb.rejoin.verdict.judge", judge)
+    patch.setattr("ftweb.rejoin.survivor.judge", judge)
 
 
 @bug(*LOST, within=150, aim=killed_on_arrival)
@@ -152,7 +152,7 @@ def end_of_the_saved_log_not_journaled(patch: Patch) -> None:
 def nobody_is_waited_for(patch: Patch) -> None:
     """The journal is given up too early, and then the bridge's data on a tab's word. Either one of
     them alone loses nothing."""
-    patch.setattr("ftweb.rejoin.verdict._can_replay", lambda one, other: True)
+    patch.setattr("ftweb.rejoin.survivor._can_replay", lambda one, other: True)
     patch.setattr(OpenEpoch, "may_commit", property(lambda self: False))
 
 

@@ -104,7 +104,7 @@ def silence_taken_for_resignation(patch: Patch) -> None:
         return original(self, gone, hold=hold)
 
     patch.setattr(EpochLife, "_begin_epoch", begin)
-    patch.setattr("ftweb.rejoin.verdict._can_replay", lambda one, other: True)
+    patch.setattr("ftweb.rejoin.survivor._can_replay", lambda one, other: True)
 
 
 @bug("answered in time", within=30, aim=silent)

@@ -13,18 +13,18 @@ from ftweb.app import Server, commands
 from ftweb.app.machine.door import DoorState
 from ftweb.app.machine.lineage import Lineage, Replayable
 from ftweb.bridge.archivist import Archivist
-from ftweb.bridge.data.set_aside import FolderKeeper
+from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.epochs import Position, Summary, common_ancestor
-from ftweb.rejoin import life, replay, verdict
+from ftweb.rejoin import life, replay, survivor
 from ftweb.rejoin.life import EpochLife
-from ftweb.rejoin.verdict import Stake, Verdict
+from ftweb.rejoin.survivor import Stake, Verdict
 from ftweb.simulation.term import laptop
 from tests.simulation.planted.bugs import Patch
 
 
 def rule_of_1_1(patch: Patch) -> None:
     """The longer log wins, nothing settles, and backups omit the archived part of the journal."""
-    patch.setattr(verdict, "_by_work", _by_logs)
+    patch.setattr(survivor, "_by_work", _by_logs)
     patch.setattr(life, "is_behind", lambda mine, linked: False)
     patch.setattr(Lineage, "settle", lambda self, through: None)
     patch.setattr(Lineage, "overdue", lambda self, now: 0)
@@ -86,7 +86,7 @@ def nobody_is_overdue(patch: Patch) -> None:
 
 
 def elections_count_as_work(patch: Patch) -> None:
-    patch.setattr(verdict, "stake", lambda one, other: Stake.SETTLED)
+    patch.setattr(survivor, "stake", lambda one, other: Stake.SETTLED)
 
 
 def backups_lack_the_archive(patch: Patch) -> None:

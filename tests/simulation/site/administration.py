@@ -14,9 +14,9 @@ from dataclasses import replace
 from functools import partial
 from unittest.mock import patch
 
-from ftweb.bridge.data import edit, upgrade
-from ftweb.bridge.data.restore import restore
-from ftweb.bridge.data.site_restore import read_site
+from ftweb.bridge.backups.restore import restore
+from ftweb.bridge.backups.site_restore import read_site
+from ftweb.bridge.maintenance import edit, upgrade
 from ftweb.errors import AppLoadError, FtwebError
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.term.surroundings import surroundings

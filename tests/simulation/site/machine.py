@@ -9,13 +9,13 @@ from collections import Counter
 from dataclasses import dataclass, replace
 
 from ftweb.app import init_server
+from ftweb.bridge.backups.backup import write_backup
+from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.base.config import BridgeConfig, save_identity
-from ftweb.bridge.data.backup import write_backup
-from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.database import read_database
-from ftweb.bridge.data.set_aside import FolderKeeper
-from ftweb.bridge.data.site_editor import SiteEditor
-from ftweb.bridge.data.upgrade import open_records
+from ftweb.bridge.maintenance.check import check_database
+from ftweb.bridge.maintenance.site_editor import SiteEditor
+from ftweb.bridge.maintenance.upgrade import open_records
 from ftweb.bridge.replica.bootstrap import next_start
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.errors import AppLoadError

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from ftweb.raft import site
-from ftweb.rejoin import life, restart, verdict
+from ftweb.rejoin import life, restart, survivor
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.replica.runner import RequestRunner
 from ftweb.simulation.checks.invariants import Violation
@@ -33,7 +33,7 @@ def test_a_thousand_operators(first):
 BUGS = {
     "a restarted machine goes on alone": [(life.EpochLife, "_waits_for_good", False)],
     "a lost voter is dropped": [(site, "SITE_MACHINES", 1)],
-    "a restore counts for nothing": [(verdict, "is_taken_back", lambda one, by: False)],
+    "a restore counts for nothing": [(survivor, "is_taken_back", lambda one, by: False)],
     "a restart forgets the node": [(restart.Records, "find_own_member", lambda *_: None)],
     "old code hosts": [
         (BridgeRelay, "has_other_code", False),

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 import pytest
 
+from ftweb.bridge.backups.set_aside import read_set_aside_records
 from ftweb.bridge.base.config import new_identity, save_identity
-from ftweb.bridge.data.set_aside import read_set_aside_records
 from ftweb.rejoin.recall import RequestRecovery
 from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.term.school import School

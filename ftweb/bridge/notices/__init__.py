@@ -1,0 +1,5 @@
+"""Words the notices that presenters get, on pages and in the terminal.
+
+- :mod:`.wording` words those about merges, and :mod:`.difference` that about a wrong result.
+- :mod:`.contents` asks the app what a state holds, and :mod:`.comparing` what only one has.
+"""

@@ -1,0 +1,7 @@
+"""Takes a lesson over from the phones that offer it (:mod:`ftweb.bridge.finding`).
+
+- :mod:`.rescue` does so before a bridge starts, and :mod:`.takeover` puts the class in its place.
+- :mod:`.catch_up` does so in a running bridge with old data. If that goes on with its own history,
+  :mod:`.saver` saves the phones' class.
+- :mod:`.histories` compares histories for these, and sets one aside.
+"""
