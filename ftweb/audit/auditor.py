@@ -30,9 +30,9 @@ from ftweb.app.machine import archive
 from ftweb.app.machine.lineage import is_automatic
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED
 from ftweb.app.state import patch, payload
-from ftweb.audit.jobs import Applied, Job, Jump, Report, Resume, Term
-from ftweb.audit.ledger import Difference, Ledger, Record, SignedResults, Verdict, choose_worst
-from ftweb.audit.parts import Parts, has_source_in, make_digest, read_carried
+from ftweb.audit.jobs import Applied, AuditRound, Jump, Report, Resume, Term
+from ftweb.audit.ledger import Difference, Ledger, PartVerdict, SignedResults, Verdict, choose_worst
+from ftweb.audit.parts import AppParts, has_source_in, make_digest, read_carried
 from ftweb.audit.route import (
     Departure,
     Stretch,
@@ -77,7 +77,7 @@ class Auditor:
     ) -> None:
         self._server, self._verifier, self._bundle = server, verifier, bundle
         self._describe_file = describe_file
-        self._parts = Parts(server)
+        self._parts = AppParts(server)
         self._ledger = ledger
         self._stretches: deque[Stretch] = deque(maxlen=STRETCHES)
         self._logged = self._make_rerun(machine or Machine())
@@ -87,7 +87,7 @@ class Auditor:
         self._terms: list[Term] = []
         self._lacks_words = False
 
-    async def run(self, job: Job) -> Report:
+    async def run(self, job: AuditRound) -> Report:
         """Do one round of work."""
         self._terms, done, lacks_after = job.terms, 0, None
         for event in job.events:
@@ -380,7 +380,7 @@ class Auditor:
             self._note_false_sources(Counter())
         doubted = ledger.difference.sources if ledger.difference else []
         differing |= {key for key, part in parts.items() if has_source_in(part, doubted)}
-        records: dict[str, Record] = {}
+        records: dict[str, PartVerdict] = {}
         for key in digests.keys() | differing:
             part, digest, before = parts.get(key), digests.get(key, ""), ledger.records.get(key)
             verdict = before.verdict if before else "checked"
@@ -392,7 +392,7 @@ class Auditor:
             if ledger.difference and (key in differing or (is_wrong and has_changed)):
                 ledger.difference.before.setdefault(key, verdict)
                 verdict = "differing"
-            records[key] = Record(digest, verdict)
+            records[key] = PartVerdict(digest, verdict)
         ledger.records, ledger.unknown, self._doubt = dict(sorted(records.items())), "missed", None
         ledger.epoch, ledger.index = self._stretches[-1].epoch, machine.applied_index
         ledger.state = make_digest(machine.state)
@@ -426,19 +426,19 @@ class Auditor:
         """Record what parts have inherited, before the app can drop the cause again."""
         records, difference = self._ledger.records, self._ledger.difference
         for key, part in self._parts.list_parts(self._logged.machine.state).items():
-            before = records.get(key, Record("", "checked"))
+            before = records.get(key, PartVerdict("", "checked"))
             verdict = choose_worst(before.verdict, self._find_inherited(part))
             if difference and has_source_in(part, difference.sources):
                 difference.before.setdefault(key, verdict)
                 verdict = "differing"
             if verdict != before.verdict:
-                records[key] = Record(before.digest, verdict)
+                records[key] = PartVerdict(before.digest, verdict)
 
     def _mark_mended(self) -> None:
         """Note that the signed results have replaced the logged ones."""
         ledger = self._ledger
         for key, before in ledger.difference.before.items() if ledger.difference else ():
-            ledger.records[key] = Record("", choose_worst(before, "mended"))
+            ledger.records[key] = PartVerdict("", choose_worst(before, "mended"))
         ledger.difference = self._signed = None
 
     def _close_difference(self, answered: str) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from ftweb.audit.ledger import Ledger, Record
+from ftweb.audit.ledger import Ledger, PartVerdict
 from ftweb.raft import Entry
 
 type Logs = dict[int, list[Entry]]
@@ -51,12 +51,12 @@ class Term(msgspec.Struct, frozen=True, kw_only=True):
     presenter: bool
 
 
-class Job(msgspec.Struct, frozen=True, kw_only=True):
+class AuditRound(msgspec.Struct, frozen=True, kw_only=True):
     """One round of an auditor's work."""
 
     events: list[Event] = []
     terms: list[Term] = []
-    others: dict[str, Record] = {}
+    others: dict[str, PartVerdict] = {}
     """What other bridges have found."""
     closes: str = ""
     """The id of a difference about which the presenter has decided."""

@@ -26,7 +26,7 @@ BARRED_DEVICES: Final = 256
 """How many devices are remembered as barred from hosting. A prankster can invent more."""
 
 
-class Record(msgspec.Struct, frozen=True, array_like=True):
+class PartVerdict(msgspec.Struct, frozen=True, array_like=True):
     """A part's verdict, and the digest of the content that it holds for."""
 
     digest: str
@@ -73,7 +73,7 @@ class Ledger(msgspec.Struct, kw_only=True):
     """The digest of the whole state at that entry."""
     unknown: Verdict = "missed"
     """The verdict of the parts that are there when the auditor first looks."""
-    records: dict[str, Record] = {}
+    records: dict[str, PartVerdict] = {}
     barred: list[str] = []
     difference: Difference | None = None
     false_sources: list[str] = []
@@ -88,7 +88,7 @@ class Ledger(msgspec.Struct, kw_only=True):
         if device_id not in self.barred:
             self.barred = [*self.barred, device_id][-BARRED_DEVICES:]
 
-    def adopt(self, others: Mapping[str, Record]) -> None:
+    def adopt(self, others: Mapping[str, PartVerdict]) -> None:
         """Take another bridge's verdicts on the same content, where it knows better."""
         for key, theirs in others.items():
             own = self.records.get(key)

@@ -21,7 +21,7 @@ _log = logging.getLogger(__name__)
 _SORTED = msgspec.json.Encoder(order="sorted")
 
 
-class Parts:
+class AppParts:
     """Calls the functions of an app's describing module."""
 
     def __init__(self, server: Server) -> None:

@@ -19,7 +19,7 @@ from typing import Final
 
 import msgspec
 
-from ftweb.audit.jobs import Applied, Event, Job, Jump, Logs, Report, Resume, Term
+from ftweb.audit.jobs import Applied, AuditRound, Event, Jump, Logs, Report, Resume, Term
 from ftweb.audit.route import combine_answers, merge_logs
 from ftweb.errors import FrameError
 from ftweb.limits import REMEMBERED_CHARS
@@ -205,7 +205,7 @@ class Trail(Witness):
 
     # --- jobs ---------------------------------------------------------------------------------
 
-    def make_job(self) -> Job:
+    def make_job(self) -> AuditRound:
         """Return the next events. There are none while entries are being fetched."""
         self._attach()
         self._note_host()
@@ -218,7 +218,7 @@ class Trail(Witness):
                 if type(event) is Applied and len(event.entries) == BATCH_ENTRIES:
                     break
         self._sent = len(events)
-        return Job(events=events, terms=list(self._terms.values()))
+        return AuditRound(events=events, terms=list(self._terms.values()))
 
     def list_unapplied(self) -> Applied:
         """Return the end of the log, with which a new epoch would begin."""

@@ -30,7 +30,7 @@ from ftweb.bridge.member import Member
 from ftweb.errors import FrameError
 from ftweb.native.activity import Activity, ActivityFile
 from ftweb.native.folder import HostFolder
-from ftweb.native.link import HELLO_BYTES, Hello, Kind, Link, Orders
+from ftweb.native.link import HELLO_BYTES, HostHello, HostLink, HostOrders, MessageKind
 from ftweb.native.supervisor import CHECK_SECONDS, Supervisor
 from ftweb.relay.identity import welcome
 from ftweb.tab import messages
@@ -91,8 +91,8 @@ class _HostProcess:
         self._folder, self._member, self._channels = folder, member, channels
         self._loop = asyncio.get_running_loop()
         self._secret = secrets.token_hex(16)
-        self._links: set[Link] = set()
-        self._node_link: Link | None = None
+        self._links: set[HostLink] = set()
+        self._node_link: HostLink | None = None
         self._pid = 0
         self._why: asyncio.Future[str] = self._loop.create_future()
         self._activity = ActivityFile(folder.activity, creates=True)
@@ -160,7 +160,9 @@ class _HostProcess:
         greeting = welcome(
             relay.info, self._supervisor.connection, node_id=replica.node_id, time=0, door=None
         )
-        orders = Orders(port=port, secret=self._secret, folder=str(folder.path), welcome=greeting)
+        orders = HostOrders(
+            port=port, secret=self._secret, folder=str(folder.path), welcome=greeting
+        )
         assert process.stdin is not None
         process.stdin.write(msgspec.json.encode(orders))
         process.stdin.close()
@@ -187,11 +189,11 @@ class _HostProcess:
 
     def send_frame(self, text: str) -> None:
         if self._node_link is not None:
-            self._node_link.send(Kind.FRAME, text.encode())
+            self._node_link.send(MessageKind.FRAME, text.encode())
 
     def post(self, message: messages.Incoming) -> None:
         if self._node_link is not None:
-            self._node_link.send(Kind.MESSAGE, msgspec.json.encode(message))
+            self._node_link.send(MessageKind.MESSAGE, msgspec.json.encode(message))
 
     def read_activity(self) -> Activity:
         return self._activity.read()
@@ -203,17 +205,17 @@ class _HostProcess:
 
     # --- the links ----------------------------------------------------------------------------
 
-    def _accept(self) -> Link:
-        link = Link()
+    def _accept(self) -> HostLink:
+        link = HostLink()
         link.limit = HELLO_BYTES
         link.on_message = lambda _, data: self._greet(link, data)
         link.on_close = partial(self._links.discard, link)
         self._links.add(link)
         return link
 
-    def _greet(self, link: Link, data: bytes) -> None:
+    def _greet(self, link: HostLink, data: bytes) -> None:
         try:
-            hello = msgspec.json.decode(data, type=Hello)
+            hello = msgspec.json.decode(data, type=HostHello)
         except ValueError:
             hello = None
         if hello is None or not secrets.compare_digest(
@@ -234,14 +236,14 @@ class _HostProcess:
 
     def _take(self, kind: int, data: bytes) -> None:
         try:
-            if kind == Kind.FRAME:
+            if kind == MessageKind.FRAME:
                 self._supervisor.take_frame(data.decode())
             else:
                 self._supervisor.take_message(_OUTGOING.decode(data))
         except (FrameError, ValueError) as error:
             self.kill(f"has sent what the bridge cannot read: {error}")
 
-    def _serve_http(self, link: Link, channel: Channel) -> None:
+    def _serve_http(self, link: HostLink, channel: Channel) -> None:
         def take(_: int, message: bytes) -> None:
             try:
                 self._channels.take_message(channel, message)

@@ -20,7 +20,7 @@ from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.group.group import BridgeGroup
 from ftweb.bridge.maintenance.check import check_database
-from ftweb.bridge.maintenance.site_editor import Outcome, SiteEditor
+from ftweb.bridge.maintenance.site_editor import EditOutcome, SiteEditor
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity, next_start
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -31,7 +31,7 @@ from ftweb.relay.identity import RelayInfo
 
 async def edit_site(
     config: BridgeConfig, change: Callable[[DiskImage], DiskImage], *, ends_logins: bool = False
-) -> Outcome:
+) -> EditOutcome:
     """Do for a site what :func:`ftweb.bridge.maintenance.edit.edit_disk` does for one machine.
 
     Raises:

@@ -24,7 +24,7 @@ class StepPermit(asyncio.Future[None]):
         return False
 
 
-class Supervisor(Protocol):
+class StepSupervisor(Protocol):
     """Decides when a group of tasks may take a step, and wraps each step."""
 
     def delay(self, *, waited: bool) -> StepPermit | None:
@@ -34,10 +34,10 @@ class Supervisor(Protocol):
         """Return the context manager that is entered around each step."""
 
 
-_SUPERVISOR: Final[ContextVar[Supervisor | None]] = ContextVar("supervisor", default=None)
+_SUPERVISOR: Final[ContextVar[StepSupervisor | None]] = ContextVar("supervisor", default=None)
 
 
-def supervise[T](work: Coroutine[Any, Any, T], supervisor: Supervisor) -> asyncio.Task[T]:
+def supervise[T](work: Coroutine[Any, Any, T], supervisor: StepSupervisor) -> asyncio.Task[T]:
     """Start a task. It is supervised, and so are the tasks that it starts."""
     loop: Any = asyncio.get_running_loop()
     if not isinstance(loop.create_task, _CreateTask):
@@ -62,7 +62,7 @@ class _CreateTask:
 class _Supervised(Coroutine[Any, Any, Any]):
     """Wraps a task's coroutine, and consults the supervisor before each step."""
 
-    def __init__(self, inner: Coroutine[Any, Any, Any], supervisor: Supervisor) -> None:
+    def __init__(self, inner: Coroutine[Any, Any, Any], supervisor: StepSupervisor) -> None:
         self._inner = inner
         self._supervisor = supervisor
         self._waited = False

@@ -49,7 +49,7 @@ from ftweb.native import connections
 from ftweb.native.activity import ActivityFile
 from ftweb.native.folder import HostFolder
 from ftweb.native.lending import Lender
-from ftweb.native.link import Hello, Kind, Link, Orders, encode
+from ftweb.native.link import HostHello, HostLink, HostOrders, MessageKind, encode
 from ftweb.native.writes import WriteTracker
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
@@ -66,7 +66,7 @@ SHUTDOWN_SECONDS: Final = 1.5
 
 def main() -> None:
     """Run the host with the orders on standard input."""
-    orders = msgspec.json.decode(sys.stdin.buffer.read(), type=Orders)
+    orders = msgspec.json.decode(sys.stdin.buffer.read(), type=HostOrders)
     signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C reaches the bridge too, which ends this
     logging.getLogger("ftweb").addHandler(logging.StreamHandler())
     logging.getLogger("ftweb").propagate = False  # the root logger is the app's to set up
@@ -84,10 +84,10 @@ def main() -> None:
     loop.run_until_complete(_Host(orders, folder).run(server, lender))
 
 
-def _connect(orders: Orders) -> socket.socket:
+def _connect(orders: HostOrders) -> socket.socket:
     lifeline = socket.create_connection(("127.0.0.1", orders.port))
-    hello = Hello(secret=orders.secret, purpose="lifeline", pid=os.getpid())
-    lifeline.sendall(encode(Kind.HELLO, msgspec.json.encode(hello)))
+    hello = HostHello(secret=orders.secret, purpose="lifeline", pid=os.getpid())
+    lifeline.sendall(encode(MessageKind.HELLO, msgspec.json.encode(hello)))
     return lifeline
 
 
@@ -183,14 +183,14 @@ def _call_without_loop(
 class _Host:
     """Connects the node with the bridge."""
 
-    def __init__(self, orders: Orders, folder: HostFolder) -> None:
+    def __init__(self, orders: HostOrders, folder: HostFolder) -> None:
         self._orders = orders
         self._activity = ActivityFile(folder.activity)
         self._node_id = secrets.token_hex(16)
 
     async def run(self, server: Server, lender: Lender) -> None:
         """Drive the node until the bridge closes its link."""
-        self._link, is_closed = Link(), asyncio.Event()
+        self._link, is_closed = HostLink(), asyncio.Event()
         self._node = node = TabNode(
             node_id=NodeId(self._node_id),
             server=server,
@@ -207,7 +207,7 @@ class _Host:
         )
         lender.serve(node)
         self._link.on_message, self._link.on_close = self._take, is_closed.set
-        await self._open(self._link, Hello(secret=self._orders.secret, purpose="node"))
+        await self._open(self._link, HostHello(secret=self._orders.secret, purpose="node"))
         node.start()
         stepping = asyncio.create_task(self._note_steps())
         await is_closed.wait()
@@ -219,26 +219,26 @@ class _Host:
             self._activity.note_step()
             await asyncio.sleep(STEP_SECONDS)
 
-    async def _open(self, link: Link, hello: Hello) -> None:
+    async def _open(self, link: HostLink, hello: HostHello) -> None:
         loop = asyncio.get_running_loop()
         await loop.create_connection(lambda: link, "127.0.0.1", self._orders.port)
-        link.send(Kind.HELLO, msgspec.json.encode(hello))
+        link.send(MessageKind.HELLO, msgspec.json.encode(hello))
 
     async def _open_http(self, _: str) -> _HttpSocket:
         opened = _HttpSocket()
-        hello = Hello(secret=self._orders.secret, purpose="http", node_id=self._node_id)
+        hello = HostHello(secret=self._orders.secret, purpose="http", node_id=self._node_id)
         await self._open(opened.link, hello)
         return opened
 
     def _take(self, kind: int, data: bytes) -> None:
-        if kind == Kind.FRAME:
+        if kind == MessageKind.FRAME:
             self._node.take(messages.FrameIn(text=data.decode()))
         else:
             self._node.receive(data.decode())
 
     def _tell(self, message: messages.Outgoing) -> None:
         if type(message) is messages.FrameOut:
-            self._link.send(Kind.FRAME, message.text.encode())
+            self._link.send(MessageKind.FRAME, message.text.encode())
         elif type(message) is messages.HandlerEnded:
             self._activity.end()
         elif type(message) is messages.HandlerBegan or type(message) is messages.HandlersBegan:
@@ -249,14 +249,14 @@ class _Host:
         else:
             if type(message) is messages.Up:
                 self._node_id = message.node_id
-            self._link.send(Kind.MESSAGE, msgspec.json.encode(message))
+            self._link.send(MessageKind.MESSAGE, msgspec.json.encode(message))
 
 
 class _HttpSocket:
     """A link in the role of a tab's socket for HTTP. Its hello stands for a tab's handshake."""
 
     def __init__(self) -> None:
-        self.link = Link()
+        self.link = HostLink()
         self._inbox: Inbox[bytes | None] = Inbox()
         self._inbox.put(codec.encode(frames.Challenge(nonce="0" * 32)).encode())
         self.link.on_message = lambda _, data: self._inbox.put(data)

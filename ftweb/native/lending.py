@@ -27,7 +27,12 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any, Final, Protocol
 
-from ftweb.app.disk.held_threads import STANDSTILL_SECONDS, Place, watch_main_thread, watch_thread
+from ftweb.app.disk.held_threads import (
+    STANDSTILL_SECONDS,
+    ThreadPosition,
+    watch_main_thread,
+    watch_thread,
+)
 from ftweb.app.disk.workspace import CALLER, ManagedConnection, Sharing, Workspace
 from ftweb.errors import FtwebError
 from ftweb.flyweb.dry_runs import DRY_RUN, DryRun, find_dry_run, find_due_time
@@ -67,7 +72,7 @@ class _Loan:
     thread: threading.Thread = field(default_factory=threading.current_thread)
     due_at: float
     dry_run: DryRun | None = None
-    places: Iterator[tuple[Place, float]] | None = None
+    places: Iterator[tuple[ThreadPosition, float]] | None = None
     has_begun: bool = False
     is_for_submitter: bool = False
     """The job's own request has the files, and may go on with a transaction that it leaves."""
@@ -120,7 +125,7 @@ class Lender(Sharing):
         self._loan: _Loan | None = None
         self._is_offered = False
         """The loop's thread runs the code of the files' owner."""
-        self._joined_at: Place | None = None
+        self._joined_at: ThreadPosition | None = None
         self._tasks: set[asyncio.Task[None]] = set()
 
     def manage(self, workspace: Workspace) -> None:
@@ -355,7 +360,7 @@ class Lender(Sharing):
             else:
                 self._changed.wait(QUICK_POLL_SECONDS if count < QUICK_POLLS else SLOW_POLL_SECONDS)
 
-    def _may_join(self, submitter: object, place: Place, still_for: float) -> bool:
+    def _may_join(self, submitter: object, place: ThreadPosition, still_for: float) -> bool:
         """Return whether a thread may take the files from the code that the loop is running."""
         if not self._is_offered or self._loan is not None:
             return False

@@ -22,7 +22,7 @@ HELLO_BYTES: Final = 1024
 _HEAD: Final = struct.Struct("!IB")
 
 
-class Kind(IntEnum):
+class MessageKind(IntEnum):
     """What a message holds."""
 
     HELLO = 0
@@ -34,7 +34,7 @@ class Kind(IntEnum):
     """A message of :mod:`ftweb.flyweb.wire`."""
 
 
-class Orders(msgspec.Struct, frozen=True, kw_only=True):
+class HostOrders(msgspec.Struct, frozen=True, kw_only=True):
     """What a child reads from its standard input."""
 
     port: int
@@ -44,7 +44,7 @@ class Orders(msgspec.Struct, frozen=True, kw_only=True):
     welcome: frames.Welcome
 
 
-class Hello(msgspec.Struct, frozen=True, kw_only=True):
+class HostHello(msgspec.Struct, frozen=True, kw_only=True):
     """The child's first message on a link."""
 
     secret: str
@@ -55,12 +55,12 @@ class Hello(msgspec.Struct, frozen=True, kw_only=True):
     node_id: str = ""
 
 
-def encode(kind: Kind, data: bytes) -> bytes:
+def encode(kind: MessageKind, data: bytes) -> bytes:
     """Return a message with its length and kind in front."""
     return _HEAD.pack(len(data), kind) + data
 
 
-class Link(asyncio.Protocol):
+class HostLink(asyncio.Protocol):
     """One end of a link. What one turn of the event loop sends travels together.
 
     Attributes:
@@ -98,7 +98,7 @@ class Link(asyncio.Protocol):
         self._transport = None
         self.on_close()
 
-    def send(self, kind: Kind, data: bytes) -> None:
+    def send(self, kind: MessageKind, data: bytes) -> None:
         """Queue a message. It is dropped if the link has ended."""
         if not self._unsent:
             self._loop.call_soon(self.flush)
@@ -112,7 +112,7 @@ class Link(asyncio.Protocol):
 
     def write_binary(self, data: bytes) -> None:
         """Send a message of HTTP at once. Its sender has collected a turn's worth already."""
-        self._unsent.append(encode(Kind.HTTP, data))
+        self._unsent.append(encode(MessageKind.HTTP, data))
         self.flush()
 
     def close(self, code: int = 0, reason: str = "") -> None:

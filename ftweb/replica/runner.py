@@ -23,7 +23,7 @@ from typing import Final
 from ftweb.app import Host, Machine, Server, commands
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.disk.head import DiskHead
-from ftweb.app.host.state_copy import StateCopy
+from ftweb.app.host.state_copy import GradualCopy
 from ftweb.errors import NotLeaderError
 from ftweb.limits import CONNECTIONS, FEW_BRIDGES, ROUND_MS_PER_BRIDGE, RUNS_GIVEN_UP
 from ftweb.protocol import frames
@@ -89,7 +89,7 @@ class RequestRunner:
         self._listener = listener
         self._wakeups = wakeups
         self._term: _Term | None = None
-        self._copy: StateCopy | None = None
+        self._copy: GradualCopy | None = None
         self._requests: deque[frames.Forward | asyncio.Future[None]] = deque()
         self._round_at = -math.inf
         self._round_due = self._runs_due = math.inf
@@ -187,7 +187,7 @@ class RequestRunner:
             if node.configuration.site and machine.has_outgrown(self.bundle):
                 return  # its bridge has the lead passed on
             if self._copy is None or not self._copy.is_of(machine):
-                self._copy = StateCopy(machine)
+                self._copy = GradualCopy(machine)
             if not self._copy.advance():
                 self._wakeups.need_turn()
                 return

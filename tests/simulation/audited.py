@@ -11,7 +11,7 @@ import msgspec
 from ftweb.app import Machine
 from ftweb.app.machine.sessions import Sessions
 from ftweb.audit.auditor import Auditor
-from ftweb.audit.jobs import Job
+from ftweb.audit.jobs import AuditRound
 from ftweb.audit.ledger import Ledger
 from ftweb.audit.trail import FETCH_SECONDS, Trail
 from ftweb.simulation.actors.proofs import ChecksumVerifier
@@ -90,7 +90,7 @@ class Audit:
         if not (job := self.trail.make_job()).events:
             return
         try:
-            self._auditor.run(copy_as_json(job, Job)).send(None)
+            self._auditor.run(copy_as_json(job, AuditRound)).send(None)
         except StopIteration as done:
             report = done.value
         self.trail.finish_job(report)

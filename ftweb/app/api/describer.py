@@ -35,15 +35,15 @@ class DescribeJob(msgspec.Struct, frozen=True, kw_only=True):
     requests: list[PastRequest] | None = None
     archive: dict[str, Any] = {}
 
-    def run(self, app_dir: Path) -> Outcome:
+    def run(self, app_dir: Path) -> Description:
         """Import the app and its describing module, and ask that."""
         try:
             return _ask_app(app_dir, self)
         except Exception as error:
-            return Outcome(errors=[_describe_error(error, app_dir)])
+            return Description(errors=[_describe_error(error, app_dir)])
 
 
-class Outcome(msgspec.Struct, frozen=True, kw_only=True):
+class Description(msgspec.Struct, frozen=True, kw_only=True):
     """What the app has said. Each item's version is a hash."""
 
     has_words: bool = True
@@ -55,17 +55,19 @@ class Outcome(msgspec.Struct, frozen=True, kw_only=True):
     errors: list[str] = []
 
 
-def _ask_app(app_dir: Path, job: DescribeJob) -> Outcome:
+def _ask_app(app_dir: Path, job: DescribeJob) -> Description:
     server = load_app(app_dir)
     if not server.hooks.describing_module:
-        return Outcome(has_words=False)
+        return Description(has_words=False)
     with working_in(server.directory):
         module = importlib.import_module(server.hooks.describing_module)
         if not hasattr(module, "list_items" if job.requests is None else "describe_requests"):
-            return Outcome(has_words=False)
+            return Description(has_words=False)
         if job.requests is not None:
             state = upgrade_state(server, job.states[0].state, job.states[0].version)
-            return Outcome(requests=_describe_requests(module, state, job.requests, job.archive))
+            return Description(
+                requests=_describe_requests(module, state, job.requests, job.archive)
+            )
         contents: list[list[Item] | None] = []
         errors = []
         for saved in job.states:
@@ -78,7 +80,7 @@ def _ask_app(app_dir: Path, job: DescribeJob) -> Outcome:
     advice = getattr(module, "ADVICE", "")
     if not isinstance(advice, str):
         raise TypeError(f"ADVICE must be a string, not {type(advice).__name__}.")
-    return Outcome(contents=contents, advice=advice, errors=errors)
+    return Description(contents=contents, advice=advice, errors=errors)
 
 
 def _describe_requests(

@@ -42,7 +42,7 @@ _held: Final[WeakSet[threading.Thread]] = WeakSet()
 _released: Final = threading.Event()
 
 
-class Place(NamedTuple):
+class ThreadPosition(NamedTuple):
     """Where a thread is. ``is_waiting``: that is at a lock, or in a wait for a thread."""
 
     frame: int
@@ -85,12 +85,12 @@ def wait_if_held() -> None:
             return
 
 
-def watch_main_thread() -> Iterator[tuple[Place, float]]:
+def watch_main_thread() -> Iterator[tuple[ThreadPosition, float]]:
     """Call :func:`watch_thread` for the main thread."""
     return watch_thread(threading.main_thread())
 
 
-def watch_thread(thread: threading.Thread) -> Iterator[tuple[Place, float]]:
+def watch_thread(thread: threading.Thread) -> Iterator[tuple[ThreadPosition, float]]:
     """Yield where a thread is now, and for how many seconds it has been seen there."""
     before, since = None, 0.0
     while True:
@@ -99,16 +99,16 @@ def watch_thread(thread: threading.Thread) -> Iterator[tuple[Place, float]]:
         yield place, time.monotonic() - since
 
 
-def _locate_thread(thread: threading.Thread) -> Place:
+def _locate_thread(thread: threading.Thread) -> ThreadPosition:
     if (frame := sys._current_frames().get(thread.ident or 0)) is None:
-        return Place(0, 0, is_waiting=False, awaits_program=False)
+        return ThreadPosition(0, 0, is_waiting=False, awaits_program=False)
     if _name_module(frame) == "ftweb.native.pauses":  # it stands in for time.sleep
         frame = frame.f_back or frame
     module, callers = _name_module(frame), (one for one, _ in traceback.walk_stack(frame))
     awaits_program = "subprocess" in map(_name_module, islice(callers, _PROGRAM_FRAMES))
     is_at_lock = dis.opname[frame.f_code.co_code[frame.f_lasti]] == "BEFORE_WITH"
     is_waiting = module == "threading" or (is_at_lock and not module.startswith("ftweb."))
-    return Place(id(frame), frame.f_lasti, is_waiting, awaits_program)
+    return ThreadPosition(id(frame), frame.f_lasti, is_waiting, awaits_program)
 
 
 def _name_module(frame: FrameType) -> str:

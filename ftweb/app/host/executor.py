@@ -21,7 +21,7 @@ from ftweb.app.disk.head import DiskHead
 from ftweb.app.host import results
 from ftweb.app.host.calls import FOR_PRESENTERS, CallError, call
 from ftweb.app.host.stamping import Stamper
-from ftweb.app.host.state_copy import StateCopy
+from ftweb.app.host.state_copy import GradualCopy
 from ftweb.app.machine import archive, door, trust
 from ftweb.app.machine.machine import Machine
 from ftweb.app.state import patch, payload
@@ -56,7 +56,7 @@ class Executor:
         seconds: float,
         state_bytes: int | None,
         at: int,
-        copy: StateCopy | None = None,
+        copy: GradualCopy | None = None,
     ) -> None:
         self.server = server
         self._machine = machine

@@ -42,7 +42,7 @@ from ftweb.app.host import results
 from ftweb.app.host.arrivals import Arrivals
 from ftweb.app.host.executor import Executor
 from ftweb.app.host.postponed import Postponed
-from ftweb.app.host.state_copy import StateCopy
+from ftweb.app.host.state_copy import GradualCopy
 from ftweb.app.machine.agenda import Agenda
 from ftweb.app.machine.machine import Machine
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus
@@ -95,7 +95,7 @@ class Host:
         on_hashed: Callable[[Forward], None] = lambda _: None,
         seconds: float = HANDLER_SECONDS,
         state_bytes: int | None = None,
-        copy: StateCopy | None = None,
+        copy: GradualCopy | None = None,
     ) -> None:
         if machine.version != server.version:
             raise AppLoadError(

@@ -14,7 +14,7 @@ STEP_MEMBERS: Final = 10_000
 """Members and items that one step copies: about a tenth of a second on a slow phone."""
 
 
-class StateCopy:
+class GradualCopy:
     """A deep copy of a machine's state, which is whole once :meth:`advance` returns True."""
 
     def __init__(self, machine: Machine) -> None:

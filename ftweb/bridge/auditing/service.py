@@ -23,14 +23,21 @@ from typing import Final
 import msgspec
 
 from ftweb.app import Machine
-from ftweb.audit.jobs import Job, Report
-from ftweb.audit.ledger import OPEN_TO_OTHERS, Ledger, Record, SignedResults, Verdict, choose_worst
+from ftweb.audit.jobs import AuditRound, Report
+from ftweb.audit.ledger import (
+    OPEN_TO_OTHERS,
+    Ledger,
+    PartVerdict,
+    SignedResults,
+    Verdict,
+    choose_worst,
+)
 from ftweb.audit.trail import Trail
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.data.checked import LEDGER_SECONDS
 from ftweb.bridge.data.settled import mark_as_settled_work
-from ftweb.bridge.ledger.auditor_process import AuditorProcess, Orders
+from ftweb.bridge.ledger.auditor_process import AuditorOrders, AuditorProcess
 from ftweb.bridge.ledger.storage import load_ledger, save_ledger
 from ftweb.bridge.maintenance.upgrade import save_upgrade_copy
 from ftweb.bridge.member import Member
@@ -116,7 +123,7 @@ class Auditing:
         self._process: AuditorProcess | None = None
         self._running: Future[Report] | None = None
         self._is_wanted, self._has_reported = asyncio.Event(), asyncio.Event()
-        self._others: dict[str, Record] = {}
+        self._others: dict[str, PartVerdict] = {}
         self._answer: frames.Answer | None = None
         self._terms = self._asked = 0
         self._asked_at = 0.0
@@ -230,10 +237,10 @@ class Auditing:
         reported = asyncio.shield(asyncio.wrap_future(self._begin(job)))
         self._finish(await asyncio.wait_for(reported, JOB_SECONDS))
 
-    def _begin(self, job: Job, *, with_signed: bool = False) -> Future[Report]:
+    def _begin(self, job: AuditRound, *, with_signed: bool = False) -> Future[Report]:
         config = self._config
         self._process = self._process or AuditorProcess(
-            Orders(
+            AuditorOrders(
                 data_dir=str(config.data_dir.absolute()),
                 app_dir=str(config.app_dir.absolute()) if config.app_dir else None,
                 app=b"" if config.app_dir else self._bundle.data,
@@ -273,7 +280,7 @@ class Auditing:
         self._finish(self._begin(trail.make_job()).result(BLOCKING_SECONDS))
         if trail.handled < trail.added or self._answer is None:
             return
-        last = Job(events=[trail.list_unapplied()])
+        last = AuditRound(events=[trail.list_unapplied()])
         self._finish(self._begin(last, with_signed=True).result(BLOCKING_SECONDS))
         self._answer, difference = None, self._ledger.difference
         try:
@@ -310,7 +317,7 @@ class Auditing:
             )
             self._relay.links.send(frame.bridge, codec.encode(answer))
         with contextlib.suppress(msgspec.ValidationError):  # a later release may have more verdicts
-            for key, record in msgspec.convert(frame.records, dict[str, Record]).items():
+            for key, record in msgspec.convert(frame.records, dict[str, PartVerdict]).items():
                 if key in own and own[key].digest == record.digest and own[key] != record:
                     self._others[key] = record
                     self._is_wanted.set()

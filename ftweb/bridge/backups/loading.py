@@ -33,7 +33,7 @@ from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, write_priva
 from ftweb.bridge.data.checked import LEDGER_FILE
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.label import Label, read_label
-from ftweb.bridge.ledger.auditor_process import Orders, check_saved_log
+from ftweb.bridge.ledger.auditor_process import AuditorOrders, check_saved_log
 from ftweb.bridge.ledger.storage import load_ledger
 from ftweb.errors import AppLoadError, StorageError
 from ftweb.raft.types import Json
@@ -107,7 +107,7 @@ def _load(work: Path, job: LoadJob) -> LoadedData:
     state = _upgrade(work, job, machine, label)
     ledger = load_ledger(data_dir)
     if ledger is not None and ledger.state != make_digest(machine.state):
-        orders = Orders(
+        orders = AuditorOrders(
             data_dir=str(data_dir),
             app_dir=job.app_dir,
             app=b"" if job.app_dir else (work / APP_FILE).read_bytes(),

@@ -1,8 +1,9 @@
 """Runs the auditor in a child process (:mod:`ftweb.bridge.base.app_process`).
 
 There the app's code can neither hold up a vote nor harm the bridge, and it gets only the processor
-time that the class leaves. The child reads :class:`Orders` and then jobs from its standard input,
-and answers each on its standard output, after it has saved the ledger. It ends with its input.
+time that the class leaves. The child reads :class:`AuditorOrders` and then jobs from its standard
+input, and answers each on its standard output, after it has saved the ledger. It ends with its
+input.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ from typing import IO, Final
 import msgspec
 
 from ftweb.audit.auditor import Auditor
-from ftweb.audit.jobs import Applied, Job, Report, Resume
+from ftweb.audit.jobs import Applied, AuditRound, Report, Resume
 from ftweb.audit.ledger import Ledger, SignedResults
 from ftweb.bridge.base.absent import load_app_as_in_tab
 from ftweb.bridge.base.app_process import make_child_command, make_child_environment
@@ -42,7 +43,7 @@ _NICENESS: Final = 15
 _LENGTH_BYTES: Final = 4
 
 
-class Orders(msgspec.Struct, frozen=True, kw_only=True):
+class AuditorOrders(msgspec.Struct, frozen=True, kw_only=True):
     """What the child needs to know. It has the presenter token, so it is no argument."""
 
     data_dir: str
@@ -56,16 +57,16 @@ class Orders(msgspec.Struct, frozen=True, kw_only=True):
     """What to begin with if none is saved."""
 
 
-class _Request(msgspec.Struct, frozen=True):
-    job: Job
+class _AuditorRequest(msgspec.Struct, frozen=True):
+    job: AuditRound
     with_signed: bool
 
 
 class AuditorProcess:
     """The bridge's end. One thread talks to the child, so jobs are done in order."""
 
-    def __init__(self, orders: Orders) -> None:
-        self._orders: Orders | None = orders
+    def __init__(self, orders: AuditorOrders) -> None:
+        self._orders: AuditorOrders | None = orders
         self._folder = tempfile.TemporaryDirectory(prefix="ftweb-", ignore_cleanup_errors=True)
         self._thread = ThreadPoolExecutor(1, "auditor")
         self._child = subprocess.Popen(
@@ -77,7 +78,7 @@ class AuditorProcess:
             creationflags=getattr(subprocess, "BELOW_NORMAL_PRIORITY_CLASS", 0),
         )
 
-    def submit(self, job: Job, *, with_signed: bool = False) -> Future[Report]:
+    def submit(self, job: AuditRound, *, with_signed: bool = False) -> Future[Report]:
         """Begin a job. The future fails with ``FtwebError`` if the child does.
 
         Args:
@@ -85,7 +86,7 @@ class AuditorProcess:
         """
         orders, self._orders = self._orders, None
         messages = [] if orders is None else [msgspec.json.encode(orders)]
-        messages.append(msgspec.json.encode(_Request(job, with_signed)))
+        messages.append(msgspec.json.encode(_AuditorRequest(job, with_signed)))
         return self._thread.submit(self._exchange, messages)
 
     def _exchange(self, messages: list[bytes]) -> Report:
@@ -122,7 +123,7 @@ def _read(pipe: IO[bytes]) -> bytes | None:
     return message if 0 < len(message) == length else None
 
 
-def _make_auditor(orders: Orders, folder: Path) -> Auditor:
+def _make_auditor(orders: AuditorOrders, folder: Path) -> Auditor:
     if orders.app_dir is None:
         with zipfile.ZipFile(io.BytesIO(orders.app)) as bundle:
             bundle.extractall(folder / "app")
@@ -137,7 +138,7 @@ def _make_auditor(orders: Orders, folder: Path) -> Auditor:
     )
 
 
-def check_saved_log(orders: Orders, saved: Saved, folder: Path) -> Ledger:
+def check_saved_log(orders: AuditorOrders, saved: Saved, folder: Path) -> Ledger:
     """Check the entries of a replica that its ledger has not seen, and return the new ledger.
 
     It saves nothing. It imports the app, so only a child process may call it.
@@ -145,18 +146,18 @@ def check_saved_log(orders: Orders, saved: Saved, folder: Path) -> Ledger:
     snapshot, entries = saved.snapshot.data if saved.snapshot else None, list(saved.entries)
     commands = [entry for entry in entries if entry.kind is EntryKind.COMMAND]
     resume = Resume(epoch=saved.epoch, snapshot=snapshot, entries=entries)
-    job = Job(events=[resume, Applied(epoch=saved.epoch, entries=commands)])
+    job = AuditRound(events=[resume, Applied(epoch=saved.epoch, entries=commands)])
     return asyncio.run(_make_auditor(orders, folder).run(job)).ledger
 
 
 def _serve(source: IO[bytes], sink: IO[bytes], folder: Path) -> None:
-    orders = msgspec.json.decode(_read(source) or b"", type=Orders)
+    orders = msgspec.json.decode(_read(source) or b"", type=AuditorOrders)
     auditor, saved = _make_auditor(orders, folder), b""
     if sys.platform != "win32":
         os.nice(_NICENESS)
     with asyncio.Runner() as runner:
         while (message := _read(source)) is not None:
-            request = msgspec.json.decode(message, type=_Request)
+            request = msgspec.json.decode(message, type=_AuditorRequest)
             report = runner.run(auditor.run(request.job))
             if (encoded := msgspec.json.encode(report.ledger)) != saved:
                 save_ledger(Path(orders.data_dir), saved := encoded)

@@ -56,7 +56,7 @@ PIECES_IN_FLIGHT: Final = 16
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Outcome:
+class EditOutcome:
     """What has come of a change."""
 
     is_changed: bool
@@ -133,7 +133,7 @@ class SiteEditor:
 
     async def edit_disk(
         self, change: Callable[[DiskImage], DiskImage], *, ends_logins: bool = False
-    ) -> Outcome:
+    ) -> EditOutcome:
         """Do what :func:`ftweb.bridge.maintenance.edit.edit_disk` does, on the site's current data.
 
         Raises:
@@ -151,7 +151,7 @@ class SiteEditor:
 
     async def _replace_data(
         self, change: Callable[[AppData], bool], command: commands.Replace
-    ) -> Outcome:
+    ) -> EditOutcome:
         """Have ``change`` alter a copy of the current data, and commit that if it returns True.
 
         Raises:
@@ -171,7 +171,7 @@ class SiteEditor:
         finally:
             self._relay.ask_for_lead(False)
         has_other_bundle = bool(text) and was_for != command.bundle
-        return Outcome(is_changed=bool(text), copy=copy, has_other_bundle=has_other_bundle)
+        return EditOutcome(is_changed=bool(text), copy=copy, has_other_bundle=has_other_bundle)
 
     def _prepare(
         self, old: AppData, change: Callable[[AppData], bool], database: Path, saves: int

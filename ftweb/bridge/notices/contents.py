@@ -18,7 +18,7 @@ from typing import Any, Final
 import msgspec
 
 from ftweb.app import Machine
-from ftweb.app.api.describer import DescribeJob, Outcome, VersionedState
+from ftweb.app.api.describer import DescribeJob, Description, VersionedState
 from ftweb.app.api.describing import Item, PastRequest
 from ftweb.bridge.base.app_process import run_app_job
 from ftweb.errors import AppLoadError
@@ -54,11 +54,11 @@ def get_versioned_state(machine: Machine) -> VersionedState:
     return VersionedState(machine.state, machine.version)
 
 
-def list_contents(app_dir: Path, states: Sequence[VersionedState]) -> Outcome:
+def list_contents(app_dir: Path, states: Sequence[VersionedState]) -> Description:
     """Ask the app for the items of each state. ``contents`` has a member for each, in any case."""
     outcome = _run_job(app_dir, DescribeJob(states=list(states)))
     if len(outcome.contents) != len(states):
-        return Outcome(has_words=outcome.has_words, contents=[None] * len(states))
+        return Description(has_words=outcome.has_words, contents=[None] * len(states))
     return msgspec.structs.replace(outcome, advice=clean_text(outcome.advice))
 
 
@@ -105,12 +105,12 @@ def clean_text(text: str, most: int = SENTENCE_CHARS) -> str:
     return line if len(line) <= most else f"{line[: most - 1]}…"
 
 
-def _run_job(app_dir: Path, job: DescribeJob) -> Outcome:
+def _run_job(app_dir: Path, job: DescribeJob) -> Description:
     """Run a job in a child process, and log what goes wrong."""
     try:
         outcome = run_app_job(app_dir, job, timeout=DESCRIBE_SECONDS)
     except AppLoadError as error:
-        outcome = Outcome(errors=[error.message])
+        outcome = Description(errors=[error.message])
     for cause in dict.fromkeys(outcome.errors):
         _log.warning("The app could not put its data into words. %s", clean_text(cause))
     return outcome

@@ -33,7 +33,7 @@ def page_mistakes(name: str, content: bytes) -> list[tuple[int, str]]:
         return []
     text = content.decode(errors="replace")
     if kind.startswith("htm"):
-        page = _Page()
+        page = _PageParser()
         page.feed(text)
         page.close()
         return page.found
@@ -48,7 +48,7 @@ def _from_elsewhere(address: str) -> str:
     return f"{address!a:.80} is blocked: pages load nothing from other sites. Copy it into pages/."
 
 
-class _Page(HTMLParser):
+class _PageParser(HTMLParser):
     def __init__(self) -> None:
         super().__init__()
         self.found: list[tuple[int, str]] = []

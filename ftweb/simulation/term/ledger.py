@@ -51,7 +51,7 @@ class _Loss:
     why: str
 
 
-class Ledger(Checks):
+class TermChecks(Checks):
     """Adds a term's invariants to those of consensus.
 
     Attributes:

@@ -25,7 +25,7 @@ from ftweb.simulation.actors.page import Lan, SimulatedPage
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.term.laptop import Laptop
-from ftweb.simulation.term.ledger import Ledger
+from ftweb.simulation.term.ledger import TermChecks
 from ftweb.simulation.term.quiz import Quiz
 from ftweb.simulation.term.timetable import DAY, HOUR, MINUTE, Timetable
 from ftweb.simulation.world.network import Network, NetworkPath, Weather
@@ -54,7 +54,7 @@ class School:
         self.world = world
         self.draw = random.Random(f"people {timetable.seed}")
         self.history = History()
-        self.ledger = Ledger(world, self.history, root)
+        self.ledger = TermChecks(world, self.history, root)
         self._network = Network(world, Weather())
         setting = Environment(
             world=world,
