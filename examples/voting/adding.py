@@ -1,6 +1,6 @@
 """Stores the lessons, classes and runs that a presenter's page adds from elsewhere.
 
-Only that page can open what is sealed, so it decides what is new (``web/exchange``). Each message
+Only that page can open what is sealed, so it decides what is new (``web/merge``). Each message
 can be sent again, and a lesson gets its marks last. So an interruption is mended by adding again.
 """
 

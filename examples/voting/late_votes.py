@@ -1,7 +1,7 @@
 """Adds votes that phones have handed in too late to a run that is in progress or paused.
 
 The presenter's page reads them from the bridge, and works out what the run lacks
-(``web/exchange/late-votes.ts``). It rewrites the file of an archived run by itself.
+(``web/late/late-votes.ts``). It rewrites the file of an archived run by itself.
 """
 
 from __future__ import annotations

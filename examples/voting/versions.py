@@ -1,4 +1,4 @@
-"""What tells this laptop's data from another's, when the two are joined (``web/exchange``).
+"""What tells this laptop's data from another's, when the two are joined (``web/merge``).
 
 1. Each edit of a lesson adds a *mark* to its ``_versions``. If one lesson's last mark is among
    another's, the other has all of its edits. If neither's is, both were edited.

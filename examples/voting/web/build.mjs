@@ -34,7 +34,7 @@ const page = await build({
 const formats = await build({
   ...COMMON,
   entryPoints: [
-    { in: "exchange/file-formats.ts", out: "file-formats" },
+    { in: "formats/file-formats.ts", out: "file-formats" },
     { in: "slides/cipher.ts", out: "cipher" },
   ],
   target: BROWSERS,

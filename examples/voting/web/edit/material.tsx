@@ -6,7 +6,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { detailOf, linkOf } from "/lib/handouts.js";
 import { t } from "/lib/words.js";
 import { deleteDeck, deleteHandout } from "../authoring/deleting";
-import { takeExchangeFiles } from "../exchange/adding";
+import { takeExchangeFiles } from "../merge/adding";
 import { lastImportedPdf, importPdf } from "../import/pdf";
 import { viewedLessonId } from "../model/place";
 import { connection, createTag, send, state } from "../model/server";

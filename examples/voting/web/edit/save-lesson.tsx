@@ -3,8 +3,8 @@
 import type { VNode } from "preact";
 import { save } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { collectOwn } from "../exchange/collect";
-import { writeCollectionFile } from "../exchange/files";
+import { collectOwn } from "../merge/collect";
+import { writeCollectionFile } from "../formats/files";
 import { getLessonTitle } from "../model/lessons";
 import { viewedLessonId } from "../model/place";
 import { state } from "../model/server";

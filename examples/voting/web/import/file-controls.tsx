@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { save } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { takeExchangeFiles } from "../exchange/adding";
+import { takeExchangeFiles } from "../merge/adding";
 import { toDraft } from "../model/drafts";
 import { getFlag } from "../model/flags";
 import { listQuestions, getLessonTitle } from "../model/lessons";

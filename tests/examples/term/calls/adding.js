@@ -2,9 +2,9 @@
 
 import { errors, toBlob, unseal } from "../runtime.js";
 import { addRightAnswers, loadRun } from "web/classes/runs";
-import { addOffers } from "web/exchange/add";
-import { collectBackup } from "web/exchange/collect";
-import { compareCollection } from "web/exchange/compare";
+import { addOffers } from "web/merge/add";
+import { collectBackup } from "web/merge/collect";
+import { compareCollection } from "web/merge/compare";
 import { saveCorrection } from "web/results/correction-dialog";
 import { toKeyedPoll } from "web/results/other-classes";
 import { state as ownState } from "web/model/server";

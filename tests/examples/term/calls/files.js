@@ -1,10 +1,10 @@
 // What saving and dropping a lesson file or a term file call. A file travels in base 64.
 
-import { addOffers } from "web/exchange/add";
-import { collectOwn } from "web/exchange/collect";
-import { compareCollection } from "web/exchange/compare";
-import { readFile, writeFile } from "web/exchange/file-formats";
-import { checkSavedFile, collectTerm, takeOutTerm } from "web/exchange/taking-out";
+import { addOffers } from "web/merge/add";
+import { collectOwn } from "web/merge/collect";
+import { compareCollection } from "web/merge/compare";
+import { readFile, writeFile } from "web/formats/file-formats";
+import { checkSavedFile, collectTerm, takeOutTerm } from "web/merge/taking-out";
 
 const secret = `secret of ${process.argv[2]}`;
 const toFile = (text, name = "dropped.zip") => new File([Buffer.from(text, "base64")], name);

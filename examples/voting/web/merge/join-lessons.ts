@@ -9,7 +9,7 @@
 import { sha256 } from "/ftweb/client.js";
 import { t } from "/lib/words.js";
 import { connection } from "../model/server";
-import type { LessonDocument, LessonEdit } from "./collection";
+import type { LessonDocument, LessonEdit } from "../formats/collection";
 import { getLastMark, LESSON_LIMITS } from "./edits";
 import type { LessonSource } from "./edits";
 import { getStem } from "./ids";

@@ -6,8 +6,8 @@ import type { Backup, OpenProgress } from "/ftweb/backups.js";
 import { explain, t, words } from "/lib/words.js";
 import { connection } from "../model/server";
 import { collectBackup } from "./collect";
-import type { Collection, ReportProgress } from "./collection";
-import { readCollectionFile } from "./files";
+import type { Collection, ReportProgress } from "../formats/collection";
+import { readCollectionFile } from "../formats/files";
 
 export interface OpenedSource {
   collection: Collection;

@@ -10,7 +10,7 @@ import { t } from "/lib/words.js";
 import { hasBegun } from "../classes/runs";
 import { send, state } from "../model/server";
 import { collectOwn, listRunLabels } from "./collect";
-import type { Collection, ReportProgress } from "./collection";
+import type { Collection, ReportProgress } from "../formats/collection";
 import { toCanonicalJson } from "./ids";
 
 export interface TermChoice {

@@ -9,7 +9,7 @@ import { showNotice } from "../ui/notice";
 import { waitUntil } from "../ui/wait-until";
 import { AddJob } from "./add-job";
 import type { Findings } from "./add-job";
-import type { Offer } from "./collection";
+import type { Offer } from "../formats/collection";
 import { markRead, markSeen } from "./set-aside";
 import { isExchangeFile, makeFileSource } from "./sources";
 import type { Source } from "./sources";

@@ -12,7 +12,7 @@ import { connection, send, state } from "../model/server";
 import { pickWorst, toSavedVerdict } from "../model/verdict-codes";
 import { waitUntil } from "../ui/wait-until";
 import { Carrier, uploadFile } from "./carrier";
-import type { LessonDocument, ReportProgress, RunDocument } from "./collection";
+import type { LessonDocument, ReportProgress, RunDocument } from "../formats/collection";
 import type { Comparison } from "./compare";
 import { findHighestCount } from "./ids";
 import { joinRuns } from "./join-runs";

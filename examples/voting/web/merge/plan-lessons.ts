@@ -6,7 +6,7 @@
 
 import { ownReader } from "../classes/runs";
 import { describeLesson, isEmptyLesson } from "./collect";
-import type { Collection, LessonDocument, Relation } from "./collection";
+import type { Collection, LessonDocument, Relation } from "../formats/collection";
 import { follows, getLastMark } from "./edits";
 import {
   claimId,

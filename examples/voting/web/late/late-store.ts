@@ -10,8 +10,8 @@ import { addLateVotes, listLateOffers } from "./late-offers";
 import type { LateOffer } from "./late-offers";
 import { readLateRequests } from "./late-requests";
 import type { LateRequest } from "./late-requests";
-import { isLaptopsOwnPage } from "./set-aside";
-import { loadBackups } from "./sources";
+import { isLaptopsOwnPage } from "../merge/set-aside";
+import { loadBackups } from "../merge/sources";
 
 declare global {
   interface VotingState {

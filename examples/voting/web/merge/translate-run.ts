@@ -1,7 +1,7 @@
 // Gives a run from elsewhere the ids that its questions and students have here.
 
 import { translateTimes } from "../model/amendments";
-import type { RunDocument } from "./collection";
+import type { RunDocument } from "../formats/collection";
 
 type Translate = (id: string) => string | undefined;
 

@@ -15,7 +15,7 @@ import { state } from "../model/server";
 import { isCatchUpRun } from "../results/catch-up-marks";
 import { hasMarking, hasSameBallots, sendMarking } from "../results/other-classes";
 import { describeLesson, readRun } from "./collect";
-import type { Collection, RunDocument } from "./collection";
+import type { Collection, RunDocument } from "../formats/collection";
 import { copyPart, follows, hasSamePart, listChangedParts, openVersion } from "./edits";
 import type { Keyed, LessonSource, Open } from "./edits";
 import { getRunKey, getStem, groupBy } from "./ids";

@@ -11,8 +11,8 @@ import { state } from "../model/server";
 import { sanitizeFileName } from "../results/file-names";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
-import type { Collection, ReportProgress } from "./collection";
-import { writeCollectionFile } from "./files";
+import type { Collection, ReportProgress } from "../formats/collection";
+import { writeCollectionFile } from "../formats/files";
 import { checkSavedFile, collectTerm, listOwnLessons, takeOutTerm } from "./taking-out";
 import type { TermChoice } from "./taking-out";
 

@@ -4,7 +4,7 @@ import { share } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { explain } from "/lib/words.js";
 import { connection } from "../model/server";
-import type { Collection, LessonEdit } from "./collection";
+import type { Collection, LessonEdit } from "../formats/collection";
 
 interface SharedFile {
   id: string;

@@ -9,7 +9,7 @@ import { copyJson } from "../model/copy";
 import { normalizeName } from "../model/names";
 import { canShareBallots } from "../classes/column-sharing";
 import { addBallot } from "./ballots";
-import type { RunDocument } from "./collection";
+import type { RunDocument } from "../formats/collection";
 import { toCanonicalJson } from "./ids";
 import { translateStudents } from "./translate-run";
 

@@ -3,7 +3,7 @@
 import { createIdFinder, foldName, normalizeName } from "../model/names";
 import type { StudentList } from "../model/names";
 import { collectOwn, listRunLabels } from "./collect";
-import type { ClassDocument, Collection, Relation, ReportProgress } from "./collection";
+import type { ClassDocument, Collection, Relation, ReportProgress } from "../formats/collection";
 import { findFreeLabel, getRunKey, groupBy, removeNumber } from "./ids";
 import { EARLIEST_TIME, joinLists } from "./join-lists";
 import type { JoinedList } from "./join-lists";

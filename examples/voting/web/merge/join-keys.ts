@@ -10,7 +10,7 @@ import type { Setting } from "../model/correction-times";
 import type { Correction } from "../model/corrections";
 import { makeKey } from "../model/keys";
 import { connection } from "../model/server";
-import type { Collection, RunDocument } from "./collection";
+import type { Collection, RunDocument } from "../formats/collection";
 import { toCanonicalJson } from "./ids";
 
 const NAMES = Object.keys(SETTINGS) as Setting[];

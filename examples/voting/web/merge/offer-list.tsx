@@ -7,7 +7,7 @@ import { t } from "/lib/words.js";
 import { formatDate } from "../classes/runs";
 import { formatTitle } from "../model/lessons";
 import { SHORT_LIST, useSearch } from "../ui/search";
-import type { Offer, Relation } from "./collection";
+import type { Offer, Relation } from "../formats/collection";
 
 type Ticks = Signal<ReadonlySet<Offer>>;
 

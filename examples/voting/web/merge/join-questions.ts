@@ -8,7 +8,7 @@ import { same } from "/lib/polls.js";
 import { addSalt, formatKey } from "../model/key-text";
 import { connection } from "../model/server";
 import { canShareBallots } from "../classes/column-sharing";
-import type { LessonEdit } from "./collection";
+import type { LessonEdit } from "../formats/collection";
 import {
   copyPart,
   hasSamePart,

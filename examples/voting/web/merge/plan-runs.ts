@@ -3,7 +3,7 @@
 
 import { hashName, createIdFinder } from "../model/names";
 import { collectOwn, listRunLabels } from "./collect";
-import type { Collection, Relation, ReportProgress, RunDocument } from "./collection";
+import type { Collection, Relation, ReportProgress, RunDocument } from "../formats/collection";
 import { claimId, getRunKey, getStem, groupBy, isRandomId } from "./ids";
 import { joinKeys } from "./join-keys";
 import { describeResults, joinRuns } from "./join-runs";

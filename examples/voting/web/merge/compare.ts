@@ -5,7 +5,7 @@ import { loadClass, pastRuns } from "../classes/class-store";
 import { summarizeRun } from "../classes/runs";
 import { numberQuestions } from "../model/rounds";
 import { state } from "../model/server";
-import type { Collection, Offer, Relation, ReportProgress } from "./collection";
+import type { Collection, Offer, Relation, ReportProgress } from "../formats/collection";
 import { getRunKey } from "./ids";
 import { planClasses } from "./plan-classes";
 import type { ClassPlan } from "./plan-classes";

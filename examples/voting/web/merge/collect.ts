@@ -23,7 +23,7 @@ import type {
   LessonDocument,
   ReportProgress,
   RunDocument,
-} from "./collection";
+} from "../formats/collection";
 
 /** The state of a backup, with the means to read what it names. */
 export interface SavedData extends Pick<Collection, "open" | "read"> {

@@ -7,7 +7,7 @@ import { signal } from "@preact/signals";
 import type { Backup } from "/ftweb/backups.js";
 import { explain } from "/lib/words.js";
 import { addOffers } from "./add";
-import type { Offer, ReportProgress } from "./collection";
+import type { Offer, ReportProgress } from "../formats/collection";
 import { compareCollection } from "./compare";
 import type { Comparison } from "./compare";
 import type { Source } from "./sources";

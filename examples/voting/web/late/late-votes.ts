@@ -11,7 +11,7 @@ import { copyJson } from "../model/copy";
 import { attendees, compareNames } from "../model/names";
 import type { StudentList } from "../model/names";
 import { numberQuestions } from "../model/rounds";
-import { addBallot } from "./ballots";
+import { addBallot } from "../merge/ballots";
 import { QuestionFinder } from "./late-questions";
 import type { AskedQuestion } from "./late-questions";
 import { checkChoice, readText } from "./late-requests";

@@ -6,7 +6,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import type { AddJob, AddStep, Findings } from "./add-job";
 import { addChosen, closeJob, isFromFiles, nameSources, shownJob } from "./adding";
-import type { Offer } from "./collection";
+import type { Offer } from "../formats/collection";
 import { completeChoice, OfferList } from "./offer-list";
 
 const KINDS = [

@@ -5,7 +5,7 @@ import { isTyped, listAccepted } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { SETTINGS } from "../model/correction-times";
 import { parseRightAnswers } from "../model/corrections";
-import type { Collection, LessonDocument, QuestionVersion } from "./collection";
+import type { Collection, LessonDocument, QuestionVersion } from "../formats/collection";
 
 export type Open = Collection["open"];
 export type Keyed = QuestionVersion & { right: string[] };
