@@ -15,32 +15,21 @@ from __future__ import annotations
 
 from typing import Annotated, Any
 
-import adding  # noqa: F401
-import ahead  # noqa: F401
-import attending  # noqa: F401
-import awaiting  # noqa: F401
+# The modules that are unused here have further handlers.
 import ballots
-import catch_up  # noqa: F401
-import classes
-import collecting  # noqa: F401
-import digest
-import erasing  # noqa: F401
-import filing  # noqa: F401 - this and the others that are unused have further handlers
-import late_votes  # noqa: F401
 import lessons
-import numerals
-import paced  # noqa: F401
-import preparing  # noqa: F401
-import rounds
 import runs
 import scores
-import sittings  # noqa: F401
-import slides  # noqa: F401
+from asking import ahead, collecting, digest, paced  # noqa: F401
+from asking.casting import begin_vote, withdraw_ballot
 from ballots import Choice
-from casting import begin_vote, withdraw_ballot
+from editing import preparing, slides  # noqa: F401
 from lessons import find_poll, lesson_of
 from msgspec import Meta
+from people import attending, classes, erasing  # noqa: F401
 from questions import WRITTEN, Explanation
+from records import adding, awaiting, catch_up, filing, late_votes, sittings  # noqa: F401
+from rules import numerals, rounds
 from serving import (
     Answer,
     Reply,

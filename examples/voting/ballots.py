@@ -21,10 +21,10 @@ import re
 from collections import Counter
 from typing import Any, Final
 
-from folds import choose_fold
-from marking import find_row
-from numerals import FRACTION
 from questions import ARRANGED, WRITTEN, clean
+from rules.folds import choose_fold
+from rules.marking import find_row
+from rules.numerals import FRACTION
 
 from ftweb import Refusal
 

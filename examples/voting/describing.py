@@ -11,7 +11,7 @@ from typing import Any, Final, NotRequired, TypedDict
 
 import ballots
 import lessons
-from roll import Roll, SchoolClass, get_roll, list_attendees
+from people.roll import Roll, SchoolClass, get_roll, list_attendees
 
 from ftweb import Item, Part, PastRequest
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Final
 
-import capacity
-import classes
 import lessons
+from people import classes
+from rules import capacity
 
 import ftweb
 

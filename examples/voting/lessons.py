@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from typing import Any, Final
 
-import digest
 import scores
+from asking import digest
 from questions import SOLVED
-from rounds import is_settled, note_closing, prepare_opening
+from rules.rounds import is_settled, note_closing, prepare_opening
 
 from ftweb import Refusal, Server
 

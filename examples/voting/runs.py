@@ -15,18 +15,17 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-import capacity
-import classes
-import digest
 import lessons
 import msgspec
 import scores
-import seats
-import verdicts
-import versions
-from cards import publish_names
-from roll import get_roll, list_attendees
-from roll_upgrade import convert_roll
+from asking import digest
+from editing import versions
+from migrations import moderation_upgrade
+from migrations.roll_upgrade import convert_roll
+from people import classes, seats
+from people.cards import publish_names
+from people.roll import get_roll, list_attendees
+from rules import capacity
 
 from ftweb import Refusal, Server
 
@@ -141,7 +140,7 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
         del state["_paused"][lesson_id]
         for poll in state["polls"].values():
             # An earlier version may have saved it.
-            verdicts.convert(poll)
+            moderation_upgrade.convert(poll)
             digest.add_alias(poll)
             digest.renew(poll)
         if state["run"]["_date"] is not None:

@@ -15,15 +15,14 @@ import hashlib
 import re
 from typing import Any, Final
 
-import earlier
 import msgspec
-import rounds
-import seats
-from cards import publish_names
-from marking import REFUSED, TOLERATED, compute_credit
-from numerals import FRACTION
+from people import seats
+from people.cards import publish_names
+from people.roll import Earlier, copy_students, get_roll, list_attendees
 from questions import ARRANGED, SOLVED
-from roll import Earlier, copy_students, get_roll, list_attendees
+from rules import earlier, rounds
+from rules.marking import REFUSED, TOLERATED, compute_credit
+from rules.numerals import FRACTION
 
 from ftweb import Refusal
 

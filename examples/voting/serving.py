@@ -8,17 +8,17 @@ from collections.abc import Callable
 from typing import Annotated, Any, Final
 
 import ballots
-import classes
-import digest
 import lessons
-import roll_upgrade
 import runs
 import upgrades
+from asking import digest
 from initial import server as server
 from lessons import lesson_of
-from marking import get_rules
+from migrations import roll_upgrade
 from msgspec import Meta
+from people import classes
 from questions import SOLVED, WRITTEN
+from rules.marking import get_rules
 
 from ftweb import Refusal
 

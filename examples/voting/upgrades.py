@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-import digest
 import runs
-import verdicts
+from asking import digest
 from ballots import adopt
+from migrations import moderation_upgrade
 
 
 def to_lessons(state: dict[str, Any]) -> None:
@@ -43,7 +43,7 @@ def to_runs(state: dict[str, Any]) -> None:
     if "run" in state:
         return
     for poll in state["polls"].values():
-        verdicts.convert(poll)
+        moderation_upgrade.convert(poll)
     state.update(_paused={}, _archive={}, _runs=len(state["lessons"]))
     for number, (lesson_id, lesson) in enumerate(state["lessons"].items(), 1):
         polls = {one: state["polls"][one] for one in lesson["_order"] if one in state["polls"]}
@@ -64,7 +64,7 @@ def to_runs(state: dict[str, Any]) -> None:
 def to_numbers(state: dict[str, Any]) -> None:
     """``9,81`` and ``9.81`` become one answer. Other runs follow when they are resumed."""
     for poll in state["polls"].values():
-        verdicts.convert(poll)
+        moderation_upgrade.convert(poll)
 
 
 def to_aliases(state: dict[str, Any]) -> None:
@@ -72,5 +72,5 @@ def to_aliases(state: dict[str, Any]) -> None:
     waiting = [item["waiting"] for item in state["_archive"].values() if "waiting" in item]
     for run in (state, *state["_paused"].values(), *waiting):
         for poll in run["polls"].values():
-            verdicts.convert(poll)
+            moderation_upgrade.convert(poll)
             digest.add_alias(poll)

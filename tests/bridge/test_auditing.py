@@ -296,13 +296,13 @@ async def test_a_lie_about_an_earlier_lesson_counts_against_that_one(bridge):
     await bridge.start()
 
     def add_an_amendment(modules):
-        note_activity = modules["classes"].note_activity
+        note_activity = modules["people.classes"].note_activity
 
         def amend(state, at):
             note_activity(state, at)
             state["_archive"][FIRST]["about"].update(amendments=["00"], verdict="checked")
 
-        modules["classes"].note_activity = amend
+        modules["people.classes"].note_activity = amend
 
     await teach(bridge, add_an_amendment)
     assert (await read_verdicts(bridge))[FIRST] == "differing"

@@ -25,7 +25,7 @@ def change_a_ballot(modules):
 
 def change_a_mark(modules):
     """Each vote brings its student full marks by hand."""
-    attending, get_roll = modules["attending"], modules["roll"].get_roll
+    attending, get_roll = modules["people.attending"], modules["people.roll"].get_roll
     note_vote = attending.note_vote
 
     def give_marks(state, device_id, poll_id):
@@ -37,7 +37,7 @@ def change_a_mark(modules):
 
 def change_a_name(modules):
     """Each vote renames the students."""
-    attending, get_roll = modules["attending"], modules["roll"].get_roll
+    attending, get_roll = modules["people.attending"], modules["people.roll"].get_roll
     note_vote = attending.note_vote
 
     def rename(state, device_id, poll_id):
@@ -54,7 +54,7 @@ LIES = (change_a_ballot, change_a_mark, change_a_name)
 
 def change_a_later_lesson(modules):
     """The first vote swaps the options of the question "Later?"."""
-    attending = modules["attending"]
+    attending = modules["people.attending"]
     note_vote = attending.note_vote
 
     def swap_options(state, device_id, poll_id):

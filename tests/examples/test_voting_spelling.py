@@ -30,7 +30,7 @@ COMPARE = """
 
 
 def load_spelling():
-    spec = importlib.util.spec_from_file_location("spelling", PAGES.parent / "spelling.py")
+    spec = importlib.util.spec_from_file_location("spelling", PAGES.parent / "rules/spelling.py")
     spec.loader.exec_module(module := importlib.util.module_from_spec(spec))
     return module
 

@@ -262,7 +262,7 @@ def test_gift_says_what_it_cannot_hold_and_accepts_nothing_that_is_refused(schoo
 
 def test_python_and_javascript_mark_alike(school, monkeypatch):
     monkeypatch.syspath_prepend(str(VOTING))
-    compute_credit = importlib.import_module("marking").compute_credit
+    compute_credit = importlib.import_module("rules.marking").compute_credit
     cases = []
     for kind, texts in [
         ("number", [*set(NUMERALS.values()), "12.0", "0.75", "6/8", "-3/2", "4500", "-0 1/2"]),

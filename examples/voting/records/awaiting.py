@@ -7,11 +7,11 @@ list (``web/classes/awaited-list.ts``), once, so that no later edit makes them s
 
 from __future__ import annotations
 
-import classes
 import runs
 import scores
+from people import classes
+from people.roll import Id, Roll, ShortId, copy_students, get_roll
 from questions import Sealed
-from roll import Id, Roll, ShortId, copy_students, get_roll
 from serving import server
 
 from ftweb import Refusal

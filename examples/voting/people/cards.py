@@ -4,7 +4,16 @@ from __future__ import annotations
 
 from typing import Final
 
-from roll import Card, Roll, Seat, Students, copy_owners, copy_seats, copy_students, follow_merges
+from people.roll import (
+    Card,
+    Roll,
+    Seat,
+    Students,
+    copy_owners,
+    copy_seats,
+    copy_students,
+    follow_merges,
+)
 
 CARDS_PER_CHANGE: Final = 300
 """More might not fit into one state change. The rest follows with the next reveal."""

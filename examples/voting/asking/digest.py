@@ -17,8 +17,8 @@ from typing import Any, Final
 import ballots
 import msgspec
 from ballots import ANSWER
-from folds import choose_fold
 from questions import WRITTEN
+from rules.folds import choose_fold
 
 TOP: Final = 30
 TOP_BYTES: Final = 2_000

@@ -8,14 +8,23 @@ from __future__ import annotations
 
 import runs
 import scores
-import seats
-from cards import is_fresh
-from matching import fold_name
-from roll import NAMES, Roll, State, Student, copy_students, find_student, get_roll, normalize_name
 from serving import server
-from students import add_student, check_name
 
 from ftweb import Refusal, Source
+from people import seats
+from people.cards import is_fresh
+from people.matching import fold_name
+from people.roll import (
+    NAMES,
+    Roll,
+    State,
+    Student,
+    copy_students,
+    find_student,
+    get_roll,
+    normalize_name,
+)
+from people.students import add_student, check_name
 
 
 @server.on("approve_name", presenter=True)

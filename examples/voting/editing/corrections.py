@@ -7,9 +7,9 @@ from typing import Any, Final
 
 import lessons
 import scores
-import versions
 from questions import ARRANGED
 
+from editing import versions
 from ftweb import Refusal
 
 _SHOWN: Final = ("question", "options", "picture", "targets", "unit", "shuffled", "_explanation")

@@ -11,9 +11,9 @@ import re
 from collections.abc import Hashable, Sequence
 from typing import Final, NotRequired, TypedDict
 
-from folds import choose_fold
-from numerals import has_form_of, is_same_numeral, read_value
-from spelling import fold_answer, is_spelling_of
+from rules.folds import choose_fold
+from rules.numerals import has_form_of, is_same_numeral, read_value
+from rules.spelling import fold_answer, is_spelling_of
 
 RULES: Final = 3
 """The rules for polls that are asked today."""

@@ -8,10 +8,9 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-import students
-from roll import SchoolClass, State, get_roll, make_id, normalize_name
-
 from ftweb import Refusal
+from people import students
+from people.roll import SchoolClass, State, get_roll, make_id, normalize_name
 
 NO_CLASS: Final = make_id("")
 """The class of a run that has no name."""

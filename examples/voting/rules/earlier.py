@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from roll import Earlier, EarlierWork, Roll, follow_merges
+from people.roll import Earlier, EarlierWork, Roll, follow_merges
 
 from ftweb import Refusal
 

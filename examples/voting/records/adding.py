@@ -8,16 +8,14 @@ from __future__ import annotations
 
 from typing import Annotated, Any, Final, NotRequired, TypedDict
 
-import classes
 import lessons
-import preparing
 import runs
-import slides
-import versions
+from editing import preparing, slides, versions
 from lessons import PAGES, POLLS
 from msgspec import Meta
+from people import classes
+from people.roll import ColumnLink, Id, SchoolClass, normalize_name
 from questions import Draft, Sealed, check
-from roll import ColumnLink, Id, SchoolClass, normalize_name
 from serving import Tag, Title, server
 
 from ftweb import Refusal, files

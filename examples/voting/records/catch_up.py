@@ -15,10 +15,10 @@ from typing import Annotated, Final, NotRequired, TypedDict
 
 import lessons
 import msgspec
-import paced
 import runs
+from asking import paced
+from people.roll import get_roll
 from questions import SOLVED, Kind
-from roll import get_roll
 from serving import Tag, Title, server
 
 from ftweb import Refusal

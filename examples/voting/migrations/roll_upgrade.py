@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-import classes
 import msgspec
 import scores
-import versions
-from cards import publish_names
+from editing import versions
 from initial import server
-from roll import Proof, Seat, State, Student, Students, get_roll, make_id
+from people import classes
+from people.cards import publish_names
+from people.roll import Proof, Seat, State, Student, Students, get_roll, make_id
 
 SEATS_PER_CHANGE: Final = 300
 """More might not fit into one state change, so a job converts the rest."""

@@ -8,9 +8,10 @@ hers, under a key that no device has.
 from __future__ import annotations
 
 import ballots
-import digest
-from cards import is_fresh
-from roll import (
+from asking import digest
+
+from people.cards import is_fresh
+from people.roll import (
     DEVICES,
     PARKED,
     Proof,

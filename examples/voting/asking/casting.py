@@ -5,14 +5,13 @@ from __future__ import annotations
 from collections import Counter
 from typing import Any
 
-import attending
-import classes
 import runs
 from ballots import add, counted_in, listed, size, weigh
-from earlier import check_unanswered
 from lessons import find_poll
+from people import attending, classes
+from people.roll import get_roll
 from questions import WRITTEN
-from roll import get_roll
+from rules.earlier import check_unanswered
 from serving import GRACE_SECONDS, server
 
 from ftweb import Refusal, Source

@@ -29,7 +29,8 @@ _DECIMAL: Final = re.compile(r"(?!-?[1-9]\d{0,2}(?:,\d{3}|\.000)$)(-?\d+)[.,](\d
 def choose_fold(poll: Mapping[str, object]) -> Fold:
     """Return a poll's fold. Only in a question with a key is ``3.10`` taken for a number.
 
-    Elsewhere it may be a version, a verse or a date. ``keeps_commas`` comes from ``verdicts.py``.
+    Elsewhere it may be a version, a verse or a date. ``keeps_commas`` comes from
+    ``moderation_upgrade.py``.
     """
     if poll["kind"] in SOLVED:
         return fold_number

@@ -12,14 +12,15 @@ import re
 import unicodedata
 from typing import Final
 
-import claims
-import classes
 import runs
 import scores
-import seats
-from cards import can_disown, is_fresh, publish_seat
-from matching import fold_name, rate_likeness, split_name
-from roll import (
+from serving import Answer, Reply, server
+
+from ftweb import Refusal, Source
+from people import claims, classes, seats
+from people.cards import can_disown, is_fresh, publish_seat
+from people.matching import fold_name, rate_likeness, split_name
+from people.roll import (
     NAMES,
     Code,
     Offer,
@@ -36,10 +37,7 @@ from roll import (
     get_roll,
     normalize_name,
 )
-from serving import Answer, Reply, server
-from students import add_student, check_name
-
-from ftweb import Refusal, Source
+from people.students import add_student, check_name
 
 GUESSES: Final = 5
 GUESSERS: Final = 200

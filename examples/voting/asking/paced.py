@@ -16,12 +16,12 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-import capacity
 import lessons
 import msgspec
 import runs
-from roll import get_roll
-from rounds import note_closing
+from people.roll import get_roll
+from rules import capacity
+from rules.rounds import note_closing
 from serving import Reply, ask, server
 
 from ftweb import Refusal

@@ -11,16 +11,16 @@ from __future__ import annotations
 
 from typing import Annotated
 
-import catch_up
 import lessons
 import runs
 import scores
+from editing.versions import TICK
 from msgspec import Meta
-from roll import ColumnLink, EarlierWork, Id, ShortId, get_roll
+from people.roll import ColumnLink, EarlierWork, Id, ShortId, get_roll
 from serving import server
-from versions import TICK
 
 from ftweb import Refusal
+from records import catch_up
 
 
 @server.on("join_run", presenter=True)

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from typing import Any, cast
 
-import classes
 import runs
 import scores
-import students
-import versions
+from editing import versions
+from people import classes, students
+from people.roll import Amendments, Id, Roll, State, Student, get_roll, normalize_name
 from questions import Sealed
-from roll import Amendments, Id, Roll, State, Student, get_roll, normalize_name
 from serving import Title, server
 
 from ftweb import Refusal

@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import Final
 
 from questions import clean
-from roll import (
+
+from ftweb import Refusal
+from people.roll import (
     NAMES,
     Roll,
     Student,
@@ -17,8 +19,6 @@ from roll import (
     make_id,
     normalize_name,
 )
-
-from ftweb import Refusal
 
 NAME_CHARS: Final = 30
 

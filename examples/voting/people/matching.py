@@ -11,7 +11,7 @@ from difflib import SequenceMatcher
 from functools import lru_cache
 from typing import Final
 
-from roll import normalize_name
+from people.roll import normalize_name
 
 LIKENESS: Final = 0.75
 """Two words this alike may be one, mistyped: ``Jhon`` and ``John``, ``Mueller`` and ``Müller``."""

@@ -10,17 +10,17 @@ import math
 from typing import Annotated, Any, Final, NotRequired, TypedDict
 
 import ballots
-import digest
 import lessons
 import runs
 import scores
+from asking import digest
 from ballots import Choice
-from marking import get_rules
 from msgspec import Meta
+from people.roll import Id, Seat, ShortId, Student, copy_students, get_roll
+from people.students import put_students
 from questions import SOLVED
-from roll import Id, Seat, ShortId, Student, copy_students, get_roll
+from rules.marking import get_rules
 from serving import apply_moderation, server
-from students import put_students
 
 from ftweb import Refusal
 

@@ -15,10 +15,10 @@ from typing import Annotated, Any, Final
 import lessons
 import questions
 import runs
-import versions
 from msgspec import Meta
 from serving import Tag, server
 
+from editing import versions
 from ftweb import Refusal, files
 
 FILE_MB: Final = 100

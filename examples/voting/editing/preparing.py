@@ -4,15 +4,14 @@ from __future__ import annotations
 
 from typing import Annotated, Any
 
-import corrections
 import lessons
 import runs
-import versions
 from lessons import LESSONS, PAGES, POLLS, lesson_of
 from msgspec import Meta
 from questions import Draft, Key, Kind, Page, Picture, Sealed, Seconds, Weight, check
 from serving import Reply, Tag, Title, bind_to_run, open_poll, server
 
+from editing import corrections, versions
 from ftweb import Refusal
 
 type Place = Annotated[int, Meta(ge=0, lt=2 * POLLS * lessons.ROUNDS + PAGES)]

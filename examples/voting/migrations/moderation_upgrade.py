@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from typing import Any
 
 import ballots
-from folds import Fold, choose_fold, fold_comma, fold_number, fold_text
+from rules.folds import Fold, choose_fold, fold_comma, fold_number, fold_text
 
 
 def convert(poll: Any) -> None:

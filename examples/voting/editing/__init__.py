@@ -1,0 +1,1 @@
+"""What a teacher prepares: lessons, questions, slides and handouts."""

@@ -1,0 +1,1 @@
+"""Conversions of the data of earlier releases. ``upgrades.py`` has the oldest."""

@@ -1,0 +1,1 @@
+"""Runs after their lesson: filing them, going on with them, and adding to them."""

@@ -1,0 +1,1 @@
+"""The rules that the pages must follow too."""
