@@ -15,7 +15,7 @@ QUIZ = {
     "key": {"sealed": "secret", "commitment": hashlib.sha256(KEY.encode()).hexdigest()},
 }
 STEPS = """
-    import { listPacedSteps } from "./web/paced/steps";
+    import { listPacedSteps } from "./web/rules/paced";
     console.log(JSON.stringify(listPacedSteps(given, given.lessons[given.lesson])));
 """
 

@@ -118,7 +118,7 @@ def _is_catch_up(state: Any) -> bool:
 
 
 def _steps(state: Any) -> list[str]:
-    """Return what students go through, as in ``web/paced/steps.ts``.
+    """Return what students go through, as in ``web/rules/paced.ts``.
 
     That is the latest round of each question. A quick poll was asked aloud, and is left out.
     """

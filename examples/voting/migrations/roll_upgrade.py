@@ -1,6 +1,6 @@
 """Converts the classes and rolls of ftweb 1.2 and earlier, which knew both by name.
 
-``web/model/roll-upgrade.ts`` does the same for archived runs.
+``web/rules/roll-upgrade.ts`` does the same for archived runs.
 """
 
 from __future__ import annotations

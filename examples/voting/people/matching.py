@@ -1,6 +1,6 @@
 """Compares what a student types with the names on the list.
 
-``foldName`` in ``web/model/names.ts`` is :func:`fold_name`.
+``foldName`` in ``web/rules/roll.ts`` is :func:`fold_name`.
 """
 
 from __future__ import annotations

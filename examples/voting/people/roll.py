@@ -8,7 +8,7 @@
    A presenter's page makes the next run's list from the archive and from the class's sealed
    *edits* (``web/classes/list.ts``), and sends it with ``put_students``.
 
-``pages/lib/types.d.ts`` has the same types, and ``web/model/names.ts`` the same rules.
+``pages/lib/types.d.ts`` has the same types, and ``web/rules/roll.ts`` the same rules.
 """
 
 from __future__ import annotations

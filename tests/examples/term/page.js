@@ -3,7 +3,7 @@
 import { ask, connection } from "./runtime.js";
 import further from "all-calls";
 import { sendList } from "web/classes/class-store";
-import { hashName } from "web/model/names";
+import { hashName } from "web/rules/roll";
 import { loadRun, reopenRun } from "web/classes/runs";
 import { sealDraft, toDraft } from "web/model/drafts";
 import { readRange } from "web/model/ranges";

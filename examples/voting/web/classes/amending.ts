@@ -2,7 +2,7 @@
 
 import { listSittingIds } from "./column-links";
 import { shareAmendments } from "./column-sharing";
-import { createIdFinder, resolveMergedId } from "../model/names";
+import { createIdFinder, resolveMergedId } from "../rules/roll";
 import { connection, send, state } from "../model/server";
 import { loadClass } from "./class-store";
 import { loadRun } from "./runs";

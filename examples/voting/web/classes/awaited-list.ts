@@ -7,8 +7,8 @@ import {
   matchName,
   normalizeName,
   resolveMergedId,
-} from "../model/names";
-import type { StudentList } from "../model/names";
+} from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { state } from "../model/server";
 import { findFreeId } from "./list";
 import type { ListEdit } from "./list";

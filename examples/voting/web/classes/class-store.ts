@@ -8,8 +8,8 @@
 import { computed } from "@preact/signals";
 import { newCode } from "/lib/codes.js";
 import { explain, t } from "/lib/words.js";
-import { matchName, normalizeName } from "../model/names";
-import type { StudentList } from "../model/names";
+import { matchName, normalizeName } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { connection, lesson, send, state } from "../model/server";
 import { waitUntil } from "../ui/wait-until";
 import { isAwaitingList, matchRoll } from "./awaited-list";

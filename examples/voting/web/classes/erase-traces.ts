@@ -8,8 +8,8 @@
 
 import { translateTimes } from "../model/amendments";
 import { copyJson } from "../model/copy";
-import { createIdFinder, normalizeName, resolveMergedId } from "../model/names";
-import type { StudentList } from "../model/names";
+import { createIdFinder, normalizeName, resolveMergedId } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import type { LoadedClass } from "./class-store";
 import { eraseBallots } from "./erase-ballots";
 import type { ListEdit } from "./list";

@@ -3,8 +3,8 @@
 
 import { t } from "/lib/words.js";
 import type { Filing } from "../model/amendments";
-import { createIdFinder, matchName, normalizeName, resolveMergedId } from "../model/names";
-import type { StudentList } from "../model/names";
+import { createIdFinder, matchName, normalizeName, resolveMergedId } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { connection, send } from "../model/server";
 import { isInState } from "./amending";
 import { editClass, loadClass } from "./class-store";

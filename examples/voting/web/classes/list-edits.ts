@@ -1,8 +1,8 @@
 // Builds the edits that a teacher can make to a class's list of students.
 
 import { newCode } from "/lib/codes.js";
-import { resolveMergedId } from "../model/names";
-import type { StudentList } from "../model/names";
+import { resolveMergedId } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { findFreeId } from "./list";
 import type { ListEdit } from "./list";
 

@@ -1,6 +1,6 @@
 // Turns the rows of a class list into one entry for each person, with her name and her ids.
 
-import { normalizeName } from "../model/names";
+import { normalizeName } from "../rules/roll";
 import { guessIdColumns, hasRoundedId, readIds } from "./id-columns";
 import { splitBlocks } from "./list-blocks";
 import {

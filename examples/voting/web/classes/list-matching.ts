@@ -5,8 +5,8 @@
 // one.
 
 import { same } from "/lib/polls.js";
-import { foldName, normalizeName, NAME_CHARS } from "../model/names";
-import type { StudentList } from "../model/names";
+import { foldName, normalizeName, NAME_CHARS } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import type { ListEdit } from "./list";
 import { cleanText } from "./list-cells";
 import { addStudents, cleanName } from "./list-edits";

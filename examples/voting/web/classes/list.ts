@@ -7,8 +7,8 @@
 
 import { same } from "/lib/polls.js";
 import { TICK } from "../model/amendments";
-import { createIdFinder, hashName } from "../model/names";
-import type { StudentList } from "../model/names";
+import { createIdFinder, hashName } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 
 /** A change to a list: by student, the members that change. */
 export type ListEdit = Record<string, Partial<Student>>;

@@ -3,8 +3,8 @@
 import { computed, signal } from "@preact/signals";
 import type { Note, Sheet } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
-import { NAME_CHARS } from "../model/names";
-import type { StudentList } from "../model/names";
+import { NAME_CHARS } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { loadReader } from "../model/question-reader";
 import type { ListEdit } from "./list";
 import { extractEntries } from "./list-entries";

@@ -1,7 +1,7 @@
 // Works out who of a class's list has not come, and whose phone or name is still in doubt.
 
-import { attendees, compareNames, foldName, isOwned } from "../model/names";
-import type { StudentList } from "../model/names";
+import { attendees, compareNames, foldName, isOwned } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 
 export interface NamedStudent {
   id: string;

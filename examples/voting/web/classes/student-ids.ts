@@ -3,8 +3,8 @@
 // `id` is Canvas's own number, and `sisId` the school's. The two must not be mixed up: Canvas looks
 // for its own number first, and would find somebody else.
 
-import { resolveMergedId } from "../model/names";
-import type { StudentList } from "../model/names";
+import { resolveMergedId } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 
 export type StudentIds = NonNullable<Student["gradebook"]>;
 export type IdField = keyof StudentIds;

@@ -5,7 +5,7 @@ import { computed } from "@preact/signals";
 import { pastRuns } from "../classes/class-store";
 import { isIdle } from "../classes/idle";
 import { hasBegun } from "../classes/runs";
-import { normalizeName } from "../model/names";
+import { normalizeName } from "../rules/roll";
 import { state } from "../model/server";
 import { createSessionSignal } from "./session-signal";
 

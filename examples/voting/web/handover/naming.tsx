@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { isAwaitingList } from "../classes/awaited-list";
 import { lacksList, pastRuns, sendList } from "../classes/class-store";
-import { normalizeName } from "../model/names";
+import { normalizeName } from "../rules/roll";
 import { lesson, send, state } from "../model/server";
 import { Button } from "../ui/controls";
 import { waitUntil } from "../ui/wait-until";

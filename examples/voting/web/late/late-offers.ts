@@ -5,7 +5,7 @@
 
 import { t } from "/lib/words.js";
 import { findClassId } from "../classes/class-store";
-import { hashName } from "../model/names";
+import { hashName } from "../rules/roll";
 import { connection, send, state } from "../model/server";
 import { addOffers } from "../merge/add";
 import { collectOwn, listRunLabels } from "../merge/collect";

@@ -8,15 +8,15 @@
 import { RULES } from "/lib/marks.js";
 import { isWritten, same } from "/lib/polls.js";
 import { copyJson } from "../model/copy";
-import { attendees, compareNames } from "../model/names";
-import type { StudentList } from "../model/names";
+import { attendees, compareNames } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { numberQuestions } from "../model/rounds";
-import { addBallot } from "../merge/ballots";
+import { addBallot } from "../rules/ballots";
 import { QuestionFinder } from "./late-questions";
 import type { AskedQuestion } from "./late-questions";
 import { checkChoice, readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
-import { SeatFinder } from "./late-seats";
+import { SeatFinder } from "../rules/attending";
 
 type TimedPoll = Poll & { _voted_at?: number; _closed_at?: number };
 

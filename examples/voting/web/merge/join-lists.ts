@@ -4,8 +4,8 @@
 import { findFreeId } from "../classes/list";
 import type { ListEdit } from "../classes/list";
 import { TICK } from "../model/amendments";
-import { hashName, matchName, normalizeName } from "../model/names";
-import type { StudentList } from "../model/names";
+import { hashName, matchName, normalizeName } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { toCanonicalJson } from "./ids";
 
 const MEMBERS = [

@@ -6,9 +6,9 @@
 
 import { AMENDMENT_KINDS } from "../model/amendments";
 import { copyJson } from "../model/copy";
-import { normalizeName } from "../model/names";
+import { normalizeName } from "../rules/roll";
 import { canShareBallots } from "../classes/column-sharing";
-import { addBallot } from "./ballots";
+import { addBallot } from "../rules/ballots";
 import type { RunDocument } from "../formats/collection";
 import { toCanonicalJson } from "./ids";
 import { translateStudents } from "./translate-run";

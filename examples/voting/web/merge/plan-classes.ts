@@ -1,7 +1,7 @@
 // Decides which class here each class of a collection is, and what its list gains.
 
-import { createIdFinder, foldName, normalizeName } from "../model/names";
-import type { StudentList } from "../model/names";
+import { createIdFinder, foldName, normalizeName } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { collectOwn, listRunLabels } from "./collect";
 import type { ClassDocument, Collection, Relation, ReportProgress } from "../formats/collection";
 import { findFreeLabel, getRunKey, groupBy, removeNumber } from "./ids";

@@ -1,7 +1,7 @@
 // Decides what becomes of each run of a collection: it is here already, adds to its copy here, or is
 // archived as a further one.
 
-import { hashName, createIdFinder } from "../model/names";
+import { hashName, createIdFinder } from "../rules/roll";
 import { collectOwn, listRunLabels } from "./collect";
 import type { Collection, Relation, ReportProgress, RunDocument } from "../formats/collection";
 import { claimId, getRunKey, getStem, groupBy, isRandomId } from "./ids";

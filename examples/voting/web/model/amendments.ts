@@ -1,7 +1,7 @@
 // Lays the teacher's corrections over a run's roll. No ballot changes.
 
-import { createIdFinder, resolveMergedId } from "./names";
-import type { StudentList } from "./names";
+import { createIdFinder, resolveMergedId } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 
 declare global {
   interface Amendments {

@@ -1,7 +1,7 @@
 // The teacher's choice to sort students by last name, which this browser remembers.
 
 import { signal } from "@preact/signals";
-import { followNameOrder } from "./names";
+import { followNameOrder } from "../rules/roll";
 
 const KEY = "voting.byLastName";
 

@@ -1,7 +1,7 @@
 // Signals for what is on the stage. They are small, so that a vote changes as few as possible.
 
 import { computed, effect, signal } from "@preact/signals";
-import { attendees } from "./names";
+import { attendees } from "../rules/roll";
 import { startsCovered, toEmptyPoll } from "./polls";
 import { listRounds } from "./rounds";
 import { lesson, onlineCount, state } from "./server";

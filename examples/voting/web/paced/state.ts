@@ -2,13 +2,13 @@
 
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
-import { hasAnsweredEarlier } from "../model/earlier-work";
+import { hasAnsweredEarlier } from "../rules/earlier";
 import type { PollWithId } from "../model/polls";
 import { numberQuestions } from "../model/rounds";
 import { keptOpenId, students } from "../model/scene";
 import { lesson, send, state } from "../model/server";
 import { showNotice } from "../ui/notice";
-import { hasAnswered, listPacedSteps, wantsAnswer } from "./steps";
+import { hasAnswered, listPacedSteps, wantsAnswer } from "../rules/paced";
 
 export const paced = computed(() => state.value.run.paced);
 export const isCatchUp = computed(() => !!lesson.value.names._catch_up);

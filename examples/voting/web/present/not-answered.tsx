@@ -4,8 +4,8 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { listOf } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { hasAnsweredEarlier } from "../model/earlier-work";
-import { compareNames } from "../model/names";
+import { hasAnsweredEarlier } from "../rules/earlier";
+import { compareNames } from "../rules/roll";
 import { shownPoll, students } from "../model/scene";
 import { lesson, state } from "../model/server";
 

@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { describeRun } from "../classes/runs";
-import { attendees, compareNames } from "../model/names";
+import { attendees, compareNames } from "../rules/roll";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
 import { applyHandMark, describeChanges, findCellChanges, isCorrected } from "./cell-changes";

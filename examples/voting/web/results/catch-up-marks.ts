@@ -9,8 +9,8 @@ import { getBallot, listMarkedRounds } from "/lib/marks.js";
 import { canShareBallots } from "../classes/column-sharing";
 import { copyJson } from "../model/copy";
 import { readAmendments } from "../model/amendments";
-import { attendees, createIdFinder, resolveMergedId } from "../model/names";
-import type { Attendee, StudentList } from "../model/names";
+import { attendees, createIdFinder, resolveMergedId } from "../rules/roll";
+import type { Attendee, StudentList } from "../rules/roll";
 
 declare global {
   interface Seat {

@@ -1,8 +1,8 @@
 // Finds what the teacher has corrected in a lesson for each student, and says it in words.
 
 import { readAmendments } from "../model/amendments";
-import { attendees, createIdFinder, resolveMergedId } from "../model/names";
-import type { StudentList } from "../model/names";
+import { attendees, createIdFinder, resolveMergedId } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import type { Headings } from "./headings";
 import { listAskedQuestions, markQuestion, roundToHundredths } from "./marks";
 import type { Total } from "./marks";

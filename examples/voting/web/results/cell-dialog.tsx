@@ -7,7 +7,7 @@ import { t } from "/lib/words.js";
 import { isInState } from "../classes/amending";
 import { listSittingIds } from "../classes/column-links";
 import { describeRun } from "../classes/runs";
-import { attendees } from "../model/names";
+import { attendees } from "../rules/roll";
 import { Button, Problems } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { ForScripts } from "../ui/more";

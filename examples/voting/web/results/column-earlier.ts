@@ -4,7 +4,7 @@ import { computed } from "@preact/signals";
 import { same } from "/lib/polls.js";
 import { loadClass } from "../classes/class-store";
 import { readAmendments } from "../model/amendments";
-import { attendees } from "../model/names";
+import { attendees } from "../rules/roll";
 import { lesson, send, state } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { findSittings, foldColumn } from "./loading";

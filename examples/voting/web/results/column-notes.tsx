@@ -5,7 +5,7 @@ import { t } from "/lib/words.js";
 import { loadClass, MissingLessonsError } from "../classes/class-store";
 import { formatDate } from "../classes/runs";
 import type { RunSummary } from "../classes/runs";
-import { attendees } from "../model/names";
+import { attendees } from "../rules/roll";
 import { findSittings, foldColumn } from "./loading";
 import { getList, listAskedQuestions } from "./marks";
 import type { MarkedRun } from "./marks";

@@ -11,7 +11,7 @@ import {
 } from "/lib/marks.js";
 import { byVotes, listOf, same } from "/lib/polls.js";
 import { eraseBallots } from "../classes/erase-ballots";
-import { attendees } from "../model/names";
+import { attendees } from "../rules/roll";
 import { hasOnlyOtherCapitals, isLenient, listLenientAnswers } from "./lenient-answers";
 import type { MarkedRun } from "./marks";
 import { listNearMisses } from "./near-misses";

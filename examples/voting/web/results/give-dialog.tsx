@@ -3,7 +3,7 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { attendees, compareNames, resolveMergedId } from "../model/names";
+import { attendees, compareNames, resolveMergedId } from "../rules/roll";
 import { showDialog } from "../ui/dialog";
 import { giveAnswers } from "./amend-cell";
 import { translateHeadings } from "./export";

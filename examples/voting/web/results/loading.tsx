@@ -15,7 +15,7 @@ import { canShareBallots } from "../classes/column-sharing";
 import { loadRun, addRightAnswers } from "../classes/runs";
 import { foldSittings } from "./column-fold";
 import { listSittingIds } from "../classes/column-links";
-import { normalizeName } from "../model/names";
+import { normalizeName } from "../rules/roll";
 import { connection, state } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";

@@ -13,8 +13,8 @@ import {
 } from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
 import { listNamelessPhones } from "../classes/roll-call";
-import { compareNames, attendees, isOwned } from "../model/names";
-import type { StudentList } from "../model/names";
+import { compareNames, attendees, isOwned } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { numberQuestions, listRounds } from "../model/rounds";
 import type { Headings } from "./headings";
 import { digestAnswer, findWrittenAnswer, isMarkedByHand, readWrittenMarks } from "./written-marks";

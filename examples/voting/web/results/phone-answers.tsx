@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { mark } from "/lib/marks.js";
 import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { attendees } from "../model/names";
+import { attendees } from "../rules/roll";
 import { RichText } from "../ui/text";
 import { describeHandMark, findCellChanges } from "./cell-changes";
 import { translateHeadings } from "./export";

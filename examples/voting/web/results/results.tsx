@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { classNames, pastRuns } from "../classes/class-store";
 import { describeRun, hasBegun } from "../classes/runs";
-import { normalizeName } from "../model/names";
+import { normalizeName } from "../rules/roll";
 import { place, viewedLessonId } from "../model/place";
 import { chosenClass, endedRunId, tab } from "../model/results-tab";
 import type { Tab } from "../model/results-tab";

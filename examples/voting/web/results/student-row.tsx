@@ -9,14 +9,8 @@ import * as edits from "../classes/list-edits";
 import { listAbsentStudents } from "../classes/roll-call";
 import type { NamedStudent } from "../classes/roll-call";
 import { UnlistedChoice } from "../classes/unlisted-choice";
-import {
-  attendees,
-  compareNames,
-  resolveMergedId,
-  normalizeName,
-  NAME_CHARS,
-} from "../model/names";
-import type { StudentList } from "../model/names";
+import { attendees, compareNames, resolveMergedId, normalizeName, NAME_CHARS } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";

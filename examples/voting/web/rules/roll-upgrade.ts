@@ -1,8 +1,8 @@
 // Reads the rolls in the archive files of ftweb 1.2 and earlier, which knew students by name.
 // roll_upgrade.py does the same for the state.
 
-import { hashName } from "./names";
-import type { StudentList } from "./names";
+import { hashName } from "./roll";
+import type { StudentList } from "./roll";
 
 interface SavedRoll extends Omit<Names, "cards"> {
   cards?: { _of?: Record<string, { _new?: true }> };

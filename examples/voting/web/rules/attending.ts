@@ -5,10 +5,10 @@
 // 3. A name that the teacher has removed gets no seat, and a deleted student no answer.
 
 import { findFreeId } from "../classes/list";
-import { NAME_CHARS, hashName, matchName, normalizeName } from "../model/names";
-import type { StudentList } from "../model/names";
-import { cleanText, readText } from "./late-requests";
-import type { LateRequest } from "./late-requests";
+import { NAME_CHARS, hashName, matchName, normalizeName } from "./roll";
+import type { StudentList } from "./roll";
+import { cleanText, readText } from "../late/late-requests";
+import type { LateRequest } from "../late/late-requests";
 
 interface Identity {
   id: string;

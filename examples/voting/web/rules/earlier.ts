@@ -1,6 +1,6 @@
 // Reads what the students of the run in progress have from its earlier sittings, as earlier.py does.
 
-import { attendees } from "./names";
+import { attendees } from "./roll";
 
 /** Whether a student's answer to a question, or to its first round, stands from an earlier sitting. */
 export function hasAnsweredEarlier({ earlier }: Names, studentId: string, first: string): boolean {
