@@ -5,7 +5,7 @@ import random
 from tests.examples.test_voting_pages import run
 
 SORT = """
-    import { compareNames, followNameOrder } from "./web/rules/roll";
+    import { compareNames, followNameOrder } from "./web/model/compare-names";
     console.log(JSON.stringify([false, true].map((isByLastName) => {
         followNameOrder(() => isByLastName);
         return given.map((names) => [...names].sort(compareNames));

@@ -1,16 +1,9 @@
 // Finds who is who in a run that had to do without its class's list. awaiting.py has the rules.
 
-import {
-  attendees,
-  foldName,
-  hashName,
-  matchName,
-  normalizeName,
-  resolveMergedId,
-} from "../rules/roll";
+import { attendees, hashName, normalizeName, resolveMergedId, findFreeId } from "../rules/roll";
+import { foldName, matchName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
 import { state } from "../model/server";
-import { findFreeId } from "./list";
 import type { ListEdit } from "./list";
 
 declare global {

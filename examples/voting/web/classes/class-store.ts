@@ -8,7 +8,8 @@
 import { computed } from "@preact/signals";
 import { newCode } from "/lib/codes.js";
 import { explain, t } from "/lib/words.js";
-import { matchName, normalizeName } from "../rules/roll";
+import { normalizeName } from "../rules/roll";
+import { matchName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
 import { connection, lesson, send, state } from "../model/server";
 import { waitUntil } from "../ui/wait-until";

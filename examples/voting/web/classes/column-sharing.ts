@@ -3,7 +3,7 @@
 
 import { isTyped, listRounds } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
-import { isAnyMoved } from "../model/draft-key";
+import { isAnyMoved } from "../rules/corrections";
 import { fromColumnKey } from "./column-keys";
 
 const haveSamePlaces = (old: string[] = [], now: string[] = []): boolean =>

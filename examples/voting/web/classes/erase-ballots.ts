@@ -1,14 +1,13 @@
 // Takes ballots out of a finished poll. It undoes what `cast` in ballots.py has done.
 
-import { isArranged } from "/lib/marks.js";
 import { fold, isWritten, listOf, rows } from "/lib/polls.js";
 import { copyJson } from "../model/copy";
+import { weighBallot } from "../rules/ballots";
+import type { SavedPoll } from "../rules/ballots";
 
 const COUNTS = new Set(["counts", "_counts", "_all"]);
 /** The members that list written answers by their fold. */
 const VERDICTS = ["_hidden", "_approved", "answered"] as const;
-
-export type SavedPoll = Poll & { _approved?: string[]; _held?: Record<string, true> };
 
 /** Returns a poll without the ballots of some devices, and without all that only they wrote. */
 export function eraseBallots(given: Poll, devices: Set<string>): Poll {
@@ -38,18 +37,6 @@ function eraseBallot(poll: SavedPoll, device: string): void {
     const isByDevice = member.startsWith("_") && !COUNTS.has(member) && !Array.isArray(value);
     if (isByDevice && value && typeof value === "object") Reflect.deleteProperty(value, device);
   }
-}
-
-/** Returns what a ballot adds to `counts`. Of written answers, only some may count. */
-export function weighBallot(
-  poll: Poll,
-  chosen: string[],
-  isCounted: (text: string) => boolean,
-): [name: string, votes: number][] {
-  if (poll.kind === "ranking") return chosen.map((id, place) => [id, chosen.length - place]);
-  if (isArranged(poll)) return chosen.map((id, at) => [`${at}:${id}`, 1]);
-  if (!isWritten(poll)) return chosen.map((id) => [id, 1]);
-  return chosen.filter(isCounted).map((text) => [`=${text}`, 1]);
 }
 
 /** The answers of a device that is held count once they are approved, and then everybody's do. */

@@ -3,13 +3,13 @@
 
 import { t } from "/lib/words.js";
 import type { Filing } from "../model/amendments";
-import { createIdFinder, matchName, normalizeName, resolveMergedId } from "../rules/roll";
+import { createIdFinder, normalizeName, resolveMergedId, findFreeId } from "../rules/roll";
+import { matchName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
 import { connection, send } from "../model/server";
 import { isInState } from "./amending";
 import { editClass, loadClass } from "./class-store";
 import type { LoadedClass } from "./class-store";
-import { findFreeId } from "./list";
 import type { ListEdit } from "./list";
 import { loadRun } from "./runs";
 

@@ -1,6 +1,7 @@
 // Cleans the cells of a class list, and judges what they hold.
 
 import type { Sheet } from "/ftweb/questions.js";
+import { tidyText } from "../rules/questions";
 
 export type Rows = Sheet["rows"];
 
@@ -15,16 +16,9 @@ const FOOTNOTE = /(\p{L}{2}\.?) ?(?:[⁰¹²³⁴-⁹⁺⁽⁾]+|\^\([^()]{1,9}\
 /** As in "M^cDonald". */
 const RAISED_LETTERS = /\^(?:(\p{L})|\((\p{L}+)\))/gu;
 
-/**
- * Cleans a text as `clean` in questions.py does. It also drops what is invisible and joins no
- * letters.
- */
+/** Tidies a text, and drops what is invisible and joins no letters. */
 export const cleanText = (text: string): string =>
-  text
-    .normalize()
-    .replace(/(?!\s)[\p{Cc}\p{Cs}\xad\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069]/gu, "")
-    .replace(/\s+/g, " ")
-    .trim();
+  tidyText(text.replace(/[\xad\u200b\u200e\u200f\u2060-\u2065]/g, "").replaceAll("\ufeff", " "));
 
 /**
  * Returns a cell without a list's number or bullet, an address in angle brackets, a footnote's mark,

@@ -1,21 +1,9 @@
 // Builds the edits that a teacher can make to a class's list of students.
 
 import { newCode } from "/lib/codes.js";
-import { resolveMergedId } from "../rules/roll";
+import { resolveMergedId, findFreeId } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
-import { findFreeId } from "./list";
 import type { ListEdit } from "./list";
-
-/** Cleans a name as questions.py cleans a text. The server cannot check a sealed edit. */
-export function cleanName(typed: string): string {
-  const name = typed
-    .normalize()
-    .replace(/\s/g, " ")
-    .replace(/[\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069]/gu, "")
-    .replace(/ +/g, " ")
-    .trim();
-  return /[^\p{C}\p{M}\p{Z}\u115f\u1160\u2800\u3164\uffa0]/u.test(name) ? name : "";
-}
 
 export const addStudents = (list: StudentList, names: string[]): ListEdit =>
   Object.fromEntries(names.map((name) => [findFreeId(list, name), { name, code: newCode() }]));

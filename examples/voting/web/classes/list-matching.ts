@@ -5,11 +5,13 @@
 // one.
 
 import { same } from "/lib/polls.js";
-import { foldName, normalizeName, NAME_CHARS } from "../rules/roll";
+import { normalizeName, NAME_CHARS } from "../rules/roll";
+import { foldName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
 import type { ListEdit } from "./list";
 import { cleanText } from "./list-cells";
-import { addStudents, cleanName } from "./list-edits";
+import { addStudents } from "./list-edits";
+import { cleanName } from "../rules/questions";
 import type { NameEntry } from "./list-entries";
 import { compareIds, IDENTIFIERS } from "./student-ids";
 import type { StudentIds } from "./student-ids";

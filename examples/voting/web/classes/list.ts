@@ -124,12 +124,3 @@ export function findListChanges(list: StudentList, { _students: has = {} }: Name
   }
   return changes;
 }
-
-/**
- * Returns the id for a new student. Somebody who has been renamed or deleted may have had the name.
- */
-export function findFreeId(list: StudentList, name: string): string {
-  let id = hashName(name);
-  while (id in list) id += "x";
-  return id;
-}

@@ -1,6 +1,8 @@
 // Works out who of a class's list has not come, and whose phone or name is still in doubt.
 
-import { attendees, compareNames, foldName, isOwned } from "../rules/roll";
+import { attendees, isOwned } from "../rules/roll";
+import { foldName } from "../rules/matching";
+import { compareNames } from "../model/compare-names";
 import type { StudentList } from "../rules/roll";
 
 export interface NamedStudent {

@@ -8,13 +8,14 @@
 import { RULES } from "/lib/marks.js";
 import { isWritten, same } from "/lib/polls.js";
 import { copyJson } from "../model/copy";
-import { attendees, compareNames } from "../rules/roll";
+import { attendees } from "../rules/roll";
+import { compareNames } from "../model/compare-names";
 import type { StudentList } from "../rules/roll";
 import { numberQuestions } from "../model/rounds";
-import { addBallot } from "../rules/ballots";
+import { addBallot, checkChoice } from "../rules/ballots";
 import { QuestionFinder } from "./late-questions";
 import type { AskedQuestion } from "./late-questions";
-import { checkChoice, readText } from "./late-requests";
+import { readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { SeatFinder } from "../rules/attending";
 

@@ -1,10 +1,10 @@
 // Joins the list of a class here with its list elsewhere. Of each member of an entry, the later edit
 // counts, but the earlier enrolment. Every tie is broken by the values alone, so both laptops come to the same list.
 
-import { findFreeId } from "../classes/list";
+import { findFreeId, hashName, normalizeName } from "../rules/roll";
 import type { ListEdit } from "../classes/list";
 import { TICK } from "../model/amendments";
-import { hashName, matchName, normalizeName } from "../rules/roll";
+import { matchName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
 import { toCanonicalJson } from "./ids";
 

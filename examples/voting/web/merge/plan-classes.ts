@@ -1,6 +1,7 @@
 // Decides which class here each class of a collection is, and what its list gains.
 
-import { createIdFinder, foldName, normalizeName } from "../rules/roll";
+import { createIdFinder, normalizeName } from "../rules/roll";
+import { foldName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
 import { collectOwn, listRunLabels } from "./collect";
 import type { ClassDocument, Collection, Relation, ReportProgress } from "../formats/collection";

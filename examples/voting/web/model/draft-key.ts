@@ -22,12 +22,6 @@ export function findPlaces(texts: string[], all: string[]): number[] {
   });
 }
 
-/** Whether a text has left one place and come to another, as in corrections.py. */
-export const isAnyMoved = (old: string[], now: string[]): boolean =>
-  old.some(
-    (text, at) => now[at] !== text && now.some((one, to) => one === text && old[to] !== text),
-  );
-
 /** Returns the texts that `others` lacks, or has less often. */
 function subtractTexts(texts: string[], others: string[]): string[] {
   const places = findPlaces(texts, others);

@@ -1,7 +1,7 @@
 // The teacher's choice to sort students by last name, which this browser remembers.
 
 import { signal } from "@preact/signals";
-import { followNameOrder } from "../rules/roll";
+import { followNameOrder } from "./compare-names";
 
 const KEY = "voting.byLastName";
 

@@ -1,7 +1,7 @@
 // Works out what the presenter's buttons do. Next alone steps through a lesson: ask, reveal, ask,
 // reveal, finale. The rounds of a question are one step, which shows the latest.
 
-import { findPlaceToGoOn } from "../rules/earlier";
+import { findPlaceToGoOn } from "./earlier-work";
 import { listRounds } from "./rounds";
 
 /**

@@ -9,7 +9,7 @@ import { SlidesOnPhonesSwitch } from "../slides/phones-switch";
 import { Switch } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { flaggedIds, questionNumbers, steps } from "./state";
-import { wantsAnswer } from "../rules/paced";
+import { wantsAnswer } from "./steps";
 
 export const describeFlagged = (): string =>
   t("pacedFlagged", flaggedIds.value.map((id) => questionNumbers.value[id]).join(", "));

@@ -8,7 +8,8 @@ import { numberQuestions } from "../model/rounds";
 import { keptOpenId, students } from "../model/scene";
 import { lesson, send, state } from "../model/server";
 import { showNotice } from "../ui/notice";
-import { hasAnswered, listPacedSteps, wantsAnswer } from "../rules/paced";
+import { listPacedSteps } from "../rules/paced";
+import { hasAnswered, wantsAnswer } from "./steps";
 
 export const paced = computed(() => state.value.run.paced);
 export const isCatchUp = computed(() => !!lesson.value.names._catch_up);

@@ -1,7 +1,8 @@
 // Computes where things go on the projector: pages of a list, places with ties, and the words of a
 // cloud.
 
-import { compareNames, attendees } from "../rules/roll";
+import { attendees } from "../rules/roll";
+import { compareNames } from "../model/compare-names";
 
 /** Cuts a list into pages of at most so many items and characters. */
 export function paginate<Item extends { label: string }>(

@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { listOf } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { hasAnsweredEarlier } from "../rules/earlier";
-import { compareNames } from "../rules/roll";
+import { compareNames } from "../model/compare-names";
 import { shownPoll, students } from "../model/scene";
 import { lesson, state } from "../model/server";
 

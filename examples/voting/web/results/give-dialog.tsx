@@ -3,7 +3,8 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { attendees, compareNames, resolveMergedId } from "../rules/roll";
+import { attendees, resolveMergedId } from "../rules/roll";
+import { compareNames } from "../model/compare-names";
 import { showDialog } from "../ui/dialog";
 import { giveAnswers } from "./amend-cell";
 import { translateHeadings } from "./export";

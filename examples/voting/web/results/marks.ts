@@ -13,7 +13,8 @@ import {
 } from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
 import { listNamelessPhones } from "../classes/roll-call";
-import { compareNames, attendees, isOwned } from "../rules/roll";
+import { attendees, isOwned } from "../rules/roll";
+import { compareNames } from "../model/compare-names";
 import type { StudentList } from "../rules/roll";
 import { numberQuestions, listRounds } from "../model/rounds";
 import type { Headings } from "./headings";

@@ -9,8 +9,10 @@ import * as edits from "../classes/list-edits";
 import { listAbsentStudents } from "../classes/roll-call";
 import type { NamedStudent } from "../classes/roll-call";
 import { UnlistedChoice } from "../classes/unlisted-choice";
-import { attendees, compareNames, resolveMergedId, normalizeName, NAME_CHARS } from "../rules/roll";
+import { attendees, resolveMergedId, normalizeName, NAME_CHARS } from "../rules/roll";
+import { compareNames } from "../model/compare-names";
 import type { StudentList } from "../rules/roll";
+import { cleanName } from "../rules/questions";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";
@@ -148,7 +150,7 @@ export function FormerStudents({ group }: { group: LoadedClass }): VNode | null 
 
 /** Returns a student's new name cleaned, or throws what is wrong with it. */
 function validateName(list: StudentList, id: string, typed: string): string {
-  const name = edits.cleanName(typed);
+  const name = cleanName(typed);
   const isTaken = Object.entries(list).some(
     ([key, other]) => key !== id && normalizeName(other.name) === normalizeName(name),
   );

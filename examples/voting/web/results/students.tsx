@@ -6,7 +6,7 @@ import { t } from "/lib/words.js";
 import { askToAddStudents } from "../classes/add-students";
 import { hasList, isInProgress, loadClass } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
-import { cleanName } from "../classes/list-edits";
+import { cleanName } from "../rules/questions";
 import { chooseNameOrder, sortsByLastName } from "../model/name-order";
 import { chosenClass } from "../model/results-tab";
 import { send } from "../model/server";

@@ -1,7 +1,7 @@
 // Builds a run's results as tables for spreadsheets. Columns that only some runs need come last.
 
 import { share } from "/lib/polls.js";
-import { compareNames } from "../rules/roll";
+import { compareNames } from "../model/compare-names";
 import { applyHandMark, describeChanges, findCellChanges, toCellValue } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";
 import { HEADINGS } from "./headings";

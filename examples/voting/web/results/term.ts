@@ -1,6 +1,7 @@
 // Computes a class's marks for the term, as a table of students by lessons.
 
-import { compareNames, resolveMergedId, attendees } from "../rules/roll";
+import { resolveMergedId, attendees } from "../rules/roll";
+import { compareNames } from "../model/compare-names";
 import type { StudentList } from "../rules/roll";
 import { applyHandMark, describeChanges, findCellChanges, toCellValue } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";

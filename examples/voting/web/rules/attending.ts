@@ -4,10 +4,11 @@
 // 2. A name that a student has used on another phone gives this one only the gaps in her answers.
 // 3. A name that the teacher has removed gets no seat, and a deleted student no answer.
 
-import { findFreeId } from "../classes/list";
-import { NAME_CHARS, hashName, matchName, normalizeName } from "./roll";
+import { findFreeId, NAME_CHARS, hashName, normalizeName } from "./roll";
+import { matchName } from "./matching";
 import type { StudentList } from "./roll";
-import { cleanText, readText } from "../late/late-requests";
+import { readText } from "../late/late-requests";
+import { cleanText } from "./questions";
 import type { LateRequest } from "../late/late-requests";
 
 interface Identity {
@@ -104,7 +105,7 @@ export class SeatFinder {
   }
 
   #findByName(typed: unknown, code?: unknown): Identity | undefined {
-    const name = cleanText(typed, NAME_CHARS);
+    const name = cleanText(readText(typed), NAME_CHARS);
     const { _students = {}, _removed = [], _listed, codes_required } = this.#names;
     if (!name || _removed.map(normalizeName).includes(normalizeName(name))) return undefined;
     if (codes_required && code !== undefined) return undefined;

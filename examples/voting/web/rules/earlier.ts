@@ -1,24 +1,7 @@
-// Reads what the students of the run in progress have from its earlier sittings, as earlier.py does.
-
-import { attendees } from "./roll";
+// Reads what the students of the run in progress have from its earlier sittings, as
+// rules/earlier.py does.
 
 /** Whether a student's answer to a question, or to its first round, stands from an earlier sitting. */
 export function hasAnsweredEarlier({ earlier }: Names, studentId: string, first: string): boolean {
   return earlier?._work?.[studentId]?.answered[earlier.questions.indexOf(first)] === "1";
-}
-
-/**
- * Returns the place in `order` at which a class goes on: after the last question that it has
- * finished. It is 0 if no question is left there, or if only other students have come today.
- */
-export function findPlaceToGoOn(state: VotingState, { names }: Lesson, order: string[]): number {
-  if (!names.earlier) return 0;
-  const { questions, shown, _work = {} } = names.earlier;
-  const came = attendees(names);
-  if (came.length > 0 && !came.some(({ id }) => id in _work)) return 0;
-  // In a test that students took at their own speed, an answer says nothing of the questions before.
-  const isQuiz = order.some((id) => state._questions[id]?.commitment);
-  const isFinished = (id: string): boolean => (isQuiz ? id in shown : questions.includes(id));
-  const place = order.map(isFinished).lastIndexOf(true) + 1;
-  return order.slice(place).some((id) => state._questions[id]?.kind !== "slide") ? place : 0;
 }

@@ -1,6 +1,6 @@
-// Works out which questions a self-paced lesson has, and which of them a student has answered.
+// Works out which questions a self-paced lesson has, as asking/paced.py does.
 
-/** Returns the ids of what students go through, as paced.py does. */
+/** Returns the ids of what students go through. */
 export function listPacedSteps(
   { _questions: questions, polls }: VotingState,
   lesson: Lesson,
@@ -14,10 +14,3 @@ export function listPacedSteps(
   }
   return [...latest.values()];
 }
-
-/** Whether a step counts towards a student's progress. Nobody has to ask the teacher a question. */
-export const wantsAnswer = ({ kind }: Question): boolean =>
-  kind !== "slide" && kind !== "questions";
-
-export const hasAnswered = (poll: Poll, devices: string[]): boolean =>
-  devices.some((device) => !!poll._of?.[device]?.length);

@@ -1,5 +1,5 @@
 // Compares students' names, derives their ids, and finds who took part in a run. It must agree with
-// roll.py.
+// people/roll.py.
 
 /** A class's students, by id. */
 export type StudentList = Record<string, Student>;
@@ -21,41 +21,6 @@ export function normalizeName(name: string): string {
     .trim();
 }
 
-const ACCENTS =
-  /[\u0300-\u036f\u0591-\u05bd\u05bf-\u05c7\u064b-\u065f\u0670]|[\u0640'`\u02bb\u02bc\u2018]/g;
-const SEPARATORS = /[\s,.;\-\u2010-\u2015\u00b7\u05be\u060c\u3001\u30fb]+/;
-const PLAIN: Record<string, string> = {
-  ø: "o",
-  ł: "l",
-  đ: "d",
-  ð: "d",
-  ħ: "h",
-  ı: "i",
-  æ: "ae",
-  œ: "oe",
-};
-
-/** Returns what a name's spellings share, in any order and with or without accents (matching.py). */
-export function foldName(name: string): string {
-  const bare = normalizeName(name).normalize("NFD").replace(ACCENTS, "").normalize();
-  const words = Array.from(bare, (sign) => PLAIN[sign] ?? sign)
-    .join("")
-    .split(SEPARATORS);
-  return words.filter(Boolean).sort().join(" ") || name;
-}
-
-/** Returns the id of the student who is meant by a name, if there is no doubt. */
-export function matchName(list: StudentList, name: string): string | undefined {
-  const live = Object.entries(list).filter(([, { deleted }]) => !deleted);
-  const findAll = (fold: (name: string) => string): string[] => {
-    const wanted = fold(name);
-    return live.flatMap(([id, student]) => (fold(student.name) === wanted ? id : []));
-  };
-  const [exact] = findAll(normalizeName);
-  const alike = exact ? [exact] : findAll(foldName);
-  return new Set(alike.map((id) => resolveMergedId(list, id))).size === 1 ? alike[0] : undefined;
-}
-
 const encoder = new TextEncoder();
 
 /** Returns the id that a name gives a student: its FNV-1a hash. */
@@ -67,37 +32,14 @@ export function hashName(name: string): string {
   return `s${number.toString(16)}`;
 }
 
-/** "王小明" and "김 민수" begin with the family name. */
-const FAMILY_FIRST = /^[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}]/u;
-/** What follows a name without being part of it: "Sam King, Jr.", "Ana Roth (9a)", "Ana Roth 2". */
-const AFTER_NAME = /(?:[\s,]+(?:[js]r\.?|ii|iii|iv|\d+|\([^()]*\)))+$/i;
-/** What a last name is not filed under: "van der Berg", "d'Alembert", "al-Hassan", "الحسن". */
-const PARTICLES =
-  /^(?:(?:v[ao]n|de[lnr]?|d[aiou]s?|l[aeo]s?|te[nr]?|zu|[ae]l|bin|ben) )*(?:d['’]|[ae]l-|ال(?=..))?/i;
-/** The last word, or the last two if they are one name, as in "عبد الله". */
-const LAST_WORD = /(?:^|\s)((?:(?:عبد|أبو|ابو)\s)?\S+)$/;
-
-/** Returns the part of a name that a register sorts by: "Berg" for "Anna van der Berg". */
-function findLastName(name: string): string {
-  const bare = name.trim().replace(AFTER_NAME, "");
-  if (FAMILY_FIRST.test(bare)) return bare;
-  const [beforeComma = "", given] = bare.split(/[,،]/);
-  const last = given === undefined ? (LAST_WORD.exec(bare)?.[1] ?? bare) : beforeComma;
-  return last.replace(PARTICLES, "").trim() || last;
+/**
+ * Returns the id for a new student. Somebody who has been renamed or deleted may have had the name.
+ */
+export function findFreeId(list: StudentList, name: string): string {
+  let id = hashName(name);
+  while (id in list) id += "x";
+  return id;
 }
-
-const collate = new Intl.Collator(undefined, { numeric: true }).compare;
-
-let isByLastName = (): boolean => false;
-
-/** Has `compareNames` ask a function whether last names come first. */
-export function followNameOrder(read: () => boolean): void {
-  isByLastName = read;
-}
-
-/** Compares two students' names, in the order that the teacher has chosen. */
-export const compareNames = (a: string, b: string): number =>
-  (isByLastName() && collate(findLastName(a), findLastName(b))) || collate(a, b);
 
 /** Follows a student's merges, and returns the id that the last one leads to. */
 export function resolveMergedId(list: StudentList, id: string): string {
@@ -110,7 +52,7 @@ export interface Attendee {
   name: string;
   /** Where her ballots are, in the order in which they count. */
   devices: string[];
-  /** Those of them that are devices. The others hold answers that are parked (seats.py). */
+  /** Those of them that are devices. The others hold answers that are parked (people/seats.py). */
   phones: string[];
   approved: boolean;
   unlisted: boolean;

@@ -1,7 +1,7 @@
 // What the box with late votes calls. `lists` stands for the requests that the bridge has set aside.
 
 import { decideLateVotes, findLateVotes } from "web/late/late-store";
-import { checkChoice } from "web/late/late-requests";
+import { checkChoice } from "web/rules/ballots";
 
 export default {
   checkLateChoice: checkChoice,

@@ -3,7 +3,7 @@
 import { editClass, enrolStudents, loadClass } from "web/classes/class-store";
 import { fileRun } from "web/classes/filing";
 import { amendRun } from "web/classes/amending";
-import { foldName } from "web/rules/roll";
+import { foldName } from "web/rules/matching";
 import { loadRun } from "web/classes/runs";
 import { listRounds } from "web/model/rounds";
 import * as edits from "web/classes/list-edits";

@@ -1,0 +1,19 @@
+// Finds where a class goes on with a lesson that it has begun in an earlier sitting.
+
+import { attendees } from "../rules/roll";
+
+/**
+ * Returns the place in `order` at which a class goes on: after the last question that it has
+ * finished. It is 0 if no question is left there, or if only other students have come today.
+ */
+export function findPlaceToGoOn(state: VotingState, { names }: Lesson, order: string[]): number {
+  if (!names.earlier) return 0;
+  const { questions, shown, _work = {} } = names.earlier;
+  const came = attendees(names);
+  if (came.length > 0 && !came.some(({ id }) => id in _work)) return 0;
+  // In a test that students took at their own speed, an answer says nothing of the questions before.
+  const isQuiz = order.some((id) => state._questions[id]?.commitment);
+  const isFinished = (id: string): boolean => (isQuiz ? id in shown : questions.includes(id));
+  const place = order.map(isFinished).lastIndexOf(true) + 1;
+  return order.slice(place).some((id) => state._questions[id]?.kind !== "slide") ? place : 0;
+}
