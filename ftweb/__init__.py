@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Final
 if TYPE_CHECKING:
     from ftweb.app.api.describing import Item, Part, PastRequest
     from ftweb.app.api.messages import Source
+    from ftweb.app.api.phrases import Phrase
     from ftweb.app.api.server import Server, init_server
     from ftweb.client import connect
     from ftweb.errors import ConnectError, FtwebError, Refusal, RequestError
@@ -28,6 +29,7 @@ __all__ = [
     "Item",
     "Part",
     "PastRequest",
+    "Phrase",
     "Refusal",
     "RequestError",
     "Server",
@@ -43,6 +45,7 @@ _HOMES: Final = {
     "Item": "ftweb.app.api.describing",
     "Part": "ftweb.app.api.describing",
     "PastRequest": "ftweb.app.api.describing",
+    "Phrase": "ftweb.app.api.phrases",
     "Refusal": "ftweb.errors",
     "RequestError": "ftweb.errors",
     "Server": "ftweb.app.api.server",

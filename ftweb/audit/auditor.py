@@ -22,6 +22,7 @@ from typing import Final
 
 from ftweb.app import Machine, Server, commands
 from ftweb.app.api.describing import Part
+from ftweb.app.api.phrases import encode_phrase
 from ftweb.app.api.upgrade import upgrade_state
 from ftweb.app.host.provenance import ProofVerifier, verified_sender
 from ftweb.app.host.rerun import TOO_LONG, Rerun, has_effect
@@ -471,5 +472,6 @@ class Auditor:
                 self._lacks_words = True
         if self._lacks_words and self._signed is not None:
             states = self._logged.machine.state, self._signed.machine.state
-            words = self._parts.describe_difference(*states, difference.devices)
-            difference.words, self._lacks_words = words or difference.words, False
+            if words := self._parts.describe_difference(*states, difference.devices):
+                difference.words, difference.phrase = str(words), encode_phrase(words)
+            self._lacks_words = False

@@ -56,6 +56,8 @@ class Difference(msgspec.Struct, kw_only=True):
     """A presenter's own device has hosted in one of these terms."""
     words: str = ""
     """What differs, in the app's words."""
+    phrase: Any = None
+    """The same as an encoded :class:`ftweb.Phrase`. None in a ledger of ftweb 1.3."""
     before: dict[str, Verdict] = {}
     """The earlier verdicts of the parts that differ."""
     sources: list[str] = []

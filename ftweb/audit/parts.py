@@ -13,6 +13,7 @@ import msgspec
 from ftweb.app import Server
 from ftweb.app.api.describing import Part
 from ftweb.app.api.folder import working_in
+from ftweb.app.api.phrases import Phrase, make_phrase
 from ftweb.audit.ledger import VERDICTS, Verdict
 from ftweb.raft.types import Json
 
@@ -47,14 +48,15 @@ class AppParts:
                 _log.debug("list_sources has failed: %r", error)
         return Counter()
 
-    def describe_difference(self, logged: Json, signed: Json, devices: Sequence[str]) -> str:
+    def describe_difference(self, logged: Json, signed: Json, devices: Sequence[str]) -> Phrase:
         """Return the app's words for how two states differ; empty if it has none."""
         function = getattr(self._module, "describe_difference", None)
         try:
-            return "" if function is None else str(function(logged, signed, devices))
+            words = "" if function is None else function(logged, signed, devices)
+            return make_phrase(words if isinstance(words, Phrase) else str(words))
         except Exception as error:
             _log.debug("describe_difference has failed: %r", error)
-            return ""
+            return Phrase("")
 
 
 def make_digest(value: Json) -> str:

@@ -159,6 +159,8 @@ class Choice(msgspec.Struct, frozen=True, kw_only=True):
     text: str
     command: str
     """Takes this choice, in a terminal on the bridge's laptop."""
+    phrase: Any = None
+    """The text as a phrase, for pages to translate. Null up to ftweb 1.3."""
 
 
 class Notice(msgspec.Struct, frozen=True, kw_only=True):
@@ -173,6 +175,8 @@ class Notice(msgspec.Struct, frozen=True, kw_only=True):
     command: str = ""
     """Opens what was set aside. Such a notice can be dismissed, as can one of an ``address``."""
     choices: list[Choice] = []
+    phrase: Any = None
+    """As in a choice."""
 
 
 class Topic(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -798,6 +802,9 @@ class Comparison(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """What only each subject of any bridge has, in the app's words; null if the app has none."""
     advice: str = ""
     """The app's sentence on how to get back what was set aside."""
+    phrases: dict[Id, Any] = {}
+    """The descriptions as phrases. Empty up to ftweb 1.3."""
+    advice_phrase: Any = None
 
 
 class LinkState(_Frame, frozen=True, tag="link_state"):

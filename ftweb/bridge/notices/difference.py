@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
+from ftweb.app.api.phrases import Phrase, decode_phrase
 from ftweb.audit.ledger import Difference
-from ftweb.bridge.notices.contents import clean_text
+from ftweb.bridge.notices.carrying import build_choice, build_notice
+from ftweb.bridge.notices.cleaning import clean_phrase, clean_text
 from ftweb.limits import DEVICE_CHARS
 from ftweb.protocol import frames
 
@@ -13,49 +15,59 @@ SIGNED: Final = "signed"
 """The choice that takes the signed results."""
 
 _CHOICES: Final = (
-    frames.Choice(
-        id=SIGNED,
-        text="The results that the signed answers give. Nothing that you did since is lost.",
-        command="",
+    build_choice(
+        SIGNED,
+        Phrase("The results that the signed answers give. Nothing that you did since is lost."),
     ),
-    frames.Choice(
-        id="logged",
-        text="The results as they are now. They stay marked as differing.",
-        command="",
-    ),
+    build_choice("logged", Phrase("The results as they are now. They stay marked as differing.")),
 )
 
 
 def make_notice(difference: Difference) -> frames.Notice:
     """Return the notice, which has no choices once the signed results are gone."""
-    count = difference.count
-    results = "a result that differs" if count == 1 else f"{count:,} results that differ"
+    words = clean_phrase(decode_phrase(difference.phrase, difference.words))
     sentences = [
-        f"{_name_hosts(difference)} gave {results} from what this laptop computes.",
-        clean_text(difference.words) or f"The first is {clean_text(difference.first)}.",
+        _name_hosts(difference),
+        _count_results(difference.count),
+        words or Phrase("The first is {}.", clean_text(difference.first)),
+        _advise(difference),
     ]
-    if difference.devices:
-        many = len(difference.devices) > 1
-        sentences.append("These phones host no more." if many else "That phone hosts no more.")
-    elif difference.by_presenter:
-        sentences.append("Most likely one of the app's handlers is not repeatable.")
-    else:
-        sentences.append("To keep it from hosting, let only your own devices run the class.")
     if difference.signed is None:
         sentences.append(
-            "The results of the signed answers can no longer be taken: the results were edited "
-            "since, or the laptop has missed a part of what followed."
+            Phrase(
+                "The results of the signed answers can no longer be taken: the results were edited "
+                "since, or the laptop has missed a part of what followed."
+            )
         )
-    choices = [] if difference.signed is None else list(_CHOICES)
-    return frames.Notice(id=difference.id, kind="audit", text=" ".join(sentences), choices=choices)
+    choices = () if difference.signed is None else _CHOICES
+    return build_notice(difference.id, "audit", Phrase.join(" ", sentences), choices=choices)
 
 
-def _name_hosts(difference: Difference) -> str:
-    if numbers := [_format_number(device_id) for device_id in difference.devices]:
-        return f"The phone{'s' * (len(numbers) > 1)} {', '.join(numbers)}"
+def _name_hosts(difference: Difference) -> Phrase:
+    numbers = [_format_number(device_id) for device_id in difference.devices]
+    if len(numbers) > 1:
+        return Phrase("The phones {} gave", Phrase.join(", ", numbers))
+    if numbers:
+        return Phrase("The phone {} gave", *numbers)
     if difference.by_presenter:
-        return "One of your own devices"
-    return "A phone that hosted while this laptop was away"
+        return Phrase("One of your own devices gave")
+    return Phrase("A phone that hosted while this laptop was away gave")
+
+
+def _count_results(count: int) -> Phrase:
+    if count == 1:
+        return Phrase("a result that differs from what this laptop computes.")
+    return Phrase("{n} results that differ from what this laptop computes.", count)
+
+
+def _advise(difference: Difference) -> Phrase:
+    if len(difference.devices) > 1:
+        return Phrase("These phones host no more.")
+    if difference.devices:
+        return Phrase("That phone hosts no more.")
+    if difference.by_presenter:
+        return Phrase("Most likely one of the app's handlers is not repeatable.")
+    return Phrase("To keep it from hosting, let only your own devices run the class.")
 
 
 def _format_number(device_id: str) -> str:
