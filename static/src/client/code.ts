@@ -4,10 +4,14 @@
  */
 
 import { styleLink } from "../module";
+import english from "../words/en/refusal";
+import { chooseWords, IN_ENGLISH, type LanguageAttributes } from "../words/language";
 import { deviceNumber } from "./device-number";
 import { supplyDialogs } from "./dialogs";
-import { inPageLanguage } from "./language";
-import { REFUSAL_WORDS, type RefusalWords } from "./refusal-words";
+
+/** The build resolves it (words/language.ts). */
+declare const require: (path: string) => unknown;
+const requireWords = (language: string): unknown => require(`../words/${language}/refusal.ts`);
 
 const OFFLINE = "The laptop does not answer. Are you on the same Wi-Fi?";
 
@@ -16,7 +20,7 @@ export type CodeWords = Partial<
   Record<
     | `code${"Title" | "How" | "Label" | "Join" | "Wrong" | "Offline"}`
     | `blocked${"Title" | "How" | "Try"}`
-    | keyof RefusalWords
+    | keyof typeof english
     | "close",
     string
   >
@@ -36,18 +40,22 @@ export function explainRefusal(code: string, hadToken: boolean, own: CodeWords =
   if (asking) return;
   asking = true;
   shownNumber?.remove();
-  const words = { ...inPageLanguage(REFUSAL_WORDS), ...own };
+  const { words, language } = chooseWords(english, requireWords, own);
   // A scanned link may open in this tab, where a new fragment alone loads nothing.
   addEventListener("hashchange", () => location.reload());
-  if (code === "door_locked") sayNo(words.lockedTitle, words.lockedHow, words.tryAgain);
-  else if (code === "device_removed") sayNo(words.removedTitle, words.removedHow, words.tryAgain);
-  else if (code === "class_ended") askForCode(words.codeEnded, own);
-  else askForCode(hadToken ? words.codeOld : "", own);
+  if (code === "door_locked") {
+    sayNo(words.lockedTitle, words.lockedHow, words.tryAgain, language);
+  } else if (code === "device_removed") {
+    sayNo(words.removedTitle, words.removedHow, words.tryAgain, language);
+  } else {
+    const why = code === "class_ended" ? words.codeEnded : hadToken ? words.codeOld : "";
+    askForCode(made("p", { textContent: why, ...language }), own);
+  }
 }
 
-function sayNo(heading: string, how: string, again: string): void {
+function sayNo(heading: string, how: string, again: string, language: LanguageAttributes): void {
   const title = made("h1", { textContent: heading });
-  const form = made("form", {});
+  const form = made("form", language);
   form.append(title, made("p", { textContent: how }), made("button", { textContent: again }));
   form.addEventListener("submit", (event) => {
     event.preventDefault();
@@ -68,7 +76,7 @@ let shownNumber: HTMLElement | undefined;
 
 /** Show the number by which the presenter's list names this device, for a while. */
 export function showNumber(deviceId: string, own: CodeWords = {}): void {
-  const words = { ...inPageLanguage(REFUSAL_WORDS), ...own };
+  const { words, language } = chooseWords(english, requireWords, own);
   const title = made("h1", { textContent: words.numberTitle });
   const number = made("p", {
     textContent: deviceNumber(deviceId),
@@ -76,7 +84,7 @@ export function showNumber(deviceId: string, own: CodeWords = {}): void {
     dir: "ltr",
   });
   number.setAttribute("data-testid", "device-number");
-  const form = made("form", { method: "dialog" });
+  const form = made("form", { method: "dialog", ...language });
   const close = made("button", { textContent: own.close ?? "Close" });
   form.append(title, number, made("p", { textContent: words.numberHow }), close);
   shownNumber?.remove();
@@ -85,8 +93,13 @@ export function showNumber(deviceId: string, own: CodeWords = {}): void {
   setTimeout(() => holder.remove(), NUMBER_MS);
 }
 
+/** Return the attributes of a dialog that is in English unless the app has these words for it. */
+function markUntranslated(...own: (string | undefined)[]): Partial<LanguageAttributes> {
+  return own.every((text) => text === undefined) ? IN_ENGLISH : {};
+}
+
 /** Ask until the code is right, then reload the page with the join token. */
-function askForCode(why: string, own: CodeWords): void {
+function askForCode(why: HTMLElement, own: CodeWords): void {
   const title = made("h1", {
     textContent: own.codeTitle ?? `Join ${document.title || "this class"}`,
   });
@@ -103,8 +116,8 @@ function askForCode(why: string, own: CodeWords): void {
   wrong.setAttribute("role", "alert");
   field.setAttribute("aria-describedby", wrong.id);
   const join = made("button", { textContent: own.codeJoin ?? "Join" });
-  const form = made("form", {});
-  form.append(title, made("p", { textContent: why }), how, label, wrong, join);
+  const form = made("form", markUntranslated(own.codeTitle, own.codeHow));
+  form.append(title, why, how, label, wrong, join);
   showForGood(title, form);
 
   const submit = async (): Promise<void> => {
@@ -137,7 +150,8 @@ export async function explainIfBlocked(joined: AbortSignal, own: CodeWords = {})
   if (joined.aborted) return;
   if (health === undefined) return explainIfBlocked(joined, own);
   const title = made("h1", { textContent: own.blockedTitle ?? "Can’t connect" });
-  const form = made("form", { method: "dialog" });
+  const language = markUntranslated(own.blockedTitle, own.blockedHow);
+  const form = made("form", { method: "dialog", ...language });
   form.setAttribute("data-testid", "blocked");
   form.append(title, made("p", { textContent: own.blockedHow ?? BLOCKED }));
   // Safari 26 is reported to refuse sockets to LAN addresses, but not to .local names.

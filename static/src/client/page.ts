@@ -28,7 +28,7 @@ import { createConnector, type Connection, type Connector, type Unsubscribe } fr
 import { browserStorage, tabStorage } from "./storage";
 import { loadModule, otherVersion } from "../module";
 import { isDisguisedIpad, isIos } from "../tab/apple";
-import type { NoBridgeWords } from "../kit/no-bridge-words";
+import type { NoBridgeWords } from "../kit/no-bridge";
 import type * as Code from "../entry/code";
 import type * as Digest from "../entry/digest";
 import type * as Joined from "../entry/joined";

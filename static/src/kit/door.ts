@@ -6,14 +6,20 @@
  */
 
 import type { AnyConnection } from "../client/connection";
-import { inPageLanguage } from "../client/language";
 import { deviceNumber } from "../client/device-number";
 import { lock, newCode, readmit, remove, rollCall, type Device } from "../client/door";
+import english from "../words/en/door";
+import { chooseWords, type LanguageAttributes } from "../words/language";
 import { guardClicks } from "./clicks";
 import { h, setAttribute, setChildren, setText } from "./dom";
-import { DOOR_WORDS, type DoorWords } from "./door-words";
 import { attempt } from "./press";
 import type { OwnWords } from "./words";
+
+type DoorWords = typeof english;
+
+/** The build resolves it (words/language.ts). */
+declare const require: (path: string) => unknown;
+const requireWords = (language: string): unknown => require(`../words/${language}/door.ts`);
 
 /** A longer list gets a field to search in. */
 const FEW_DEVICES = 8;
@@ -32,13 +38,24 @@ type MakeButton = (
 ) => HTMLButtonElement;
 
 export function createDoor(own: OwnWords): DoorParts {
-  const words = { ...inPageLanguage(DOOR_WORDS), ...own };
-  const sign = h("p", { class: "door-sign", hidden: true, "data-testid": "door-locked" });
+  const { words, language } = chooseWords(english, requireWords, own);
+  const sign = h("p", {
+    class: "door-sign",
+    hidden: true,
+    "data-testid": "door-locked",
+    ...language,
+  });
   setText(sign, words.doorLocked);
-  const button = h("button", { type: "button", class: "quiet", "data-testid": "door" });
+  const button = h("button", {
+    type: "button",
+    class: "quiet",
+    "data-testid": "door",
+    ...language,
+  });
   setText(button, words.doorTitle);
   let latest: AnyConnection | undefined;
-  button.addEventListener("click", () => latest && showDialog(latest, words, own.close ?? "Close"));
+  const closeText = own.close ?? "Close";
+  button.addEventListener("click", () => latest && showDialog(latest, words, language, closeText));
   return {
     sign,
     button,
@@ -49,7 +66,12 @@ export function createDoor(own: OwnWords): DoorParts {
   };
 }
 
-function showDialog(connection: AnyConnection, words: DoorWords, closeText: string): void {
+function showDialog(
+  connection: AnyConnection,
+  words: DoorWords,
+  language: LanguageAttributes,
+  closeText: string,
+): void {
   const problem = h("p", { class: "problem", role: "alert" });
   const done = h("p", { role: "status", "data-testid": "door-done" });
   const make: MakeButton = (text, testId, act) => {
@@ -79,7 +101,7 @@ function showDialog(connection: AnyConnection, words: DoorWords, closeText: stri
   const close = h("button", { type: "button", class: "primary", autofocus: true }, closeText);
   const dialog = h(
     "dialog",
-    { class: "door-dialog", "aria-label": words.doorTitle },
+    { class: "door-dialog", "aria-label": words.doorTitle, ...language },
     h("header", {}, h("h2", {}, words.doorTitle), close),
     part(words.doorLockHow, locks, unlocks),
     part(

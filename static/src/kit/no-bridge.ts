@@ -6,15 +6,22 @@
  * client.js loads this in advance. Nothing can be fetched when it is shown, so it has no style sheet.
  */
 
-import { inPageLanguage } from "../client/language";
 import type { Watch } from "../client/status-element";
 import type { Connect } from "../client/status-line";
 import type { RequestError } from "../protocol/errors";
+import english from "../words/en/no-bridge";
+import { chooseWords } from "../words/language";
 import { h, setChildren, setText } from "./dom";
-import { NO_BRIDGE_WORDS, type NoBridgeWords } from "./no-bridge-words";
 import { guardAgainstReload } from "./reload-guard";
 
-type Words = NoBridgeWords & typeof NO_BRIDGE_WORDS.en;
+type Words = typeof english;
+
+/** `rescueApp` is the app's name or folder in the command. */
+export type NoBridgeWords = Partial<Words> & { rescueApp?: string };
+
+/** The build resolves it (words/language.ts). */
+declare const require: (path: string) => unknown;
+const requireWords = (language: string): unknown => require(`../words/${language}/no-bridge.ts`);
 
 const EXAMPLE = "192.168.1.20:8765";
 
@@ -72,7 +79,7 @@ export function helpWithoutBridge(
     } else if (state === "no-bridge" || state === "offline") {
       endGuard ??= guardAgainstReload();
       // It stays during a takeover, since somebody may be typing.
-      panel ??= createPanel(connect, link, { ...inPageLanguage(NO_BRIDGE_WORDS), ...own });
+      panel ??= createPanel(connect, link, own);
       if (!panel.isConnected) place(panel);
     }
   });
@@ -94,11 +101,17 @@ function place(panel: HTMLElement): void {
   else line?.after(panel);
 }
 
-function createPanel(connect: Connect, link: string, words: Words): HTMLElement {
+function createPanel(connect: Connect, link: string, own: NoBridgeWords): HTMLElement {
+  const { words, language } = chooseWords(english, requireWords, own);
   const stay = h("p", { role: "alert", "data-testid": "keep-page-open" }, words.keepPageOpen);
-  const rescue = link === "" ? null : createRescue(link, words);
-  const box = h("section", { onkeydown: keepFromPage }, stay, createFinder(connect, words), rescue);
-  box.dir = "auto";
+  const rescue = link === "" ? null : createRescue(link, words, own.rescueApp);
+  const box = h(
+    "section",
+    { onkeydown: keepFromPage, ...language },
+    stay,
+    createFinder(connect, words),
+    rescue,
+  );
   const panel = h("div", { class: "ftweb-no-bridge", "data-testid": "no-bridge" });
   panel.style.cssText = "flex:none;width:100%";
   const root = panel.attachShadow({ mode: "open" });
@@ -168,10 +181,10 @@ function createFinder(connect: Connect, words: Words): HTMLElement {
 }
 
 /** Any screen may be on a projector, even a phone's, so the secret takes a press after a warning. */
-function createRescue(link: string, words: Words): HTMLElement {
+function createRescue(link: string, words: Words, app = "APP_FOLDER"): HTMLElement {
   const { origin, hash } = new URL(link);
   // Windows' cmd knows only double quotes.
-  const command = `ftweb rescue ${words.rescueApp ?? "APP_FOLDER"} "${origin}/${hash}"`;
+  const command = `ftweb rescue ${app} "${origin}/${hash}"`;
   const code = h("code", { dir: "ltr", tabindex: -1, "data-testid": "rescue-command" }, command);
   const secret = h("div", {}, code, h("p", {}, words.rescueHow));
   applyStyles(secret);

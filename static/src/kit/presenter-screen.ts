@@ -7,10 +7,14 @@
  * shows no note.
  */
 
-import { inPageLanguage } from "../client/language";
+import english from "../words/en/screen";
+import { chooseWords, type LanguageAttributes } from "../words/language";
 import { h, setText } from "./dom";
 import { createScreenHolder } from "./screen-holder";
-import { SCREEN_WORDS, type ScreenWords } from "./screen-words";
+
+/** The build resolves it (words/language.ts). */
+declare const require: (path: string) => unknown;
+const requireWords = (language: string): unknown => require(`../words/${language}/screen.ts`);
 
 /** It takes the page's colours where kit.css has set them. */
 const NOTE =
@@ -32,9 +36,9 @@ export function isHandheld(): boolean {
 export function keepScreenOn(signal: AbortSignal, own: object = {}): void {
   const hasWakeLock = "wakeLock" in navigator;
   if (signal.aborted || !(hasWakeLock || isHandheld())) return;
-  const words: ScreenWords = { ...inPageLanguage(SCREEN_WORDS), ...own };
+  const { words, language } = chooseWords(english, requireWords, own);
   const lifetime = new AbortController();
-  const note = isHandheld() ? createNote(words.screenOff, end) : undefined;
+  const note = isHandheld() ? createNote(words.screenOff, language, end) : undefined;
   let isHeld = false;
   let isAnsweringTap = false;
   let mayStart = hasWakeLock;
@@ -80,11 +84,16 @@ interface Note {
 }
 
 /** The note goes to the page's place for notices, or else floats. */
-function createNote(offLabel: string, turnOff: () => void): Note {
+function createNote(offLabel: string, language: LanguageAttributes, turnOff: () => void): Note {
   const text = h("span", { role: "status" });
   const off = h("button", { type: "button", "data-testid": "screen-off" }, offLabel);
   // Safari sends no click for a tap on plain text, unless that has a listener.
-  const element = h("div", { "data-testid": "screen-note", onclick: () => undefined }, text, off);
+  const element = h(
+    "div",
+    { "data-testid": "screen-note", onclick: () => undefined, ...language },
+    text,
+    off,
+  );
   text.style.cssText = "flex:1";
   off.style.cssText = BUTTON;
   off.addEventListener("click", turnOff);

@@ -3,7 +3,7 @@
 import { shownState } from "../client/status-line";
 import type { RequestError } from "../protocol/errors";
 import type { Condition, FtwebStatus } from "../protocol/page-status";
-import type { DoorWords } from "./door-words";
+import type doorWords from "../words/en/door";
 
 /** An app's replacements for the kit's texts; docs/javascript-api.md lists them. */
 export type OwnWords = Partial<
@@ -22,7 +22,7 @@ export type OwnWords = Partial<
     | `host${"None" | "Other" | "Alone" | "Safe"}`
     | `join${"How" | "Anywhere" | "Closed" | "Other" | "Picture" | "Android" | "Nobody"}`
     | `wifi${"Title" | "Name" | "Password" | "How" | "Save" | "First" | "Then"}`
-    | keyof DoorWords
+    | keyof typeof doorWords
     | "close",
     string
   >

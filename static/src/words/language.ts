@@ -13,7 +13,7 @@ type RequireWords = (language: string) => unknown;
 type Texts = Readonly<Record<string, string>>;
 
 /** The attributes of an element whose text is in one language. */
-export type LanguageAttributes = { readonly lang: string; readonly dir: "ltr" | "rtl" };
+export type LanguageAttributes = { readonly lang: string; readonly dir: string };
 
 export const IN_ENGLISH: LanguageAttributes = { lang: "en", dir: "ltr" };
 
@@ -21,7 +21,7 @@ export const IN_ENGLISH: LanguageAttributes = { lang: "en", dir: "ltr" };
 const RIGHT_TO_LEFT = /^(ar|ckb|dv|fa|he|ps|sd|ug|ur|yi)$/;
 
 /** Return the language of a tag such as "de-AT", and its direction. */
-export function parseLanguage(tag: string): LanguageAttributes {
+export function parseLanguage(tag: string): { lang: string; dir: "ltr" | "rtl" } {
   const lang = tag.toLowerCase().split("-")[0] || "en";
   return { lang, dir: RIGHT_TO_LEFT.test(lang) ? "rtl" : "ltr" };
 }
@@ -46,16 +46,19 @@ export function chooseWords<Words extends Texts>(
   own: object,
   tag = document.documentElement.lang,
 ): { words: Words; language: LanguageAttributes } {
-  const ofPage = parseLanguage(tag);
-  const [ofApp, ofRuntime] = [own as Partial<Texts>, findWords(requireWords, ofPage.lang)];
-  const translate = (key: string): string | undefined => ofApp[key] ?? ofRuntime[key];
-  const isTranslated = Object.keys(english).some((key) => translate(key) !== undefined);
-  const language = isTranslated ? ofPage : IN_ENGLISH;
+  const { lang, dir } = parseLanguage(tag);
+  const [ofApp, ofRuntime] = [own as Partial<Texts>, findWords(requireWords, lang)];
+  const hasOwn = Object.keys(english).some((key) => ofApp[key] !== undefined);
+  if (!hasOwn && Object.keys(ofRuntime).length === 0) {
+    return { words: english, language: IN_ENGLISH };
+  }
   // Among words that run from the right, an English sentence would begin with its full stop.
-  const isolate = (text: string): string => (language.dir === "rtl" ? `\u2066${text}\u2069` : text);
+  const isolate = (text: string): string => (dir === "rtl" ? `\u2066${text}\u2069` : text);
   const pairs = Object.entries(english).map(([key, text]) => [
     key,
-    translate(key) ?? isolate(text),
+    ofApp[key] ?? ofRuntime[key] ?? isolate(text),
   ]);
+  // An app's words may run from the right although its page's `lang` does not say so.
+  const language = { lang: tag || lang, dir: hasOwn && dir === "ltr" ? "auto" : dir };
   return { words: Object.fromEntries(pairs) as Words, language };
 }
