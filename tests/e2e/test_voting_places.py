@@ -8,8 +8,8 @@ from playwright.async_api import expect
 from tests.e2e.accessibility import check_page
 from tests.e2e.controls import check_controls
 from tests.e2e.test_voting_stage import LAPTOP, hall, named, vote  # noqa: F401 - a fixture
+from tests.examples.test_voting_pages import LANGUAGES
 
-LANGUAGES = ("en", "de", "es", "fr", "ar")
 REMOTE = {"width": 390, "height": 844}
 STUDENTS = [f"{first} {last}" for first in ("Ada", "Ben", "Chen", "Dara", "Emil")
             for last in ("Okoro", "Marsh", "Stone", "Vogel", "Lindqvist-Haddad")]  # fmt: skip

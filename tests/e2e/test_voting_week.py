@@ -14,6 +14,7 @@ from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import ROOT, VOTING, Classroom, Tab
 from tests.e2e.scenes import scene
 from tests.e2e.test_voting_lesson import saved, write
+from tests.examples.test_voting_pages import LANGUAGES
 from tests.lan.browsers import Device
 
 pytestmark = pytest.mark.release(part="apps")
@@ -196,7 +197,7 @@ async def mark(made: Classroom, tmp_path: Path) -> None:
     await teacher.get("confirm-delete").click()
     await expect(teacher.get("run-name")).to_have_value("7a")
     await expect(teacher.page.locator("#names")).to_contain_text("Lovelace")
-    for language in ("ar", "de", "es", "fr"):
+    for language in sorted(set(LANGUAGES) - {"en"}):
         await speak(teacher, language)
         await check_page(teacher.page, f"week-preparing-{language}", LAPTOP)
         await teacher.get("archive").click()

@@ -26,7 +26,7 @@ AHEAD = (
     "/words/quiz/en.js",
     *(f"/lib/{name}.js" for name in ("name", "codes", "marks", "paced", "unsent")),
     *(f"/lib/name-{name}.js" for name in ("badge", "form")),
-    *(f"/lib/{name}.js" for name in ("later", "lists", "more", "quiz", "keys")),
+    *(f"/lib/{name}.js" for name in ("later", "lists", "more", "more-words", "quiz", "keys")),
     *(f"/lib/{name}.js" for name in ("kinds", "numbers", "handouts", "slide-page")),
     *(f"/lib/{name}.js" for name in ("ranking", "drag", "matching", "overflow")),
     *(f"/lib/{name}.js" for name in ("draft-storage", "pictures", "seen-keys")),

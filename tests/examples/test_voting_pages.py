@@ -155,20 +155,36 @@ def words_by_language(tmp_path: Path, folder: str = "words") -> dict[str, dict[s
     return dict(zip(LANGUAGES, words_in(tmp_path, files), strict=True))
 
 
-def test_every_language_has_every_word(tmp_path: Path) -> None:
-    phone, presenter = words_by_language(tmp_path), words_by_language(tmp_path, "words/presenter")
+def test_the_pages_offer_each_language_that_has_words() -> None:
+    source = (PAGES / "lib" / "words.js").read_text("utf-8")
+    (listed,) = re.findall(r"LANGUAGES = (\[.*?\])", source)
     assert len(LANGUAGES) >= 5
+    assert sorted(json.loads(listed)) == LANGUAGES, "pages/lib/words.js must list pages/words/*.js"
+
+
+@pytest.mark.parametrize("folder", ["words", "words/quiz", "words/presenter"])
+def test_every_language_has_every_word(tmp_path: Path, folder: str) -> None:
+    """English lacks the texts that the kit and the server have, and singulars are optional."""
+    assert sorted(path.stem for path in (PAGES / folder).glob("*.js")) == LANGUAGES
+    translations = words_by_language(tmp_path, folder)
+    english = translations.pop("en")
+    wanted = {
+        key: text for words in (*translations.values(), english) for key, text in words.items()
+    }
+    faults = [
+        f'{folder}/{name}.js: "{key}" '
+        + (f'needs as many {{}} as "{text}"' if key in words else "is missing")
+        for name, words in translations.items()
+        for key, text in wanted.items()
+        if not key.endswith("1")
+        and (key not in words or words[key].count("{}") != text.count("{}"))
+    ]
+    assert not faults, "\n".join(faults)
+
+
+def test_english_has_every_word_that_the_pages_use(tmp_path: Path) -> None:
+    phone, presenter = words_by_language(tmp_path), words_by_language(tmp_path, "words/presenter")
     quiz = words_by_language(tmp_path, "words/quiz")
-    for part in (phone, quiz, presenter):
-        assert sorted(part) == LANGUAGES
-        gaps = {
-            name: {key: text.count("{}") for key, text in words.items() if not key.endswith("1")}
-            for name, words in part.items()
-        }
-        english = gaps.pop("en")
-        for name, words in gaps.items():
-            assert f'"{name}"' in (PAGES / "lib" / "words.js").read_text()
-            assert words == gaps["de"] | english, name
     for path in FILES:
         parts = [phone] if path.is_relative_to(PAGES) else [phone, presenter]
         parts += [] if path.name in (*VOTER, *VOTER_MODULES, "lists.js", "more.js") else [quiz]
@@ -250,6 +266,11 @@ def test_the_first_download_is_small() -> None:
     sizes = {name: (DIST / f"{name}.gz").stat().st_size for name in runtime}
     sizes |= weigh_voters_page("en")
     assert sum(sizes.values()) <= 60_000, sizes
+
+
+def test_the_runtimes_translations_are_not_in_the_first_download() -> None:
+    for name in ("client.js", "kit.js", "net-worker.js"):
+        assert not re.search("[\u0621-\u064a]{3}", (DIST / name).read_text("utf-8")), name
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -345,7 +366,7 @@ def test_test_ids_are_documented() -> None:
 
 
 def test_messages_and_refusals_are_documented() -> None:
-    app = "".join(path.read_text("utf-8") for path in PAGES.parent.glob("*.py"))
+    app = "".join(path.read_text("utf-8") for path in PAGES.parent.rglob("*.py"))
     codes = set(re.findall(r'Refusal\(\s*"(\w+)"', app))
     types = set(re.findall(r'@server\.on\("(\w+)"', app))
     assert "poll_closed" in codes

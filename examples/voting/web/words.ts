@@ -1,9 +1,5 @@
 // Adds the quiz's and the presenter's words to the phone's.
 
-import { words } from "/lib/words.js";
+import { addWords } from "/lib/more-words.js";
 
-const paths = ["quiz", "presenter"].map(
-  (part) => `/words/${part}/${document.documentElement.lang}.js`,
-);
-const parts = await Promise.all(paths.map((path) => import(path) as Promise<{ default: object }>));
-for (const part of parts) Object.assign(words, part.default);
+await addWords((path) => import(path), ["quiz/", "presenter/"]);

@@ -3,8 +3,8 @@
 import { loadModule, loadStyles } from "/ftweb/client.js";
 import { byId } from "/ftweb/kit.js";
 import { INPUTS, LATE } from "./inputs.js";
+import { addWords } from "./more-words.js";
 import { watchOverflow } from "./overflow.js";
-import { words } from "./words.js";
 
 const RETRY_MS = 5000;
 /** Maths is heavy, so a class that joins at once spreads it over this long. */
@@ -29,6 +29,12 @@ export async function loadText(connection) {
   await insist(loadMaths);
 }
 
+/** Makes the ballots anew, since they show the key of a word that was missing. One that is in use stays. @param {PhonePage} page */
+function redrawBallots(page) {
+  if (!page.listBallots().some(({ mine }) => mine.edited || mine.sending)) page.clear();
+  page.render();
+}
+
 /** Adds the rest of a phone's page. @param {VotingConnection} connection @param {PhonePage} page @param {PhoneHooks} hooks */
 export function completePhone(connection, page, hooks) {
   const { render } = page;
@@ -39,9 +45,7 @@ export function completePhone(connection, page, hooks) {
     LATE.listAnswers = listAnswers;
     return render();
   });
-  const worded = load(`/words/quiz/${document.documentElement.lang}.js`).then((more) =>
-    Object.assign(words, more.default),
-  );
+  const worded = addWords(load, ["quiz/"]).then((hadGaps) => hadGaps && redrawBallots(page));
   void Promise.all([load("/lib/quiz.js"), worded]).then(async ([{ addQuiz }]) => {
     Object.assign(hooks, await addQuiz(connection, page));
     return render();

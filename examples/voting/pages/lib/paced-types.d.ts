@@ -37,6 +37,8 @@ interface PhonePage {
   identifyBallot(id: string): string | undefined;
   /** Returns a poll's ballot, which is made if need be, once the code for its kind has loaded. */
   findBallot(id: string): ShownBallot | undefined;
+  /** Drops all ballots, with their drafts. */
+  clear(): void;
 }
 
 /** Returns a poll as this phone may show it. */
