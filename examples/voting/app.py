@@ -30,6 +30,7 @@ from people import attending, classes, erasing  # noqa: F401
 from questions import WRITTEN, Explanation
 from records import adding, awaiting, catch_up, filing, late_votes, sittings  # noqa: F401
 from rules import numerals, rounds
+from rules.limits import ANSWERS_PER_PAGE
 from serving import (
     Answer,
     Reply,
@@ -102,7 +103,7 @@ def answers(
     source: Source,
     poll_id: str,
     start: Annotated[int, Meta(ge=0)] = 0,
-    count: Annotated[int, Meta(ge=0, le=digest.PAGE)] = digest.PAGE,
+    count: Annotated[int, Meta(ge=0, le=ANSWERS_PER_PAGE)] = ANSWERS_PER_PAGE,
 ) -> None:
     """Send written answers to a phone that shows more than the top ones.
 

@@ -23,6 +23,13 @@ from typing import Any, Final
 
 from questions import ARRANGED, WRITTEN, clean
 from rules.folds import choose_fold
+from rules.limits import (
+    ANSWER_CHARS,
+    CLOUD_WORD_CHARS,
+    CLOUD_WORDS,
+    POLL_BYTES,
+    SUPPORTED_QUESTIONS,
+)
 from rules.marking import find_row
 from rules.numerals import FRACTION
 
@@ -32,11 +39,11 @@ type Choice = str | int | list[str]
 
 STEPS: Final = ["1", "2", "3", "4", "5"]
 
-ANSWER_CHARS: Final = 200
-LISTS: Final = {"cloud": (3, 30), "questions": (10, ANSWER_CHARS)}
+LISTS: Final = {
+    "cloud": (CLOUD_WORDS, CLOUD_WORD_CHARS),
+    "questions": (SUPPORTED_QUESTIONS, ANSWER_CHARS),
+}
 """How many texts a ballot may list, and how many characters each may have."""
-POLL_BYTES: Final = 300_000
-"""All written answers of one poll. A prankster with many device ids must not fill the state."""
 
 UNMATCHED: Final = "-"
 """In a matching ballot, an option that the student has not matched."""

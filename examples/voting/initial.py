@@ -6,7 +6,7 @@ from typing import Final
 
 import lessons
 from people import classes
-from rules import capacity
+from rules.limits import STATE_BYTES
 
 import ftweb
 
@@ -32,6 +32,6 @@ server = ftweb.init_server(
     on_quorum_loss="continue",
     version=6,
     audit=True,
-    state_limit=capacity.STATE_BYTES,
+    state_limit=STATE_BYTES,
 )
 server.describe_with("describing")

@@ -8,17 +8,10 @@ from typing import Any, Final
 import scores
 from asking import digest
 from questions import SOLVED
+from rules.limits import ROUNDS
 from rules.rounds import is_settled, note_closing, prepare_opening
 
 from ftweb import Refusal, Server
-
-LESSONS: Final = 500
-POLLS: Final = 50
-"""The most questions in a lesson. With 500 ballots each they fill a third of the room for runs."""
-
-PAGES: Final = 500
-"""The most pages of PDFs in a lesson. They do not count as questions."""
-ROUNDS: Final = 5
 
 WRITTEN_DOWN: Final = (
     *("kind", "question", "options", "seconds", "picture", "targets", "unit", "shuffled"),

@@ -6,6 +6,19 @@ import unicodedata
 from typing import Annotated, Any, Final, Literal, TypedDict
 
 from msgspec import Meta, Struct
+from rules.limits import (
+    EXPLANATION_CHARS,
+    LAST_PAGE_NUMBER,
+    LEAST_SECONDS,
+    MOST_SECONDS,
+    MOST_WEIGHT,
+    OPTION_CHARS,
+    OPTIONS,
+    QUESTION_CHARS,
+    RAW_CHARS,
+    SEALED_CHARS,
+    UNIT_CHARS,
+)
 
 from ftweb import Refusal, files
 
@@ -13,10 +26,10 @@ type Kind = Literal[
     "single", "multiple", "rating", "ranking", "text", "cloud", "questions", "slide",
     "short", "number", "matching", "ordering",
 ]  # fmt: skip
-type Seconds = Annotated[int, Meta(ge=5, le=3600)]
-type Weight = Annotated[float, Meta(ge=0, le=10)]
-type Sealed = Annotated[str, Meta(max_length=60_000)]
-type Explanation = Annotated[str, Meta(max_length=2_000)]
+type Seconds = Annotated[int, Meta(ge=LEAST_SECONDS, le=MOST_SECONDS)]
+type Weight = Annotated[float, Meta(ge=0, le=MOST_WEIGHT)]
+type Sealed = Annotated[str, Meta(max_length=SEALED_CHARS)]
+type Explanation = Annotated[str, Meta(max_length=EXPLANATION_CHARS)]
 
 WRITTEN: Final = ("text", "cloud", "questions", "short", "number")
 """The kinds in which students write their own answers."""
@@ -24,13 +37,6 @@ ARRANGED: Final = ("matching", "ordering")
 SOLVED: Final = ("short", "number", *ARRANGED)
 """The kinds whose key lists the right answer, and whose counts no phone needs."""
 
-OPTIONS: Final = 20
-"""More options cannot be read from the back row."""
-QUESTION_CHARS: Final = 2_000
-OPTION_CHARS: Final = 300
-UNIT_CHARS: Final = 30
-RAW_CHARS: Final = 8_000
-"""The longest raw text accepted. It may shrink when its spaces are collapsed."""
 BLANKS: Final = "\u115f\u1160\u2800\u3164\uffa0"
 """Letters and symbols that look like nothing."""
 
@@ -53,7 +59,7 @@ class Page(TypedDict):
     """A page of a PDF (see ``slides.py``)."""
 
     deck: Annotated[str, Meta(max_length=80)]
-    number: Annotated[int, Meta(ge=1, le=10_000)]
+    number: Annotated[int, Meta(ge=1, le=LAST_PAGE_NUMBER)]
 
 
 class Draft(Struct):

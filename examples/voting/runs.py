@@ -26,11 +26,10 @@ from people import classes, seats
 from people.cards import publish_names
 from people.roll import get_roll, list_attendees
 from rules import capacity
+from rules.limits import ARCHIVED_RUNS
 
 from ftweb import Refusal, Server
 
-ARCHIVED: Final = 1_500
-"""The most runs in the archive: three for each lesson."""
 COPIED_BYTES: Final = 96 * 1024
 """All copies of one restart. Unlike a move, they must fit into one state change."""
 
@@ -222,7 +221,7 @@ def _archive(server: Server, lesson_id: str) -> bool:
         for key, item in list(state["_archive"].items()):
             if "unused" in item["about"] and "file" in item:
                 del state["_archive"][key]
-        if len(state["_archive"]) >= ARCHIVED:
+        if len(state["_archive"]) >= ARCHIVED_RUNS:
             return False
         about = _complete(state, run)
         lessons.drop_passing(state, lesson_id)
@@ -235,7 +234,7 @@ def _archive_copy(server: Server, lesson_id: str, room: int) -> int:
     with server.change() as state:
         run = state["_paused"][lesson_id]
         # The last place is for the run that ends.
-        if run["id"] in state["_archive"] or len(state["_archive"]) + 1 >= ARCHIVED:
+        if run["id"] in state["_archive"] or len(state["_archive"]) + 1 >= ARCHIVED_RUNS:
             return 0
         copy = run.copy()
         about = _complete(state, copy)
@@ -274,7 +273,7 @@ def _paused_lessons(server: Server) -> list[str]:
 
 
 def archive_full() -> Refusal:
-    return Refusal("archive_full", f"The archive has {ARCHIVED} classes: delete an old one.")
+    return Refusal("archive_full", f"The archive has {ARCHIVED_RUNS} classes: delete an old one.")
 
 
 def _archived(state: Any, run_id: str) -> None:

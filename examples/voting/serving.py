@@ -18,13 +18,14 @@ from migrations import roll_upgrade
 from msgspec import Meta
 from people import classes
 from questions import SOLVED, WRITTEN
+from rules.limits import ANSWER_CHARS, TITLE_CHARS
 from rules.marking import get_rules
 
 from ftweb import Refusal
 
-type Title = Annotated[str, Meta(max_length=80)]
+type Title = Annotated[str, Meta(max_length=TITLE_CHARS)]
 type Tag = Annotated[str, Meta(pattern=r"^[a-z]{8}\Z")]
-type Answer = Annotated[str, Meta(max_length=200)]
+type Answer = Annotated[str, Meta(max_length=ANSWER_CHARS)]
 type Reply = dict[str, Any]
 
 GRACE_SECONDS: Final = 1.0

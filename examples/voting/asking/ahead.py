@@ -9,16 +9,13 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any, Final
+from typing import Annotated, Any
 
 from msgspec import Meta
+from rules.limits import LOCKED_BYTES, LOCKED_FILES
 from serving import server
 
 from ftweb import Refusal, files
-
-LOCKED_BYTES: Final = 8_000_000
-"""All copies of a lesson: some forty photos, and as much as a standby loads."""
-LOCKED_FILES: Final = 100
 
 type FileId = Annotated[str, Meta(pattern=r"^[0-9a-f]{64}\Z")]
 

@@ -19,15 +19,13 @@ import msgspec
 from ballots import ANSWER
 from questions import WRITTEN
 from rules.folds import choose_fold
+from rules.limits import DIGEST_ANSWERS
 
-TOP: Final = 30
 TOP_BYTES: Final = 2_000
-"""The most written answers in a digest, and their size together."""
+"""The size of all written answers in a digest."""
 TICKS: Final = 60
 """A poll with options is large once its ballots can name more than this many together."""
 BYTES_PER_SECOND: Final = 400
-PAGE: Final = 60
-"""This many of the longest answers fit into a message, beside a device's own."""
 COPIED_BYTES: Final = 64 * 1024
 """Larger ``counts``, as ftweb 1.1 may have saved, stay public: a copy must fit into one change."""
 
@@ -53,7 +51,7 @@ def renew(poll: Any) -> None:
         poll["counts"] = poll["_all"]
         return
     ranked, top, room = _ranked(poll), {}, TOP_BYTES
-    for answer, votes in ranked[:TOP]:
+    for answer, votes in ranked[:DIGEST_ANSWERS]:
         if (room := room - ballots.size(answer)) < 0:
             break
         top[ANSWER + answer] = votes
@@ -89,7 +87,9 @@ def page(poll: Any, device_id: str, start: int, count: int) -> dict[str, Any]:
 def _is_large(poll: Any) -> bool:
     kind, voters = poll["kind"], poll["voters"]
     if kind in WRITTEN:
-        return bool(max(voters, len(poll["counts"])) > TOP or poll.get("_bytes", 0) > TOP_BYTES)
+        return bool(
+            max(voters, len(poll["counts"])) > DIGEST_ANSWERS or poll.get("_bytes", 0) > TOP_BYTES
+        )
     return bool(voters * (len(poll["options"]) if kind in ("multiple", "ranking") else 1) > TICKS)
 
 

@@ -2,19 +2,25 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Any
+from collections import Counter
+from collections.abc import Iterable
+from typing import Annotated, Any, Final
 
 import lessons
 import runs
-from lessons import LESSONS, PAGES, POLLS, lesson_of
+from lessons import lesson_of
 from msgspec import Meta
 from questions import Draft, Key, Kind, Page, Picture, Sealed, Seconds, Weight, check
+from rules.limits import LESSON_PAGES, LESSON_QUESTIONS, LESSONS, ROUNDS
 from serving import Reply, Tag, Title, bind_to_run, open_poll, server
 
 from editing import corrections, versions
 from ftweb import Refusal
 
-type Place = Annotated[int, Meta(ge=0, lt=2 * POLLS * lessons.ROUNDS + PAGES)]
+type Place = Annotated[int, Meta(ge=0, lt=2 * LESSON_QUESTIONS * ROUNDS + LESSON_PAGES)]
+
+_PREPARED, _QUICK, _PAGES = "questions", "quick polls in one class", "pages of slides"
+_MOST_OF_SORT: Final = {_PREPARED: LESSON_QUESTIONS, _QUICK: LESSON_QUESTIONS, _PAGES: LESSON_PAGES}
 
 
 class Tagged(Draft):
@@ -88,7 +94,7 @@ def _create(
 @server.on("add_polls", presenter=True)
 def add_polls(
     lesson_id: str,
-    questions: Annotated[list[Tagged], Meta(max_length=POLLS)],
+    questions: Annotated[list[Tagged], Meta(max_length=LESSON_QUESTIONS)],
     at: Place | None = None,
 ) -> Reply:
     """Add several questions to a lesson, all or none."""
@@ -235,16 +241,30 @@ def check_room_for_lesson(state: Any) -> None:
         raise Refusal("too_many_lessons", f"There are {LESSONS} lessons: delete an old one.")
 
 
-def check_size(state: Any, lesson: Any) -> None:
-    """Refuse a lesson that has too many questions, quick polls or pages."""
-    if len(lesson["_order"]) > POLLS:
-        is_quick = ["quick" in state["_questions"][one] for one in lessons.numbers(state, lesson)]
-        if is_quick.count(False) > POLLS:
-            raise Refusal("too_many_polls", f"A lesson has up to {POLLS} questions.")
-        if is_quick.count(True) > POLLS:
-            raise Refusal("too_many_polls", f"A lesson has up to {POLLS} quick polls in one class.")
-        if sum("page" in state["_questions"][one] for one in lesson["_order"]) > PAGES:
-            raise Refusal("too_many_polls", f"A lesson has up to {PAGES} pages of slides.")
+def check_size(state: Any, lesson: Any, added: Iterable[str] | None = None) -> None:
+    """Refuse a lesson that has too many questions, quick polls or pages.
+
+    Only the sorts of those just ``added`` count. So a lesson that was made under a higher limit
+    still takes quick polls.
+    """
+    questions, order = state["_questions"], lesson["_order"]
+    if len(order) <= min(LESSON_QUESTIONS, LESSON_PAGES):
+        return
+    sorts = {one: _find_sort(questions[one]) for one in order}
+    counts = Counter(sorts.values())
+    grown = counts.keys() if added is None else {sorts[one] for one in added}
+    for sort, most in _MOST_OF_SORT.items():
+        if sort in grown and counts[sort] > most:
+            raise Refusal("too_many_polls", f"A lesson has up to {most} {sort}.")
+
+
+def _find_sort(question: Any) -> str | None:
+    """Return which limit a question counts towards. A further round counts towards none."""
+    if "page" in question:
+        return _PAGES
+    if "first" in question:
+        return None
+    return _QUICK if "quick" in question else _PREPARED
 
 
 def _insert(
@@ -257,7 +277,7 @@ def _insert(
         made.append(lessons.new_id(state, "p", tag))
         stored[made[-1]] = question
         order.insert(place + len(made) - 1, made[-1])
-    check_size(state, state["lessons"][lesson_id])
+    check_size(state, state["lessons"][lesson_id], made)
     _tell_phones(state, lesson_id, made)
     return made
 

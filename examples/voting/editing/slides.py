@@ -16,18 +16,13 @@ import lessons
 import questions
 import runs
 from msgspec import Meta
+from rules.limits import FILE_MB, FILE_NAME_CHARS, FILES, HANDOUTS, LINK_CHARS
 from serving import Tag, server
 
 from editing import versions
 from ftweb import Refusal, files
 
-FILE_MB: Final = 100
-FILES: Final = 2_000
-"""Of all lessons. The rest of a bridge's 10,000 files is for the archive and for pictures."""
-HANDOUTS: Final = 20
-NAME_CHARS: Final = 200
-
-_LINK: Final = re.compile(r"https?://(?![/?#\\])[!-~]{1,2000}")
+_LINK: Final = re.compile(rf"https?://(?![/?#\\])[!-~]{{1,{LINK_CHARS}}}")
 
 type Offset = Annotated[int, Meta(ge=0)]
 
@@ -135,7 +130,9 @@ def build_handout(tag: str, name: str, url: str, file: files.Manifest | None) ->
     if file is not None:
         return handout | {"id": file.id, "size": file.size}
     if not _LINK.fullmatch(url):
-        raise Refusal("bad_link", "Give an http or https address of up to 2,000 characters.")
+        raise Refusal(
+            "bad_link", f"Give an http or https address of up to {LINK_CHARS:,} characters."
+        )
     return handout | {"url": url}
 
 
@@ -160,6 +157,6 @@ def keep_file(state: Any, lesson: Any, tag: str, manifest: dict[str, Any]) -> fi
 
 def check_name(text: str) -> str:
     """Return the name of a deck or a handout as it is stored, or refuse it."""
-    if (name := questions.clean(text, NAME_CHARS)) is None:
-        raise Refusal("bad_title", f"Give it a name of up to {NAME_CHARS} characters.")
+    if (name := questions.clean(text, FILE_NAME_CHARS)) is None:
+        raise Refusal("bad_title", f"Give it a name of up to {FILE_NAME_CHARS} characters.")
     return name

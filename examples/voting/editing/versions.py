@@ -17,10 +17,9 @@ from typing import Any, Final, NotRequired, TypedDict
 
 import msgspec
 from questions import Kind, Sealed, Weight
+from rules.limits import LESSON_VERSIONS
 
 MARK_CHARS: Final = 6
-MARKS: Final = 64
-"""A lesson keeps its first mark and the latest. One that is further behind is kept twice."""
 DELETIONS: Final = 1_500
 """How many deletions are remembered: two years of lessons and results, taken out at once."""
 TICK: Final = 0.001
@@ -79,7 +78,7 @@ def note_edit(
     mark = _make_mark([marks, now, lesson["_title"], list(lesson["_order"]), parts, correction])
     edits = lesson.setdefault("_edits", {})
     earliest = edits.get(marks[-MARK_CHARS:], {}).get("at", 0) + TICK
-    if len(marks) >= MARKS * MARK_CHARS:
+    if len(marks) >= LESSON_VERSIONS * MARK_CHARS:
         edits.pop(marks[MARK_CHARS : 2 * MARK_CHARS], None)
         marks = marks[:MARK_CHARS] + marks[2 * MARK_CHARS :]
     lesson["_versions"] = marks + mark

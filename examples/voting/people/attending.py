@@ -14,6 +14,7 @@ from typing import Final
 
 import runs
 import scores
+from rules.limits import NAMES
 from serving import Answer, Reply, server
 
 from ftweb import Refusal, Source
@@ -21,7 +22,6 @@ from people import claims, classes, seats
 from people.cards import can_disown, is_fresh, publish_seat
 from people.matching import fold_name, rate_likeness, split_name
 from people.roll import (
-    NAMES,
     Code,
     Offer,
     Proof,

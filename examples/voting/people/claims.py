@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import runs
 import scores
+from rules.limits import NAMES
 from serving import server
 
 from ftweb import Refusal, Source
@@ -15,7 +16,6 @@ from people import seats
 from people.cards import is_fresh
 from people.matching import fold_name
 from people.roll import (
-    NAMES,
     Roll,
     State,
     Student,

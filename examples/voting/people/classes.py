@@ -8,14 +8,14 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+from rules.limits import IDLE_SECONDS
+
 from ftweb import Refusal
 from people import students
 from people.roll import SchoolClass, State, get_roll, make_id, normalize_name
 
 NO_CLASS: Final = make_id("")
 """The class of a run that has no name."""
-IDLE_SECONDS: Final = 3 * 3600.0
-"""After this long without a question or a vote, a lesson is over."""
 NOTED_SECONDS: Final = 600.0
 """Activity is noted this rarely, so that a vote stays a small change."""
 

@@ -20,15 +20,14 @@ from functools import lru_cache
 from typing import Annotated, Any, Final, Literal, NotRequired, TypedDict
 
 from msgspec import Meta
+from rules.limits import DEVICES, LESSON_QUESTIONS, NAMES
 
 from ftweb import Refusal
 
-NAMES: Final = 1_000
-"""The most names in a run. Everybody's points must fit into one state change."""
-DEVICES: Final = 3
-"""How many devices are remembered for a student who proves each with her code."""
 PARKED: Final = "~"
 """Begins a key that holds ballots in place of a device (seats.py). No device's id has it."""
+_COLUMN_QUESTIONS: Final = 10 * LESSON_QUESTIONS
+"""A lesson may get other questions between the sittings of one column."""
 
 type Id = Annotated[str, Meta(pattern=r"^s[0-9a-f]{1,16}x{0,50}\Z")]
 type Code = Annotated[str, Meta(pattern=r"^[A-Z2-9]{6}\Z")]
@@ -122,7 +121,7 @@ class ColumnLink(TypedDict):
 class EarlierWork(TypedDict):
     """What a student has from the earlier sittings."""
 
-    answered: Annotated[str, Meta(pattern=r"^[01]{0,500}\Z")]
+    answered: Annotated[str, Meta(pattern=rf"^[01]{{0,{_COLUMN_QUESTIONS}}}\Z")]
     """For each earlier question, whether she has answered it."""
     points: Annotated[int, Meta(ge=0)]
     marks: Annotated[float, Meta(ge=0)]

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import ballots
 from asking import digest
+from rules.limits import DEVICES
 
 from people.cards import is_fresh
 from people.roll import (
-    DEVICES,
     PARKED,
     Proof,
     Roll,

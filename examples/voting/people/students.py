@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from questions import clean
+from rules.limits import NAME_CHARS, NAMES
 
 from ftweb import Refusal
 from people.roll import (
-    NAMES,
     Roll,
     Student,
     Students,
@@ -19,8 +17,6 @@ from people.roll import (
     make_id,
     normalize_name,
 )
-
-NAME_CHARS: Final = 30
 
 
 def check_name(name: str) -> str:

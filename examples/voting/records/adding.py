@@ -11,11 +11,18 @@ from typing import Annotated, Any, Final, NotRequired, TypedDict
 import lessons
 import runs
 from editing import preparing, slides, versions
-from lessons import PAGES, POLLS
 from msgspec import Meta
 from people import classes
 from people.roll import ColumnLink, Id, SchoolClass, normalize_name
 from questions import Draft, Sealed, check
+from rules.limits import (
+    ARCHIVED_RUNS,
+    HANDOUTS,
+    LARGEST_COUNT,
+    LESSON_PAGES,
+    LESSON_QUESTIONS,
+    LESSON_VERSIONS,
+)
 from serving import Tag, Title, server
 
 from ftweb import Refusal, files
@@ -23,11 +30,11 @@ from ftweb import Refusal, files
 type Key = Annotated[str, Meta(pattern=r"^[a-z0-9-]{1,40}(_[0-9]{1,6})?\Z")]
 type Mark = Annotated[str, Meta(pattern=r"^[0-9a-f]{6}\Z")]
 type Marks = Annotated[
-    str, Meta(pattern=r"^([0-9a-f]{6})*\Z", max_length=versions.MARKS * versions.MARK_CHARS)
+    str, Meta(pattern=r"^([0-9a-f]{6})*\Z", max_length=LESSON_VERSIONS * versions.MARK_CHARS)
 ]
-type Count = Annotated[int, Meta(ge=0, le=2_000_000_000)]
+type Count = Annotated[int, Meta(ge=0, le=LARGEST_COUNT)]
 
-_UNFINISHED_QUESTIONS: Final = 2 * (POLLS + PAGES)
+_UNFINISHED_QUESTIONS: Final = 2 * (LESSON_QUESTIONS + LESSON_PAGES)
 """While a lesson is being replaced, it has its old questions beside the new."""
 
 _VERDICTS: Final = ("checked", "earlier", "missed", "failed", "mended", "differing")
@@ -94,7 +101,7 @@ def put_questions(lesson_id: Key, basis: str, title: Title, questions: dict[Key,
                 lesson["_order"].append(poll_id)
             state["_questions"][poll_id] = question
         if len(lesson["_order"]) > _UNFINISHED_QUESTIONS:
-            raise Refusal("too_many_polls", f"A lesson has up to {POLLS} questions.")
+            raise Refusal("too_many_polls", f"A lesson has up to {LESSON_QUESTIONS} questions.")
 
 
 @server.on("put_file", presenter=True)
@@ -122,7 +129,7 @@ def finish_lesson(
     title: Title,
     order: list[str],
     decks: dict[Tag, Deck],
-    handouts: Annotated[list[Handout], Meta(max_length=slides.HANDOUTS)],
+    handouts: Annotated[list[Handout], Meta(max_length=HANDOUTS)],
     on_phones: bool,
     marks: Marks,
 ) -> None:
@@ -170,7 +177,7 @@ def put_run(
         entry = state["_classes"].get(about["class_id"])
         if _describe_item(before) != basis or not (entry or about["class_id"] == classes.NO_CLASS):
             raise _overtaken()
-        if not basis and len(state["_archive"]) >= runs.ARCHIVED:
+        if not basis and len(state["_archive"]) >= ARCHIVED_RUNS:
             raise runs.archive_full()
         label: dict[str, object] = {**about, "name": entry["name"] if entry else ""}
         label["verdict"] = _choose_verdict(about.get("verdict"), before["about"].get("verdict"))

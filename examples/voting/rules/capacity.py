@@ -1,4 +1,4 @@
-"""How much the state may hold, and whether there is room for more.
+"""Says whether the state has room for more. ``limits.py`` has the numbers.
 
 Two limits apply. The *runs* in progress and paused have a small one, since the phones load what is
 public of them. The whole state has a large one, for the lessons of years, which only presenters and
@@ -12,13 +12,8 @@ from typing import Final
 import msgspec
 
 from ftweb import Server
+from rules.limits import RUNS_BYTES, SPARE_BYTES
 
-STATE_BYTES: Final = 12 * 1024 * 1024
-"""A lesson with slides, pictures and two classes' results takes about 17 kB of it."""
-SPARE_BYTES: Final = 512 * 1024
-"""What the teacher leaves free, for the answers to the question that is open."""
-RUNS_BYTES: Final = 3584 * 1024
-"""Beyond this size of the runs no question is added or asked."""
 PAUSED_MARGIN_BYTES: Final = 512 * 1024
 """Paused runs are archived this far before either limit, before a question is refused."""
 

@@ -3,9 +3,9 @@
  * table, or the text of an exported file.
  */
 
-import type { Draft, Format, InputFile, Picked } from "./model";
+import type { AppLimits, Draft, Format, InputFile, Picked } from "./model";
 
 export type Job =
-  | { files: InputFile[]; picked: Picked[]; revision: number }
+  | { files: InputFile[]; picked: Picked[]; revision: number; limits?: AppLimits }
   | { table: InputFile }
   | { format: Format; title: string; drafts: Draft[] };

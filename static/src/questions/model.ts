@@ -363,8 +363,8 @@ export type Format = "md" | "gift" | "csv";
 
 export const MEGABYTE = 1_000_000;
 
-/** The limits of an import, which docs/questions.md states. The first ten are the voting app's. */
-export const LIMITS = {
+/** What the voting app accepts, unless it gives `readQuestions` its own limits. */
+export const APP_LIMITS = {
   questionChars: 2_000,
   optionChars: 300,
   options: 20,
@@ -375,6 +375,12 @@ export const LIMITS = {
   acceptedChars: 200,
   unitChars: 30,
   explanationChars: 2_000,
+};
+export type AppLimits = Partial<typeof APP_LIMITS>;
+
+/** The limits of an import, which docs/questions.md states. worker.ts puts in the app's. */
+export const LIMITS = {
+  ...APP_LIMITS,
   /** Those of 200 full lessons. */
   questions: 10_000,
   /** An exported lesson with 50 photos has about 20. */

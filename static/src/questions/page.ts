@@ -22,6 +22,8 @@ import { isVotingApp11 } from "./detect-app";
 import { getSlidesRefusal } from "./files/slides";
 import type { Job } from "./job";
 import {
+  APP_LIMITS,
+  type AppLimits,
   createNote,
   type Draft,
   type Format,
@@ -74,16 +76,28 @@ const createRefusal = (file: string, why: Note): Report => ({
 
 const isWithinSizeLimit = ({ size }: File) => size <= LIMITS.fileMegabytes * MEGABYTE;
 
+function checkLimits(limits: AppLimits): void {
+  const names = Object.keys(APP_LIMITS);
+  for (const [name, value] of Object.entries(limits)) {
+    if (!names.includes(name))
+      throw new TypeError(`There is no limit "${name}". There are: ${names.join(", ")}.`);
+    if (!Number.isFinite(value) || value < 0)
+      throw new TypeError(`The limit "${name}" must be a number of 0 or more.`);
+  }
+}
+
 /**
  * Reads question files, and the pictures that came with them. `picked` says what the columns of
  * tables hold. `revision` says which reports the caller understands: 3 is that of model.ts, 2 that
- * of ftweb 1.3, and 1 that of 1.2 (older-revisions.ts).
+ * of ftweb 1.3, and 1 that of 1.2 (older-revisions.ts). `limits` says what the app accepts, as far
+ * as that differs from `APP_LIMITS`.
  */
 export async function readQuestions(
   given: File[],
   picked: Picked[] = [],
-  { revision = 1 }: { revision?: 1 | 2 | 3 } = {},
+  { revision = 1, limits = {} }: { revision?: 1 | 2 | 3; limits?: AppLimits } = {},
 ): Promise<Report[]> {
+  checkLimits(limits);
   const large = given
     .filter((file) => !isWithinSizeLimit(file))
     .map(({ name }) =>
@@ -103,7 +117,7 @@ export async function readQuestions(
       bytes: new Uint8Array(await file.arrayBuffer()),
     })),
   );
-  const reports = await runInWorker<Report[]>({ files, picked, revision });
+  const reports = await runInWorker<Report[]>({ files, picked, revision, limits });
   return [
     ...large,
     ...(reports ?? [createRefusal(first, createNote("tooSlow", 0, LIMITS.readSeconds))]),

@@ -2,6 +2,7 @@
 
 import { loadModule } from "/ftweb/client.js";
 import { h, setAttribute, setChildren } from "/ftweb/kit.js";
+import { ANSWER_CHARS, CLOUD_WORD_CHARS, CLOUD_WORDS } from "./generated.js";
 import { rich } from "./rich.js";
 import { listOf, mixed, rows, same, share } from "./polls.js";
 import { t } from "./words.js";
@@ -89,7 +90,7 @@ function choose(poll, cast) {
 /** @type {MakeInputs} */
 function write(poll, cast, source) {
   const cloud = poll.kind === "cloud";
-  const fields = (cloud ? [30, 30, 30] : [200]).map((most, index) =>
+  const fields = (cloud ? Array.from({ length: CLOUD_WORDS }, () => CLOUD_WORD_CHARS) : [ANSWER_CHARS]).map((most, index) =>
     textField(most, { "data-testid": "text-answer", "aria-label": t(poll.kind), required: !index, value: listOf(poll.mine)[index] }),
   );
   const list = h("ol", { class: "answers" });

@@ -2,6 +2,7 @@
 
 import { writeNumber } from "/ftweb/answers.js";
 import { h, setText } from "/ftweb/kit.js";
+import { ANSWER_CHARS } from "./generated.js";
 import { textField } from "./inputs.js";
 import { credit, hasForms } from "./marks.js";
 import { markEach, matching } from "./matching.js";
@@ -28,7 +29,7 @@ const isRight = (poll) => poll.mine !== undefined && credit(poll, poll.mine) ===
 
 /** @type {MakeInputs} */
 function short(poll, cast) {
-  const field = textField(200, {
+  const field = textField(ANSWER_CHARS, {
     ...AS_TYPED,
     "aria-label": t("short"),
     value: listOf(poll.mine)[0],
@@ -49,7 +50,7 @@ function number(poll, cast) {
   const { mine, unit = "" } = poll;
   const value = listOf(mine).map(showNumber)[0];
   const label = `${t("number")} ${unit}`.trim();
-  const field = textField(200, { ...AS_TYPED, dir: "ltr", "aria-label": label, value });
+  const field = textField(ANSWER_CHARS, { ...AS_TYPED, dir: "ltr", "aria-label": label, value });
   const problem = h("p", { class: "problem hint", role: "alert", "data-testid": "number-problem" });
   const hint = h("p", { class: "soft hint", "data-testid": "form-hint" }, t("formHint"));
   /** @param {number} one */

@@ -1,6 +1,7 @@
 // The inputs that are lists: the questions from the class, and its written answers. ranking.js has a third.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { ANSWER_CHARS } from "./generated.js";
 import { tally, textField } from "./inputs.js";
 import { More } from "./more.js";
 import { fold, listOf } from "./polls.js";
@@ -26,7 +27,7 @@ export function listAnswers(list, below, source) {
 
 /** Students ask and upvote questions. New ones go to the end, so nothing moves under a finger. @type {MakeInputs} */
 function ask(asked, cast, source) {
-  const field = textField(200, { "data-testid": "text-answer", "aria-label": t("questions"), required: true });
+  const field = textField(ANSWER_CHARS, { "data-testid": "text-answer", "aria-label": t("questions"), required: true });
   const list = h("ol", { class: "answers" });
   const below = h("div", { class: "more" });
   const more = new More(below, source);

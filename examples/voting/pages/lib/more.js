@@ -2,11 +2,10 @@
 // ones of a large poll (digest.py). The others come on request, and are renewed now and then.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { ANSWERS_PER_PAGE, DIGEST_ANSWERS } from "./generated.js";
 import { fold, listOf, rows, same } from "./polls.js";
 import { t } from "./words.js";
 
-/** As in digest.py. */
-const [TOP, PAGE] = [30, 60];
 /** A phone waits between half of this and all of it, so that a hall does not ask at once. */
 const [SOON_MS, LATER_MS] = [1000, 40_000];
 /** How long an answer that the teacher has hidden can stay if no reply comes. */
@@ -33,19 +32,19 @@ async function fetchAnswers(source, wanted, start = 0) {
     if (page.poll_id === poll_id && page.start === start) heard.push(page);
   });
   await connection
-    .send({ type: "answers", poll_id, start, count: Math.min(wanted, PAGE) })
+    .send({ type: "answers", poll_id, start, count: Math.min(wanted, ANSWERS_PER_PAGE) })
     .finally(stop);
   // A request's message comes just before its reply.
   const page = heard.pop();
   if (!page) throw new Error("The answers were lost on the way.");
-  if (start + PAGE >= Math.min(wanted, page.total)) return page;
-  const rest = await fetchAnswers(source, wanted, start + PAGE);
+  if (start + ANSWERS_PER_PAGE >= Math.min(wanted, page.total)) return page;
+  const rest = await fetchAnswers(source, wanted, start + ANSWERS_PER_PAGE);
   return { ...rest, answers: [...page.answers, ...rest.answers] };
 }
 
 export class More {
   /** How many answers the student wants to see. */
-  limit = TOP;
+  limit = DIGEST_ANSWERS;
   /** By `fold`. The device's own vote is left out, so that a change of it shows at once. @type {Map<string, {label: string, others: number}>} */
   #known = new Map();
   /** @type {Poll | undefined} */
@@ -69,7 +68,7 @@ export class More {
     this.#button.addEventListener("click", () => {
       if (this.#button.hasAttribute("aria-busy")) return;
       // Places change, so each request starts at the top. Doubling keeps the sum of them small.
-      if (!this.#problem.isConnected && this.limit < this.#total + TOP) this.limit *= 2;
+      if (!this.#problem.isConnected && this.limit < this.#total + DIGEST_ANSWERS) this.limit *= 2;
       setAttribute(this.#button, "aria-busy", "true");
       void this.#renew();
     });
@@ -117,7 +116,7 @@ export class More {
     // After a merge, the same edition can have other counts.
     if (!ended && same([now, poll.counts], [then, before?.counts])) return;
     this.#total = now?.answers ?? 0;
-    const long = this.limit > TOP;
+    const long = this.limit > DIGEST_ANSWERS;
     if (withdrawn) this.#attempts++; // a reply on its way may still have that answer
     if (!then || (withdrawn && !long)) this.#forget();
     // Emptying a long list at once would lose the reader's place in it.
@@ -183,7 +182,7 @@ export class More {
     const [poll, source] = [this.#poll, this.#source];
     if (!poll?.digest || !source) return undefined;
     const top = new Set(topOf(poll).map(([label]) => fold(label, poll)));
-    const wanted = this.limit > TOP ? this.limit : 0;
+    const wanted = this.limit > DIGEST_ANSWERS ? this.limit : 0;
     const lacksOwn = poll.kind === "questions" && ownKeys(poll).some((key) => !top.has(key));
     if (!wanted && (!lacksOwn || top.size === poll.digest.answers)) return undefined;
     return fetchAnswers(source, wanted);

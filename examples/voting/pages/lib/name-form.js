@@ -2,6 +2,7 @@
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { isCode, newCode } from "./codes.js";
+import { NAME_CHARS } from "./generated.js";
 import { textField } from "./inputs.js";
 import { runBusy } from "./name-badge.js";
 import { explain, t } from "./words.js";
@@ -35,7 +36,7 @@ export class NameForm {
   #ways = [];
 
   // The browser must not suggest this name or code to the next student.
-  #field = textField(30, { "data-testid": "name", required: true, autocomplete: "off" });
+  #field = textField(NAME_CHARS, { "data-testid": "name", required: true, autocomplete: "off" });
   #label = h("span", { "aria-live": "polite" });
   #save = h("button", { class: "plain" });
   #problem = h("p", { class: "problem", role: "alert" });

@@ -1,7 +1,8 @@
 // Reads polls. The types are in types.d.ts.
 
-/** @param {{kind: Kind}} poll */
-export const isWritten = ({ kind }) => ["text", "cloud", "questions", "short", "number"].includes(kind);
+import { isWritten } from "./generated.js";
+
+export { isWritten };
 
 /** @param {number} index */
 export const letter = (index) => String.fromCharCode(65 + index);

@@ -1,6 +1,5 @@
-/** The state as pages see it, for the type checker. Only presenters get what begins with `_`. */
+/** The state as pages see it, for the type checker. Only presenters get what begins with `_`. `Kind` and `QuestionSettings` are in web/rules/generated.ts. */
 
-type Kind = "single" | "multiple" | "rating" | "ranking" | "text" | "cloud" | "questions" | "slide" | "short" | "number" | "matching" | "ordering";
 type Choice = string | string[];
 
 interface Question {

@@ -1,3 +1,5 @@
+import { CLOUD_WORDS, SUPPORTED_QUESTIONS } from "../lib/generated.js";
+
 export default {
   dir: "rtl",
   title: "تصويت الصف",
@@ -39,7 +41,7 @@ export default {
   rating: "قيّم من 1 إلى 5",
   ranking: "اسحب الخيارات لترتيبها",
   text: "اكتب إجابة قصيرة",
-  cloud: "اكتب حتى ثلاث كلمات",
+  cloud: `اكتب حتى ${CLOUD_WORDS} كلمات`,
   questions: "اطرح سؤالًا أو أيّد سؤالًا",
   named: "تُسجّل باسمك",
   nameless: "لا تحمل اسمك",
@@ -80,7 +82,7 @@ export default {
   poll_closed: "انتهى التصويت قبل وصول إجابتك.",
   unknown_poll: "تم حذف السؤال.",
   bad_choice: "اختر إجابة أو اكتب إجابة قصيرة.",
-  too_many_answers: "يمكنك تأييد حتى 10 أسئلة.",
+  too_many_answers: `يمكنك تأييد حتى ${SUPPORTED_QUESTIONS} أسئلة.`,
   name_taken: "هذا الاسم مستخدم.",
   session_expired: "أعد تحميل الصفحة. أصواتك محفوظة.",
   state_too_large: "لا توجد مساحة لذلك. أخبر معلّمك.",

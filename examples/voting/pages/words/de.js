@@ -1,3 +1,5 @@
+import { CLOUD_WORDS, SUPPORTED_QUESTIONS } from "../lib/generated.js";
+
 export default {
   dir: "ltr",
   title: "Abstimmung",
@@ -39,7 +41,7 @@ export default {
   rating: "Bewerte von 1 bis 5",
   ranking: "Zieh sie in eine Reihenfolge",
   text: "Schreib eine kurze Antwort",
-  cloud: "Schreib bis zu drei Wörter",
+  cloud: `Schreib bis zu ${CLOUD_WORDS} Wörter`,
   questions: "Stell eine Frage oder unterstütze eine",
   named: "Nicht anonym",
   nameless: "Anonym",
@@ -81,7 +83,7 @@ export default {
   poll_closed: "Deine Antwort kam zu spät an.",
   unknown_poll: "Die Frage wurde gelöscht.",
   bad_choice: "Wähle eine Antwort oder schreib eine kurze.",
-  too_many_answers: "Du kannst bis zu 10 Fragen unterstützen.",
+  too_many_answers: `Du kannst bis zu ${SUPPORTED_QUESTIONS} Fragen unterstützen.`,
   name_taken: "Der Name ist vergeben.",
   session_expired: "Lade die Seite neu. Deine Stimmen bleiben.",
   state_too_large: "Dafür ist kein Platz mehr. Sag es der Lehrkraft.",

@@ -1,5 +1,7 @@
 // English omits the kit's and the server's own texts. de.js has the full list.
 
+import { CLOUD_WORDS, SUPPORTED_QUESTIONS } from "../lib/generated.js";
+
 export default {
   dir: "ltr",
   title: "Classroom vote",
@@ -20,7 +22,7 @@ export default {
   rating: "Rate from 1 to 5",
   ranking: "Drag these into order",
   text: "Write a short answer",
-  cloud: "Write up to three words",
+  cloud: `Write up to ${CLOUD_WORDS} words`,
   questions: "Ask a question, or upvote one",
   named: "Not anonymous",
   nameless: "Anonymous",
@@ -62,7 +64,7 @@ export default {
   poll_closed: "Voting closed before your answer arrived.",
   unknown_poll: "This question has been deleted.",
   bad_choice: "Choose an answer, or write a short one.",
-  too_many_answers: "You can support up to 10 questions.",
+  too_many_answers: `You can support up to ${SUPPORTED_QUESTIONS} questions.`,
   session_expired: "Reload this page. Your earlier votes are kept.",
   state_too_large: "There is no room for that. Tell your teacher.",
 };

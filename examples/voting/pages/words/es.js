@@ -1,3 +1,5 @@
+import { CLOUD_WORDS, SUPPORTED_QUESTIONS } from "../lib/generated.js";
+
 export default {
   dir: "ltr",
   title: "Votación en clase",
@@ -39,7 +41,7 @@ export default {
   rating: "Valora de 1 a 5",
   ranking: "Arrastra para ordenar",
   text: "Escribe una respuesta corta",
-  cloud: "Escribe hasta tres palabras",
+  cloud: `Escribe hasta ${CLOUD_WORDS} palabras`,
   questions: "Haz una pregunta o apoya otra",
   named: "No es anónima",
   nameless: "Anónima",
@@ -81,7 +83,7 @@ export default {
   poll_closed: "Tu respuesta llegó tarde.",
   unknown_poll: "La pregunta se ha eliminado.",
   bad_choice: "Elige una respuesta o escribe una corta.",
-  too_many_answers: "Puedes apoyar hasta 10 preguntas.",
+  too_many_answers: `Puedes apoyar hasta ${SUPPORTED_QUESTIONS} preguntas.`,
   name_taken: "Ese nombre ya está en uso.",
   session_expired: "Recarga la página. Tus votos se conservan.",
   state_too_large: "No queda espacio. Avisa a tu docente.",

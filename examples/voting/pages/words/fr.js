@@ -1,3 +1,5 @@
+import { CLOUD_WORDS, SUPPORTED_QUESTIONS } from "../lib/generated.js";
+
 export default {
   dir: "ltr",
   title: "Vote en classe",
@@ -39,7 +41,7 @@ export default {
   rating: "Notez de 1 à 5",
   ranking: "Faites glisser pour classer",
   text: "Écrivez une réponse courte",
-  cloud: "Écrivez jusqu’à trois mots",
+  cloud: `Écrivez jusqu’à ${CLOUD_WORDS} mots`,
   questions: "Posez ou soutenez une question",
   named: "Non anonyme",
   nameless: "Anonyme",
@@ -80,7 +82,7 @@ export default {
   poll_closed: "Votre réponse est arrivée trop tard.",
   unknown_poll: "La question a été supprimée.",
   bad_choice: "Choisissez une réponse ou écrivez-en une courte.",
-  too_many_answers: "Vous pouvez soutenir jusqu’à 10 questions.",
+  too_many_answers: `Vous pouvez soutenir jusqu’à ${SUPPORTED_QUESTIONS} questions.`,
   name_taken: "Ce nom est déjà pris.",
   session_expired: "Rechargez la page. Vos votes sont conservés.",
   state_too_large: "Il n’y a plus de place. Prévenez l’enseignant.",

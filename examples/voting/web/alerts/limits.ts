@@ -3,18 +3,32 @@
 // This runs with every vote. A change leaves the rest of the state the same objects, so whatever
 // reads all lessons or all runs remembers its result by the object.
 
-/** The server's limits. Each is that of the Python file beside it. */
+import {
+  ARCHIVED_RUNS,
+  FILES,
+  HANDOUTS,
+  LESSON_PAGES,
+  LESSON_QUESTIONS,
+  LESSONS,
+  NAMES,
+  POLL_BYTES,
+  RUNS_BYTES,
+  SPARE_BYTES,
+  STATE_BYTES,
+} from "../rules/generated";
+
+/** The limits that the presenter is warned of. */
 export const LIMITS = {
-  storage: 11_776 * 1024, // capacity.py
-  runs: 3584 * 1024, // capacity.py
-  archive: 1500, // runs.py
-  names: 1000, // roll.py
-  lessons: 500, // lessons.py
-  files: 2000, // slides.py
-  questions: 50, // lessons.py
-  slides: 500, // lessons.py
-  handouts: 20, // slides.py
-  answers: 300_000, // ballots.py
+  storage: STATE_BYTES - SPARE_BYTES,
+  runs: RUNS_BYTES,
+  archive: ARCHIVED_RUNS,
+  names: NAMES,
+  lessons: LESSONS,
+  files: FILES,
+  questions: LESSON_QUESTIONS,
+  slides: LESSON_PAGES,
+  handouts: HANDOUTS,
+  answers: POLL_BYTES,
 };
 
 type Limit = keyof typeof LIMITS;

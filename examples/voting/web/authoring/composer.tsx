@@ -3,13 +3,12 @@
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
-import { isTyped } from "/lib/marks.js";
-import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { hasChoices, isQuiz, QUESTION_LIMITS } from "../model/fields";
+import { hasChoices, isQuiz } from "../model/fields";
 import { getFlag } from "../model/flags";
 import { isLive, countVotes } from "../model/lessons";
 import { state } from "../model/server";
+import { isTyped, isWritten, OPTION_CHARS, QUESTION_CHARS } from "../rules/generated";
 import { useAttempt } from "../ui/controls";
 import { describeExcessLength } from "../ui/text";
 import { duplicateQuestion } from "./after-slide";
@@ -58,9 +57,9 @@ const formProblem = computed(() => {
   const { question, options, picture } = draft.value;
   return [
     problem.value,
-    describeExcessLength(question, QUESTION_LIMITS.question),
-    ...options.map(({ text }) => describeExcessLength(text, QUESTION_LIMITS.option)),
-    describeExcessLength(picture?.alt ?? "", QUESTION_LIMITS.question),
+    describeExcessLength(question, QUESTION_CHARS),
+    ...options.map(({ text }) => describeExcessLength(text, OPTION_CHARS)),
+    describeExcessLength(picture?.alt ?? "", QUESTION_CHARS),
   ].find(Boolean);
 });
 
@@ -98,7 +97,7 @@ export function Composer(): VNode {
         aria-describedby="caution typing"
         fieldRef={questionField}
         value={question}
-        most={QUESTION_LIMITS.question}
+        most={QUESTION_CHARS}
         onText={(text) => changeFields({ question: text })}
       />
       <KindChoice />

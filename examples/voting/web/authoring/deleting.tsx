@@ -18,6 +18,7 @@ import { chosenLesson, viewedLessonId } from "../model/place";
 import { createTag, send, state } from "../model/server";
 import { waitForTurn } from "../model/throttle";
 import { Button } from "../ui/controls";
+import { SLIDES_AT_ONCE } from "../slides/uploading";
 import { showDialog } from "../ui/dialog";
 import { openedDraft, switchToLesson } from "./editor";
 import { findUnsavedDraft } from "./unsaved-drafts";
@@ -26,7 +27,6 @@ import { findUnsavedDraft } from "./unsaved-drafts";
  * How long a deletion can be undone. After an hour, the laptop deletes a file that no lesson has.
  */
 const UNDO_MS = 1_800_000;
-const SLIDES_AT_ONCE = 50;
 
 interface Deletion {
   name: string;

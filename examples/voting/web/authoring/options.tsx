@@ -4,14 +4,9 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import {
-  canBeQuiz,
-  canShuffle,
-  QUESTION_LIMITS,
-  makeOption,
-  addSpareOption,
-} from "../model/fields";
+import { canBeQuiz, canShuffle, makeOption, addSpareOption } from "../model/fields";
 import type { Option } from "../model/fields";
+import { OPTION_CHARS, OPTIONS } from "../rules/generated";
 import { changeFields, fields, locked, problem } from "./editor";
 import { TextField } from "./text-field";
 
@@ -42,7 +37,7 @@ export function Options(): VNode {
     if (locked.value) return;
     event.preventDefault();
     const after = options.slice(at + 1).filter(({ text }) => text.trim());
-    const fitting = texts.slice(0, QUESTION_LIMITS.options - at - after.length);
+    const fitting = texts.slice(0, OPTIONS - at - after.length);
     toFocus.current = Math.max(0, at + fitting.length - 1);
     setOptions([
       ...options.slice(0, at),
@@ -50,7 +45,7 @@ export function Options(): VNode {
       ...after,
     ]);
     const left = texts.length - fitting.length;
-    if (left > 0) problem.value = t("optionsLeftOut", QUESTION_LIMITS.options, left);
+    if (left > 0) problem.value = t("optionsLeftOut", OPTIONS, left);
   }
 
   function paste(event: ClipboardEvent, at: number): void {
@@ -76,7 +71,7 @@ export function Options(): VNode {
               aria-label={t("option", letter(at))}
               value={text}
               required={kind === "matching" && !!match.trim()}
-              most={QUESTION_LIMITS.option}
+              most={OPTION_CHARS}
               onText={(typed) => setOption(at, { text: typed })}
               onKeyDown={(event) =>
                 event.key === "Backspace" && !text && !match && replace(event, at, [])
@@ -92,7 +87,7 @@ export function Options(): VNode {
                   aria-label={t("matchOf", letter(at))}
                   required={!!text.trim()}
                   value={match}
-                  most={QUESTION_LIMITS.option}
+                  most={OPTION_CHARS}
                   onText={(typed) => setOption(at, { match: typed })}
                 />
               </>

@@ -4,7 +4,16 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { canShuffle, hasParts, KINDS, needsOrder, QUESTION_LIMITS } from "../model/fields";
+import { canShuffle, hasParts, needsOrder } from "../model/fields";
+import {
+  EXPLANATION_CHARS,
+  KINDS,
+  LEAST_SECONDS,
+  MOST_SECONDS,
+  MOST_WEIGHT,
+  OPTION_CHARS,
+  QUESTION_CHARS,
+} from "../rules/generated";
 import { changeFields, fields, locked, openedDraft, takePicture } from "./editor";
 import { TextField } from "./text-field";
 
@@ -33,7 +42,7 @@ export const ScaleFields = (): VNode => (
         <TextField
           data-testid={`label-${end}`}
           value={fields.value[end]}
-          most={QUESTION_LIMITS.option}
+          most={OPTION_CHARS}
           onText={(text) => changeFields({ [end]: text })}
         />
       </label>
@@ -52,7 +61,7 @@ export function MarkingFields(): VNode {
           data-testid="new-weight"
           type="number"
           min={0}
-          max={QUESTION_LIMITS.weight}
+          max={MOST_WEIGHT}
           step="any"
           disabled={leftOut}
           readOnly={locked.value}
@@ -122,8 +131,8 @@ export function MoreSettings(): VNode {
               class="field"
               data-testid="seconds"
               type="number"
-              min={5}
-              max={3600}
+              min={LEAST_SECONDS}
+              max={MOST_SECONDS}
               readOnly={locked.value}
               value={seconds}
               onInput={(event) => changeFields({ seconds: event.currentTarget.value })}
@@ -148,7 +157,7 @@ export function MoreSettings(): VNode {
             <TextField
               data-testid="alt"
               value={picture.alt}
-              most={QUESTION_LIMITS.question}
+              most={QUESTION_CHARS}
               onText={(alt) => changeFields({ picture: { ...picture, alt } })}
             />
           </label>
@@ -166,7 +175,7 @@ export function MoreSettings(): VNode {
               id="explanation"
               data-testid="new-explanation"
               value={explanation}
-              most={QUESTION_LIMITS.question}
+              most={EXPLANATION_CHARS}
               onText={(text) => changeFields({ explanation: text })}
             />
           </label>

@@ -2,10 +2,17 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { isQuiz, QUESTION_LIMITS } from "../model/fields";
+import { isQuiz } from "../model/fields";
 import { findGiveaway } from "../model/giveaway";
 import { readRange } from "../model/ranges";
 import { ToleratedHint } from "../results/accept-answer";
+import {
+  ACCEPTED_ANSWERS,
+  ANSWER_CHARS,
+  OPTION_CHARS,
+  OPTIONS,
+  UNIT_CHARS,
+} from "../rules/generated";
 import { changeFields, draft, fields } from "./editor";
 import { TextField } from "./text-field";
 
@@ -16,14 +23,14 @@ const LISTS = {
   accepted: {
     handle: "new-accepted",
     label: "editAccepted",
-    chars: QUESTION_LIMITS.answer,
-    most: QUESTION_LIMITS.accepted,
+    chars: ANSWER_CHARS,
+    most: ACCEPTED_ANSWERS,
   },
   distractors: {
     handle: "new-distractor",
     label: "editDistractors",
-    chars: QUESTION_LIMITS.option,
-    most: QUESTION_LIMITS.options,
+    chars: OPTION_CHARS,
+    most: OPTIONS,
   },
 };
 
@@ -103,7 +110,7 @@ export function NumberFields(): VNode {
             <TextField
               data-testid="new-number"
               value={value}
-              most={QUESTION_LIMITS.answer}
+              most={ANSWER_CHARS}
               required={!!tolerance}
               fault={readRange([value], unit).problem}
               onText={(text) => set(at, [text, tolerance])}
@@ -114,7 +121,7 @@ export function NumberFields(): VNode {
             <TextField
               data-testid="new-tolerance"
               value={tolerance}
-              most={QUESTION_LIMITS.answer}
+              most={ANSWER_CHARS}
               fault={readRange(["1", tolerance], unit).problem}
               onText={(text) => set(at, [value, text])}
             />
@@ -125,7 +132,7 @@ export function NumberFields(): VNode {
               <TextField
                 data-testid="new-unit"
                 value={unit}
-                most={QUESTION_LIMITS.unit}
+                most={UNIT_CHARS}
                 onText={(text) => changeFields({ unit: text })}
               />
             </label>

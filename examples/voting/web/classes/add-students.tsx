@@ -3,7 +3,8 @@
 import type { VNode } from "preact";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { normalizeName, NAME_CHARS } from "../rules/roll";
+import { NAME_CHARS } from "../rules/generated";
+import { normalizeName } from "../rules/roll";
 import { showDialog } from "../ui/dialog";
 import { enrolStudents, loadClass } from "./class-store";
 import type { LoadedClass } from "./class-store";

@@ -3,11 +3,9 @@
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
 import { connection, lesson, send, state } from "../model/server";
+import { IDLE_SECONDS } from "../rules/generated";
 import { showNotice } from "../ui/notice";
 import { tick } from "../ui/tick";
-
-/** How long a class must be quiet to count as gone, as in classes.py. */
-const IDLE_SECONDS = 3 * 3600;
 
 /** Whether nothing has been asked or answered for so long that the students have left. */
 export const isIdle = computed(() => {

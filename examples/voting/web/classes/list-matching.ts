@@ -5,7 +5,8 @@
 // one.
 
 import { same } from "/lib/polls.js";
-import { normalizeName, NAME_CHARS } from "../rules/roll";
+import { NAME_CHARS } from "../rules/generated";
+import { normalizeName } from "../rules/roll";
 import { foldName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
 import type { ListEdit } from "./list";

@@ -7,14 +7,12 @@
 
 import { same } from "/lib/polls.js";
 import { TICK } from "../model/amendments";
+import { DEVICES } from "../rules/generated";
 import { createIdFinder, hashName } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
 
 /** A change to a list: by student, the members that change. */
 export type ListEdit = Record<string, Partial<Student>>;
-
-/** How many devices a student can have, as in roll.py. */
-const MOST_DEVICES = 3;
 
 /** Builds a class's list from its edits and its `runs`, the oldest first. */
 export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
@@ -37,7 +35,7 @@ export function buildList(runs: Run[], edits: ListEdit[]): StudentList {
       if (!own || late || base?.names._students?.[id]?.name === "") continue;
       if (!list[id]?.name) list[id] = { ...own, ...list[id], name: own.name };
       if (settled.has(id) || left) continue;
-      const devices = [...new Set(list[id].devices).add(device)].slice(-MOST_DEVICES);
+      const devices = [...new Set(list[id].devices).add(device)].slice(-DEVICES);
       list[id] = { ...list[id], devices };
       if (!settled.has(owners.get(device) ?? "")) owners.set(device, id);
     }

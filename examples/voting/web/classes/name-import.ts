@@ -3,18 +3,15 @@
 import { computed, signal } from "@preact/signals";
 import type { Note, Sheet } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
-import { NAME_CHARS } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
 import { loadReader } from "../model/question-reader";
+import { NAME_CHARS, NAMES } from "../rules/generated";
 import type { ListEdit } from "./list";
 import { extractEntries } from "./list-entries";
 import type { NameEntry } from "./list-entries";
 import { buildImportEdit, judgeEntries, mustBeCorrected } from "./list-matching";
 import { guessLayout, parsePastedRows } from "./spreadsheet";
 import type { Layout } from "./spreadsheet";
-
-/** How many students a class can have, as in roll.py. */
-const MOST_NAMES = 1000;
 
 function describeNote({ code, line, values }: Note): string {
   if (code === "saveAs" || code === "otherFile") return t("listOtherFile");
@@ -85,9 +82,8 @@ export class NameImport {
     this.layout.value = { ...this.layout.value, ...changes };
     const found = extractEntries(this.rows.value, this.layout.value);
     // Rows without a name are listed too, so they need a limit as well.
-    const many =
-      found.filter(({ wanted }) => wanted).length > MOST_NAMES || found.length > 2 * MOST_NAMES;
-    this.problem.value = many ? t("listTooMany", found.length, MOST_NAMES) : "";
+    const many = found.filter(({ wanted }) => wanted).length > NAMES || found.length > 2 * NAMES;
+    this.problem.value = many ? t("listTooMany", found.length, NAMES) : "";
     const entries = many ? [] : found;
     // A student who is known under this very name needs no second look.
     const remarks = judgeEntries(entries, this.list.value).map(
@@ -120,8 +116,8 @@ export class NameImport {
     if (at >= 0)
       throw new Error(`${entries[at]?.name}: ${t(`list_${verdicts[at]?.remark}`, NAME_CHARS)}`);
     const count = Object.values(list).filter(({ deleted }) => !deleted).length;
-    if (count + verdicts.filter(({ isNew }) => isNew).length > MOST_NAMES)
-      throw new Error(t("listFull", MOST_NAMES));
+    if (count + verdicts.filter(({ isNew }) => isNew).length > NAMES)
+      throw new Error(t("listFull", NAMES));
     const edit = buildImportEdit(
       [...entries].sort((a, b) => a.place - b.place),
       list,

@@ -10,10 +10,10 @@ import { createBlankDraft, openDraft, openedDraft, switchToLesson } from "../aut
 import { unsavedDrafts } from "../authoring/unsaved-drafts";
 import { viewLesson } from "../handover/handover";
 import { FileControls } from "../import/file-controls";
-import { QUESTION_LIMITS } from "../model/fields";
 import { abbreviateQuestion, getLessonTitle } from "../model/lessons";
 import { chosenLesson, viewedLessonId } from "../model/place";
 import { createTag, send, state } from "../model/server";
+import { TITLE_CHARS } from "../rules/generated";
 import { Button } from "../ui/controls";
 import { showNotice } from "../ui/notice";
 import { describeExcessLength } from "../ui/text";
@@ -106,8 +106,8 @@ export const LessonPanel = (): VNode => (
 );
 
 function renameLesson(title: string): void {
-  if (describeExcessLength(title, QUESTION_LIMITS.title))
-    showNotice(describeExcessLength(title, QUESTION_LIMITS.title));
+  if (describeExcessLength(title, TITLE_CHARS))
+    showNotice(describeExcessLength(title, TITLE_CHARS));
   else send("rename_lesson", { lesson_id: viewedLessonId.value, title }).catch(showError);
 }
 

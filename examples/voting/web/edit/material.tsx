@@ -10,17 +10,12 @@ import { takeExchangeFiles } from "../merge/adding";
 import { lastImportedPdf, importPdf } from "../import/pdf";
 import { viewedLessonId } from "../model/place";
 import { connection, createTag, send, state } from "../model/server";
+import { FILE_MB, FILE_NAME_CHARS, HANDOUTS, LESSON_PAGES } from "../rules/generated";
 import { watchDecks } from "../slides/decks";
 import { MissingMaterial } from "../slides/missing-material";
 import { watchPhones } from "../slides/phones";
 import { SlidesOnPhonesSwitch } from "../slides/phones-switch";
-import {
-  checkFileLimits,
-  UPLOAD_LIMITS,
-  enqueueFile,
-  uploadFile,
-  UploadProgress,
-} from "../slides/uploading";
+import { checkFileLimits, enqueueFile, uploadFile, UploadProgress } from "../slides/uploading";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 
@@ -29,7 +24,7 @@ const handouts = computed(() => state.value.lessons[viewedLessonId.value]?._hand
 
 function checkHandoutCount(lesson: string): void {
   const count = state.value.lessons[lesson]?._handouts?.length ?? 0;
-  if (count >= UPLOAD_LIMITS.handouts) throw new Error(t("handoutsMany", UPLOAD_LIMITS.handouts));
+  if (count >= HANDOUTS) throw new Error(t("handoutsMany", HANDOUTS));
 }
 
 const handOutFile = (file: File, lesson_id: string): Promise<boolean> =>
@@ -69,7 +64,7 @@ async function askForLink(lesson_id: string): Promise<void> {
   );
   await showDialog(fields, t("handOutLink"), (form) => {
     const url = parseLink((form.get("url") as string).trim());
-    const name = (form.get("name") as string).trim() || url.slice(0, UPLOAD_LIMITS.name);
+    const name = (form.get("name") as string).trim() || url.slice(0, FILE_NAME_CHARS);
     return send("add_handout", { lesson_id, tag: createTag(), name, url });
   });
 }
@@ -158,14 +153,7 @@ export function Material(): VNode {
               </li>
             ))}
           </ul>
-          <p class="soft">
-            {t(
-              "materialLimits",
-              UPLOAD_LIMITS.slides,
-              UPLOAD_LIMITS.handouts,
-              UPLOAD_LIMITS.megabytes,
-            )}
-          </p>
+          <p class="soft">{t("materialLimits", LESSON_PAGES, HANDOUTS, FILE_MB)}</p>
         </div>
       </details>
     </>

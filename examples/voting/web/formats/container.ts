@@ -6,6 +6,7 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import * as v from "valibot";
 import type { Manifest } from "/ftweb/files.js";
+import { FILE_MB } from "../rules/generated";
 import type { Collection, ReportProgress } from "./collection";
 import { FileProblem } from "./file-problem";
 import { normalizePath, readMember, ZipWriter } from "./zip";
@@ -15,8 +16,8 @@ import type { Bytes, ZipMember } from "./zip";
 export const FORMAT_VERSION = 2;
 export const FILES_FOLDER = "ftweb-files/";
 
-/** In megabytes. fflate writes no zip beyond 4 GiB, and slides.py takes no file beyond 100 MiB. */
-const LIMITS = { whole: 4000, document: 16, picture: 20, other: 104.8576 };
+/** In megabytes. fflate writes no zip beyond 4 GiB. */
+const LIMITS = { whole: 4000, document: 16, picture: 20, other: (FILE_MB * 2 ** 20) / 1e6 };
 const MOST_MEMBERS = 20_000;
 /** How deep a document may be nested. A run has eight levels. */
 const MOST_LEVELS = 32;

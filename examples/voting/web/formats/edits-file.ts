@@ -4,7 +4,7 @@
 /* oxlint-disable no-await-in-loop -- one key at a time keeps the page responsive */
 
 import * as v from "valibot";
-import { KINDS } from "../model/fields";
+import { KINDS, MOST_WEIGHT, RAW_CHARS } from "../rules/generated";
 import type { LessonDocument, LessonEdit, QuestionVersion } from "./collection";
 import { checkDocument } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
@@ -13,16 +13,18 @@ import { convertSealed, KeyEntry, mapTo } from "./run-entry";
 
 const EDITS_PATH = "ftweb-edits.json";
 
-const Texts = limitList(limitText(300), 20);
+/** An earlier version cannot be shortened, and may be from before a limit was lowered. */
+const EarlierText = limitText(RAW_CHARS);
+const Texts = limitList(EarlierText, 100);
 const VersionEntry = v.strictObject({
   kind: v.picklist(KINDS),
-  question: limitText(2000),
+  question: EarlierText,
   options: Texts,
   targets: v.exactOptional(Texts),
-  unit: v.exactOptional(limitText(30)),
+  unit: v.exactOptional(EarlierText),
   image: v.exactOptional(limitText(64)),
   _sealed: v.exactOptional(KeyEntry),
-  weight: v.exactOptional(limitNumber(0, 10)),
+  weight: v.exactOptional(limitNumber(0, MOST_WEIGHT)),
   partial: v.exactOptional(v.boolean()),
   strict: v.exactOptional(v.boolean()),
 });

@@ -4,6 +4,15 @@
 
 import * as v from "valibot";
 import type { Manifest } from "/ftweb/files.js";
+import {
+  FILE_NAME_CHARS,
+  HANDOUTS,
+  LESSON_PAGES,
+  LESSON_QUESTIONS,
+  LESSON_VERSIONS,
+  LINK_CHARS,
+  TITLE_CHARS,
+} from "../rules/generated";
 import type { LessonDocument } from "./collection";
 import { checkDocument, describePlace, FileReference, hashText } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
@@ -19,30 +28,31 @@ import {
   writeQuestion,
 } from "./question-entry";
 
-/** As in lessons.py, slides.py and versions.py. */
-const MOST = { questions: 50, pages: 500, handouts: 20, versions: 64 };
-const LINK = /^https?:\/\/(?![/?#\\])[!-~]{1,2000}$/;
+const LINK = new RegExp(String.raw`^https?://(?![/?#\\])[!-~]{1,${LINK_CHARS}}$`);
 
 const DeckEntry = v.strictObject({
   tag: v.exactOptional(Tag),
-  name: requireText(200),
+  name: requireText(FILE_NAME_CHARS),
   file: FileReference,
 });
 const HandoutEntry = v.strictObject({
   tag: v.exactOptional(Tag),
-  name: requireText(200),
+  name: requireText(FILE_NAME_CHARS),
   file: v.exactOptional(FileReference),
   url: v.exactOptional(v.string()),
 });
 const LessonEntry = v.strictObject({
   id: v.exactOptional(Id),
-  title: limitText(80),
-  versions: v.optional(limitList(v.pipe(v.string(), v.regex(/^[0-9a-f]{6}$/)), MOST.versions), []),
+  title: limitText(TITLE_CHARS),
+  versions: v.optional(
+    limitList(v.pipe(v.string(), v.regex(/^[0-9a-f]{6}$/)), LESSON_VERSIONS),
+    [],
+  ),
   checksum: v.exactOptional(v.string()),
   slidesOnPhones: v.exactOptional(v.boolean()),
-  decks: v.optional(limitList(DeckEntry, MOST.pages), []),
-  handouts: v.optional(limitList(HandoutEntry, MOST.handouts), []),
-  questions: limitList(QuestionEntry, MOST.questions + MOST.pages),
+  decks: v.optional(limitList(DeckEntry, LESSON_PAGES), []),
+  handouts: v.optional(limitList(HandoutEntry, HANDOUTS), []),
+  questions: limitList(QuestionEntry, LESSON_QUESTIONS + LESSON_PAGES),
 });
 type LessonEntry = v.InferOutput<typeof LessonEntry>;
 type Material = Required<Pick<LessonDocument, "_decks" | "_files" | "_handouts">>;
@@ -72,8 +82,8 @@ export async function readLesson(
 ): Promise<LessonDocument> {
   const entry = checkDocument(LessonEntry, document, path);
   const pages = entry.questions.filter(({ page }) => page).length;
-  if (pages > MOST.pages || entry.questions.length - pages > MOST.questions)
-    throw new FileProblem("packLongLesson", MOST.questions, MOST.pages);
+  if (pages > LESSON_PAGES || entry.questions.length - pages > LESSON_QUESTIONS)
+    throw new FileProblem("packLongLesson", LESSON_QUESTIONS, LESSON_PAGES);
   // Phones see ids, so no right answer goes into one.
   const texts = entry.questions.map(({ question }) => question);
   const id = entry.id ?? `l${deriveTag(entry.title, texts)}`;
@@ -106,7 +116,7 @@ export async function readLesson(
 function listVersions({ versions, checksum: saved }: LessonEntry, checksum: string): string[] {
   if (versions.length === 0 || saved === checksum) return versions;
   const all = [...versions, checksum.slice(0, 6)];
-  if (all.length > MOST.versions) all.splice(1, 1);
+  if (all.length > LESSON_VERSIONS) all.splice(1, 1);
   return all;
 }
 

@@ -1,11 +1,26 @@
 // A question as a lesson file has it: with its right answers as the texts that students see.
 
 import * as v from "valibot";
-import { hasForms, isRefusal, isTyped, splitEntry } from "/lib/marks.js";
+import { hasForms, isRefusal, splitEntry } from "/lib/marks.js";
 import { parseRightAnswers } from "../model/corrections";
 import { findPlaces } from "../model/draft-key";
-import { KINDS } from "../model/fields";
 import { addSalt, formatKey } from "../model/key-text";
+import {
+  ACCEPTED_ANSWERS,
+  ANSWER_CHARS,
+  EXPLANATION_CHARS,
+  isTyped,
+  KINDS,
+  LAST_PAGE_NUMBER,
+  LEAST_SECONDS,
+  MOST_SECONDS,
+  MOST_WEIGHT,
+  OPTION_CHARS,
+  OPTIONS,
+  QUESTION_CHARS,
+  SEALED_CHARS,
+  UNIT_CHARS,
+} from "../rules/generated";
 import { describePlace, FileReference, hashText } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
@@ -17,8 +32,8 @@ const VISIBLE = /[^\p{C}\p{M}\p{Z}]/u;
 const RANGE =
   /^-?((\d{1,15} )?\d{1,15}\/[1-9]\d{0,14}|\d+(\.\d+)?(e[-+]?\d+)?)(±\d+(\.\d+)?(e[-+]?\d+)?)?$/;
 
-/** A question is sent in one request of 64 KiB, and a sealed text has at most 60,000 digits. */
-const MOST_BYTES = { question: 65_000, sealed: 29_950 };
+/** A question is sent in one request of 64 KiB, and sealing adds 50 bytes to a text. */
+const MOST_BYTES = { question: 65_000, sealed: SEALED_CHARS / 2 - 50 };
 
 /** Returns the schema of a text. Like the server, it counts an emoji as one character. */
 export const limitText = (most: number): v.GenericSchema<string> =>
@@ -44,26 +59,34 @@ export const limitList = <Item extends v.GenericSchema>(
 export const Id = v.pipe(v.string(), v.regex(/^(?!constructor$)[a-z0-9-]{1,40}(_\d{1,6})?$/));
 export const Tag = v.pipe(v.string(), v.regex(/^[a-z]{8}$/));
 
-/** The limits are those of questions.py, so that the server refuses nothing halfway. */
+/** The limits are the server's, so that it refuses nothing halfway. */
 export const QuestionEntry = v.strictObject({
   id: v.exactOptional(Id),
   kind: v.picklist(KINDS),
-  question: requireText(2000),
-  options: v.exactOptional(limitList(requireText(300), 20)),
-  targets: v.exactOptional(limitList(requireText(300), 20)),
-  right: v.exactOptional(limitList(requireText(2000), 200)),
+  question: requireText(QUESTION_CHARS),
+  options: v.exactOptional(limitList(requireText(OPTION_CHARS), OPTIONS)),
+  targets: v.exactOptional(limitList(requireText(OPTION_CHARS), OPTIONS)),
+  right: v.exactOptional(
+    limitList(
+      requireText(Math.max(2000, OPTION_CHARS, ANSWER_CHARS)),
+      Math.max(200, ACCEPTED_ANSWERS),
+    ),
+  ),
   salt: v.exactOptional(v.pipe(limitText(1000), v.regex(/^[^:]*$/))),
-  explanation: v.exactOptional(limitText(2000)),
+  explanation: v.exactOptional(limitText(EXPLANATION_CHARS)),
   flag: v.exactOptional(limitText(8000)),
-  seconds: v.exactOptional(v.pipe(limitNumber(5, 3600), v.integer())),
-  weight: v.exactOptional(limitNumber(0, 10)),
+  seconds: v.exactOptional(v.pipe(limitNumber(LEAST_SECONDS, MOST_SECONDS), v.integer())),
+  weight: v.exactOptional(limitNumber(0, MOST_WEIGHT)),
   partial: v.exactOptional(v.boolean()),
   strict: v.exactOptional(v.boolean()),
   shuffled: v.exactOptional(v.boolean()),
-  unit: v.exactOptional(limitShownText(30)),
-  picture: v.exactOptional(v.strictObject({ file: FileReference, alt: limitText(2000) })),
+  unit: v.exactOptional(limitShownText(UNIT_CHARS)),
+  picture: v.exactOptional(v.strictObject({ file: FileReference, alt: limitText(QUESTION_CHARS) })),
   page: v.exactOptional(
-    v.strictObject({ deck: v.string(), number: v.pipe(limitNumber(1, 10_000), v.integer()) }),
+    v.strictObject({
+      deck: v.string(),
+      number: v.pipe(limitNumber(1, LAST_PAGE_NUMBER), v.integer()),
+    }),
   ),
 });
 export type QuestionEntry = v.InferOutput<typeof QuestionEntry>;

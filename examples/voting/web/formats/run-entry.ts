@@ -8,15 +8,12 @@
 import * as v from "valibot";
 import type { Correction } from "../model/corrections";
 import { parseRightAnswers } from "../model/corrections";
-import { KINDS } from "../model/fields";
+import { KINDS, LARGEST_COUNT, TITLE_CHARS } from "../rules/generated";
 import type { RunDocument } from "./collection";
 import { checkDocument, describePlace, FileReference } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
 import { Id, limitText, noteMarking } from "./question-entry";
-
-/** The most that the server takes for a count (adding.py). */
-const MOST_VOTERS = 2_000_000_000;
 
 const SEALED_MEMBERS = ["_sealed", "_explanation", "_flag"] as const;
 type WithSealed = Partial<Record<(typeof SEALED_MEMBERS)[number], string>>;
@@ -102,7 +99,7 @@ const PollEntry = describeObject(
     ...WORDING,
     kind: v.picklist(KINDS),
     status: text,
-    voters: v.pipe(number, v.integer(), v.minValue(0), v.maxValue(MOST_VOTERS)),
+    voters: v.pipe(number, v.integer(), v.minValue(0), v.maxValue(LARGEST_COUNT)),
     counts: mapTo(number),
   },
   {
@@ -135,8 +132,8 @@ const RunEntry = v.strictObject({
       id: Id,
       lesson_id: Id,
       class_id: text,
-      name: limitText(80),
-      title: limitText(80),
+      name: limitText(TITLE_CHARS),
+      title: limitText(TITLE_CHARS),
       date: v.nullable(number),
       order: texts,
       polls: mapTo(PollEntry),

@@ -5,6 +5,7 @@
 
 import * as v from "valibot";
 import { toSavedVerdict } from "../model/verdict-codes";
+import { ARCHIVED_RUNS, LESSONS, TITLE_CHARS } from "../rules/generated";
 import type { ClassDocument, Collection, ReportProgress, RunDocument } from "./collection";
 import { checkDocument, describePlace } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
@@ -15,15 +16,15 @@ import { mapTo, readRun, StudentEntry, writeRun } from "./run-entry";
 
 const ClassEntry = v.strictObject({
   id: Id,
-  name: requireText(80),
+  name: requireText(TITLE_CHARS),
   changedAt: v.number(),
   codesRequired: v.boolean(),
   list: mapTo(StudentEntry),
 });
 const TermEntry = v.strictObject({
   classes: limitList(ClassEntry, 1000),
-  lessons: limitList(limitText(200), 2000),
-  runs: limitList(limitText(200), 10_000),
+  lessons: limitList(limitText(200), Math.max(2000, LESSONS)),
+  runs: limitList(limitText(200), Math.max(10_000, ARCHIVED_RUNS)),
 });
 
 /**

@@ -1,9 +1,9 @@
 // The dialog that asks for a class's name and its join code.
 
 import type { VNode } from "preact";
+import { TITLE_CHARS } from "../rules/generated";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";
-import { NAME_LENGTH } from "./current-run";
 import type { CodeChoice } from "./pending";
 
 interface ClassChoice {
@@ -16,7 +16,7 @@ interface ClassChoice {
 /** Returns a class's name without spaces around it. Throws if it is too long. */
 export function checkClassName(typed: string): string {
   const name = typed.trim();
-  const excess = describeExcessLength(name, NAME_LENGTH);
+  const excess = describeExcessLength(name, TITLE_CHARS);
   if (excess) throw new Error(excess);
   return name;
 }

@@ -9,8 +9,6 @@ import { normalizeName } from "../rules/roll";
 import { state } from "../model/server";
 import { createSessionSignal } from "./session-signal";
 
-export const NAME_LENGTH = 80;
-
 export const isSameClass = (one: string, other: string): boolean =>
   normalizeName(one) === normalizeName(other);
 

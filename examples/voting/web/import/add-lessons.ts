@@ -7,24 +7,50 @@ import type { Signal } from "@preact/signals";
 import type { Note, Picked, Report } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
 import { sealDraft } from "../model/drafts";
-import { QUESTION_LIMITS } from "../model/fields";
 import { sealFlag } from "../model/flags";
 import { applyStrictDefaults } from "../model/giveaway";
 import { listQuestions } from "../model/lessons";
 import { loadReader } from "../model/question-reader";
 import { createTag, send, state } from "../model/server";
 import { waitForTurn, sendThrottled } from "../model/throttle";
+import {
+  ACCEPTED_ANSWERS,
+  ANSWER_CHARS,
+  EXPLANATION_CHARS,
+  LEAST_SECONDS,
+  LESSON_QUESTIONS,
+  MOST_SECONDS,
+  MOST_WEIGHT,
+  OPTION_CHARS,
+  OPTIONS,
+  QUESTION_CHARS,
+  TITLE_CHARS,
+  UNIT_CHARS,
+} from "../rules/generated";
 import { groupIntoBlocks } from "./blocks";
 import type { Block, NoteCodes } from "./blocks";
-import { LESSON_QUESTIONS } from "./pairing";
 
 /** The length of a shortened title, which leaves room for the number of a part. */
-const TITLE_CHARS = 70;
+const SHORT_TITLE_CHARS = TITLE_CHARS - 10;
 /** A request may have 64 KiB. */
 const BATCH_BYTES = 60_000;
 const LAG_MS = 10_000;
 /** The server's reasons for which no further question would be taken either. */
 const FULL = new Set(["no_room", "state_too_large", "unknown_lesson"]);
+
+/** The readers apply these in place of their own. */
+const READER_LIMITS = {
+  questionChars: QUESTION_CHARS,
+  optionChars: OPTION_CHARS,
+  options: OPTIONS,
+  leastSeconds: LEAST_SECONDS,
+  mostSeconds: MOST_SECONDS,
+  weight: MOST_WEIGHT,
+  accepted: ACCEPTED_ANSWERS,
+  acceptedChars: ANSWER_CHARS,
+  unitChars: UNIT_CHARS,
+  explanationChars: EXPLANATION_CHARS,
+};
 
 export interface ImportOutcome {
   report: Report;
@@ -38,9 +64,9 @@ export interface ImportOutcome {
 
 /** Reads question files. The revision tells ftweb which flags and keys this page understands. */
 export const readReports = async (files: File[], picked: Picked[] = []): Promise<Report[]> =>
-  (await (await loadReader()).readQuestions(files, picked, { revision: 3 })).map(
-    applyStrictDefaults,
-  );
+  (
+    await (await loadReader()).readQuestions(files, picked, { revision: 3, limits: READER_LIMITS })
+  ).map(applyStrictDefaults);
 
 export const describeNote = ({ code, values }: Note): string => t(`read_${code}`, ...values);
 
@@ -72,8 +98,9 @@ export const getFileStem = (file: string): string => file.replace(/^.*\/|\.\w+$/
 /** Returns the title of one of a file's lessons. `part` counts from 0. */
 function buildPartTitle(title: string, part: number, parts: number): string {
   const name = Array.from(title);
-  if (parts === 1 && name.length <= QUESTION_LIMITS.title) return title;
-  const short = name.slice(0, TITLE_CHARS).join("") + (name.length > TITLE_CHARS ? "…" : "");
+  if (parts === 1 && name.length <= TITLE_CHARS) return title;
+  const short =
+    name.slice(0, SHORT_TITLE_CHARS).join("") + (name.length > SHORT_TITLE_CHARS ? "…" : "");
   return parts > 1 ? `${short} ${part + 1}/${parts}` : short;
 }
 

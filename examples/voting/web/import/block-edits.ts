@@ -9,12 +9,13 @@ import { openedDraft, openQuestion, switchToLesson } from "../authoring/editor";
 import { updateQuestion, correctedIds } from "../authoring/saving";
 import { findUnsavedDraft } from "../authoring/unsaved-drafts";
 import { sealDraft, toDraft, toMessageMembers } from "../model/drafts";
-import { canBeQuiz, isQuiz, needsOrder, QUESTION_LIMITS } from "../model/fields";
+import { canBeQuiz, isQuiz, needsOrder } from "../model/fields";
 import type { EditedDraft } from "../model/fields";
 import { clearFlags, getFlagParts, sealFlag } from "../model/flags";
 import { loadReader } from "../model/question-reader";
 import { state } from "../model/server";
 import { sendThrottled, waitForTurn } from "../model/throttle";
+import { QUESTION_CHARS } from "../rules/generated";
 import { describeExcessLength } from "../ui/text";
 import {
   addParts,
@@ -253,7 +254,7 @@ export async function makeQuestion(
   block: Block,
   question: string,
 ): Promise<void> {
-  const problem = describeExcessLength(question, QUESTION_LIMITS.question);
+  const problem = describeExcessLength(question, QUESTION_CHARS);
   if (problem) throw new Error(problem);
   const draft: Draft = { kind: "text", question, options: [] };
   const made: Block = {

@@ -1,7 +1,7 @@
 // Works out how a corrected file changes its lessons.
 
-/** How many questions a lesson can have, as in lessons.py. */
-export const LESSON_QUESTIONS = 50;
+import { LESSON_QUESTIONS } from "../rules/generated";
+
 const MOST_LESSONS = 200;
 
 export interface QuestionEntry {

@@ -5,25 +5,24 @@
 import { signal } from "@preact/signals";
 import { t } from "/lib/words.js";
 import { viewLesson } from "../handover/handover";
-import { QUESTION_LIMITS } from "../model/fields";
 import { listQuestions } from "../model/lessons";
 import { goTo, stageOnly } from "../model/place";
 import { connection, createTag, send, state } from "../model/server";
+import { LESSON_PAGES, TITLE_CHARS } from "../rules/generated";
 import { importingDecks, loadEngine } from "../slides/decks";
 import type { Pdf } from "../slides/engine";
 import {
   checkFileLimits,
   reportFileProblem,
-  UPLOAD_LIMITS,
   reportProgress,
   enqueueFile,
   uploadFile,
+  SLIDES_AT_ONCE,
 } from "../slides/uploading";
 
 const PRESENTATION = /\.(pp[ts][xm]?|pot[xm]|f?odp)$/i;
 /** The files in a presentation's zip. A `.key` is Keynote's only then: it may be a quiz's key. */
 const ZIPPED_SLIDES = /ppt\/(slides\/|presentation\.xml)|Index\/Slide/;
-const SLIDES_AT_ONCE = 50;
 const TRIAL_SIZE = [160, 160] as const;
 
 /** The last import that is complete. */
@@ -58,8 +57,7 @@ export function importPdf(file: File, lessonId?: string): Promise<boolean> {
     try {
       const others = listQuestions(state.value, lessonId ?? "").filter(([, { page }]) => page);
       const slides = others.length + pdf.pages;
-      if (slides > UPLOAD_LIMITS.slides)
-        throw new Error(t("pdfLong", slides, UPLOAD_LIMITS.slides));
+      if (slides > LESSON_PAGES) throw new Error(t("pdfLong", slides, LESSON_PAGES));
       reportProgress({ first: { deck, number: 1 } });
       if (!(await hasContent(pdf))) throw new Error(t("pdfDamaged"));
       await saveDeck(file, deck, pdf.pages, lessonId);
@@ -114,7 +112,7 @@ async function saveDeck(file: File, deck: string, pages: number, into?: string):
   const secret = [...crypto.getRandomValues(new Uint8Array(32))];
   const [{ cipher }, key] = await Promise.all([loadEngine(), connection.seal(secret)]);
   const encrypted = cipher(secret).encrypt(new Uint8Array(await file.arrayBuffer()));
-  const name = truncateText(file.name.replace(/(.)\.pdf$/i, "$1"), QUESTION_LIMITS.title);
+  const name = truncateText(file.name.replace(/(.)\.pdf$/i, "$1"), TITLE_CHARS);
   const manifest = await uploadFile(new File([encrypted], `${name}.slides`));
   const lesson_id = into ?? `l${deck}`;
   const slides = Array.from({ length: pages }, (_, at) => ({

@@ -1,11 +1,11 @@
 // Reads what a lesson's edits have changed (versions.py), and takes a question apart into what can
 // change by itself: each member, its key, and each further accepted answer.
 
-import { isTyped, listAccepted } from "/lib/marks.js";
+import { listAccepted } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
-import { SETTINGS } from "../model/correction-times";
 import { parseRightAnswers } from "../model/corrections";
 import type { Collection, LessonDocument, QuestionVersion } from "../formats/collection";
+import { isTyped, SETTINGS } from "../rules/generated";
 
 export type Open = Collection["open"];
 export type Keyed = QuestionVersion & { right: string[] };
@@ -15,9 +15,6 @@ export interface LessonSource {
   lesson: LessonDocument;
   open: Open;
 }
-
-/** As in lessons.py, slides.py and versions.py. */
-export const LESSON_LIMITS = { questions: 50, pages: 500, handouts: 20, versions: 64 };
 
 export const getLastMark = ({ versions }: LessonDocument): string =>
   versions[versions.length - 1] ?? "";

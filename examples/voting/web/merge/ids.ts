@@ -1,6 +1,8 @@
 // Finds the ids that things from elsewhere get here. A page's ids are random, but a script's are
 // counted, so two laptops may use one for different things. A number after "_" tells those apart.
 
+import { TITLE_CHARS } from "../rules/generated";
+
 /** Returns an id without the number that made it unique on some laptop. */
 export const getStem = (id: string): string => id.split("_")[0] ?? id;
 
@@ -19,15 +21,13 @@ export function claimId(id: string, taken: Set<string>, first = 1): string {
 export const findHighestCount = (ids: string[]): number =>
   ids.reduce((most, id) => Math.max(most, Number(/^[lpr](\d{1,9})$/.exec(id)?.[1] ?? 0)), 0);
 
-const LABEL_CHARS = 80;
-
 /** Returns a title or a name without the number that told it from another. */
 export const removeNumber = (label: string): string => label.replace(/ ?\(\d+\)$/, "");
 
 /** Returns a title or a name, with a number if it is taken. */
 export function findFreeLabel(label: string, isTaken: (label: string) => boolean): string {
   const start = Array.from(removeNumber(label), String)
-    .slice(0, LABEL_CHARS - 6)
+    .slice(0, TITLE_CHARS - 6)
     .join("");
   let free = label;
   for (let number = 2; isTaken(free); number++) free = `${start} (${number})`.trim();

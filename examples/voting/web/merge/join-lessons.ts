@@ -10,7 +10,8 @@ import { sha256 } from "/ftweb/client.js";
 import { t } from "/lib/words.js";
 import { connection } from "../model/server";
 import type { LessonDocument, LessonEdit } from "../formats/collection";
-import { getLastMark, LESSON_LIMITS } from "./edits";
+import { HANDOUTS, LESSON_PAGES, LESSON_QUESTIONS, LESSON_VERSIONS } from "../rules/generated";
+import { getLastMark } from "./edits";
 import type { LessonSource } from "./edits";
 import { getStem } from "./ids";
 import { describeQuestion, joinQuestions } from "./join-questions";
@@ -34,7 +35,7 @@ interface Side extends LessonSource {
   questions: Map<string, Question>;
 }
 
-const isFull = ({ versions }: LessonDocument): boolean => versions.length >= LESSON_LIMITS.versions;
+const isFull = ({ versions }: LessonDocument): boolean => versions.length >= LESSON_VERSIONS;
 
 /** Returns the marks of `one` that `other` has never had, unless too many have been forgotten. */
 function findNewMarks(one: LessonDocument, other: LessonDocument): string[] | undefined {
@@ -107,7 +108,7 @@ async function joinMarks(
   const parts = [earlier, later].map(({ lesson }) => `+${getLastMark(lesson)}`);
   const mark = (await sha256(parts.join(""))).slice(0, 6);
   edits[mark] = { at: findTime(later.news), parts };
-  return { versions: [first, ...[...rest, mark].slice(1 - LESSON_LIMITS.versions)], edits };
+  return { versions: [first, ...[...rest, mark].slice(1 - LESSON_VERSIONS)], edits };
 }
 
 /** Whether the last thing that happened to a lesson is that it was joined with this version. */
@@ -178,9 +179,7 @@ function isWithinLimits({ questions, _handouts = [] }: LessonDocument): boolean 
   const all = Object.values(questions);
   const pages = all.filter(({ page }) => page).length;
   return (
-    pages <= LESSON_LIMITS.pages &&
-    all.length - pages <= LESSON_LIMITS.questions &&
-    _handouts.length <= LESSON_LIMITS.handouts
+    pages <= LESSON_PAGES && all.length - pages <= LESSON_QUESTIONS && _handouts.length <= HANDOUTS
   );
 }
 

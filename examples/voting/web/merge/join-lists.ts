@@ -4,6 +4,7 @@
 import { findFreeId, hashName, normalizeName } from "../rules/roll";
 import type { ListEdit } from "../classes/list";
 import { TICK } from "../model/amendments";
+import { NAME_CHARS } from "../rules/generated";
 import { matchName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
 import { toCanonicalJson } from "./ids";
@@ -32,7 +33,7 @@ const UNSET: Partial<Record<Member, unknown>> = {
 /** Edits without a time of their own count from 0 (list.ts), and never get this far. */
 export const EARLIEST_TIME = 1000;
 /** How much of a name is left if it needs a number. */
-const NUMBERED_CHARS = 25;
+const NUMBERED_CHARS = NAME_CHARS - 5;
 
 /** What two lists have in common, beyond their entries. */
 export interface Kinship {

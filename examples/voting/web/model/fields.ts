@@ -2,7 +2,7 @@
 // options, and what was typed for another kind of question.
 
 import { refersToOptions } from "/ftweb/answers.js";
-import { isArranged } from "/lib/marks.js";
+import { isArranged, OPTIONS } from "../rules/generated";
 import { formatRange, readRange } from "./ranges";
 
 /** The kinds of question, in the order in which the form offers them. */
@@ -20,18 +20,6 @@ export const KINDS: Kind[] = [
   "questions",
   "slide",
 ];
-
-/** The server's limits for a question, as in questions.py. */
-export const QUESTION_LIMITS = {
-  options: 20,
-  question: 2000,
-  option: 300,
-  title: 80,
-  weight: 10,
-  accepted: 50,
-  answer: 200,
-  unit: 30,
-};
 
 export type Option = Draft["options"][number];
 
@@ -66,8 +54,7 @@ export const makeOption = (text: string): Option => ({ text, right: false });
 
 /** Adds empty options, so that there is always one to type into. */
 export function addSpareOption(options: Option[]): Option[] {
-  const full =
-    options.length < 2 || (options.length < QUESTION_LIMITS.options && options.at(-1)?.text);
+  const full = options.length < 2 || (options.length < OPTIONS && options.at(-1)?.text);
   return full ? addSpareOption([...options, makeOption("")]) : options;
 }
 

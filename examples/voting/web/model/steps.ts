@@ -1,6 +1,7 @@
 // Works out what the presenter's buttons do. Next alone steps through a lesson: ask, reveal, ask,
 // reveal, finale. The rounds of a question are one step, which shows the latest.
 
+import { ROUNDS } from "../rules/generated";
 import { findPlaceToGoOn } from "./earlier-work";
 import { listRounds } from "./rounds";
 
@@ -21,7 +22,6 @@ export interface Action {
 export type Step = "previous" | "next" | "skip" | "close" | "show" | "again" | "undo";
 export type Actions = { [step in Step]?: Action | undefined };
 
-const MOST_ROUNDS = 5;
 /** Phones never get the class's answers to these. */
 const OFF_PHONES = new Set<Kind>(["short", "number", "matching", "ordering"]);
 
@@ -196,7 +196,7 @@ function planToggles({ polls }: VotingState, id: string, poll: Poll): Actions {
   if (poll.kind === "questions") return { close };
   // A right answer cannot be unseen, so a revealed quiz question can only be asked again.
   const canUndo = !open && poll.shown && !poll.commitment;
-  const canRepeat = (poll.voters > 0 || !!poll.right) && listRounds(polls, id).length < MOST_ROUNDS;
+  const canRepeat = (poll.voters > 0 || !!poll.right) && listRounds(polls, id).length < ROUNDS;
   const show = poll.shown
     ? makeAction("hidePhones", id, "hide_results")
     : makeAction("showPhones", id, "show_results");

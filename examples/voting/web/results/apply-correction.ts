@@ -9,11 +9,11 @@ import { stampCorrection } from "../model/correction-times";
 import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { toMessageMembers } from "../model/drafts";
-import { QUESTION_LIMITS } from "../model/fields";
 import { makeKey } from "../model/keys";
 import type { Key } from "../model/keys";
 import { isRevealed } from "../model/rounds";
 import { connection, send, state } from "../model/server";
+import { ACCEPTED_ANSWERS } from "../rules/generated";
 
 /** The poll to correct. Without `run`, it is the lesson's, and that of its class in progress. */
 export interface CorrectionTarget {
@@ -48,8 +48,7 @@ export async function sendCorrection(
   typed: Correction,
   right: boolean[] | string[],
 ): Promise<string | undefined> {
-  if (right.length > QUESTION_LIMITS.accepted)
-    throw new Error(t("manyAccepted", QUESTION_LIMITS.accepted));
+  if (right.length > ACCEPTED_ANSWERS) throw new Error(t("manyAccepted", ACCEPTED_ANSWERS));
   const made = await makeKey(right);
   await Promise.all(listTargets(target).map((one) => storeCorrection(one, typed, made)));
   return made?.key.commitment;

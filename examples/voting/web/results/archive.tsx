@@ -10,6 +10,7 @@ import { GoOnButton } from "./go-on-button";
 import { listSittingIds, listSittings } from "../classes/column-links";
 import { reopenClass } from "../handover/handover";
 import { send, state } from "../model/server";
+import { TITLE_CHARS } from "../rules/generated";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { ForScripts, MoreButtons } from "../ui/more";
@@ -161,7 +162,8 @@ export function askClassName(now: string, use: (name: string) => unknown): Promi
   );
   return showDialog(field, t("save"), (form) => {
     const name = (form.get("name") as string).trim();
-    if (describeExcessLength(name, 80)) throw new Error(describeExcessLength(name, 80));
+    if (describeExcessLength(name, TITLE_CHARS))
+      throw new Error(describeExcessLength(name, TITLE_CHARS));
     return use(name);
   });
 }

@@ -2,16 +2,24 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { hasForms, isArranged, isRefusal, isTyped, readEntry } from "/lib/marks.js";
+import { hasForms, isRefusal, readEntry } from "/lib/marks.js";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { toOneLine } from "../model/draft-key";
 import { isAnyMoved } from "../rules/corrections";
-import { canBeQuiz, hasParts, QUESTION_LIMITS } from "../model/fields";
+import { canBeQuiz, hasParts } from "../model/fields";
 import { formatKey } from "../model/key-text";
 import { formatRange, readRange } from "../model/ranges";
+import {
+  ANSWER_CHARS,
+  isArranged,
+  isTyped,
+  MOST_WEIGHT,
+  OPTION_CHARS,
+  QUESTION_CHARS,
+} from "../rules/generated";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";
 import { ToleratedHint } from "./accept-answer";
@@ -141,7 +149,7 @@ function CorrectionFields({ poll, others }: { poll: Poll; others: OtherClass[] }
               name="weight"
               type="number"
               min={0}
-              max={10}
+              max={MOST_WEIGHT}
               step="any"
               defaultValue={String(poll.weight || 1)}
               required
@@ -163,8 +171,8 @@ function readCorrection(form: FormData, poll: Poll): Correction {
     (form.getAll(name) as string[]).map((text) => text.replaceAll("\r\n", "\n").trimEnd());
   const [[question = ""], options] = [texts("question"), texts("option")];
   const long = [
-    describeExcessLength(question, 2000),
-    ...options.map((text) => describeExcessLength(text, 300)),
+    describeExcessLength(question, QUESTION_CHARS),
+    ...options.map((text) => describeExcessLength(text, OPTION_CHARS)),
   ].find(Boolean);
   if (long) throw new Error(long);
   const isMoved = isAnyMoved(poll.options, options);
@@ -195,7 +203,7 @@ function readKey(form: FormData, poll: Poll): boolean[] | string[] {
     const { range, problem } =
       poll.kind === "number"
         ? readRange(line.split(/±|\+\/?-/), poll.unit)
-        : { range: line, problem: describeExcessLength(readEntry(line), QUESTION_LIMITS.answer) };
+        : { range: line, problem: describeExcessLength(readEntry(line), ANSWER_CHARS) };
     if (problem) throw new Error(problem);
     return range;
   });

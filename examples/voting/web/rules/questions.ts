@@ -1,7 +1,7 @@
 // Cleans what users type, as questions.py does.
 
-/** The longest text that is looked at. It may shrink when its spaces are collapsed. */
-const RAW_CHARS = 8000;
+import { RAW_CHARS } from "./generated";
+
 /** What Python takes for a space. `\s` lacks some of these, and has U+FEFF. */
 // oxlint-disable-next-line no-control-regex
 const SPACE = /[\p{White_Space}\x1c-\x1f]/gu;

@@ -8,11 +8,10 @@ import type { Manifest } from "/ftweb/files.js";
 import { lockPicture, watchPictures } from "/lib/pictures.js";
 import { connection, lesson, send, state, status } from "../model/server";
 import { fileArrivals, readStoredFile } from "../model/stored-files";
+import { LOCKED_BYTES, LOCKED_FILES } from "../rules/generated";
 
 type Picture = NonNullable<Question["picture"]>;
 
-/** As in ahead.py. */
-const [LOCKED_BYTES, LOCKED_FILES] = [8_000_000, 100];
 /** What encrypting adds to a file. */
 const TAG_BYTES = 16;
 /** A remote leaves the work to the laptop's page, if there is one. */

@@ -6,13 +6,14 @@ import { share } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { explain, t } from "/lib/words.js";
 import { state } from "../model/server";
+import { FILE_MB, FILES, LESSON_QUESTIONS } from "../rules/generated";
 import { Button } from "../ui/controls";
 import { showNotice } from "../ui/notice";
 import type { Page } from "./decks";
 import { PdfPage } from "./pdf-page";
 
-/** The server's limits, so that nothing is uploaded in vain. */
-export const UPLOAD_LIMITS = { megabytes: 100, files: 2000, slides: 500, handouts: 20, name: 200 };
+/** The slides of one `add_polls`, which takes no more than a lesson's questions, or 64 KiB. */
+export const SLIDES_AT_ONCE = Math.min(LESSON_QUESTIONS, 100);
 
 interface Job {
   name: string;
@@ -61,9 +62,8 @@ export function checkFileLimits({ size }: File): void {
   const files = Object.values(state.value.lessons).flatMap((one) => Object.keys(one._files ?? {}));
   const megabytes = Math.ceil(size / 1e6);
   if (size === 0) throw new Error(t("fileEmpty"));
-  if (megabytes > UPLOAD_LIMITS.megabytes)
-    throw new Error(t("fileHuge", megabytes, UPLOAD_LIMITS.megabytes));
-  if (files.length >= UPLOAD_LIMITS.files) throw new Error(t("filesMany", UPLOAD_LIMITS.files));
+  if (megabytes > FILE_MB) throw new Error(t("fileHuge", megabytes, FILE_MB));
+  if (files.length >= FILES) throw new Error(t("filesMany", FILES));
 }
 
 export async function uploadFile(file: File): Promise<Manifest> {

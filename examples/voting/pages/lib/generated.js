@@ -1,0 +1,20 @@
+// Written by generate.py from rules/limits.py, kinds.py and settings.py: do not edit.
+
+export const ANSWER_CHARS = 200;
+export const CLOUD_WORDS = 3;
+export const CLOUD_WORD_CHARS = 30;
+export const SUPPORTED_QUESTIONS = 10;
+export const DIGEST_ANSWERS = 30;
+export const ANSWERS_PER_PAGE = 60;
+export const NAME_CHARS = 30;
+
+/** @type {(...kinds: Kind[]) => (question: { kind: Kind }) => boolean} */
+const matchKinds =
+  (...kinds) =>
+  ({ kind }) =>
+    kinds.includes(kind);
+
+export const isWritten = matchKinds("short", "number", "text", "cloud", "questions");
+
+/** @type {(keyof QuestionSettings)[]} */
+export const SHOWN_SETTINGS = ["unit", "shuffled"];
