@@ -13,6 +13,7 @@ __all__ = ["hall"]
 
 # Yiddish runs from the right, and stands for a language that the runtime lacks.
 YIDDISH = {"dir": "rtl", "title": "אָפּשטימונג", "votes": "{} שטימען", "close": "פֿאַרמאַכן"}
+HAS_JOINED_SCRIPT = "() => globalThis.ftwebLoader"
 
 
 async def open_translated(hall, locale, words, path):
@@ -50,7 +51,7 @@ async def test_english_fills_the_gaps_of_an_app_in_a_language_that_the_runtime_l
     await hall.ask("text", "Why?")
     phone = await open_translated(hall, "yi", {"yi": YIDDISH}, f"#join={identity.join_token}")
     await expect(phone.get_by_test_id("submit-vote")).to_have_text("Send")
-    await expect(phone.locator("#waiting-text")).to_have_text("The next question will appear here.")
+    await expect(phone.locator(".receipt")).to_contain_text("\u2066You haven’t voted yet.\u2069")
     assert await read_language(phone.locator(".brand")) == ["yi", "rtl"]
     count = "async () => (await import('/lib/words.js')).t('votes', 1)"
     assert await phone.evaluate(count) == "1 שטימען"
@@ -65,11 +66,12 @@ async def test_english_fills_the_gaps_of_an_app_in_a_language_that_the_runtime_l
     stranger = await open_translated(hall, "yi", {"yi": YIDDISH}, "")
     assert await read_language(stranger.get_by_test_id("refused")) == ["en", "ltr"]
 
-    await phone.get_by_test_id("text-answer").fill("Because")
+    await phone.wait_for_function(HAS_JOINED_SCRIPT)
     await hall.bridge.stop()
     panel = phone.get_by_test_id("keep-page-open")
     await expect(panel).to_contain_text("Keep this page open.")
     assert await read_language(panel) == ["en", "ltr"]
+    await panel.scroll_into_view_if_needed()
     await check_page(phone, "language-of-the-app-alone")
 
 
@@ -78,7 +80,7 @@ async def test_the_runtime_follows_the_page_and_needs_no_bridge_for_its_words(ha
     arabic = await hall.open(locale="ar")
     english = await open_translated(hall, "ar", {}, link)
     for page in (arabic, english):
-        await page.wait_for_function("() => globalThis.ftwebLoader")  # joined.js has come
+        await page.wait_for_function(HAS_JOINED_SCRIPT)
     await hall.bridge.stop()
     for page, text, language in (
         (arabic, "أبقِ هذه الصفحة مفتوحة.", ["ar", "rtl"]),

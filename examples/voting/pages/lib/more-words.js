@@ -13,6 +13,10 @@ async function loadFolders(load, folders, language) {
   return Object.fromEntries(parts.flatMap((part) => Object.entries(part.default)));
 }
 
+/** On a page that runs from the right, English would begin with its full stop. @param {string} text */
+const isolateSentence = (text) =>
+  document.dir === "rtl" && /[.!?…]$/.test(text) ? `\u2066${text}\u2069` : text;
+
 /**
  * Adds the words of these folders, such as "quiz/". Returns whether English had to fill a gap.
  * @param {LoadWords} load @param {string[]} folders
@@ -28,7 +32,7 @@ export async function addWords(load, folders) {
   const gaps = Object.entries(english).filter(
     ([key]) => !(key in words || key.replace(/1$/, "") in words),
   );
-  Object.assign(words, Object.fromEntries(gaps));
+  for (const [key, text] of gaps) words[key] = isolateSentence(text);
   for (const element of document.querySelectorAll("[data-t]")) {
     const key = element.getAttribute("data-t") ?? "";
     if (element.textContent === key) element.textContent = words[key] ?? key;
