@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from ftweb.app.api.describing import Item, Part, PastRequest
     from ftweb.app.api.messages import Source
     from ftweb.app.api.phrases import Phrase
-    from ftweb.app.api.server import Server, init_server
+    from ftweb.app.api.server import Server, TypedServer, init_server
     from ftweb.client import connect
     from ftweb.errors import ConnectError, FtwebError, Refusal, RequestError
 
@@ -34,6 +34,7 @@ __all__ = [
     "RequestError",
     "Server",
     "Source",
+    "TypedServer",
     "__version__",
     "connect",
     "init_server",
@@ -50,6 +51,7 @@ _HOMES: Final = {
     "RequestError": "ftweb.errors",
     "Server": "ftweb.app.api.server",
     "Source": "ftweb.app.api.messages",
+    "TypedServer": "ftweb.app.api.server",
     "connect": "ftweb.client",
     "init_server": "ftweb.app.api.server",
 }

@@ -28,7 +28,7 @@ from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
 from pathlib import Path
 from random import Random
-from typing import Any, Final, Literal, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, Protocol, cast
 
 from ftweb.app.api.group import Group
 from ftweb.app.api.hashing import Hasher
@@ -151,6 +151,14 @@ class Server:
         self._commit_event: asyncio.Event | None = None
 
     # --- for the app ----------------------------------------------------------------------
+
+    def typed_as[S](self, state_type: type[S], /) -> TypedServer[S]:
+        """Tell type checkers the type of the state, and return this same server.
+
+        Write ``server = ftweb.init_server(…).typed_as(State)``. A misspelt key of the TypedDict
+        ``State`` then fails mypy and pyright. Nothing is checked while the app runs.
+        """
+        return cast("TypedServer[S]", self)
 
     def on[F: Handler](self, message_type: str, *, presenter: bool = False) -> Callable[[F], F]:
         """Decorator: this function answers messages of one type.
@@ -355,6 +363,8 @@ class Server:
         - ``list_parts(state)`` gives an :class:`ftweb.Part` for each thing that gets a verdict.
         - ``describe_difference(logged, signed, devices)`` says in a sentence how a state differs
           from what the signed requests give. ``devices`` are the phones that have computed it.
+
+        Any of these words may be an :class:`ftweb.Phrase`, which pages translate.
 
         Raises:
             TypeError: ``module`` is not a module's name.
@@ -622,6 +632,11 @@ class Server:
         """The functions under :meth:`on`, by the type of their messages."""
         return {name: handler.function for name, handler in self._handlers.items()}
 
+    @property
+    def message_handlers(self) -> dict[str, MessageHandler]:
+        """The same, with the members that each takes."""
+        return dict(self._handlers)
+
     def follow(self, committed: Committed, clock: Callable[[], float]) -> None:
         """Set the state and the clock (in milliseconds) that are used outside handlers."""
         self._committed = committed
@@ -680,6 +695,19 @@ class Server:
                 code="handler_failed",
             )
         return transaction
+
+
+# Server itself is not generic: strict pyright rejects what isinstance() makes of a generic class.
+class TypedServer[S](Server):
+    """What type checkers take the result of :meth:`Server.typed_as` for. Use it in annotations."""
+
+    if TYPE_CHECKING:
+
+        def change(self) -> AbstractContextManager[S]: ...
+        def get_state(self) -> S: ...
+        def commit_state(self, value: S) -> None: ...
+        @property
+        def initial_state(self) -> S: ...
 
 
 def init_server(
