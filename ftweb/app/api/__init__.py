@@ -5,6 +5,7 @@
 - ``hooks``: the functions that no client calls: jobs, presence, upgrades
 - ``group``: a group of devices, as an app sees it
 - ``transaction``: one request in progress
+- ``hints``: what to write instead, after a usual mistake
 - ``upgrade``: bringing a saved state to the app's version
 - ``loader``: importing an app's directory
 - ``folder``: that directory as the working directory

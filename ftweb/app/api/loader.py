@@ -21,6 +21,7 @@ from types import ModuleType
 from typing import Final
 
 from ftweb.app.api.folder import working_in
+from ftweb.app.api.hints import find_hint
 from ftweb.app.api.server import Server
 from ftweb.app.disk.image import DiskImage
 from ftweb.app.disk.path_list import PART_OF_APP
@@ -334,6 +335,8 @@ def is_own(file: Path, folder: Path) -> bool:
 def explain_error(error: BaseException, path: Path, folder: Path) -> str:
     """Return the place and the text of an error in the app's code, and any likely cause."""
     text = f"{_locate_error(error, path, folder)}: {_describe_error(error)}"
+    if hint := find_hint(error):
+        return f"{text}. {hint}"
     files = [frame.filename for frame in traceback.extract_tb(error.__traceback__)]
     packages = re.findall(r"site-packages[/\\](?!ftweb)(\w+)", "\n".join(files))
     is_own_line = any(is_own(Path(file), folder) for file in files[-1:])

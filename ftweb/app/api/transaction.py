@@ -20,6 +20,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final
 
+from ftweb.app.api.messages import Source
 from ftweb.app.commands import Job, Outgoing, Regrouping
 from ftweb.app.disk.head import DiskHead
 from ftweb.app.disk.image import Changes
@@ -390,7 +391,7 @@ def is_id(value: object) -> bool:
 
 
 def _check_client_ids(to: str | Iterable[str]) -> list[str]:
-    clients: list[Any] = [to] if isinstance(to, str) else list(to)
+    clients: list[Any] = [to] if isinstance(to, str | Source) else list(to)
     for client in clients:
         if not is_id(client):
             raise TypeError(f"{client!r} is not a client id; use source.client_id")

@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from typing import Any, Final
 
 from ftweb.app.api.folder import working_in
+from ftweb.app.api.hints import find_hint, locate_in_app
 from ftweb.app.api.server import NOT_ASYNC, Server
 from ftweb.app.api.transaction import CURRENT, Transaction
 from ftweb.app.disk.workspace import CALLER
@@ -97,12 +98,16 @@ async def call(
     except (Exception, SystemExit, asyncio.CancelledError) as error:
         if isinstance(error, CallError) or _is_cancelled(error):
             raise
+        if hint := find_hint(error):
+            error.add_note(hint)  # for the traceback
         _log.exception("%s failed.", name)
         if isinstance(error, SleepsTooLongError):
             raise CallError(error.code, f"{name}: {error.message} Nothing was changed.") from None
         own = isinstance(error, FtwebError) and error.code in _OWN_CODES
         code = error.code if own and isinstance(error, FtwebError) else "handler_failed"
-        raise CallError(code, f"{name} raised {_describe(error)}. Nothing was changed.") from None
+        advice = f" {locate_in_app(error) or name}: {hint}" if hint else ""
+        text = f"{name} raised {_describe(error)}. Nothing was changed.{advice}"
+        raise CallError(code, text) from None
     finally:
         CURRENT.reset(token)
         if caller_token:

@@ -19,12 +19,14 @@ import hashlib
 import json
 import math
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Coroutine, Iterator, Mapping, MappingView, Sequence
+from datetime import date
+from types import BuiltinFunctionType, FunctionType, MethodType
 from typing import Any, Final
 
 import msgspec
 
-from ftweb.errors import LimitError
+from ftweb.errors import LimitError, Refusal
 from ftweb.limits import JSON_DEPTH, JSON_KEY_CHARS, PAYLOAD_BYTES
 from ftweb.raft.types import Json
 
@@ -45,6 +47,15 @@ _NO_BRACKETS: Final = bytes(set(range(256)) - set(b"[]"))
 _CANONICAL: Final = json.JSONEncoder(
     sort_keys=True, separators=(",", ":"), ensure_ascii=False
 ).encode
+
+_INSTEAD: Final = (
+    ((set, frozenset, range, MappingView, Iterator), "use a list"),
+    (date, "use seconds, as from server.time(), or .isoformat()"),
+    ((FunctionType, BuiltinFunctionType, MethodType), "call it, with parentheses"),
+    (Coroutine, "await it"),
+    (Refusal, "raise it"),
+)
+"""What an author should do with a value of these types."""
 
 
 class _Bad(Exception):  # noqa: N818 - a signal within this module
@@ -247,7 +258,7 @@ def _copy_other(value: Any, depth: int) -> Json:
     if isinstance(value, list | tuple):
         return _copy_array(value, depth)
     name = type(value).__name__
-    hint = " (use a list)" if isinstance(value, set | frozenset | range) else ""
+    hint = next((f" ({text})" for kinds, text in _INSTEAD if isinstance(value, kinds)), "")
     raise _Bad(f"{'an' if name[:1] in 'aeiou' else 'a'} {name} is not JSON{hint}", TypeError)
 
 
