@@ -27,9 +27,10 @@ from editing import preparing, slides  # noqa: F401
 from lessons import find_poll, lesson_of
 from msgspec import Meta
 from people import attending, classes, erasing  # noqa: F401
-from questions import WRITTEN, Explanation
+from questions import Explanation
 from records import adding, awaiting, catch_up, filing, late_votes, sittings  # noqa: F401
 from rules import numerals, rounds
+from rules.kinds import BY_HAND, WRITTEN
 from rules.limits import ANSWERS_PER_PAGE
 from serving import (
     Answer,
@@ -92,7 +93,7 @@ def tally(source: Source, poll_id: str) -> Reply:
         poll = find_poll(state, poll_id)
         if poll["kind"] in WRITTEN:  # what was written in another lesson is not for students
             find_poll(state, poll_id, presenter=source.presenter)
-        counts = ballots.count(poll, with_secret=source.presenter and poll["kind"] == "text")
+        counts = ballots.count(poll, with_secret=source.presenter and poll["kind"] in BY_HAND)
         if poll["kind"] == "number":
             counts = numerals.count_decimals(counts)
         return {"poll_id": poll_id, "counts": counts, "voters": poll["voters"]}

@@ -21,8 +21,9 @@ import re
 from collections import Counter
 from typing import Any, Final
 
-from questions import ARRANGED, WRITTEN, clean
+from questions import clean
 from rules.folds import choose_fold
+from rules.kinds import ARRANGED, FREE_TEXT, WRITTEN
 from rules.limits import (
     ANSWER_CHARS,
     CLOUD_WORD_CHARS,
@@ -118,7 +119,7 @@ def cast(poll: Any, device_id: str, choice: str | list[str], unfinished: bool = 
     if poll["kind"] == "questions" and poll.get("named"):
         note_upvotes(poll, device_id, listed(choice))
     before = Counter[str]() if earlier is None else weigh(poll, device_id, earlier)
-    if unfinished and poll["kind"] in ("text", "cloud"):
+    if unfinished and poll["kind"] in FREE_TEXT:
         hold_unfinished(poll, device_id)
     elif poll.get("_held", {}).get(device_id) == UNFINISHED:
         del poll["_held"][device_id]

@@ -7,7 +7,7 @@ from typing import Any, Final
 
 import scores
 from asking import digest
-from questions import SOLVED
+from rules.kinds import BY_HAND, SOLVED
 from rules.limits import ROUNDS
 from rules.rounds import is_settled, note_closing, prepare_opening
 
@@ -101,7 +101,7 @@ def is_marked_by_hand(state: Any, poll_id: str) -> bool:
     """
     questions = state["_questions"]
     question, is_on = questions[poll_id], state["settings"].get("mark_written")
-    if not is_on or question["kind"] != "text" or question.get("weight") == 0:
+    if not is_on or question["kind"] not in BY_HAND or question.get("weight") == 0:
         return False
     first = question.get("first", poll_id)
     if "quick" in questions[first] or not state["polls"].get(first, {}).get("named", True):

@@ -3,9 +3,19 @@
 from __future__ import annotations
 
 import unicodedata
-from typing import Annotated, Any, Final, Literal, TypedDict
+from typing import Annotated, Any, Final, TypedDict
 
 from msgspec import Meta, Struct
+from rules.kinds import (
+    ARRANGED,
+    CHOICE,
+    NEEDS_KEY,
+    REPEATING,
+    SOLVED,
+    VOTED,
+    WITH_OPTIONS,
+    Kind,
+)
 from rules.limits import (
     EXPLANATION_CHARS,
     LAST_PAGE_NUMBER,
@@ -22,20 +32,11 @@ from rules.limits import (
 
 from ftweb import Refusal, files
 
-type Kind = Literal[
-    "single", "multiple", "rating", "ranking", "text", "cloud", "questions", "slide",
-    "short", "number", "matching", "ordering",
-]  # fmt: skip
 type Seconds = Annotated[int, Meta(ge=LEAST_SECONDS, le=MOST_SECONDS)]
 type Weight = Annotated[float, Meta(ge=0, le=MOST_WEIGHT)]
 type Sealed = Annotated[str, Meta(max_length=SEALED_CHARS)]
 type Explanation = Annotated[str, Meta(max_length=EXPLANATION_CHARS)]
 
-WRITTEN: Final = ("text", "cloud", "questions", "short", "number")
-"""The kinds in which students write their own answers."""
-ARRANGED: Final = ("matching", "ordering")
-SOLVED: Final = ("short", "number", *ARRANGED)
-"""The kinds whose key lists the right answer, and whose counts no phone needs."""
 
 BLANKS: Final = "\u115f\u1160\u2800\u3164\uffa0"
 """Letters and symbols that look like nothing."""
@@ -90,10 +91,10 @@ def check(draft: Draft) -> dict[str, Any]:
     question: dict[str, Any] = {"kind": kind, "question": asked}
     question["options"] = check_options(kind, draft.options or [])
     if (key := draft.key) is not None:
-        if kind not in ("single", "multiple", *SOLVED):
+        if kind not in CHOICE and kind not in SOLVED:
             raise Refusal("bad_question", "This kind of question has no right answer.")
         question |= {"commitment": key["commitment"], "_sealed": key["sealed"]}
-    elif kind in ("short", *ARRANGED):
+    elif kind in NEEDS_KEY:
         raise Refusal("bad_question", "This kind of question needs a right answer.")
     if draft.seconds is not None:
         if kind == "slide":
@@ -119,7 +120,7 @@ def _extras(draft: Draft) -> dict[str, Any]:
         "strict": kind in ("short", "number") and draft.strict,
         "shuffled": kind in ("single", "multiple", "ranking") and draft.shuffled,
         "page": kind == "slide" and draft.page,
-        "_explanation": kind != "slide" and draft.explanation,
+        "_explanation": kind in VOTED and draft.explanation,
         "_flag": draft.flag,
     }
     return {name: value for name, value in members.items() if value}
@@ -132,17 +133,17 @@ def check_options(kind: Kind, options: list[str]) -> list[str]:
     texts = [text for option in options if (text := clean_lines(option, OPTION_CHARS))]
     if len(texts) < len(options):
         raise Refusal("bad_options", f"Every option is a text of up to {OPTION_CHARS} characters.")
-    if kind in (*WRITTEN, "slide"):
+    if kind == "rating":
+        if len(texts) not in (0, 2, 5):
+            raise Refusal("bad_options", "A rating has no labels, one for each end, or all five.")
+    elif kind not in WITH_OPTIONS:
         if texts:
             raise Refusal(
                 "bad_options", "A question with free answers, or a slide, has no options."
             )
-    elif kind == "rating":
-        if len(texts) not in (0, 2, 5):
-            raise Refusal("bad_options", "A rating has no labels, one for each end, or all five.")
     elif len(texts) < 2:
         raise Refusal("bad_options", "Give at least two options.")
-    elif len(set(texts)) < (2 if kind == "ordering" else len(texts)):
+    elif len(set(texts)) < (2 if kind in REPEATING else len(texts)):
         raise Refusal("bad_options", "Two options are the same.")
     return texts
 

@@ -19,8 +19,8 @@ import msgspec
 from people import seats
 from people.cards import publish_names
 from people.roll import Earlier, copy_students, get_roll, list_attendees
-from questions import ARRANGED, SOLVED
 from rules import earlier, rounds
+from rules.kinds import ARRANGED, SOLVED
 from rules.marking import REFUSED, TOLERATED, compute_credit
 from rules.numerals import FRACTION
 

@@ -17,7 +17,7 @@ from lessons import lesson_of
 from migrations import roll_upgrade
 from msgspec import Meta
 from people import classes
-from questions import SOLVED, WRITTEN
+from rules.kinds import MODERATED, SOLVED
 from rules.limits import ANSWER_CHARS, TITLE_CHARS
 from rules.marking import get_rules
 
@@ -135,7 +135,7 @@ def ask(state: Any, poll_id: str, *, timed: bool = True) -> Reply:
 
 def apply_moderation(state: Any, poll: Any) -> None:
     """Hold a poll's answers back if the settings say so. Nothing releases them all at once."""
-    if poll["kind"] in WRITTEN and poll["kind"] != "number" and state["settings"]["moderated"]:
+    if poll["kind"] in MODERATED and state["settings"]["moderated"]:
         poll["moderated"] = True
         ballots.recount(poll)
         digest.renew(poll)

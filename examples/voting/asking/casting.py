@@ -10,8 +10,8 @@ from ballots import add, counted_in, listed, size, weigh
 from lessons import find_poll
 from people import attending, classes
 from people.roll import get_roll
-from questions import WRITTEN
 from rules.earlier import check_unanswered
+from rules.kinds import WRITTEN
 from serving import GRACE_SECONDS, server
 
 from ftweb import Refusal, Source

@@ -17,8 +17,8 @@ from typing import Any, Final
 import ballots
 import msgspec
 from ballots import ANSWER
-from questions import WRITTEN
 from rules.folds import choose_fold
+from rules.kinds import MANY_COUNTS, WRITTEN
 from rules.limits import DIGEST_ANSWERS
 
 TOP_BYTES: Final = 2_000
@@ -90,7 +90,7 @@ def _is_large(poll: Any) -> bool:
         return bool(
             max(voters, len(poll["counts"])) > DIGEST_ANSWERS or poll.get("_bytes", 0) > TOP_BYTES
         )
-    return bool(voters * (len(poll["options"]) if kind in ("multiple", "ranking") else 1) > TICKS)
+    return bool(voters * (len(poll["options"]) if kind in MANY_COUNTS else 1) > TICKS)
 
 
 def _begin(poll: Any) -> None:

@@ -7,7 +7,7 @@ from typing import Any, Final
 
 import lessons
 import scores
-from questions import ARRANGED
+from rules.kinds import ARRANGED, ORDERED
 
 from editing import versions
 from ftweb import Refusal
@@ -25,7 +25,7 @@ def fits(poll: Any, question: dict[str, Any]) -> bool:
     if not poll["voters"] or poll["kind"] == "rating":
         return True
     old, new = list(poll["options"]), question["options"]
-    if poll["kind"] in ("ranking", *ARRANGED) and len(new) != len(old):
+    if poll["kind"] in (*ORDERED, *ARRANGED) and len(new) != len(old):
         return False
     return _stay(old, new) and _stay(list(poll.get("targets", ())), question.get("targets", []))
 

@@ -10,7 +10,8 @@ import lessons
 import runs
 from lessons import lesson_of
 from msgspec import Meta
-from questions import Draft, Key, Kind, Page, Picture, Sealed, Seconds, Weight, check
+from questions import Draft, Key, Page, Picture, Sealed, Seconds, Weight, check
+from rules.kinds import Kind
 from rules.limits import LESSON_PAGES, LESSON_QUESTIONS, LESSONS, ROUNDS
 from serving import Reply, Tag, Title, bind_to_run, open_poll, server
 

@@ -16,7 +16,8 @@ from collections.abc import Sequence
 from typing import Any, Final, NotRequired, TypedDict
 
 import msgspec
-from questions import Kind, Sealed, Weight
+from questions import Sealed, Weight
+from rules.kinds import Kind
 from rules.limits import LESSON_VERSIONS
 
 MARK_CHARS: Final = 6

@@ -18,7 +18,7 @@ import msgspec
 import runs
 from asking import paced
 from people.roll import get_roll
-from questions import SOLVED, Kind
+from rules.kinds import SOLVED, Kind
 from serving import Tag, Title, server
 
 from ftweb import Refusal

@@ -13,7 +13,7 @@ from collections.abc import Callable, Mapping
 from functools import lru_cache
 from typing import Final
 
-from questions import SOLVED
+from rules.kinds import SOLVED
 
 type Fold = Callable[[str], str]
 

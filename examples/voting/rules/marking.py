@@ -12,6 +12,7 @@ from collections.abc import Hashable, Sequence
 from typing import Final, NotRequired, TypedDict
 
 from rules.folds import choose_fold
+from rules.kinds import WITH_RULES
 from rules.numerals import has_form_of, is_same_numeral, read_value
 from rules.spelling import fold_answer, is_spelling_of
 
@@ -42,7 +43,7 @@ class MarkedPoll(TypedDict):
 
 def get_rules(kind: str) -> dict[str, int]:
     """Return the member for a new poll. Only the kinds whose rules have changed need it."""
-    return {"rules": RULES} if kind in ("short", "number", "ordering") else {}
+    return {"rules": RULES} if kind in WITH_RULES else {}
 
 
 def compute_credit(poll: MarkedPoll, choice: str | list[str]) -> float:

@@ -1,8 +1,9 @@
 // A question on a phone, with the receipt for its vote.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { isWritten } from "./generated.js";
 import { LATE } from "./inputs.js";
-import { describe, isWritten, listOf, same } from "./polls.js";
+import { describe, listOf, same } from "./polls.js";
 import { rich } from "./rich.js";
 import { t } from "./words.js";
 

@@ -2,14 +2,11 @@
 // have the same.
 
 import { foldAnswer, isSpellingOf } from "/ftweb/answers.js";
+import { isArranged } from "./generated.js";
 import { getNumeral, hasFormOf, isNear, isSameNumeral, readValue, showRange } from "./numbers.js";
 import { describe, fold } from "./polls.js";
 
-/** A ballot has an item for each option, and each is right or wrong. @param {{kind: Kind}} poll */
-export const isArranged = ({ kind }) => kind === "matching" || kind === "ordering";
-
-/** Its key lists what may be typed. @param {{kind: Kind}} poll */
-export const isTyped = ({ kind }) => kind === "short" || kind === "number";
+export { isArranged, isTyped } from "./generated.js";
 
 /** The rules for polls that are asked today, and the kinds that have them, as in marking.py. */
 export const RULES = { version: 3, kinds: ["short", "number", "ordering"] };

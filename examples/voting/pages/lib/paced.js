@@ -3,6 +3,7 @@
 
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { closeIfAnswered } from "./earlier.js";
+import { wantsAnswer } from "./generated.js";
 import { credit } from "./marks.js";
 import { same } from "./polls.js";
 import { rich } from "./rich.js";
@@ -16,11 +17,10 @@ export const STORED = "voting-step";
 /** @typedef {{id: string, poll: Poll, number: number}} Step A PDF's page has no number of its own. */
 
 /** @param {Step} step */
-const wantsAnswer = ({ poll }) => poll.kind !== "slide" && poll.kind !== "questions";
+const isAsking = ({ poll }) => wantsAnswer(poll);
 
 /** @param {Step} step */
-const isLeft = (step) =>
-  wantsAnswer(step) && step.poll.status === "open" && !isGiven(step.poll.mine);
+const isLeft = (step) => isAsking(step) && step.poll.status === "open" && !isGiven(step.poll.mine);
 
 /** The key of the word for this device's answer to a revealed question. @param {Poll} poll */
 export function verdictOf(poll) {
@@ -52,7 +52,7 @@ function resume(steps, visit) {
   } catch {
     // Storage is blocked.
   }
-  let at = steps.some(wantsAnswer) ? steps.findIndex(isLeft) : 0;
+  let at = steps.some(isAsking) ? steps.findIndex(isLeft) : 0;
   while (steps[at - 1]?.poll.kind === "slide") at--;
   return steps[at]?.id ?? OVERVIEW;
 }
@@ -118,7 +118,7 @@ export class Pace {
     if (!active || step) this.#overview.remove();
     if (!active) return;
     byId("waiting").hidden = true;
-    const asked = steps.filter(wantsAnswer);
+    const asked = steps.filter(isAsking);
     const done = asked.filter(({ poll }) => poll.isAnsweredEarlier ?? isGiven(poll.mine)).length;
     if (step) return this.#drawBar(step, done / asked.length || 0);
     setText(
@@ -177,7 +177,7 @@ export class Pace {
   #standing(step) {
     const [{ poll }, key] = [step, this.#page.identifyBallot(step.id)];
     const shown = this.#page.listBallots().find((one) => one.key === key);
-    if (!wantsAnswer(step)) return "";
+    if (!isAsking(step)) return "";
     if (poll.right ?? poll.isAnsweredEarlier) return verdictOf(poll);
     if (shown?.mine.sending) return "sending";
     if (shown && (shown.mine.problem || this.#unsent.has(shown))) return "notSent";

@@ -1,6 +1,6 @@
 // Reads polls. The types are in types.d.ts.
 
-import { isWritten } from "./generated.js";
+import { isTyped, isWritten } from "./generated.js";
 
 export { isWritten };
 
@@ -19,7 +19,7 @@ export const fold = (text, poll) => text.replace(/[\uff01-\uff9f]+/g, (text) => 
   .replace(/([a-zά-ω])[\u0300-\u0302\u0307\u0327]+|([ei])\u0308|[¡¿\u064b-\u0652\u200b-\u200f\ufe0f]/g, "$1$2")
   .replace(/([a-zß-\u2dff]{2}|[\u3040-\ud7ff])[ !,.?؟।…。]+$|([^ .])[.。]$/g, "$1$2")
   .replace(/^(?!-?[1-9]\d{0,2}(?:,\d{3}|\.000)$)(-?\d+)[.,](\d+)$/, (number, whole, decimals) => {
-    if (poll?.kind === "short" || poll?.kind === "number") return `${whole}.${decimals}`.replace(/\.?0*$/, "");
+    if (poll && isTyped(poll)) return `${whole}.${decimals}`.replace(/\.?0*$/, "");
     return poll?.keeps_commas ? number : `${whole}.${decimals}`;
   }).normalize() || text;
 

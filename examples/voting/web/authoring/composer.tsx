@@ -4,11 +4,18 @@
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { hasChoices, isQuiz } from "../model/fields";
+import { isQuiz } from "../model/fields";
 import { getFlag } from "../model/flags";
 import { isLive, countVotes } from "../model/lessons";
 import { state } from "../model/server";
-import { isTyped, isWritten, OPTION_CHARS, QUESTION_CHARS } from "../rules/generated";
+import {
+  canBeMarkedByHand,
+  hasOptions,
+  isTyped,
+  isWritten,
+  OPTION_CHARS,
+  QUESTION_CHARS,
+} from "../rules/generated";
 import { useAttempt } from "../ui/controls";
 import { describeExcessLength } from "../ui/text";
 import { duplicateQuestion } from "./after-slide";
@@ -44,6 +51,14 @@ import { storeDraft, findUnsavedDraft } from "./unsaved-drafts";
 const IME_KEY = 229;
 const ENTER_STOPS = "textarea:not(#explanation), #scale input, .typed .field, #create, #save";
 
+/** The part of the form that only one kind of question has. */
+const KIND_FIELDS: Partial<Record<Kind, () => VNode>> = {
+  rating: ScaleFields,
+  short: SpellingFields,
+  number: NumberFields,
+  matching: DistractorFields,
+};
+
 const caution = computed(() => {
   const { id, lesson } = openedDraft.value;
   const votes = countVotes(state.value, lesson, id);
@@ -65,6 +80,7 @@ const formProblem = computed(() => {
 
 export function Composer(): VNode {
   const { kind, question } = fields.value;
+  const KindFields = KIND_FIELDS[kind];
   const { busy, attempt } = useAttempt((text) => (problem.value = text));
 
   function submit(event: SubmitEvent): void {
@@ -101,14 +117,11 @@ export function Composer(): VNode {
         onText={(text) => changeFields({ question: text })}
       />
       <KindChoice />
-      {hasChoices(kind) && <Options />}
-      {kind === "rating" && <ScaleFields />}
-      {kind === "short" && <SpellingFields />}
-      {kind === "number" && <NumberFields />}
-      {kind === "matching" && <DistractorFields />}
+      {hasOptions({ kind }) && <Options />}
+      {KindFields && <KindFields />}
       {isWritten({ kind }) && !isTyped({ kind }) && <p class="soft small">{t("identical")}</p>}
       {isQuiz(draft.value) && <MarkingFields />}
-      {kind === "text" && <OpenMarkingFields />}
+      {canBeMarkedByHand({ kind }) && <OpenMarkingFields />}
       <MoreSettings />
       <div class="row saving">
         <p id="problem" class="problem" role="alert">

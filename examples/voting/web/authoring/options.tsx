@@ -4,9 +4,9 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { canBeQuiz, canShuffle, makeOption, addSpareOption } from "../model/fields";
+import { makeOption, addSpareOption } from "../model/fields";
 import type { Option } from "../model/fields";
-import { OPTION_CHARS, OPTIONS } from "../rules/generated";
+import { isArranged, isChoice, OPTION_CHARS, OPTIONS } from "../rules/generated";
 import { changeFields, fields, locked, problem } from "./editor";
 import { TextField } from "./text-field";
 
@@ -92,7 +92,7 @@ export function Options(): VNode {
                 />
               </>
             )}
-            {canBeQuiz(kind) && (
+            {isChoice({ kind }) && (
               <input
                 type="checkbox"
                 data-testid="new-right"
@@ -107,8 +107,8 @@ export function Options(): VNode {
       </ol>
       <div class="row soft small">
         {/* They would overwrite what has been typed. */}
-        {!canShuffle(kind) && <p>{t(`${kind}Hint`)}</p>}
-        {canShuffle(kind) &&
+        {isArranged({ kind }) && <p>{t(`${kind}Hint`)}</p>}
+        {!isArranged({ kind }) &&
           listPresets().some((texts) =>
             options.every(({ text }) => !text || texts.includes(text)),
           ) &&
@@ -117,7 +117,7 @@ export function Options(): VNode {
               {texts.join(" / ")}
             </button>
           ))}
-        {canBeQuiz(kind) && <p id="quiz-hint">{t("quizHint")}</p>}
+        {isChoice({ kind }) && <p id="quiz-hint">{t("quizHint")}</p>}
       </div>
     </div>
   );

@@ -9,9 +9,9 @@ import { LISTS } from "/lib/lists.js";
 import { RULES } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { listTargets } from "../model/draft-key";
-import { hasChoices } from "../model/fields";
 import { dataUrlToBlob } from "../model/pictures";
 import { Preview } from "../present/preview";
+import { hasOptions } from "../rules/generated";
 import { draft } from "./editor";
 
 /** A picture that has been replaced may still be loading. */
@@ -21,7 +21,8 @@ const REVOKE_MS = 10_000;
 export function Previews(): VNode {
   const { kind, question: text, options, picture, unit = "", strict = false } = draft.value;
   const source = useBlobUrl(picture?.source);
-  const texts = hasChoices(kind) && !options.length ? ["…", "…"] : options.map((one) => one.text);
+  const texts =
+    hasOptions({ kind }) && !options.length ? ["…", "…"] : options.map((one) => one.text);
   const targets = kind === "matching" && { targets: listTargets(draft.value).sort() };
   // Sorted, since a random order would change with every key.
   if (kind === "ordering") texts.sort();

@@ -2,6 +2,7 @@
 
 import { t } from "/lib/words.js";
 import { listRounds } from "../model/rounds";
+import { wantsAnswer } from "../rules/generated";
 
 /** What is taken from a poll. Everything else may tell how the class answered. */
 const COPIED_MEMBERS = new Set([
@@ -24,7 +25,7 @@ const COPIED_MEMBERS = new Set([
  * anonymously, and a quick poll's question was only spoken.
  */
 function isWorthAsking({ polls }: ArchivedRun, id: string, poll: Poll): boolean {
-  if (!poll.named || poll.kind === "questions") return false;
+  if (!poll.named || !wantsAnswer(poll)) return false;
   if (!poll._sealed && poll.question === t("quick")) return false;
   return listRounds(polls, id).some((round) => polls[round]?.voters);
 }

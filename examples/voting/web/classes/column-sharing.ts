@@ -1,9 +1,10 @@
 // Shares out the teacher's corrections of a column among its sittings.
 // It is the inverse of results/column-fold.ts.
 
-import { isTyped, listRounds } from "/lib/marks.js";
+import { listRounds } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { isAnyMoved } from "../rules/corrections";
+import { isTyped } from "../rules/generated";
 import { fromColumnKey } from "./column-keys";
 
 const haveSamePlaces = (old: string[] = [], now: string[] = []): boolean =>

@@ -3,30 +3,32 @@
 import * as v from "valibot";
 import { hasForms, isRefusal, splitEntry } from "/lib/marks.js";
 import { parseRightAnswers } from "../model/corrections";
-import { findPlaces } from "../model/draft-key";
+import { findKey } from "../model/draft-key";
 import { addSalt, formatKey } from "../model/key-text";
 import {
   ACCEPTED_ANSWERS,
   ANSWER_CHARS,
+  canRepeatOptions,
   EXPLANATION_CHARS,
+  hasOptions,
   isTyped,
   KINDS,
   LAST_PAGE_NUMBER,
   LEAST_SECONDS,
   MOST_SECONDS,
   MOST_WEIGHT,
+  needsKey,
   OPTION_CHARS,
   OPTIONS,
   QUESTION_CHARS,
   SEALED_CHARS,
+  takesVotes,
   UNIT_CHARS,
 } from "../rules/generated";
 import { describePlace, FileReference, hashText } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
 
-const WITH_OPTIONS = new Set<Kind>(["single", "multiple", "ranking", "matching", "ordering"]);
-const NEEDING_KEYS = new Set<Kind>(["short", "matching", "ordering"]);
 const VISIBLE = /[^\p{C}\p{M}\p{Z}]/u;
 /** A number, perhaps with its tolerance, as in scores.py. */
 const RANGE =
@@ -128,7 +130,7 @@ function checkSize(plain: unknown, sealed: (string | undefined)[], place: string
 }
 
 /** Whether there are two texts or more, and the server would store `least` different ones. */
-function isChoice(texts: string[] = [], least = texts.length): boolean {
+function areDistinct(texts: string[] = [], least = texts.length): boolean {
   const stored = texts.map((text) =>
     (/[\n`]/.test(text) ? text : text.replace(/\s+/g, " ").trim()).normalize(),
   );
@@ -139,43 +141,30 @@ function isChoice(texts: string[] = [], least = texts.length): boolean {
 function findMisfit(entry: QuestionEntry): string | undefined {
   const { kind, options = [] } = entry;
   const counts = kind === "rating" ? [0, 2, 5] : [0];
-  const different = kind === "ordering" ? 2 : options.length;
+  const different = canRepeatOptions(entry) ? 2 : options.length;
   const misfits = {
-    options: WITH_OPTIONS.has(kind)
-      ? !isChoice(options, different)
+    options: hasOptions(entry)
+      ? !areDistinct(options, different)
       : !counts.includes(options.length),
-    targets: kind === "matching" ? !isChoice(entry.targets) : entry.targets,
+    targets: kind === "matching" ? !areDistinct(entry.targets) : entry.targets,
     partial: entry.partial && !["multiple", "matching", "ordering"].includes(kind),
     shuffled: entry.shuffled && !["single", "multiple", "ranking"].includes(kind),
     strict: entry.strict && !isTyped(entry),
     unit: entry.unit && (kind !== "number" || !VISIBLE.test(entry.unit)),
     page: entry.page && kind !== "slide",
     seconds: entry.seconds && kind === "slide",
-    explanation: entry.explanation && kind === "slide",
+    explanation: entry.explanation && !takesVotes(entry),
   };
   return Object.entries(misfits).find(([, isMisfit]) => isMisfit)?.[0];
 }
 
 /** Returns a key without its salt: "" if there is none, and undefined if it does not fit. */
-function formatKeyOf({
-  kind,
-  options = [],
-  targets,
-  right = [],
-}: QuestionEntry): string | undefined {
-  if (right.length === 0) return NEEDING_KEYS.has(kind) ? undefined : "";
-  if (kind === "short") return formatKey(right);
-  if (kind === "number")
-    return right.every((one) => RANGE.test(splitEntry(one)[1])) ? formatKey(right) : undefined;
-  const places =
-    kind === "ordering"
-      ? findPlaces(right, options)
-      : right.map((text) => (targets ?? options).indexOf(text));
-  if (places.includes(-1)) return undefined;
-  if (kind === "single" || kind === "multiple")
-    return formatKey(options.map((_, at) => places.includes(at)));
-  const isWhole = kind === "matching" || kind === "ordering";
-  return isWhole && right.length === options.length ? formatKey(places.map(String)) : undefined;
+function formatKeyOf({ options = [], right = [], ...entry }: QuestionEntry): string | undefined {
+  if (right.length === 0) return needsKey(entry) ? undefined : "";
+  if (entry.kind === "number" && !right.every((one) => RANGE.test(splitEntry(one)[1])))
+    return undefined;
+  const key = findKey({ ...entry, options }, right);
+  return key && formatKey(key);
 }
 
 /**
@@ -229,6 +218,6 @@ export async function writeQuestion(
 
 function listRightTexts({ kind, options, targets }: Question, key: string): (string | undefined)[] {
   const right = parseRightAnswers(key);
-  if (kind === "short" || kind === "number") return right;
+  if (isTyped({ kind })) return right;
   return right.map((at) => (targets ?? options)[Number(at)]);
 }

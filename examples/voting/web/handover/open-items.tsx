@@ -10,7 +10,7 @@ import { abbreviateQuestion } from "../model/lessons";
 import { lesson, state } from "../model/server";
 import { PacedButtons } from "../paced/running";
 import { paced, progress } from "../paced/state";
-import { wantsAnswer } from "../paced/steps";
+import { wantsAnswer } from "../rules/generated";
 import { Button, Problems } from "../ui/controls";
 import { RichText } from "../ui/text";
 import {

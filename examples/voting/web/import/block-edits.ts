@@ -9,13 +9,13 @@ import { openedDraft, openQuestion, switchToLesson } from "../authoring/editor";
 import { updateQuestion, correctedIds } from "../authoring/saving";
 import { findUnsavedDraft } from "../authoring/unsaved-drafts";
 import { sealDraft, toDraft, toMessageMembers } from "../model/drafts";
-import { canBeQuiz, isQuiz, needsOrder } from "../model/fields";
+import { isQuiz, needsOrder } from "../model/fields";
 import type { EditedDraft } from "../model/fields";
 import { clearFlags, getFlagParts, sealFlag } from "../model/flags";
 import { loadReader } from "../model/question-reader";
 import { state } from "../model/server";
 import { sendThrottled, waitForTurn } from "../model/throttle";
-import { QUESTION_CHARS } from "../rules/generated";
+import { isChoice, QUESTION_CHARS } from "../rules/generated";
 import { describeExcessLength } from "../ui/text";
 import {
   addParts,
@@ -205,7 +205,7 @@ function fillFromOld(draft: Draft, old: EditedDraft): EditedDraft {
   if (draft.kind === "text" && old.accepted) return { ...old, question: draft.question };
   const rights = old.options.filter(({ right }) => right).map(({ text }) => text);
   const fits = rights.every((text) => draft.options.some((one) => one.text === text));
-  if (isQuiz(draft) || !canBeQuiz(draft.kind) || !canBeQuiz(old.kind) || !fits) return whole;
+  if (isQuiz(draft) || !isChoice(draft) || !isChoice(old) || !fits) return whole;
   const options = draft.options.map(({ text }) => ({ text, right: rights.includes(text) }));
   return { ...whole, kind: old.kind, partial: old.partial, options };
 }

@@ -10,11 +10,12 @@ import { explain, t } from "/lib/words.js";
 import { deleteQuestion } from "../authoring/deleting";
 import { openQuestion } from "../authoring/editor";
 import { toDraft } from "../model/drafts";
-import { canBeQuiz, isQuiz } from "../model/fields";
+import { isQuiz } from "../model/fields";
 import { getFlagParts } from "../model/flags";
 import { findGiveaway } from "../model/giveaway";
 import { getLessonTitle } from "../model/lessons";
 import { state } from "../model/server";
+import { isChoice, isTyped } from "../rules/generated";
 import { Picture } from "../slides/picture";
 import { Button, Problems, Switch } from "../ui/controls";
 import { RichText } from "../ui/text";
@@ -320,7 +321,7 @@ function StoredQuestion({ stored, save }: ResultProps): VNode {
 
 function describeMarking(draft: Draft): string {
   const { kind, shuffled, strict } = draft;
-  const canHaveKey = canBeQuiz(kind) || kind === "short" || kind === "number";
+  const canHaveKey = isChoice(draft) || isTyped(draft);
   const giveaway = strict && findGiveaway(draft);
   const because = kind === "number" ? "strictNumberBecause" : "strictBecause";
   const remarks = [
@@ -336,7 +337,7 @@ function describeMarking(draft: Draft): string {
 const StoredOptions = ({ draft, save }: { draft: Draft; save: ResultProps["save"] }): VNode => (
   <>
     {draft.options.map(({ text, right, match }, at) =>
-      canBeQuiz(draft.kind) && save ? (
+      isChoice(draft) && save ? (
         <Switch
           on={right}
           data-testid="tick-right"
@@ -351,7 +352,7 @@ const StoredOptions = ({ draft, save }: { draft: Draft; save: ResultProps["save"
               ✓
             </span>
           ) : (
-            <span class="soft">{canBeQuiz(draft.kind) ? "○" : `${at + 1}.`}</span>
+            <span class="soft">{isChoice(draft) ? "○" : `${at + 1}.`}</span>
           )}
           <RichText text={text} />
           {match && (

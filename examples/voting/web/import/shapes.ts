@@ -1,9 +1,11 @@
 // Groups questions by their shape. A reader that goes wrong does so for all questions that are typed
 // alike, and mostly gives them a shape of their own. So one question of each shape shows the fault.
 
+import { isArranged } from "../rules/generated";
+
 /** What a shape is told from. A draft has it. */
 export interface ShapedDraft {
-  kind: string;
+  kind: Kind;
   question: string;
   options: { text: string; right: boolean; match?: string | undefined }[];
   accepted?: string[] | undefined;
@@ -34,10 +36,9 @@ export interface ShapeGroup<Item> {
 const hasSeveralLines = (text = ""): boolean => text.trim().includes("\n");
 
 export function findShape({ kind, question, options, accepted, strict }: ShapedDraft): Shape {
-  const isArranged = kind === "matching" || kind === "ordering";
   return {
     kind,
-    hasKey: isArranged || !!accepted?.length || options.some(({ right }) => right),
+    hasKey: isArranged({ kind }) || !!accepted?.length || options.some(({ right }) => right),
     isStrict: !!strict,
     options: options.length === 0 ? "none" : options.length <= 2 ? "two" : "more",
     hasLongQuestion: hasSeveralLines(question),

@@ -2,15 +2,16 @@
 
 /* oxlint-disable no-await-in-loop -- few questions are corrected on both laptops */
 
-import { isTyped, listAccepted } from "/lib/marks.js";
+import { listAccepted } from "/lib/marks.js";
 import { ownReader } from "../classes/runs";
 import { TICK } from "../model/amendments";
-import { getChangeTime, getSetting, SETTINGS } from "../model/correction-times";
+import { getChangeTime, getSetting } from "../model/correction-times";
 import type { Setting } from "../model/correction-times";
 import type { Correction } from "../model/corrections";
 import { makeKey } from "../model/keys";
 import { connection } from "../model/server";
 import type { Collection, RunDocument } from "../formats/collection";
+import { isTyped, SETTINGS } from "../rules/generated";
 import { toCanonicalJson } from "./ids";
 
 const NAMES = Object.keys(SETTINGS) as Setting[];

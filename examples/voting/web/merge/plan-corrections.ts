@@ -6,7 +6,6 @@
 
 /* oxlint-disable no-await-in-loop -- one run at a time keeps the page responsive */
 
-import { isTyped } from "/lib/marks.js";
 import { explain } from "/lib/words.js";
 import { describeRun, ownReader } from "../classes/runs";
 import { applyCorrections } from "../model/corrections";
@@ -16,6 +15,7 @@ import { isCatchUpRun } from "../results/catch-up-marks";
 import { hasMarking, hasSameBallots, sendMarking } from "../results/other-classes";
 import { describeLesson, readRun } from "./collect";
 import type { Collection, RunDocument } from "../formats/collection";
+import { isTyped } from "../rules/generated";
 import { copyPart, follows, hasSamePart, listChangedParts, openVersion } from "./edits";
 import type { Keyed, LessonSource, Open } from "./edits";
 import { getRunKey, getStem, groupBy } from "./ids";

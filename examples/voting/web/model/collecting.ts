@@ -2,14 +2,12 @@
 // collecting.py has the rules.
 
 import { signal } from "@preact/signals";
+import { isCollected } from "../rules/generated";
 import { waitUntil } from "../ui/wait-until";
 import { connection, createTag, sendInRun, state } from "./server";
 
 /** A phone that has fallen asleep never answers, and the class must go on. */
 const LONGEST_WAIT_MS = 3000;
-
-/** A tap sends the first two at once. A question to the teacher is asked on purpose or not at all. */
-const NEVER_COLLECTED = new Set<Kind>(["single", "rating", "questions", "slide"]);
 
 /** The devices that have something unsent, each with the last collection that it has finished. */
 const unsentDevices = signal(new Map<string, unknown>());
@@ -28,9 +26,7 @@ export const watchUnsent = (): (() => void) =>
 
 const isAnythingTyped = (): boolean =>
   unsentDevices.value.size > 0 &&
-  Object.values(state.value.polls).some(
-    ({ status, kind }) => status === "open" && !NEVER_COLLECTED.has(kind),
-  );
+  Object.values(state.value.polls).some((poll) => poll.status === "open" && isCollected(poll));
 
 async function collect(): Promise<void> {
   const [tag, isLate] = [createTag(), signal(false)];

@@ -1,7 +1,8 @@
-// Splits a draft into what students see and its key, and puts the two together again.
+// Splits a draft into what students see and its key, and puts the two together again. Each style of
+// key has all its rules in one object.
 
-import { isTyped } from "/lib/marks.js";
 import { mixed, same } from "/lib/polls.js";
+import { isChoice, isSolved, isTyped } from "../rules/generated";
 
 type Answers = Pick<Draft, "options" | "accepted" | "distractors">;
 type SplitDraft = Pick<Question, "options" | "targets"> & { right: boolean[] | string[] };
@@ -54,6 +55,89 @@ function arrangeAsShown(texts: string[], earlier: string[] = [], shown: string[]
 /** Normalises a written answer as the server does. */
 export const toOneLine = (text: string): string => text.normalize().replace(/\s+/g, " ").trim();
 
+/** The question that a draft corrects. */
+interface Corrected {
+  stored: Question | undefined;
+  /** What its draft was, if the kind is the same. */
+  earlier: Answers | undefined;
+  voted: boolean;
+}
+
+type Shown = Pick<Question, "options" | "targets">;
+
+interface KeyStyle {
+  split(draft: Draft, corrected: Corrected): SplitDraft;
+  merge(shown: Shown, right: string[]): Answers;
+  /** Returns the key for right answers that are given as texts, or undefined if they do not fit. */
+  find(shown: Shown, texts: string[]): SplitDraft["right"] | undefined;
+}
+
+/** Returns places as a key, if each option has one. */
+const toWholeKey = (options: string[], places: number[]): string[] | undefined =>
+  places.length === options.length && !places.includes(-1) ? places.map(String) : undefined;
+
+/** A tick or none for each option. A question without a key has none. */
+const TICKED: KeyStyle = {
+  split(draft, { stored }) {
+    // The projector has the stored order, in which the right answer may always come first.
+    const options = draft.shuffled && !stored?.shuffled ? mixed(draft.options) : draft.options;
+    return { options: listOptionTexts({ options }), right: options.map((one) => one.right) };
+  },
+  merge: ({ options }, right) => ({
+    options: options.map((text, at) => ({ text, right: right.includes(String(at)) })),
+  }),
+  find({ options }, texts) {
+    const places = texts.map((text) => options.indexOf(text));
+    return places.includes(-1) ? undefined : options.map((_, at) => places.includes(at));
+  },
+};
+
+/** The spellings or numbers that are accepted. */
+const TYPED: KeyStyle = {
+  split: ({ accepted = [] }) => ({ options: [], right: accepted.map(toOneLine) }),
+  merge: (_, right) => ({ options: [], accepted: right }),
+  find: (_, texts) => texts,
+};
+
+/** The ids of the options, in the right order. */
+const ORDERING: KeyStyle = {
+  split(draft, { stored, earlier, voted }) {
+    const texts = listOptionTexts(draft);
+    const kept = arrangeAsShown(texts, earlier && listOptionTexts(earlier), stored?.options);
+    // A corrected key may be the very order that is shown.
+    const options =
+      !voted && texts.length > 2 && same(kept, texts) ? shuffleOutOfOrder(texts) : kept;
+    return { options, right: findPlaces(texts, options).map(String) };
+  },
+  merge: ({ options }, right) => ({
+    options: right.map((id) => ({ text: options[Number(id)] ?? "", right: false })),
+  }),
+  find: ({ options }, texts) => toWholeKey(options, findPlaces(texts, options)),
+};
+
+/** The id of each option's target. */
+const MATCHING: KeyStyle = {
+  split(draft, { stored, earlier }) {
+    const before = earlier && listTargets(earlier);
+    const targets = arrangeAsShown(listTargets(draft), before, stored?.targets);
+    const matched = draft.options.map(({ match = "" }) => String(targets.indexOf(match)));
+    return { options: listOptionTexts(draft), targets, right: matched };
+  },
+  merge: ({ options, targets = [] }, right) => ({
+    options: options.map((text, at) => ({ text, right: false, match: targets[Number(right[at])] })),
+    distractors: targets.filter((_, at) => !right.includes(String(at))),
+  }),
+  find({ options, targets = [] }, texts) {
+    const places = texts.map((text) => targets.indexOf(text));
+    return toWholeKey(options, places);
+  },
+};
+
+const OWN_STYLES: Partial<Record<Kind, KeyStyle>> = { ordering: ORDERING, matching: MATCHING };
+
+const getKeyStyle = ({ kind }: { kind: Kind }): KeyStyle =>
+  OWN_STYLES[kind] ?? (isTyped({ kind }) ? TYPED : TICKED);
+
 /**
  * Splits a draft into what students see and its key. `stored` is the question that the draft
  * corrects, and `right` what its key says.
@@ -65,39 +149,17 @@ export function splitOffKey(
   voted = false,
 ): SplitDraft {
   const earlier = stored?.kind === draft.kind ? mergeKey(stored, right) : undefined;
-  const texts = listOptionTexts(draft);
-  if (isTyped(draft)) return { options: [], right: (draft.accepted ?? []).map(toOneLine) };
-  if (draft.kind === "ordering") {
-    const kept = arrangeAsShown(texts, earlier && listOptionTexts(earlier), stored?.options);
-    // A corrected key may be the very order that is shown.
-    const options =
-      !voted && texts.length > 2 && same(kept, texts) ? shuffleOutOfOrder(texts) : kept;
-    return { options, right: findPlaces(texts, options).map(String) };
-  }
-  if (draft.kind === "matching") {
-    const targets = arrangeAsShown(
-      listTargets(draft),
-      earlier && listTargets(earlier),
-      stored?.targets,
-    );
-    const matched = draft.options.map(({ match = "" }) => String(targets.indexOf(match)));
-    return { options: texts, targets, right: matched };
-  }
-  // The projector has the stored order, in which the right answer may always come first.
-  const options = draft.shuffled && !stored?.shuffled ? mixed(draft.options) : draft.options;
-  return { options: listOptionTexts({ options }), right: options.map((one) => one.right) };
+  return getKeyStyle(draft).split(draft, { stored, earlier, voted });
 }
 
-export function mergeKey({ kind, options, targets }: Question, right: string[]): Answers {
-  if (isTyped({ kind })) return { options: [], accepted: right };
-  if (kind === "ordering") {
-    return { options: right.map((id) => ({ text: options[Number(id)] ?? "", right: false })) };
-  }
-  if (!targets) {
-    return { options: options.map((text, at) => ({ text, right: right.includes(String(at)) })) };
-  }
-  return {
-    options: options.map((text, at) => ({ text, right: false, match: targets[Number(right[at])] })),
-    distractors: targets.filter((_, at) => !right.includes(String(at))),
-  };
-}
+export const mergeKey = (question: Question, right: string[]): Answers =>
+  getKeyStyle(question).merge(question, right);
+
+/** Returns the key for right answers as a lesson file has them, or undefined if they do not fit. */
+export const findKey = (
+  question: Shown & { kind: Kind },
+  texts: string[],
+): SplitDraft["right"] | undefined =>
+  isChoice(question) || isSolved(question)
+    ? getKeyStyle(question).find(question, texts)
+    : undefined;

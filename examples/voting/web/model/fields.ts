@@ -2,24 +2,8 @@
 // options, and what was typed for another kind of question.
 
 import { refersToOptions } from "/ftweb/answers.js";
-import { isArranged, OPTIONS } from "../rules/generated";
+import { canBeMarkedByHand, hasOptions, isArranged, isChoice, OPTIONS } from "../rules/generated";
 import { formatRange, readRange } from "./ranges";
-
-/** The kinds of question, in the order in which the form offers them. */
-export const KINDS: Kind[] = [
-  "single",
-  "multiple",
-  "short",
-  "number",
-  "matching",
-  "ordering",
-  "rating",
-  "ranking",
-  "text",
-  "cloud",
-  "questions",
-  "slide",
-];
 
 export type Option = Draft["options"][number];
 
@@ -41,12 +25,10 @@ export interface Fields extends Omit<EditedDraft, "seconds" | "weight"> {
   ranges: string[][];
 }
 
-export const canBeQuiz = (kind: Kind): boolean => kind === "single" || kind === "multiple";
-export const canShuffle = (kind: Kind): boolean => canBeQuiz(kind) || kind === "ranking";
+export const canShuffle = (kind: Kind): boolean => isChoice({ kind }) || kind === "ranking";
 /** Whether an option such as "All of the above" needs the others to stay in their order. */
 export const needsOrder = (options: Option[]): boolean =>
   options.some(({ text }) => refersToOptions(text));
-export const hasChoices = (kind: Kind): boolean => canShuffle(kind) || isArranged({ kind });
 export const hasParts = (kind: Kind): boolean => kind === "multiple" || isArranged({ kind });
 export const isQuiz = (draft: Draft): boolean =>
   isArranged(draft) || !!draft.accepted?.length || draft.options.some(({ right }) => right);
@@ -87,7 +69,7 @@ export function fieldsToDraft(fields: Fields): EditedDraft {
     shared,
     ...readExtraFields(fields),
   };
-  if (!isQuiz(draft) && kind !== "text") return draft;
+  if (!isQuiz(draft) && !canBeMarkedByHand(draft)) return draft;
   const weight = fields.leftOut ? 0 : Number(fields.weight || 1);
   return { ...draft, weight, partial: hasParts(kind) && !!fields.partial };
 }
@@ -115,10 +97,10 @@ function readOptions({ kind, options, low, middle, high }: Fields): Option[] {
   if (kind === "rating" && (low + high).trim()) {
     return [makeOption(low.trim() || "1"), ...middle, makeOption(high.trim() || "5")];
   }
-  return (hasChoices(kind) ? options : [])
+  return (hasOptions({ kind }) ? options : [])
     .map(({ text, right, match = "" }) => ({
       text: text.trim(),
-      right: right && canBeQuiz(kind),
+      right: right && isChoice({ kind }),
       match: kind === "matching" ? match.trim() : undefined,
     }))
     .filter(({ text, match }) => text || match);

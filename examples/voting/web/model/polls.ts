@@ -2,6 +2,7 @@
 // written.
 
 import { fold, listOf } from "/lib/polls.js";
+import { isWatched } from "../rules/generated";
 
 export interface PollWithId {
   id: string;
@@ -23,7 +24,7 @@ export const toEmptyPoll = (question: Question): Poll => ({
  * watched.
  */
 export function startsCovered({ kind, status, commitment, shown, _skipped }: Poll): boolean {
-  if (kind === "cloud" || kind === "questions") return false;
+  if (isWatched({ kind })) return false;
   return !!_skipped || ((status !== "closed" || !!commitment) && !shown);
 }
 

@@ -1,7 +1,7 @@
 // Works out what the presenter's buttons do. Next alone steps through a lesson: ask, reveal, ask,
 // reveal, finale. The rounds of a question are one step, which shows the latest.
 
-import { ROUNDS } from "../rules/generated";
+import { isSolved, ROUNDS } from "../rules/generated";
 import { findPlaceToGoOn } from "./earlier-work";
 import { listRounds } from "./rounds";
 
@@ -21,9 +21,6 @@ export interface Action {
 
 export type Step = "previous" | "next" | "skip" | "close" | "show" | "again" | "undo";
 export type Actions = { [step in Step]?: Action | undefined };
-
-/** Phones never get the class's answers to these. */
-const OFF_PHONES = new Set<Kind>(["short", "number", "matching", "ordering"]);
 
 const makeAction = (label: string, poll_id: string | null, ...types: string[]): Action => ({
   label,
@@ -202,7 +199,7 @@ function planToggles({ polls }: VotingState, id: string, poll: Poll): Actions {
     : makeAction("showPhones", id, "show_results");
   return {
     close,
-    show: OFF_PHONES.has(poll.kind) ? undefined : show,
+    show: isSolved(poll) ? undefined : show,
     again: canRepeat ? makeAction("askAgain", id, "ask_again") : undefined,
     undo: canUndo ? makeAction("undoReveal", id, "hide_results", "reopen_poll") : undefined,
   };

@@ -5,11 +5,11 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { chosenLesson, goTo } from "../model/place";
 import { lesson, send, state } from "../model/server";
+import { wantsAnswer } from "../rules/generated";
 import { SlidesOnPhonesSwitch } from "../slides/phones-switch";
 import { Switch } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { flaggedIds, questionNumbers, steps } from "./state";
-import { wantsAnswer } from "./steps";
 
 export const describeFlagged = (): string =>
   t("pacedFlagged", flaggedIds.value.map((id) => questionNumbers.value[id]).join(", "));

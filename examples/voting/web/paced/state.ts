@@ -7,9 +7,10 @@ import type { PollWithId } from "../model/polls";
 import { numberQuestions } from "../model/rounds";
 import { keptOpenId, students } from "../model/scene";
 import { lesson, send, state } from "../model/server";
+import { wantsAnswer } from "../rules/generated";
 import { showNotice } from "../ui/notice";
 import { listPacedSteps } from "../rules/paced";
-import { hasAnswered, wantsAnswer } from "./steps";
+import { hasAnswered } from "./steps";
 
 export const paced = computed(() => state.value.run.paced);
 export const isCatchUp = computed(() => !!lesson.value.names._catch_up);

@@ -10,6 +10,7 @@ import type { PollWithId } from "../model/polls";
 import { sendInRun } from "../model/server";
 import { AcceptButton } from "../results/accept-answer";
 import { tallyAnswers } from "../results/marks";
+import { isOneText } from "../rules/generated";
 import { Button, Switch } from "../ui/controls";
 import { compareIds, useCloud } from "./cloud";
 import type { CssVariables } from "./cloud";
@@ -126,9 +127,7 @@ function Answer({
       ) : (
         <span dir="auto">{row.label}</span>
       )}
-      <b class="votes">
-        {["text", "short"].includes(poll.kind) ? t("votes", row.votes) : row.votes}
-      </b>
+      <b class="votes">{isOneText(poll) ? t("votes", row.votes) : row.votes}</b>
       {editable && <AcceptButton id={id} poll={poll} answer={row.id} handle={handle("accept")} />}
       {editable && poll.kind === "questions" && (
         <Switch

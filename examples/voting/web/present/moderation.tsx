@@ -4,13 +4,13 @@
 import { computed, useComputed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { listWrittenAnswers } from "../model/polls";
 import type { WrittenAnswer } from "../model/polls";
 import { currentId, inbox, keptOpenId } from "../model/scene";
 import { sendInRun, state } from "../model/server";
 import { pacedInboxes } from "../paced/state";
+import { isWritten } from "../rules/generated";
 import { Button } from "../ui/controls";
 import { SHORT_LIST, useSearch } from "../ui/search";
 

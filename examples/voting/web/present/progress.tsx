@@ -3,12 +3,13 @@
 
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { isWritten, rows } from "/lib/polls.js";
+import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { covered, inFinale, inRoom, shownPoll, students } from "../model/scene";
 import { connection, onlineCount, state } from "../model/server";
 import { OverallProgress } from "../paced/overall";
 import { paced } from "../paced/state";
+import { isWritten } from "../rules/generated";
 import { useHandle } from "./handles";
 
 const TICK_MS = 250;

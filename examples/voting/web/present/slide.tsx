@@ -3,8 +3,8 @@
 import type { ComponentChildren, HTMLAttributes, VNode } from "preact";
 import { useContext, useLayoutEffect, useRef } from "preact/hooks";
 import { heading } from "/lib/ballot.js";
-import { isWritten } from "/lib/polls.js";
 import type { PollWithId } from "../model/polls";
+import { isWritten } from "../rules/generated";
 import { PdfPage } from "../slides/pdf-page";
 import { Picture } from "../slides/picture";
 import { WrittenAnswers } from "./answers";

@@ -3,11 +3,12 @@
 
 import type { VNode } from "preact";
 import { useContext } from "preact/hooks";
-import { credit, isArranged, isTyped, rightAnswer } from "/lib/marks.js";
+import { credit, rightAnswer } from "/lib/marks.js";
 import { share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import type { PollWithId } from "../model/polls";
 import { tallyParts } from "../results/marks";
+import { isArranged, isTyped } from "../rules/generated";
 import { RichText } from "../ui/text";
 import { WrittenAnswers } from "./answers";
 import { Bars } from "./bars";

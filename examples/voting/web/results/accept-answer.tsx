@@ -7,7 +7,6 @@ import {
   credit,
   isRefusal,
   isRefusedBy,
-  isTyped,
   isWrittenAs,
   readEntry,
   REFUSED,
@@ -15,6 +14,7 @@ import {
 } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
+import { isTyped } from "../rules/generated";
 import { Button } from "../ui/controls";
 import { sendCorrection } from "./apply-correction";
 import type { CorrectionTarget } from "./apply-correction";

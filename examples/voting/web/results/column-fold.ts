@@ -6,7 +6,7 @@
 // 3. "Absent" and "excused" speak of one sitting. They give way if she answered in another.
 // 4. Marks by hand replace those of the whole column.
 
-import { getBallot, isArranged, listMarkedRounds, listRounds } from "/lib/marks.js";
+import { getBallot, listMarkedRounds, listRounds } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { eraseBallots } from "../classes/erase-ballots";
 import { filterEntries } from "../classes/erase-traces";
@@ -18,6 +18,7 @@ import { numberQuestions } from "../model/rounds";
 import { canShareBallots } from "../classes/column-sharing";
 import { hasAnswered } from "./catch-up-marks";
 import { toColumnKey } from "../classes/column-keys";
+import { canBeMarkedByHand, isArranged } from "../rules/generated";
 
 declare global {
   interface Run {
@@ -263,7 +264,7 @@ export function foldSittings(
   for (const poll of Object.values(polls)) {
     // A question has one weight, or the students could not all earn the same.
     const asked = poll.variant === undefined ? undefined : polls[poll.first ?? ""];
-    if (asked && (asked.right ?? (asked.kind === "text" && asked.named)))
+    if (asked && (asked.right ?? (canBeMarkedByHand(asked) && asked.named)))
       poll.weight = asked.weight ?? 1;
   }
   const roll = combineRolls(sittings);

@@ -9,12 +9,15 @@ import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { toOneLine } from "../model/draft-key";
 import { isAnyMoved } from "../rules/corrections";
-import { canBeQuiz, hasParts } from "../model/fields";
+import { hasParts } from "../model/fields";
 import { formatKey } from "../model/key-text";
 import { formatRange, readRange } from "../model/ranges";
 import {
   ANSWER_CHARS,
+  canBeMarkedByHand,
+  canRepeatOptions,
   isArranged,
+  isChoice,
   isTyped,
   MOST_WEIGHT,
   OPTION_CHARS,
@@ -36,7 +39,7 @@ export async function askCorrection(run: ArchivedRun, id: string, poll: Poll): P
 }
 
 const canBeMarked = ({ named, kind, right }: Poll): boolean =>
-  !!named && (canBeQuiz(kind) || kind === "text" || !!right);
+  !!named && (isChoice({ kind }) || canBeMarkedByHand({ kind }) || !!right);
 
 /** Older ballots have only a number's value, so its form cannot count. */
 const canBeStrict = (poll: Poll): boolean =>
@@ -112,7 +115,7 @@ function CorrectionFields({ poll, others }: { poll: Poll; others: OtherClass[] }
           <b>{letter(at)}</b>
           <TextArea name="option" label={letter(at)} text={option} />
           {marks && isArranged(poll) && <PartnerSelect poll={poll} at={at} />}
-          {marks && canBeQuiz(poll.kind) && (
+          {marks && isChoice(poll) && (
             <input
               type="checkbox"
               name={`right${at}`}
@@ -176,7 +179,7 @@ function readCorrection(form: FormData, poll: Poll): Correction {
   ].find(Boolean);
   if (long) throw new Error(long);
   const isMoved = isAnyMoved(poll.options, options);
-  const isRepeated = new Set(options).size < (poll.kind === "ordering" ? 2 : options.length);
+  const isRepeated = new Set(options).size < (canRepeatOptions(poll) ? 2 : options.length);
   if ([question, ...options].includes("") || (poll.kind !== "rating" && (isMoved || isRepeated))) {
     throw new Error(t("correctInPlace"));
   }

@@ -1,16 +1,10 @@
 // Gathers the typed answers that count for some student, from all rounds and sittings of a question,
 // and finds those among them that a teacher may want to accept or refuse.
 
-import {
-  credit,
-  findRow,
-  getBallot,
-  isTyped,
-  listMarkedRounds,
-  listOwnAnswers,
-} from "/lib/marks.js";
+import { credit, findRow, getBallot, listMarkedRounds, listOwnAnswers } from "/lib/marks.js";
 import { byVotes, listOf, same } from "/lib/polls.js";
 import { eraseBallots } from "../classes/erase-ballots";
+import { isTyped } from "../rules/generated";
 import { attendees } from "../rules/roll";
 import { hasOnlyOtherCapitals, isLenient, listLenientAnswers } from "./lenient-answers";
 import type { MarkedRun } from "./marks";

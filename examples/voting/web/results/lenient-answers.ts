@@ -1,9 +1,10 @@
 // Finds the answers that count only by leniency, which a teacher may want to refuse: `Mutter` for
 // `Mütter`, and `84/7` for `12`.
 
-import { credit, hasForms, isTyped, isWrittenAs, listAccepted, TOLERATED } from "/lib/marks.js";
+import { credit, hasForms, isWrittenAs, listAccepted, TOLERATED } from "/lib/marks.js";
 import { rangeOf, readValue } from "/lib/numbers.js";
 import { byVotes } from "/lib/polls.js";
+import { isTyped } from "../rules/generated";
 
 const isTakenBy = (poll: Poll, answer: string, entry: string): boolean =>
   credit({ ...poll, right: [TOLERATED + entry] }, answer) === 1;

@@ -5,18 +5,17 @@ import {
   credit as creditOf,
   findRow,
   getBallot,
-  isArranged,
-  isTyped,
   listMarkedRounds,
   listOwnAnswers,
   mark,
 } from "/lib/marks.js";
-import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
+import { byVotes, describe, letter, listOf, rows } from "/lib/polls.js";
 import { listNamelessPhones } from "../classes/roll-call";
 import { attendees, isOwned } from "../rules/roll";
 import { compareNames } from "../model/compare-names";
 import type { StudentList } from "../rules/roll";
 import { numberQuestions, listRounds } from "../model/rounds";
+import { isArranged, isTyped, isWritten } from "../rules/generated";
 import type { Headings } from "./headings";
 import { digestAnswer, findWrittenAnswer, isMarkedByHand, readWrittenMarks } from "./written-marks";
 import type { WrittenMarks } from "./written-marks";

@@ -2,9 +2,10 @@
 // less, and rounded numbers.
 
 import { foldAnswer } from "/ftweb/answers.js";
-import { credit, isTyped, listOwnAnswers } from "/lib/marks.js";
+import { credit, listOwnAnswers } from "/lib/marks.js";
 import { rangeOf, readings, readValue } from "/lib/numbers.js";
 import { byVotes } from "/lib/polls.js";
+import { isTyped } from "../rules/generated";
 
 /** One letter in this many may be wrong. */
 const LETTERS_PER_SLIP = 4;

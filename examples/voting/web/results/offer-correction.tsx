@@ -7,7 +7,7 @@ import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
 import { mergeKey } from "../model/draft-key";
 import type { SealedDraft } from "../model/drafts";
-import { canBeQuiz } from "../model/fields";
+import { canBeMarkedByHand, isChoice } from "../rules/generated";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
 import type { CorrectionTarget } from "./apply-correction";
@@ -80,7 +80,7 @@ export async function offerCorrection(source: CorrectionTarget, after: Poll): Pr
 /** Returns a poll whose key has texts in place of ids, and so survives moving its options. */
 function spellOutKey(poll: Poll): Poll {
   const { options, accepted } = mergeKey(poll, poll.right ?? []);
-  const texts = canBeQuiz(poll.kind)
+  const texts = isChoice(poll)
     ? options.flatMap(({ text, right }) => (right ? text : [])).sort()
     : options.map(({ text, match = "" }) => `${text}\n${match}`);
   return { ...poll, right: accepted ?? texts };
@@ -113,7 +113,7 @@ export async function offerEditedKey(
   earlier: Question | undefined,
   edit: SealedDraft,
 ): Promise<void> {
-  if (!earlier || !(edit.opened || earlier.kind === "text")) return;
+  if (!earlier || !(edit.opened || canBeMarkedByHand(earlier))) return;
   const old = await toKeyedPoll(earlier);
   const after = applyEdit(old, edit);
   if (after.kind !== old.kind) return;

@@ -1,15 +1,15 @@
 // Finds the other classes that had a question, and repeats a correction there. Only what the
 // correction changed is repeated, so each class keeps its own weight and accepted spellings.
 
-import { isTyped, listAccepted } from "/lib/marks.js";
+import { listAccepted } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import { addRightAnswers, describeRun, listPastRuns, loadRun } from "../classes/runs";
 import type { RunSummary } from "../classes/runs";
 import { parseRightAnswers } from "../model/corrections";
-import { canBeQuiz } from "../model/fields";
 import { openKey } from "../model/keys";
 import { state } from "../model/server";
+import { canBeMarkedByHand, isChoice, isTyped } from "../rules/generated";
 import { isArchived, sendCorrection } from "./apply-correction";
 import type { CorrectionTarget } from "./apply-correction";
 import { isCatchUpRun } from "./catch-up-marks";
@@ -141,7 +141,7 @@ const readMarking = ({ right = [], weight = 1, partial = false, strict = false }
 
 /** Whether a weight means anything: the question has a key, or is marked by hand. */
 export const hasMarking = ({ kind, right = [] }: Poll): boolean =>
-  right.length > 0 || kind === "text";
+  right.length > 0 || canBeMarkedByHand({ kind });
 
 export const hasSameMarking = (one: Poll, other: Poll): boolean =>
   same(readMarking(one), readMarking(other));
@@ -179,7 +179,7 @@ export async function sendMarking(target: CorrectionTarget, made: Poll): Promise
   const isReworded = question !== target.poll.question || !same(options, target.poll.options);
   if (!isReworded && hasSameMarking(made, target.poll)) return;
   const { right, ...marking } = readMarking(made);
-  const key = canBeQuiz(kind) ? options.map((_, at) => right.includes(String(at))) : right;
+  const key = isChoice({ kind }) ? options.map((_, at) => right.includes(String(at))) : right;
   await sendCorrection(target, { question, options, ...(hasMarking(made) && marking) }, key);
 }
 

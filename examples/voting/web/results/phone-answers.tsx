@@ -2,8 +2,8 @@
 
 import type { VNode } from "preact";
 import { mark } from "/lib/marks.js";
-import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
+import { isWritten } from "../rules/generated";
 import { attendees } from "../rules/roll";
 import { RichText } from "../ui/text";
 import { describeHandMark, findCellChanges } from "./cell-changes";

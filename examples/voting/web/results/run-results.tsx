@@ -2,11 +2,12 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { findRow, isTyped, listRounds, rightAnswer } from "/lib/marks.js";
+import { findRow, listRounds, rightAnswer } from "/lib/marks.js";
 import { showRange } from "/lib/numbers.js";
 import { byVotes, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { describeRun, formatDate } from "../classes/runs";
+import { canBeMarkedByHand, isTyped } from "../rules/generated";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
@@ -153,7 +154,7 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
 }
 
 function listRemarks({ kind, named, right, weight = 1, partial }: Poll): string[] {
-  if (!right && !(kind === "text" && named)) return [];
+  if (!right && !(canBeMarkedByHand({ kind }) && named)) return [];
   if (weight === 0) return [t("remarkLeftOut")];
   return [weight === 1 ? [] : t("remarkWeight", weight), partial ? t("remarkPartial") : []].flat();
 }

@@ -6,13 +6,14 @@
 // 3. A question counts once one of its answers has a mark. So no stored lesson changes by itself.
 
 import { getBallot, mark } from "/lib/marks.js";
+import { canBeMarkedByHand } from "../rules/generated";
 
 /** By the digest of an answer's text, its share of the weight. */
 export type WrittenMarks = Map<string, number>;
 
 /** Whether the teacher can mark a poll's answers. A mark would tell who wrote an anonymous one. */
 export const isMarkedByHand = ({ kind, named, weight }: Poll): boolean =>
-  kind === "text" && !!named && weight !== 0;
+  canBeMarkedByHand({ kind }) && !!named && weight !== 0;
 
 /** Returns a text's 64-bit FNV-1a hash. The text itself would outlast its student's deletion. */
 export function digestAnswer(text: string): string {
