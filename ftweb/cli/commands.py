@@ -197,8 +197,8 @@ def run(
     APP_DIR holds app.py (the server, with ftweb.init_server) and pages/ (index.html, and
     presenter.html if the presenter has a page of their own). Prints the address and a QR code for
     phones, and opens the presenter's page in this machine's browser, whose tab then runs the
-    server. Instead of a directory it may be a built-in app: voting, quiz, queue, chat, files,
-    auction, sketch, asgi, hands-up, fastapi or flask.
+    server. Instead of a directory it may be a built-in app: voting, poll, quiz, queue, chat,
+    files, auction, sketch, asgi, hands-up, fastapi or flask.
 
     An existing web app needs no file for ftweb. Give MODULE:APP or "MODULE:FACTORY()" as for
     gunicorn, or a Django project's directory.
@@ -247,7 +247,7 @@ def run(
     metavar="NAME",
     default="hands-up",
     show_default=True,
-    help="A built-in app, such as queue or voting; or typescript: hands-up with pages in "
+    help="A built-in app, such as poll or queue; or typescript: hands-up with pages in "
     "TypeScript, Preact and Vite.",
 )
 def new(directory: Path, template: str) -> None:
@@ -260,7 +260,7 @@ def new(directory: Path, template: str) -> None:
     \b
     Examples:
       ftweb new my_app
-      ftweb new my_queue --template queue
+      ftweb new my_poll --template poll      a vote with live bars
       ftweb new my_site --template flask     accounts, SQLite and uploads
     """
     from ftweb.cli.new import create_app

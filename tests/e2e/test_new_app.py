@@ -86,6 +86,12 @@ def test_a_new_app_passes_its_tests(app: Path) -> None:
     assert "2 passed" in passed(app)
 
 
+def test_a_new_poll_counts_every_vote_when_its_host_is_killed(tmp_path: Path) -> None:
+    app = tmp_path / "mine"
+    subprocess.run([sys.executable, "-m", "ftweb", "new", app, "--template", "poll"], check=True)
+    assert "12 passed" in passed(app)
+
+
 def test_a_new_flask_app_stays_logged_in_when_its_host_is_killed(tmp_path: Path) -> None:
     app = tmp_path / "site"
     subprocess.run([sys.executable, "-m", "ftweb", "new", app, "--template", "flask"], check=True)
