@@ -194,12 +194,23 @@ def test_the_readmes_app_and_script(tmp_path: Path) -> None:
     async def use(bridge: Bridge) -> None:
         assert bridge.started is not None
         # Use the address: resolving the name needs a network.
-        body = script.replace('"classroom-vote"', repr(bridge.origin))
+        body = script.replace('"poll"', repr(bridge.origin))
         names = {"ftweb": ftweb, "TOKEN": bridge.started.join_token, "print": said.append}
         await eval(compiled(body), names)
 
     asyncio.run(hosted(folder, tmp_path / "data", use))
-    assert said == [{"accepted": True}]
+    assert said == [{"mine": "A"}]
+
+
+def test_the_readmes_app_is_the_core_of_the_poll() -> None:
+    """They share all lines but those with the state and the options, which the poll asks for."""
+    poll = ROOT / "examples" / "poll"
+    whole = (poll / "app.py").read_text("utf-8") + (poll / "pages/index.html").read_text("utf-8")
+    core = blocks("README.md", "python")[0] + blocks("README.md", "html")[0]
+    own = re.compile(r"my_app/|Literal|init_server|'A'")
+    shared = [line for line in core.splitlines() if line and not own.search(line)]
+    assert len(shared) >= 6
+    assert [line for line in shared if line not in whole] == []
 
 
 def test_the_http_apps(tmp_path: Path) -> None:
