@@ -85,7 +85,7 @@ def find_errors(tmp_path_factory):
             text=True,
             check=False,
         )
-        assert done.returncode in (0, 1) and not done.stderr, done.stdout + done.stderr
+        assert re.search(r"^(Success|Found .*checked)", done.stdout, re.M), done
         found = re.findall(r"^app.py:(\d+): error: .*\[(\S+)\]$", done.stdout, re.M)
         return [(int(line), code) for line, code in found]
 
