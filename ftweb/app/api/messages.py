@@ -85,6 +85,11 @@ class MessageHandler:
             if isinstance(_member_type(described, name), types.CustomType):
                 raise TypeError(f"`{name}` has a type that nothing in a message can have.")
 
+    @property
+    def fields(self) -> tuple[types.Field, ...]:
+        """The members that a message may have, beside its ``type``."""
+        return getattr(types.type_info(self._members), "fields", ())
+
     def __call__(self, message: Any, source: Source) -> Any:
         """Call the function.
 

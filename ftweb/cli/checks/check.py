@@ -13,9 +13,10 @@ import traceback
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypedDict
 
 import msgspec
+from msgspec import inspect as types
 
 from ftweb.app import Server, load_app
 from ftweb.app.native_lock import NativeLock
@@ -46,6 +47,16 @@ SHOWN_FRAMES = 4
 NATIVE_ADVICE = "`ftweb run --native` runs it in this machine's own Python, without a tab."
 
 
+class MemberFacts(TypedDict):
+    """What a handler asks of one member of its messages."""
+
+    required: bool
+    kind: str
+    """``text`` or ``number`` if only that fits, null aside."""
+    choices: list[str]
+    """The only texts that fit, if they are listed."""
+
+
 @dataclass(frozen=True, kw_only=True, slots=True)
 class AppFacts:
     """What the bridge needs to know about an app without importing it."""
@@ -70,6 +81,10 @@ class AppFacts:
     atomic_requests: bool = True
     audits: bool = False
     """It wants the laptop to check its results."""
+    requests: dict[str, dict[str, MemberFacts]] = field(default_factory=dict)
+    """The members of each type of message that has a handler of its own."""
+    takes_any_message: bool = False
+    """It has ``on_receive``."""
     notes: list[str] = field(default_factory=list)
     """On its packages and settings."""
     modules: list[str] | None = None
@@ -321,7 +336,27 @@ def _list_facts(server: Server) -> dict[str, Any]:
         "unclear_kind": server.web is not None and not (server.web_kind or kind_of(server.web)),
         "atomic_requests": server.atomic_requests,
         "audits": server.audit,
+        "requests": {
+            message_type: {one.name: _describe_member(one) for one in handler.fields}
+            for message_type, handler in server.message_handlers.items()
+        },
+        "takes_any_message": server.handler is not None,
     }
+
+
+def _describe_member(member: types.Field) -> MemberFacts:
+    wanted = member.type
+    if isinstance(wanted, types.UnionType):
+        others = [one for one in wanted.types if not isinstance(one, types.NoneType)]
+        wanted = others[0] if len(others) == 1 else wanted
+    if isinstance(wanted, types.Metadata):
+        wanted = wanted.type
+    values = wanted.values if isinstance(wanted, types.LiteralType) else ()
+    choices = [value for value in values if isinstance(value, str)]
+    kind = "number" if isinstance(wanted, types.IntType | types.FloatType) else ""
+    if isinstance(wanted, types.StrType):
+        kind = "text"
+    return {"required": member.required, "kind": kind, "choices": choices}
 
 
 def _describe_failure(error: AppLoadError, folder: Path, modules: list[str]) -> _Failure:

@@ -1,13 +1,18 @@
-"""Finds what the pages' Content Security Policy blocks (:func:`ftweb.bridge.pages.assets.policy`).
+"""Finds what keeps a page's scripts and styles from working.
 
-A browser says so only in its console, and the page just does nothing.
+That is what the Content Security Policy blocks (:func:`ftweb.bridge.pages.assets.policy`), and
+scripts that are not loaded. A browser says so at most in its console, and the page does nothing.
 """
 
 from __future__ import annotations
 
 import re
-from html.parser import HTMLParser
+from collections.abc import Iterator, Mapping
+from posixpath import basename, splitext
 from typing import Final
+from urllib.parse import unquote, urljoin
+
+from ftweb.cli.checks.page_source import HtmlTag, is_html, is_script, mask_script, read_tags
 
 _ELSEWHERE: Final = r"(?:https?:)?//[^\s\"'`),]+"
 _IN_CSS: Final = re.compile(rf"(?:url\(|@import)\s*[\"']?({_ELSEWHERE})", re.IGNORECASE)
@@ -22,6 +27,12 @@ _LOADED: Final = frozenset({"src", "srcset", "poster"})
 _LOADED_LINKS: Final = frozenset({"stylesheet", "icon", "preload", "modulepreload", "manifest"})
 _FOLLOWED: Final = frozenset({"href", "action", "formaction"})
 
+_ENTRIES: Final = ("index.html", "presenter.html")
+_ALPINE: Final = re.compile(r"x-(send|text|show|if|for|data|model|on|bind)\b")
+_FTWEB_MODULE: Final = re.compile(r"/ftweb/(?!flyweb\.js)[\w-]+\.js")
+_MODULE_SYNTAX: Final = re.compile(r"""(?:^|;)[ \t]*(?:import(?:\s*[{*"']|\s+\w)|export\s)""", re.M)
+_NOT_AWAITED: Final = re.compile(r"\b(?:const|let|var)\s+([\w$]+)\s*=\s*connect\([^()]*\)(?!\s*\.)")
+
 _TO_CSS: Final = 'Put it in a .css file in pages/, and load that with <link rel="stylesheet">.'
 _TO_LISTENER: Final = "Use Alpine's @{event} (docs/pages.md), or addEventListener in a .js file."
 
@@ -33,10 +44,7 @@ def page_mistakes(name: str, content: bytes) -> list[tuple[int, str]]:
         return []
     text = content.decode(errors="replace")
     if kind.startswith("htm"):
-        page = _PageParser()
-        page.feed(text)
-        page.close()
-        return page.found
+        return [found for tag in read_tags(text) for found in _find_blocked_parts(tag)]
     text = _COMMENT.sub(lambda comment: "\n" * comment[0].count("\n"), text)
     return [
         (text.count("\n", 0, match.start()) + 1, _from_elsewhere(match[1]))
@@ -48,35 +56,23 @@ def _from_elsewhere(address: str) -> str:
     return f"{address!a:.80} is blocked: pages load nothing from other sites. Copy it into pages/."
 
 
-class _PageParser(HTMLParser):
-    def __init__(self) -> None:
-        super().__init__()
-        self.found: list[tuple[int, str]] = []
+def _find_blocked_parts(tag: HtmlTag) -> Iterator[tuple[int, str]]:
+    given = tag.attributes
+    if tag.name == "style":
+        yield tag.line, f"<style> is blocked. {_TO_CSS}"
+    if _is_script_tag(tag) and "src" not in given:
+        remedy = 'Put it in a .js file in pages/, and load that with <script src="…">.'
+        yield tag.line, f"An inline script is blocked. {remedy}"
+    is_loaded = tag.name == "link" and not _LOADED_LINKS.isdisjoint(
+        given.get("rel", "").lower().split()
+    )
+    for name, value in given.items():
+        if text := _of_attribute(name, value, loads_href=is_loaded):
+            yield tag.locate(name), text
 
-    def parse_marked_section(self, i: int, report: bool = True) -> int:
-        """Browsers take ``<![…`` for a comment. Older Pythons raise an error for most of them."""
-        return self.parse_bogus_comment(i)
 
-    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = {name: (value or "").strip() for name, value in attrs}
-        line = self.getpos()[0]
-        if tag == "style":
-            self.found.append((line, f"<style> is blocked. {_TO_CSS}"))
-        if (
-            tag == "script"
-            and "src" not in given
-            and _RUNS.fullmatch(given.get("type", "").lower())
-        ):
-            remedy = 'Put it in a .js file in pages/, and load that with <script src="…">.'
-            self.found.append((line, f"An inline script is blocked. {remedy}"))
-        source = self.get_starttag_text() or ""
-        is_loaded = tag == "link" and not _LOADED_LINKS.isdisjoint(
-            given.get("rel", "").lower().split()
-        )
-        for name, value in given.items():
-            if text := _of_attribute(name, value, loads_href=is_loaded):
-                at = re.search(rf"(?<=[\s\"']){re.escape(name)}\s*=", source, re.IGNORECASE)
-                self.found.append((line + source.count("\n", 0, at.start() if at else 0), text))
+def _is_script_tag(tag: HtmlTag) -> bool:
+    return tag.name == "script" and bool(_RUNS.fullmatch(tag.attributes.get("type", "").lower()))
 
 
 def _of_attribute(name: str, value: str, *, loads_href: bool) -> str | None:
@@ -93,3 +89,73 @@ def _of_attribute(name: str, value: str, *, loads_href: bool) -> str | None:
         if match := re.search(rf"{start}({_ELSEWHERE})", value, re.IGNORECASE):
             return _from_elsewhere(match[1])
     return None
+
+
+def find_script_mistakes(name: str, pages: Mapping[str, str]) -> Iterator[tuple[int, str]]:
+    """Yield the line and remedy for each script that one of ``pages`` lacks, or cannot run.
+
+    Args:
+        pages: the text of each HTML and JavaScript file, by its path within ``pages/``.
+    """
+    if is_html(name):
+        tags = read_tags(pages[name])
+        scripts = {tag: _resolve_source(name, tag) for tag in tags if _is_script_tag(tag)}
+        for tag, path in scripts.items():
+            is_classic = tag.attributes.get("type", "").lower() != "module"
+            if is_classic and "nomodule" not in tag.attributes and _is_module(path, pages):
+                yield tag.line, f'{basename(path)} is a module. Add type="module" to its <script>.'
+        is_page = name in _ENTRIES or any(tag.name in ("html", "head", "body") for tag in tags)
+        if is_page and not any(_may_load_alpine(path, pages) for path in scripts.values()):
+            used = ((tag, one) for tag in tags for one in tag.attributes if _ALPINE.match(one))
+            if first := next(used, None):
+                remedy = _advise_loading("/ftweb/alpine.js")
+                yield first[0].locate(first[1]), f"{first[1]} does nothing without Alpine. {remedy}"
+    elif "/ftweb/client.js" in (text := pages[name]):
+        masked = mask_script(text)
+        if _is_never_loaded(name, pages):
+            yield 1, f"No page loads this script. {_advise_loading(f'/{name}')}"
+        for found in _NOT_AWAITED.finditer(masked):
+            if re.search(rf"(?<![\w$.]){re.escape(found[1])}\.(send|on[A-Z]|state)", masked):
+                line = text.count("\n", 0, found.start()) + 1
+                yield line, "connect() gives a promise. Write `await connect()`."
+
+
+def _advise_loading(path: str) -> str:
+    return f'Add <script type="module" src="{path}"></script> to the page.'
+
+
+def _resolve_source(page: str, script: HtmlTag) -> str:
+    """Return the path that a ``<script>`` loads, such as ``/main.js``; nothing if it is inline."""
+    address = re.split(r"[?#]", script.attributes.get("src", ""))[0]
+    return address if not address or "//" in address else unquote(urljoin(f"/{page}", address))
+
+
+def _is_module(path: str, pages: Mapping[str, str]) -> bool:
+    text = pages.get(path.removeprefix("/"), "")
+    is_own_module = _MODULE_SYNTAX.search(text) and _MODULE_SYNTAX.search(mask_script(text))
+    return bool(is_own_module or _FTWEB_MODULE.fullmatch(path))
+
+
+def _may_load_alpine(path: str, pages: Mapping[str, str]) -> bool:
+    """A script that is not among the pages may be anything, and any other may import Alpine."""
+    if path.startswith("/ftweb/"):
+        return path == "/ftweb/alpine.js"
+    if path.removeprefix("/") not in pages:
+        return bool(path)
+    return any(is_script(name) and "alpine" in text.lower() for name, text in pages.items())
+
+
+def _is_never_loaded(script: str, pages: Mapping[str, str]) -> bool:
+    """Only if a page has no script of its own: a script may compute the names of others."""
+    stem = re.compile(rf"[/\"'`=]{re.escape(splitext(basename(script))[0])}\.m?js")
+    if "/" in script or any(stem.search(text) for name, text in pages.items() if name != script):
+        return False
+    return any(
+        all(
+            _resolve_source(name, tag).startswith("/ftweb/")
+            for tag in read_tags(pages[name])
+            if _is_script_tag(tag)
+        )
+        for name in _ENTRIES
+        if name in pages
+    )

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import ast
 import re
-import warnings
 from collections.abc import Callable, Iterator
 from itertools import pairwise
 from typing import Final
 
+from ftweb.cli.checks.python_source import PythonSource, parse_python
 from ftweb.limits import HANDLER_SECONDS
 from ftweb.testing.tab import TASKS
 
@@ -49,8 +49,6 @@ _SLEEPS: Final = ("time.sleep", "asyncio.sleep")
 _INSTEAD: Final = "Use server.after() or @server.every()."
 _CATCH_ALL: Final = frozenset({"Exception", "BaseException"})
 
-type _Function = ast.FunctionDef | ast.AsyncFunctionDef
-
 
 def python_mistakes(
     source: bytes, lacks: Callable[[str], bool], *, atomic: bool = True, audits: bool = False
@@ -62,29 +60,19 @@ def python_mistakes(
         atomic: False for an app that follows gunicorn's rules.
         audits: the laptop checks the app's results, so its handlers must be repeatable.
     """
-    try:
-        with warnings.catch_warnings(action="ignore"):
-            tree = ast.parse(source)
-    except (SyntaxError, ValueError, RecursionError):
-        return []  # if the app imports this file, that reports it
+    tree = parse_python(source)
+    if tree is None:
+        return []
     file = _File(tree, atomic=atomic)
     return sorted({*file.mistakes(lacks), *(file.find_unrepeatable_calls() if audits else ())})
 
 
-class _File:
+class _File(PythonSource):
     def __init__(self, tree: ast.Module, *, atomic: bool) -> None:
+        super().__init__(tree)
         self._atomic = atomic
         self._threads = _THREADS if atomic else _THREADS - {"threading.Timer"}
         self._instead = _INSTEAD if atomic else "Do the work in a view, or in a threading.Timer."
-        self._nodes = list(ast.walk(tree))
-        self._parents = {
-            child: node for node in self._nodes for child in ast.iter_child_nodes(node)
-        }
-        self._imported: dict[str, str] = {}
-        for node in self._nodes:
-            if isinstance(node, ast.Import | ast.ImportFrom):
-                prefix = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
-                self._imported |= {one.asname or one.name: prefix + one.name for one in node.names}
         self._packages = {name.partition(".")[0] for name in self._imported.values()}
 
     def mistakes(self, lacks: Callable[[str], bool]) -> Iterator[tuple[int, str]]:
@@ -135,23 +123,6 @@ class _File:
         if name in _SLEEPS and self._sleeps_too_long(call, blocks=name == "time.sleep"):
             return f"{name}() takes too long: a handler has {HANDLER_SECONDS:g} s. {_INSTEAD}"
         return None
-
-    def _name(self, node: ast.expr) -> str:
-        """The dotted name, with imports resolved."""
-        if isinstance(node, ast.Attribute):
-            return f"{self._name(node.value)}.{node.attr}"
-        return self._imported.get(node.id, node.id) if isinstance(node, ast.Name) else ""
-
-    def _around(self, node: ast.AST) -> Iterator[ast.AST]:
-        while node in self._parents:
-            node = self._parents[node]
-            yield node
-
-    def _function(self, node: ast.AST) -> _Function | None:
-        around = self._around(node)
-        return next(
-            (n for n in around if isinstance(n, ast.FunctionDef | ast.AsyncFunctionDef)), None
-        )
 
     def _is_caught(self, node: ast.AST, *errors: str) -> bool:
         path = [node, *self._around(node)]

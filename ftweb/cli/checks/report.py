@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import ast
 import contextlib
 import io
 import json
 import re
-import warnings
 import zipfile
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
@@ -22,9 +20,13 @@ from ftweb.bridge.base.escapes import escape_controls
 from ftweb.cli.checks.blocking_views import find_blocking_views
 from ftweb.cli.checks.check import NATIVE_ADVICE, AppFacts, ObstaclesError, check_app
 from ftweb.cli.checks.data_mistakes import data_mistakes
+from ftweb.cli.checks.handler_mistakes import find_handler_mistakes
+from ftweb.cli.checks.message_mistakes import find_message_mistakes
 from ftweb.cli.checks.notes import collect_notes
-from ftweb.cli.checks.page_mistakes import page_mistakes
+from ftweb.cli.checks.page_mistakes import find_script_mistakes, page_mistakes
+from ftweb.cli.checks.page_source import is_html, is_script
 from ftweb.cli.checks.python_mistakes import python_mistakes
+from ftweb.cli.checks.python_source import parse_python
 from ftweb.cli.checks.sent_files import (
     describe_data_files,
     format_file_lists,
@@ -129,6 +131,7 @@ def notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, native: bool = Fals
     found += collect_notes(_mistakes, app_dir.absolute(), facts, bundle)
     if not native and any(map(_ABOUT_TABS.search, found)):
         found.append(NATIVE_ADVICE)
+    found += collect_notes(_find_idle_code, facts, bundle)
     if len(found) > NOTES:
         found[NOTES:] = [f"And {len(found) - NOTES} more. Fix those above to see them."]
     if not (facts.serves_http or (app_dir / "pages" / "index.html").is_file()):
@@ -196,6 +199,25 @@ def _mistakes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> Iterator[str]:
             yield from (f"{name}:{line}: {text}" for line, text in found)
 
 
+def _find_idle_code(facts: AppFacts, bundle: Bundle) -> Iterator[str]:
+    """Find what handlers and pages do in vain. A web app has neither of ftweb's kind."""
+    if facts.modules is not None:
+        return
+    with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
+        for name in sorted(archive.namelist()):
+            if _is_running_code(name, facts):
+                found = find_handler_mistakes(archive.read(name))
+                yield from (f"{name}:{line}: {text}" for line, text in found)
+    pages = {
+        name: content.decode("utf-8-sig", errors="replace")
+        for name, content in sorted(bundle.pages.items())
+        if is_html(name) or is_script(name)
+    }
+    for name in pages:
+        found = [*find_script_mistakes(name, pages), *find_message_mistakes(name, pages, facts)]
+        yield from (f"pages/{name}:{line}: {text}" for line, text in sorted(found))
+
+
 def _is_running_code(name: str, facts: AppFacts) -> bool:
     """A web app's project also has scripts and tests, which no tab runs."""
     if facts.modules is not None:
@@ -213,9 +235,9 @@ def _find_code_mistakes(
 ) -> list[tuple[int, str]]:
     found = python_mistakes(source, lacks, atomic=atomic, audits=audits)
     given = () if web_app is None else web_app.environment
-    with contextlib.suppress(SyntaxError, ValueError, RecursionError):
-        with warnings.catch_warnings(action="ignore"):
-            tree = ast.parse(source)
+    if (tree := parse_python(source)) is None:
+        return found
+    with contextlib.suppress(ValueError, RecursionError):
         found += find_secret_key_mistakes(tree, given)
         is_wsgi = web_app is not None and (web_app.target == MANAGE or "wsgi:" in web_app.target)
         found += find_blocking_views(tree, is_wsgi=is_wsgi)

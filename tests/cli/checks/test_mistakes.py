@@ -143,6 +143,8 @@ def test_the_examples_have_no_mistakes(app_file: Path) -> None:
 def test_each_command_names_them_and_goes_on(ftweb: Any, app: Path, command: str) -> None:
     (app / "pages" / "more.html").write_text('<!doctype html>\n<p onclick="go()">', "utf-8")
     (app / "later.py").write_text("import threading\nthreading.Timer(1, print)\n", "utf-8")
+    (app / "pages" / "send.html").write_text('<html>\n<button x-send="paly">', "utf-8")
+    (app / "copies.py").write_text("def add():\n server.get_state()['n'] += 1\n", "utf-8")
     if command == "check":
         done = ftweb("check", app)
         status, said = done.returncode, done.stdout
@@ -159,3 +161,15 @@ def test_each_command_names_them_and_goes_on(ftweb: Any, app: Path, command: str
     assert status == 0
     assert "Note: later.py:2: threading.Timer does not work in a tab." in said
     assert "Note: pages/more.html:2: onclick= is blocked." in said
+    assert "Note: pages/send.html:2: x-send does nothing without Alpine." in said
+    assert "Note: copies.py:2: This changes only a copy of the state." in said
+
+
+def test_dev_compares_pages_and_handlers_after_each_save(ftweb: Any, app: Path) -> None:
+    process = ftweb.start("dev", app, "--port", "0", "--json")
+    ftweb.first_line(process)
+    with (app / "app.py").open("a", encoding="utf-8") as file:
+        file.write('\n@server.on("bid")\ndef bid(amount: int):\n server.get_state()["n"] = 1\n')
+    ftweb.until_it_says(process, "This changes only a copy of the state.")
+    (app / "pages" / "bid.html").write_text('<button x-send="bid">', "utf-8")
+    ftweb.until_it_says(process, 'pages/bid.html:1: The handler of "bid" needs amount')

@@ -1,0 +1,305 @@
+"""Finds what a handler does without any effect, such as changing a copy of the state.
+
+Such code raises nothing, so :mod:`ftweb.app.api.hints` never sees it. It may also be meant, so
+these are warnings, and a value that is handed on, as in ``return copy``, is left alone.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from typing import Final
+
+from ftweb.app.api.hints import USE_BRACKETS
+from ftweb.cli.checks.python_source import Function, PythonSource, parse_python
+
+_COPIES: Final = frozenset({"get_state", "public_state", "initial_state"})
+_COMMITS: Final = frozenset({"change", "commit_state", "commit_change"})
+_HANDLERS: Final = frozenset({"on", "on_receive", "on_join", "on_leave", "job", "every"})
+
+_ADDING: Final = frozenset({"append", "extend", "insert", "update", "add", "setdefault"})
+_CHANGING: Final = _ADDING | {"clear", "pop", "popitem", "remove", "reverse", "sort"}
+_TO_PARTS: Final = frozenset({"get", "setdefault", "values", "items"})
+"""The methods whose results are parts of the container, and not new values."""
+
+_METHODS: Final = frozenset({*dir(dict), *dir(list), *dir(str)})
+_BUILT: Final = ast.Dict | ast.List | ast.DictComp | ast.ListComp
+
+_USE_CHANGE: Final = "To change the state, do it inside `with server.change() as state:`."
+
+type _Mistakes = Iterator[tuple[int, str]]
+type _Bindings = dict[str, list[ast.expr | None]]
+"""What each name is given, or iterates over. None stands for anything else, such as an argument."""
+
+
+def find_handler_mistakes(source: bytes) -> list[tuple[int, str]]:
+    """Return the line and remedy of each mistake in a module of an app."""
+    tree = parse_python(source)
+    return [] if tree is None else sorted(set(_HandlerSource(tree).find_mistakes()))
+
+
+class _HandlerSource(PythonSource):
+    def __init__(self, tree: ast.Module) -> None:
+        super().__init__(tree)
+        self._scopes: dict[Function | None, list[ast.AST]] = defaultdict(list)
+        for node in self._nodes:
+            self._scopes[self._function(node)].append(node)
+        self._globals = self._list_bindings(None)
+        self._servers = {
+            name
+            for name, values in self._globals.items()
+            if any(value and "init_server(" in ast.unparse(value) for value in values)
+        }
+        self._async = {one.name for one in tree.body if isinstance(one, ast.AsyncFunctionDef)}
+
+    def find_mistakes(self) -> _Mistakes:
+        for function, nodes in self._scopes.items():
+            bindings = self._list_bindings(function)
+            for node in nodes:
+                if text := self._explain_statement(node, bindings):
+                    yield getattr(node, "lineno", 1), text
+            yield from self._find_dotted_members(nodes, bindings)
+            if function is not None:
+                yield from self._find_changed_copies(function, bindings)
+                yield from self._find_rebound_drafts(function, bindings)
+                if self._is_handler(function):
+                    yield from self._find_changed_globals(function, bindings)
+
+    # --- the mistakes ---------------------------------------------------------------------
+
+    def _explain_statement(self, node: ast.AST, bindings: _Bindings) -> str | None:
+        """Explain a forgotten ``@``, ``raise``, ``await`` or ``as``, and ``server.state = …``."""
+        match node:
+            case ast.Expr(ast.Call(called)) if self._get_member(called) in ("on", "every"):
+                return f"This does nothing without @. Write @{ast.unparse(node)} above the def."
+            case ast.Expr(ast.Call(called)) if self._name(called).endswith("ftweb.Refusal"):
+                return "This refuses nothing. Write `raise` before it."
+            case ast.Expr(ast.Call(ast.Name(name))) if name in self._async - bindings.keys():
+                return f"{name}() is async, and does not run without await. Write: await {name}(…)"
+            case ast.With(items) if any(
+                self._is_draft(one.context_expr) and not one.optional_vars for one in items
+            ):
+                return f"This block has no name for the state. {_USE_CHANGE}"
+            case ast.Attribute(ctx=ast.Store()) if self._get_member(node) == "state":
+                return f"server.state is not the state. {_USE_CHANGE}"
+        return None
+
+    def _find_dotted_members(self, nodes: list[ast.AST], bindings: _Bindings) -> _Mistakes:
+        """Find ``state.ends``."""
+
+        def is_state(value: ast.expr | None) -> bool:
+            return self._is_draft(value) or self._is_copy(value)
+
+        states = {name for name, values in bindings.items() if all(map(is_state, values))}
+        for node in nodes:
+            if isinstance(node, ast.Attribute) and node.attr not in _METHODS:
+                owner = node.value
+                if self._is_copy(owner) or (isinstance(owner, ast.Name) and owner.id in states):
+                    yield (
+                        node.lineno,
+                        f"{ast.unparse(node)} fails. {USE_BRACKETS.format(node.attr)}",
+                    )
+
+    def _find_changed_copies(self, function: Function, bindings: _Bindings) -> _Mistakes:
+        """Find ``server.get_state()["count"] += 1``, also by way of names."""
+        names = _trace_names(bindings, self._is_copy)
+        changes = [
+            (node, root)
+            for node in self._scopes[function]
+            if (root := self._find_changed_root(node)) is not None
+            and (self._is_copy(root) or _is_among(root, names))
+        ]
+        roots = {root for _, root in changes}
+        reads = [one for one in _list_reads(function, names) if one not in roots]
+        only_reads = self._is_handler(function) and not self._calls_any(function, _COMMITS)
+        for node, root in changes:
+            is_handed_on = any(self._hands_on(one, node, names) for one in reads)
+            is_unused = self._is_copy(root) or not (
+                is_handed_on or any(self._can_follow(one, node) for one in reads)
+            )
+            # Such as `state["count"] += 1`, and then `return state["count"]`.
+            is_meant_to_last = only_reads and not is_handed_on and _is_adding(node)
+            if is_unused or is_meant_to_last:
+                yield root.lineno, f"This changes only a copy of the state. {_USE_CHANGE}"
+
+    def _find_rebound_drafts(self, function: Function, bindings: _Bindings) -> _Mistakes:
+        """Find ``state = {}`` in a block, and ``count += 1`` after ``count = state["count"]``."""
+        for block in self._scopes[function]:
+            for item in block.items if isinstance(block, ast.With) else ():
+                if self._is_draft(item.context_expr) and isinstance(item.optional_vars, ast.Name):
+                    yield from self._find_rebinding(function, block, item.optional_vars.id)
+
+    def _find_rebinding(self, function: Function, block: ast.AST, state: str) -> _Mistakes:
+        places = {state: state}
+        is_written = self._calls_any(function, _COMMITS - {"change"})
+        nodes = (one for one in ast.walk(block) if self._function(one) is function)
+        for node in sorted(nodes, key=_get_position):
+            is_written |= _is_among(self._find_changed_root(node), set(places))
+            match node:
+                case ast.Assign([ast.Name(name)], value) | ast.AnnAssign(
+                    ast.Name(name), _, ast.expr() as value
+                ):
+                    if _is_among(_find_root(value), set(places)):
+                        if isinstance(value, ast.Subscript):
+                            places.setdefault(name, ast.unparse(value))
+                        continue
+                case ast.AugAssign(ast.Name(name), _, ast.Constant() as value):
+                    pass
+                case _:
+                    continue
+            if name not in places or ast.unparse(value) == "None":
+                continue
+            is_read = any(self._can_follow(one, node) for one in _list_reads(function, {name}))
+            if not is_read or (name == state and isinstance(value, _BUILT) and not is_written):
+                remedy = f"Assign to {places[name]} instead."
+                if name == state:
+                    remedy = f'Write {name}["key"] = …, or {name}.clear() and {name}.update(…).'
+                yield node.lineno, f"This changes only the name {name}, not the state. {remedy}"
+
+    def _find_changed_globals(self, function: Function, bindings: _Bindings) -> _Mistakes:
+        """Find ``votes[name] = choice`` and ``count += 1`` for a variable of the module."""
+        for node in self._scopes[function]:
+            match node, self._find_changed_root(node):
+                case ast.AugAssign(ast.Name(name)), _ if self._is_declared_global(function, name):
+                    pass
+                case _, ast.Name(name) if name not in bindings and any(
+                    isinstance(value, _BUILT) for value in self._globals.get(name, ())
+                ):
+                    pass
+                case _:
+                    continue
+            if "cache" not in name.lower():
+                text = f"{name} is a variable of the module, so pages never see this change"
+                yield _get_position(node)[0], f"{text}, and the next host lacks it. {_USE_CHANGE}"
+
+    # --- what the source means ------------------------------------------------------------
+
+    def _get_member(self, node: ast.AST | None) -> str:
+        """Return ``change`` for ``server.change``, and nothing for what is not a server's."""
+        if not isinstance(node, ast.Attribute):
+            return ""
+        owner = self._name(node.value).rpartition(".")[2]
+        return node.attr if owner == "server" or owner in self._servers else ""
+
+    def _is_draft(self, node: ast.expr | None) -> bool:
+        return isinstance(node, ast.Call) and self._get_member(node.func) == "change"
+
+    def _is_copy(self, node: ast.expr | None) -> bool:
+        return self._get_member(getattr(node, "func", node)) in _COPIES
+
+    def _is_handler(self, function: Function) -> bool:
+        marks = (getattr(one, "func", one) for one in function.decorator_list)
+        return any(self._get_member(mark) in _HANDLERS for mark in marks)
+
+    def _calls_any(self, function: Function, members: frozenset[str]) -> bool:
+        return any(self._get_member(node) in members for node in ast.walk(function))
+
+    def _is_declared_global(self, function: Function, name: str) -> bool:
+        nodes = self._scopes[function]
+        return any(isinstance(node, ast.Global) and name in node.names for node in nodes)
+
+    def _list_bindings(self, function: Function | None) -> _Bindings:
+        bindings: _Bindings = defaultdict(list)
+        for node in self._scopes[function]:
+            match node:
+                case ast.Name(name, ast.Store()):
+                    bindings[name].append(self._find_bound_value(node))
+                case (
+                    ast.arg(name)
+                    | ast.MatchAs(name=str(name))
+                    | ast.FunctionDef(name)
+                    | ast.alias(name)
+                ):
+                    bindings[name].append(None)
+                case ast.Global(names) | ast.Nonlocal(names):
+                    for name in names:
+                        bindings[name].append(None)
+        return dict(bindings)
+
+    def _find_bound_value(self, name: ast.Name) -> ast.expr | None:
+        match self._parents[name]:
+            case ast.Assign([_], value) | ast.AnnAssign(value=ast.expr() as value):
+                return value
+            case ast.withitem(value):
+                return value
+            case ast.For(iter=items):
+                return ast.Subscript(items, ast.Constant(0))
+        return None
+
+    def _find_changed_root(self, node: ast.AST) -> ast.expr | None:
+        """Return ``a`` for ``a["b"][0] = 1``, ``del a["b"]`` and ``a["b"].append(1)``."""
+        match node:
+            case ast.Subscript(ctx=ast.Store() | ast.Del()):
+                return _find_root(node)
+            case ast.Expr(ast.Call(ast.Attribute(owner, method))) if method in _CHANGING:
+                return _find_root(owner)
+        return None
+
+    def _hands_on(self, read: ast.Name, change: ast.AST, names: set[str]) -> bool:
+        """Return whether a container that may hold the change is returned, passed or stored."""
+        path: ast.expr = read
+        while isinstance(outer := self._parents[path], ast.expr) and _find_root(outer) is read:
+            path = outer
+        match outer:
+            case ast.For() | ast.Attribute(attr="get") | ast.Call(ast.Name("len")):
+                return False
+            case ast.Assign([target]) if _is_among(target, names):
+                return False
+        if not _is_among(self._find_changed_root(change), {read.id}):
+            return True
+        return ast.unparse(change).startswith((f"{ast.unparse(path)}[", f"{ast.unparse(path)}."))
+
+    def _can_follow(self, read: ast.Name, change: ast.AST) -> bool:
+        """Return whether a name may be read after a change: further down, in a loop or later."""
+        end = getattr(change, "end_lineno", 0), getattr(change, "end_col_offset", 0)
+        if _get_position(read) >= end or self._function(read) is not self._function(change):
+            return True
+        loops = {one for one in self._around(change) if isinstance(one, ast.For | ast.While)}
+        return any(one in loops or isinstance(one, ast.Lambda) for one in self._around(read))
+
+
+def _find_root(node: ast.expr | None) -> ast.expr | None:
+    """Return ``a`` for ``a["b"].get("c")``."""
+    while True:
+        match node:
+            case ast.Subscript(owner, index) if not isinstance(index, ast.Slice):
+                node = owner
+            case ast.Call(ast.Attribute(owner, method)) if method in _TO_PARTS:
+                node = owner
+            case _:
+                return node
+
+
+def _trace_names(bindings: _Bindings, is_origin: Callable[[ast.expr | None], bool]) -> set[str]:
+    """Return the names that only ever hold such a value, or a part of it."""
+    names: set[str] = set()
+    while more := {
+        name
+        for name, values in bindings.items()
+        if name not in names
+        and all(is_origin(root) or _is_among(root, names) for root in map(_find_root, values))
+    }:
+        names |= more
+    return names
+
+
+def _is_among(node: ast.AST | None, names: set[str]) -> bool:
+    return isinstance(node, ast.Name) and node.id in names
+
+
+def _is_adding(change: ast.AST) -> bool:
+    """Return whether a change puts something in. Removing and sorting often just shape a reply."""
+    match change:
+        case ast.Expr(ast.Call(ast.Attribute(attr=method))):
+            return method in _ADDING
+    return isinstance(getattr(change, "ctx", None), ast.Store)
+
+
+def _list_reads(function: Function, names: set[str]) -> list[ast.Name]:
+    found = (node for node in ast.walk(function) if isinstance(node, ast.Name))
+    return [node for node in found if node.id in names and isinstance(node.ctx, ast.Load)]
+
+
+def _get_position(node: ast.AST) -> tuple[int, int]:
+    return getattr(node, "lineno", 0), getattr(node, "col_offset", 0)

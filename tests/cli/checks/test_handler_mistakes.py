@@ -1,0 +1,106 @@
+"""What a handler does in vain is named, and what it does on purpose is not."""
+
+import textwrap
+
+import pytest
+
+from ftweb.cli.checks.handler_mistakes import find_handler_mistakes
+
+START = """\
+import ftweb
+START, votes, cache, total = {"n": 0}, {}, {}, 0
+names = []
+cache = {}
+vote = ftweb.init_server("vote", state=START)
+async def save(): pass
+@server.on("go")
+async def go(source):
+"""
+BLOCK = "with server.change() as state:\n "
+COPY = "state = server.get_state()\n"
+
+
+def find_in_handler(body):
+    """Return each mistake's line, without its indentation, and its text."""
+    source = START + textwrap.indent(body, " ")
+    lines = source.splitlines()
+    return [(lines[n - 1].strip(), text) for n, text in find_handler_mistakes(source.encode())]
+
+
+@pytest.mark.parametrize(
+    "before,line,after,said",
+    [
+        ("", "server.get_state()['n'] = 1", "", "only a copy"),
+        ("", "vote.get_state()['a']['n'] += 1", "", "only a copy"),
+        ("", "server.public_state()['hands'].append(1)", "", "only a copy"),
+        ("", "del server.initial_state['n']", "", "only a copy"),
+        (COPY, "state['n'] += 1", "", "with server.change() as state"),
+        (COPY, "state['n'] += 1", "return {'n': state['n']}", "only a copy"),
+        (COPY + "if state['open']:\n ", "state['hands'].pop()", "", "only a copy"),
+        (COPY + "for hand in state['hands']:\n ", "hand['up'] = False", "", "only a copy"),
+        (COPY + "poll = state['polls'].get('a')\n", "poll.update(n=1)", "", "only a copy"),
+        (COPY, "state['hands'].append(1)", "return len(state['hands'])", "only a copy"),
+        (BLOCK, "state = {'n': 0}", "", "state.clear() and state.update("),
+        (BLOCK, "state = {**state, 'n': 0}", "return state", "only the name state"),
+        (BLOCK, "state = START", "", "only the name state"),
+        (BLOCK, "state = state | {'n': 0}", "", "only the name state"),
+        (BLOCK + "n = state['n']\n ", "n += 1", "", "Assign to state['n'] instead"),
+        (BLOCK + "hands = state['hands']\n ", "hands = hands[1:]", "", "state['hands']"),
+        (BLOCK, "return state.ends", "", '["ends"], not .ends'),
+        (BLOCK, "state.ends = 1", "", '["ends"], not .ends'),
+        (COPY, "return state.ends", "", '["ends"], not .ends'),
+        ("", "return server.get_state().ends", "", '["ends"], not .ends'),
+        ("", "with server.change(): pass", "", "no name for the state"),
+        ("", "server.state = {}", "", "not the state"),
+        ("", "names.append(source.device_id)", "", "names is a variable of the module"),
+        ("global total\n", "total += 1", "", "the next host lacks it"),
+        ("", "ftweb.Refusal('no', 'No.')", "", "`raise`"),
+        ("", "save()", "", "await save("),
+        ("", "server.on('stop')", "def stop(): pass", "@server.on('stop')"),
+    ],
+)
+def test_what_has_no_effect_is_named(before, line, after, said):
+    ((where, text),) = find_in_handler(f"{before}{line}\n{after}")
+    assert where == line
+    assert said in text
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        COPY + "state['n'] += 1\nserver.commit_state(state)",
+        COPY + "state['n'] += 1\nserver.commit_change([{'value': state['n']}])",
+        COPY + "state['you'] = source.device_id\nreturn state",
+        COPY + "del state['poll']['_key']\nreturn state['poll']",
+        COPY + "state['hands'].sort()\nreturn state['hands'][0]",
+        COPY + "reply = [state]\nstate['n'] = 1\nreturn reply",
+        COPY + "reply = {'poll': state['poll']}\nstate['poll']['n'] = 1\nreturn reply",
+        COPY + "while state['hands']:\n state['hands'].pop()",
+        COPY + "for hand in state['hands']:\n hand['up'] = False\nreturn state",
+        COPY + "for hand in state['hands']:\n hand['up'] = False\nreturn state['hands']",
+        COPY + BLOCK + "state['n'] = 1",
+        "return server.get_state()['hands'].pop()",
+        "other.get_state()['n'] = 1",
+        BLOCK + "state = state['polls']\n state['a'] = 1",
+        BLOCK + "state = cast(State, state)\n state['n'] = 1",
+        BLOCK + "state = state.copy()\nreturn state",
+        BLOCK + "state['n'] = 1\n state = {'n': 1}\nreturn state",
+        BLOCK + "state = {'n': 1}\nserver.commit_state(state)",
+        BLOCK + "state |= {'n': 1}",
+        BLOCK + "state = None",
+        BLOCK + "pass\nstate = {}",
+        BLOCK + "n = state['n']\n n += 1\n state['n'] = n",
+        BLOCK + "hands = state['hands']\n hands += [1]",
+        BLOCK + "hands = state['hands']\n hands = state['hands'] = []",
+        BLOCK + "state.update(state.get('n'), state.items())",
+        BLOCK + "state = Wrapper(state)\n state.ends = 1",
+        BLOCK + "return [state.name for state in STATES]",
+        "names = []\nnames.append(1)",
+        "cache['a'] = 1",
+        "await save()\nraise ftweb.Refusal('no', 'No.')",
+        "server.on('stop')(save)",
+        "this is not Python",
+    ],
+)
+def test_what_may_be_meant_is_left_alone(body):
+    assert find_in_handler(body) == []
