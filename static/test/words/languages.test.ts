@@ -58,10 +58,11 @@ const TRANSLATIONS: Record<string, object> = {
   ar: { open: "مفتوح." },
 };
 
+const requireWords = (folder: string): unknown => ({
+  default: TRANSLATIONS[folder] ?? assert.fail("not in the bundle"),
+});
+
 function choose(tag: string, own: object = {}): string[] {
-  const requireWords = (folder: string): unknown => ({
-    default: TRANSLATIONS[folder] ?? assert.fail("not in the bundle"),
-  });
   const { words, language } = chooseWords(ENGLISH, requireWords, own, tag);
   return [words.open, words.shut, language.lang, language.dir];
 }

@@ -25,7 +25,7 @@ export async function addWords(load, folders) {
   const { lang } = document.documentElement;
   const [translated, english] = await Promise.all([
     loadFolders(load, folders, lang),
-    lang === "en" ? {} : loadFolders(load, ["", ...folders], "en"),
+    loadFolders(load, lang === "en" ? [] : ["", ...folders], "en"),
   ]);
   Object.assign(words, translated);
   // A language may use its plural for one, too.
