@@ -1,10 +1,12 @@
 """Names classes, lessons and students for ftweb's notices, commands and verdicts.
 
-Only the laptop imports this module, so not-for-tabs.txt names it.
+Only the laptop imports this module, so not-for-tabs.txt names it. The keys of its phrases are
+translated in pages/words/presenter.
 """
 
 from __future__ import annotations
 
+import datetime
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, NotRequired, TypedDict
@@ -15,7 +17,12 @@ from people.roll import Roll, SchoolClass, get_roll, list_attendees
 
 from ftweb import Item, Part, PastRequest
 
-ADVICE: Final = (
+try:
+    from ftweb import Phrase
+except ImportError:  # a second laptop with ftweb 1.3 gives its verdicts, and does without words
+    Phrase = str  # type: ignore[assignment, misc]
+
+ADVICE: Final = Phrase(
     "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its "
     "lessons, classes and results."
 )
@@ -24,10 +31,10 @@ NAMED_QUESTIONS: Final = 5
 QUESTION_CHARS: Final = 80
 
 _ASPECTS: Final = {
-    "question": "in its text",
-    "picture": "in its picture",
-    **dict.fromkeys(("options", "targets"), "in its options"),
-    **dict.fromkeys(("commitment", "_sealed", "_explanation"), "in its right answer"),
+    "question": Phrase("in its text"),
+    "picture": Phrase("in its picture"),
+    **dict.fromkeys(("options", "targets"), Phrase("in its options")),
+    **dict.fromkeys(("commitment", "_sealed", "_explanation"), Phrase("in its right answer")),
 }
 _MATERIAL: Final = ("_title", "_decks", "_files", "_handouts")
 _UNPREPARED: Final = {"quick", "first"}
@@ -75,7 +82,7 @@ def list_items(state: Any) -> Iterator[Item]:
     register: dict[str, SchoolClass] = state["_classes"]
     for class_id, entry in register.items():
         if entry["edits"]:
-            text = f"the list of class {entry['name']}"
+            text = Phrase("the list of class {}", entry["name"])
             yield Item(key=f"class {class_id}", text=text, version=[entry["name"], entry["edits"]])
 
 
@@ -118,18 +125,18 @@ def _count_students(run: Run) -> int:
     return max([len(list_attendees(roll) if "_seats" in roll else roll["_of"]), *voters])
 
 
-def _name_run(label: RunLabel) -> str:
-    students = "1 student" if label["students"] == 1 else f"{label['students']} students"
-    parts = [label["name"] or "a class", label["title"], _format_day(label["date"]), students]
-    return ", ".join(filter(None, parts))
+def _name_run(label: RunLabel) -> Phrase:
+    count, name = label["students"], label["name"] or Phrase("a class")
+    students = Phrase("1 student") if count == 1 else Phrase("{n} students", count)
+    return Phrase.join(", ", [name, label["title"], _find_day(label["date"]), students])
 
 
-def _format_day(date: float | None) -> str:
-    if date is None:
-        return ""
-    day = time.localtime(date)
-    year = "" if day.tm_year == time.localtime(time.time()).tm_year else f" {day.tm_year}"
-    return f"{day.tm_mday} {time.strftime('%B', day)}{year}"
+def _name_lesson(title: str) -> Phrase:
+    return Phrase("the lesson {}", title) if title else Phrase("a lesson without a title")
+
+
+def _find_day(date: float | None) -> datetime.date | None:
+    return None if date is None else datetime.date(*time.localtime(date)[:3])
 
 
 def _list_lesson(state: Any, lesson_id: str) -> Iterator[Item]:
@@ -141,7 +148,7 @@ def _list_lesson(state: Any, lesson_id: str) -> Iterator[Item]:
     questions = [[one.get(name) for name in members] for one in stored if not one.get("quick")]
     title, handouts = lesson["_title"], lesson.get("_handouts", [])
     if title or questions or handouts:
-        text = f"the lesson {title}" if title else "a lesson without a title"
+        text = _name_lesson(title)
         yield Item(key=f"lesson {lesson_id}", text=text, version=[title, questions, handouts])
 
 
@@ -208,7 +215,7 @@ def _list_edits(state: Any, class_id: str | None) -> list[object]:
     return [*edits, [class_id, edits]]
 
 
-def describe_difference(logged: Any, signed: Any, devices: Sequence[str]) -> str:
+def describe_difference(logged: Any, signed: Any, devices: Sequence[str]) -> Phrase:
     """Name the students whose phones have hosted, and all that differs."""
     runs = {run["id"]: run for run in _list_open_runs(logged)}
     owners: dict[str, None] = {}
@@ -217,21 +224,23 @@ def describe_difference(logged: Any, signed: Any, devices: Sequence[str]) -> str
         names = _list_names(run["names"])
         owners |= dict.fromkeys(names[device] for device in devices if device in names)
         if found := _list_differences(runs.get(run["id"]), run):
-            places.append("; ".join(found) + _name_place(run))
+            places.append(_add_place(Phrase.join("; ", found), run))
     if not places and _get_scores(logged) != _get_scores(signed):
-        places.append("the points")
+        places.append(Phrase("the points"))
     places += _list_stored_differences(logged, signed)
     if not places and logged != signed:
-        is_setting = logged["settings"] != signed["settings"]
-        places.append("the settings" if is_setting else "neither answers nor questions nor lists")
-    sentences = [f"It is the phone of {', '.join(owners)}."] if owners else []
-    return " ".join([*sentences, *(f"What differs: {place}." for place in places)])
+        rest = Phrase("neither answers nor questions nor lists")
+        places.append(Phrase("the settings") if logged["settings"] != signed["settings"] else rest)
+    sentences = [Phrase("{} {}.", Phrase("What differs:"), place) for place in places]
+    if owners:
+        sentences.insert(0, Phrase("It is the phone of {}.", Phrase.join(", ", owners)))
+    return Phrase.join(" ", sentences)
 
 
-def _list_stored_differences(logged: Any, signed: Any) -> Iterator[str]:
+def _list_stored_differences(logged: Any, signed: Any) -> Iterator[Phrase]:
     """Name the prepared lessons, the class lists and the archived results that differ."""
     for lesson_id, lesson in (logged["lessons"] | signed["lessons"]).items():
-        name = f"the lesson {lesson['_title']}" if lesson["_title"] else "a lesson without a title"
+        name = _name_lesson(lesson["_title"])
         pair = [state["lessons"].get(lesson_id, {}) for state in (logged, signed)]
         orders = [one.get("_order", []) for one in pair]
         found = [
@@ -242,68 +251,77 @@ def _list_stored_differences(logged: Any, signed: Any) -> Iterator[str]:
             )
         ]
         if not found and orders[0] != orders[1]:
-            found = ["the order of its questions"]
+            found = [Phrase("the order of its questions")]
         if found:
-            yield f"{name}: {'; '.join(_shorten_questions(found))}"
+            yield Phrase("{}: {}", name, Phrase.join("; ", _shorten_questions(found)))
         elif any(pair[0].get(member) != pair[1].get(member) for member in _MATERIAL):
             yield name
     for class_id, entry in (logged["_classes"] | signed["_classes"]).items():
         if _list_edits(logged, class_id) != _list_edits(signed, class_id):
-            yield f"the list of class {entry['name']}"
+            yield Phrase("the list of class {}", entry["name"])
     for run_id, item in (logged["_archive"] | signed["_archive"]).items():
         if logged["_archive"].get(run_id) != signed["_archive"].get(run_id):
             yield _name_run(item["about"])
 
 
-def _compare_question(logged: Any, signed: Any) -> str:
-    """Name a prepared question and what differs in it, or return "" if nothing does."""
+def _compare_question(logged: Any, signed: Any) -> Phrase | None:
+    """Name a prepared question and what differs in it, if anything does."""
     if logged is None and signed is None:
-        return ""
-    name = f'the question "{_shorten((signed or logged)["question"])}"'
+        return None
     if logged is None or signed is None:
-        return f"{name}, which was {'added' if signed is None else 'removed'}"
-    theirs, own = _get_content(logged), _get_content(signed)
-    aspects = {_ASPECTS.get(one, "in its settings"): 0 for one in own if own[one] != theirs[one]}
-    return ", ".join([name, *aspects]) if aspects else ""
+        aspects = [Phrase("which was added") if signed is None else Phrase("which was removed")]
+    else:
+        theirs, own = _get_content(logged), _get_content(signed)
+        other = Phrase("in its settings")
+        aspects = [_ASPECTS.get(one, other) for one in own if own[one] != theirs[one]]
+    name = _name_question(signed or logged)
+    return Phrase.join(", ", [name, *dict.fromkeys(aspects)]) if aspects else None
 
 
-def _shorten_questions(texts: list[str]) -> list[str]:
-    more = ["further questions"] if len(texts) > NAMED_QUESTIONS else []
+def _name_question(question: Poll) -> Phrase:
+    return Phrase('the question "{}"', _shorten(question["question"]))
+
+
+def _shorten_questions(texts: list[Phrase]) -> list[Phrase]:
+    more = [Phrase("further questions")] if len(texts) > NAMED_QUESTIONS else []
     return texts[:NAMED_QUESTIONS] + more
 
 
-def _list_differences(logged: Run | None, signed: Run) -> list[str]:
-    polls = logged["polls"] if logged else {}
+def _list_differences(logged: Run | None, signed: Run) -> list[Phrase]:
+    polls, names = logged["polls"] if logged else {}, _list_names(signed["names"])
     found = [
-        f'the question "{_shorten(poll["question"])}"'
-        + _name_ballots(polls.get(poll_id, {}), poll, _list_names(signed["names"]))
-        for poll_id, poll in signed["polls"].items()
-        if polls.get(poll_id) != poll
+        Phrase.join(", ", [_name_question(poll), _name_ballots(polls.get(key, {}), poll, names)])
+        for key, poll in signed["polls"].items()
+        if polls.get(key) != poll
     ]
     found = _shorten_questions(found)
     if logged is not None:
         marks = [run["names"].get("_amendments") for run in (logged, signed)]
         if marks[0] != marks[1]:
-            found.append("marks by hand")
+            found.append(Phrase("marks by hand"))
         elif logged["names"] != signed["names"]:
-            found.append("the students' names")
+            found.append(Phrase("the students' names"))
     return found
 
 
-def _name_ballots(logged: Any, signed: Any, names: Mapping[str, str]) -> str:
+def _name_ballots(logged: Any, signed: Any, names: Mapping[str, str]) -> Phrase | None:
     """Say whose answers were changed. Those in an anonymous poll are only counted."""
     theirs, own = logged.get("_of", {}), signed["_of"]
     changed = [device for device in own | theirs if own.get(device) != theirs.get(device)]
     if not (changed and signed.get("named")):
-        return f", in {len(changed)} of its answers" if changed else ""
-
-    def quote(choice: object) -> str:
-        return "nothing" if choice is None else f'"{_shorten(_name_answer(signed, choice))}"'
-
-    first, name = changed[0], names.get(changed[0], "a student")
-    more = f", and {len(changed) - 1} more" if len(changed) > 1 else ""
-    answered, counted = quote(own.get(first)), quote(theirs.get(first))
-    return f", where {name} answered {answered} but {counted} was counted{more}"
+        return Phrase("in {n} of its answers", len(changed)) if changed else None
+    first, name = changed[0], names.get(changed[0]) or Phrase("a student")
+    answered = Phrase("where {} answered nothing", name)
+    if (choice := own.get(first)) is not None:
+        answered = Phrase('where {} answered "{}"', name, _shorten(_name_answer(signed, choice)))
+    counted = Phrase("but nothing was counted")
+    if (choice := theirs.get(first)) is not None:
+        counted = Phrase('but "{}" was counted', _shorten(_name_answer(signed, choice)))
+    words = Phrase("{} {}", answered, counted)
+    if len(changed) == 1:
+        return words
+    more = Phrase("and 1 more") if len(changed) == 2 else Phrase("and {n} more", len(changed) - 1)
+    return Phrase("{}, {}", words, more)
 
 
 def _get_scores(state: Any) -> object:
@@ -322,7 +340,7 @@ def describe_requests(
 ) -> Iterator[str | None]:
     """Name the student, the question and the answer of each vote, and the names that were typed.
 
-    A vote in an anonymous poll stays anonymous.
+    A vote in an anonymous poll stays anonymous. Only terminals show this, so it is plain English.
     """
     open_runs = _list_open_runs(state)
     known: dict[str, Run] = {**archive, **{run["id"]: run for run in open_runs}}
@@ -341,7 +359,7 @@ def describe_requests(
         poll: Poll | None = run["polls"].get(poll_id) if run else None
         poll = poll or state["_questions"].get(poll_id)
         if kind == "set_name":
-            yield f"A student gave the name {_get_text(request, 'name')}{_name_place(run)}."
+            yield f"A student gave the name {_add_place(_get_text(request, 'name'), run)}."
         elif kind == "vote" and poll is not None:
             name = None
             if run is not None and poll.get("named"):
@@ -349,7 +367,7 @@ def describe_requests(
                     names[run["id"]] = _list_names(run["names"])
                 name = names[run["id"]].get(device_id) or typed.get((run_id, device_id))
             answer = _name_answer(poll, request.message.get("choice"))
-            question = f'"{poll["question"]}"{_name_place(run)}'
+            question = _add_place(f'"{poll["question"]}"', run)
             yield f'{name or "A student"} answered "{answer}" to {question}.'
         else:
             yield None
@@ -369,9 +387,10 @@ def _list_names(roll: Roll) -> dict[str, str]:
     return names
 
 
-def _name_place(run: Run | None) -> str:
-    parts = [run["name"], run["title"], _format_day(run["date"])] if run else []
-    return f" ({', '.join(filter(None, parts))})" if any(parts) else ""
+def _add_place(words: str | Phrase, run: Run | None) -> Phrase:
+    """Add a run's class, lesson and day, in brackets."""
+    place = Phrase.join(", ", [run["name"], run["title"], _find_day(run["date"])] if run else [])
+    return Phrase("{} ({})", words, place) if place else Phrase("{}", words)
 
 
 def _name_answer(poll: Poll, choice: object) -> str:

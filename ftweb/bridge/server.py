@@ -51,6 +51,7 @@ from ftweb.bridge.pages.assets import Assets, find_runtime
 from ftweb.bridge.replica.audit_log import AuditLogStorage
 from ftweb.bridge.replica.bootstrap import next_start, own_nodes
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
+from ftweb.bridge.rescue.saver import mark_merged_classes
 from ftweb.bridge.sockets.http_server import HttpServer, uvicorn_config
 from ftweb.bridge.sockets.listener import listen, report_unless_reset
 from ftweb.bridge.status.health import Health
@@ -250,6 +251,7 @@ class _Bridge:
         notices = Notices(
             self._member,
             self._keeper,
+            mark_merged=mark_merged_classes,
             auditing=self._auditing,
             updater=self.updater,
             app_dir=config.app_dir,

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import dataclasses
 import hashlib
+import json
 import shutil
 import subprocess
 
@@ -279,15 +280,23 @@ async def test_a_question_that_differs_is_named_and_counts_against_its_lessons(
         assert await give_lesson(bridge, teacher, *later) == "checked"
 
 
+def read_ledger_without_phrase(bridge):
+    """The notice names the student until it is answered (docs/data.md), and so does its phrase."""
+    ledger = json.loads((bridge.config.data_dir / LEDGER_FILE).read_bytes())
+    del ledger["difference"]["phrase"]
+    return json.dumps(ledger).encode()
+
+
 async def test_deleting_the_lesson_deletes_its_signed_results_too(bridge):
     await teach(bridge, change_a_ballot)
     await wait_for_notice(bridge)
-    assert BEN_NAME in (bridge.config.data_dir / LEDGER_FILE).read_bytes()
+    assert BEN_NAME in read_ledger_without_phrase(bridge)
     async with teacher_at(bridge) as teacher:
         await teacher.send({"type": "delete_run", "run_id": FIRST})
     page, notice = await wait_for_notice(bridge, lambda notice: not notice.choices)
-    assert BEN_NAME not in (bridge.config.data_dir / LEDGER_FILE).read_bytes()
+    assert BEN_NAME not in read_ledger_without_phrase(bridge)
     await answer(page, notice, "")
+    await eventually(lambda: b"Ben" not in (bridge.config.data_dir / LEDGER_FILE).read_bytes())
 
 
 async def test_a_lie_about_an_earlier_lesson_counts_against_that_one(bridge):

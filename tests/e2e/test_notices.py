@@ -99,6 +99,7 @@ async def read_in_german(browser, url):
     await page.goto(url)
     panel = page.locator("ftweb-notices details")
     await expect(panel).to_contain_text("2 Teilnehmende", timeout=30_000)
+    await expect(panel.locator("bdi").first).to_contain_text("127.0.0.1")  # it came as a phrase
     await expect(panel.locator("summary")).to_have_text("Wähle, welche Ergebnisse bleiben")
     await expect(panel.get_by_role("button", name="Diese Ergebnisse behalten")).to_have_count(2)
     await page.close()

@@ -2,6 +2,7 @@
 
 import copy
 import functools
+import importlib.util
 import io
 import re
 import zipfile
@@ -11,13 +12,18 @@ import pytest
 import ftweb
 from ftweb.app import Machine, load_app
 from ftweb.bridge.base.bundle import make_bundle
-from ftweb.bridge.notices.contents import describe_requests, describe_state
+from ftweb.bridge.notices import contents
+from ftweb.bridge.notices.contents import describe_requests
 from ftweb.cli.checks.check import check_app
 from tests.examples.conftest import EXAMPLES, ada, teacher
 
 VOTING = EXAMPLES / "voting"
 DAY = r"\d+ [A-Z][a-z]+( \d{4})?"
 HALVES = {"kind": "single", "question": "Half of 8?", "options": ["three", "four"]}
+
+
+def describe_state(*arguments, **options):
+    return str(contents.describe_state(*arguments, **options))
 
 
 @functools.cache
@@ -31,16 +37,24 @@ def save(room):
     return machine
 
 
+def load_describing(monkeypatch):
+    monkeypatch.syspath_prepend(VOTING)
+    spec = importlib.util.spec_from_file_location("describing", VOTING / "describing.py")
+    describing = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(describing)
+    return describing
+
+
 def prepare(room, title, **question):
     lesson = teacher(room).send({"type": "create_lesson", "title": title})
     message = {"type": "create_poll", "open": False, **lesson, **HALVES, **question}
     return lesson, teacher(room).send(message)
 
 
-def teach(room, name, lesson, poll):
+def teach(room, name, lesson, poll, student="Ada"):
     teacher(room).send({"type": "start_run", "name": name, **lesson})
     teacher(room).send({"type": "open_poll", **poll})
-    ada(room).send({"type": "set_name", "name": "Ada"})
+    ada(room).send({"type": "set_name", "name": student})
     ada(room).send({"type": "vote", "choice": "1", **poll})
 
 
@@ -103,6 +117,12 @@ def test_a_vote_names_its_student_unless_the_poll_is_anonymous(voting, caplog, n
     assert texts[1].startswith(f'{who[1]} answered "three"')
     assert texts[2].startswith("A student gave the name Ben (9a")
     assert (texts[4:], caplog.text) == (["", ""], "")
+
+
+def test_a_laptop_whose_ftweb_has_no_phrases_still_finds_the_parts(voting, monkeypatch):
+    monkeypatch.delitem(ftweb._HOMES, "Phrase")
+    monkeypatch.delitem(vars(ftweb), "Phrase", raising=False)
+    assert list(load_describing(monkeypatch).list_parts(voting.state))
 
 
 def test_a_phone_that_stands_by_does_not_load_the_words():

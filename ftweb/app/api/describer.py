@@ -18,6 +18,7 @@ import msgspec
 from ftweb.app.api.describing import Item, PastRequest
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.loader import is_own, load_app
+from ftweb.app.api.phrases import Phrase, decode_phrase, encode_phrase, make_phrase
 from ftweb.app.api.upgrade import upgrade_state
 
 
@@ -43,15 +44,34 @@ class DescribeJob(msgspec.Struct, frozen=True, kw_only=True):
             return Description(errors=[_describe_error(error, app_dir)])
 
 
+class AppWords(msgspec.Struct, frozen=True):
+    """A phrase on its way out of the child process."""
+
+    english: str = ""
+    encoded: Any = None
+
+    def read_phrase(self) -> Phrase:
+        """Return the phrase, as the app gave it."""
+        return decode_phrase(self.encoded, self.english)
+
+
+class ListedItem(msgspec.Struct, frozen=True):
+    """An :class:`ftweb.Item`, with a hash for its version."""
+
+    key: str
+    words: AppWords
+    version: str
+
+
 class Description(msgspec.Struct, frozen=True, kw_only=True):
-    """What the app has said. Each item's version is a hash."""
+    """What the app has said."""
 
     has_words: bool = True
     """False if the app lacks the function that the job needs."""
-    contents: list[list[Item] | None] = []
+    contents: list[list[ListedItem] | None] = []
     """For each state its items, or None if that has failed."""
     requests: list[str | None] = []
-    advice: str = ""
+    advice: AppWords = AppWords()
     errors: list[str] = []
 
 
@@ -68,7 +88,7 @@ def _ask_app(app_dir: Path, job: DescribeJob) -> Description:
             return Description(
                 requests=_describe_requests(module, state, job.requests, job.archive)
             )
-        contents: list[list[Item] | None] = []
+        contents: list[list[ListedItem] | None] = []
         errors = []
         for saved in job.states:
             try:
@@ -78,28 +98,36 @@ def _ask_app(app_dir: Path, job: DescribeJob) -> Description:
                 contents.append(None)
                 errors.append(_describe_error(error, app_dir))
     advice = getattr(module, "ADVICE", "")
-    if not isinstance(advice, str):
-        raise TypeError(f"ADVICE must be a string, not {type(advice).__name__}.")
-    return Description(contents=contents, advice=advice, errors=errors)
+    if not isinstance(advice, str | Phrase):
+        raise TypeError(f"ADVICE must be a string or a Phrase, not {type(advice).__name__}.")
+    return Description(contents=contents, advice=_pack_words(advice), errors=errors)
 
 
 def _describe_requests(
     module: ModuleType, state: Any, requests: list[PastRequest], archive: dict[str, Any]
 ) -> list[str | None]:
     texts = list(module.describe_requests(state, requests, archive))
-    if len(texts) != len(requests) or not all(isinstance(text, str | None) for text in texts):
-        raise TypeError("describe_requests must give a string or None for each request.")
-    return texts
+    are_words = all(isinstance(text, str | Phrase | None) for text in texts)
+    if len(texts) != len(requests) or not are_words:
+        raise TypeError("describe_requests must give a string, a Phrase or None for each request.")
+    return [None if text is None else str(text) for text in texts]  # only terminals show them
 
 
-def _check_item(item: object) -> Item:
+def _check_item(item: object) -> ListedItem:
     """Return the item with a hash for its version, or raise ``TypeError``."""
     if not isinstance(item, Item):
         raise TypeError(f"list_items must give only ftweb.Item, not {type(item).__name__}.")
-    if not all(type(text) is str and text.strip() for text in (item.key, item.text)):
-        raise TypeError("An Item's key and text must be strings that are not blank.")
+    english = str(item.text) if isinstance(item.text, Phrase) else item.text
+    if not all(type(text) is str and text.strip() for text in (item.key, english)):
+        raise TypeError(
+            "An Item's key and text must be strings that are not blank. The text may be a Phrase."
+        )
     version = hashlib.sha256(msgspec.json.encode(item.version, order="sorted")).hexdigest()
-    return Item(key=item.key, text=item.text, version=version)
+    return ListedItem(item.key, _pack_words(item.text), version)
+
+
+def _pack_words(words: str | Phrase) -> AppWords:
+    return AppWords(str(words), encode_phrase(make_phrase(words)))
 
 
 def _describe_error(error: BaseException, app_dir: Path) -> str:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ftweb.app.api.messages import Source
+from ftweb.app.api.phrases import Phrase
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -16,12 +17,12 @@ class Item:
     Attributes:
         key: the same for this thing in every copy of the state, and for no other thing. An id from
             a counter is not enough, since two laptops may count to the same number.
-        text: names it within a list, such as "the lesson Cells".
+        text: names it within a list, such as ``Phrase("the lesson {}", title)``.
         version: any JSON value that changes when the thing does. It may be the thing itself.
     """
 
     key: str
-    text: str
+    text: str | Phrase
     version: Any = None
 
 

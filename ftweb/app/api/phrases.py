@@ -19,7 +19,7 @@ import msgspec
 GAP: Final = re.compile(r"\{[nd]?\}")
 
 PHRASE_DEPTH: Final = 24
-"""How deep phrases are read. The voting app's are nested ten deep."""
+"""How deep phrases are read. The voting app's are nested eight deep."""
 
 
 class Day(msgspec.Struct, frozen=True, omit_defaults=True):

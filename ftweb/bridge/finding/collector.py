@@ -16,6 +16,7 @@ from typing import Final
 
 from ftweb.app import Machine
 from ftweb.app.api.describer import VersionedState
+from ftweb.app.api.phrases import make_phrase
 from ftweb.app.machine import archive
 from ftweb.bridge.access.vouchers import Voucher
 from ftweb.bridge.data.survey import list_required_files, survey_files
@@ -99,10 +100,10 @@ def _name_archived(machine: Machine, lacking: list[RequiredFile], app_dir: Path 
     whole, rest = contents.list_contents(app_dir, versioned).contents
     if whole is None or rest is None:
         return describe_files(lacking)
-    texts = contents.list_differences(whole, [rest])
+    names = contents.list_differences(whole, [rest])
     if files := sum(not one.is_value for one in lacking):
-        texts.append(f"shared files of other items ({files:,})")
-    return contents.join_texts(texts)
+        names.append(make_phrase(f"shared files of other items ({files:,})"))  # for a terminal
+    return str(contents.join_items(names))
 
 
 class ReplicaCollector:

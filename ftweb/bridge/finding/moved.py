@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 
+from ftweb.app.api.phrases import Phrase
 from ftweb.bridge.base.private import write_private
 from ftweb.limits import SETTLE_SECONDS
 from ftweb.mdns.addresses import is_loopback, is_public
@@ -38,17 +39,27 @@ class Audience(msgspec.Struct, frozen=True):
     at: float = 0.0
 
 
-def _advise(before: str, now: str) -> str:
-    old, new = urlsplit(before).hostname or "", urlsplit(now).hostname or ""
-    if is_public(old) and now.startswith("http:") and not (is_public(new) or is_loopback(new)):
-        return (
-            "Chrome does not let pages follow from a public address to a private one. Have "
-            "students scan the QR code again, and leave their old pages open."
+def _describe_move(before: Audience, now: Audience) -> Phrase:
+    sentences: list[Phrase | str] = [
+        Phrase(
+            "This laptop's address has changed, and {n} of {n} devices have not found it.",
+            before.devices - now.devices,
+            before.devices,
         )
-    return (
-        "Keep their pages open, and type this as the laptop's address on one of them: "
-        + urlsplit(now).netloc
-    )
+    ]
+    old, new = (urlsplit(one.origin).hostname or "" for one in (before, now))
+    is_private = not (is_public(new) or is_loopback(new))
+    if is_public(old) and now.origin.startswith("http:") and is_private:
+        sentences += [
+            Phrase("Chrome does not let pages follow from a public address to a private one."),
+            Phrase("Have students scan the QR code again, and leave their old pages open."),
+        ]
+    else:
+        sentences += [
+            Phrase("Keep their pages open, and type this as the laptop's address on one of them:"),
+            urlsplit(now.origin).netloc,
+        ]
+    return Phrase.join(" ", sentences)
 
 
 class MoveWatch:
@@ -62,8 +73,8 @@ class MoveWatch:
         with suppress(OSError, ValueError):
             self._last = msgspec.json.decode(self._path.read_bytes(), type=Audience)
 
-    def update(self, now: Audience, *, goodbyes: int = 0, has_ended: bool = False) -> str:
-        """Record the present audience, and return the notice's text, or "" if none is needed.
+    def update(self, now: Audience, *, goodbyes: int = 0, has_ended: bool = False) -> Phrase | None:
+        """Record the present audience, and return the notice's words if one is needed.
 
         ``goodbyes`` is the running count of devices that left on purpose. They are not missed.
         Nor is anybody if the class ``has_ended``.
@@ -72,7 +83,7 @@ class MoveWatch:
         if has_ended:
             if self._last.devices:
                 self.dismiss()
-            return ""
+            return None
         if left and now.origin == self._last.origin:
             expected = max(now.devices, self._last.devices - left)
             self._save(Audience(now.origin, expected, self._last.at))
@@ -80,17 +91,14 @@ class MoveWatch:
         if now.origin != last.origin and now.devices < last.devices and age < SETTLE_SECONDS:
             self._moved_at = self._moved_at or now.at
             if now.at - self._moved_at < FOLLOW_SECONDS:
-                return ""
+                return None
             if now.at - self._moved_at < SHOWN_SECONDS:
-                return (
-                    f"This laptop's address has changed, and {last.devices - now.devices} of "
-                    f"{last.devices} devices have not found it. {_advise(last.origin, now.origin)}"
-                )
+                return _describe_move(last, now)
         self._moved_at = None
         is_news = now.devices > last.devices or (now.devices and age > PEAK_SECONDS)
         if is_news or (last.devices and now.origin != last.origin):
             self._save(now)
-        return ""
+        return None
 
     def dismiss(self) -> None:
         """End the notice, by forgetting the earlier audience."""

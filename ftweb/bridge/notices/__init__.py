@@ -2,4 +2,7 @@
 
 - :mod:`.wording` words those about merges, and :mod:`.difference` that about a wrong result.
 - :mod:`.contents` asks the app what a state holds, and :mod:`.comparing` what only one has.
+- :mod:`.cleaning` makes the app's words short and safe, and :mod:`.carrying` puts words in frames.
+
+All words are :class:`ftweb.Phrase`, from which the English is rendered.
 """

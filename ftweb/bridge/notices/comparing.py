@@ -7,8 +7,8 @@ Only a bridge with the app's folder can ask the app (:mod:`ftweb.bridge.notices.
 2. :class:`DescriptionClient` sends these states to every bridge that has the app, its own included.
 3. There :class:`DescriptionServer` compares them, and reports a description for each subject.
 
-A description is a list such as "9a, Fractions, 4 March; the lesson Cells". It is "" if the subject
-has nothing of its own, and None if the app has no words for it.
+A description is a list such as "9a, Fractions, 4 March; the lesson Cells". It is empty if the
+subject has nothing of its own, and None if the app has no words for it.
 """
 
 from __future__ import annotations
@@ -25,8 +25,8 @@ from typing import Final
 import msgspec
 
 from ftweb.app import Machine
-from ftweb.app.api.describer import VersionedState
-from ftweb.app.api.describing import Item
+from ftweb.app.api.describer import ListedItem, VersionedState
+from ftweb.app.api.phrases import Phrase, decode_phrase, encode_phrase
 from ftweb.bridge.data.database import read_machine
 from ftweb.bridge.notices import contents
 from ftweb.limits import BATCH_BYTES, STATE_BYTES
@@ -57,9 +57,9 @@ class DescriptionClient:
         self._sent: dict[tuple[str, int, str], tuple[object, float]] = {}
         """By a receiver's id and start, and a subject: which revision was sent, and when."""
         self._needed_since: dict[str, float] = {}
-        self.descriptions: dict[str, str | None] = {}
+        self.descriptions: dict[str, Phrase | None] = {}
         """By subject. They stay if the bridge that gave them leaves."""
-        self.advice = ""
+        self.advice = Phrase("")
 
     def update(self, *, rivals: Collection[str], folders: dict[str, Path]) -> None:
         """Say which bridges are in conflict with this one, and which folders have a notice."""
@@ -79,9 +79,13 @@ class DescriptionClient:
         }
         found = dict(self.descriptions)
         for report in describers.values():
-            self.advice = report.advice or self.advice
+            if report.advice:
+                self.advice = decode_phrase(report.advice_phrase, report.advice)
             for subject, text in report.descriptions.items():
-                found[subject] = found.get(subject) if text is None else text
+                if text is None:
+                    found.setdefault(subject, None)
+                else:
+                    found[subject] = decode_phrase(report.phrases.get(subject), text)
         self.descriptions = {one: found[one] for one in needed if one in found}
 
     def is_awaited(self, subject: str) -> bool:
@@ -155,7 +159,7 @@ class DescriptionServer:
         self._get_machine = get_machine
         self._app_dir = app_dir
         self._arriving: dict[str, bytes] = {}
-        self._items: dict[str, list[Item] | None] = {}
+        self._items: dict[str, list[ListedItem] | None] = {}
         self._listed_at: dict[str, float] = {}
         self._listed_work: object = None
         relay.post_comparison(describes=True)
@@ -172,13 +176,19 @@ class DescriptionServer:
             if is_due := bool(states or (compared and self._is_own_list_stale())):
                 await self._list_items(states)
                 if self._items[relay.info.bridge] is None:
-                    relay.post_comparison(describes=False, descriptions={})
+                    relay.post_comparison(describes=False, descriptions={}, phrases={})
                     return
             owners = self._find_owners()
             if is_due or owners != compared:
                 compared = owners
-                relay.post_comparison(descriptions=self._compare(owners))
+                self._post_descriptions(self._compare(owners))
             self._forget_unwanted(owners)
+
+    def _post_descriptions(self, found: dict[str, Phrase | None]) -> None:
+        self._relay.post_comparison(
+            descriptions={key: None if one is None else str(one) for key, one in found.items()},
+            phrases={key: encode_phrase(one) for key, one in found.items() if one},
+        )
 
     def _is_own_list_stale(self) -> bool:
         at = self._listed_at.get(self._relay.info.bridge, math.inf)
@@ -196,7 +206,8 @@ class DescriptionServer:
         )
         self._items.update(zip(states, outcome.contents, strict=True))
         self._listed_at |= dict.fromkeys(states, time.monotonic())
-        self._relay.post_comparison(advice=outcome.advice)
+        advice = contents.read_advice(outcome)
+        self._relay.post_comparison(advice=str(advice), advice_phrase=encode_phrase(advice))
 
     def _take_states(self) -> dict[str, VersionedState]:
         """Put the pieces together, and return the states that are complete."""
@@ -237,10 +248,10 @@ class DescriptionServer:
             if not is_needed and time.monotonic() - at > WAIT_SECONDS:
                 del self._items[subject], self._listed_at[subject]
 
-    def _compare(self, owners: dict[str, tuple[str, int]]) -> dict[str, str | None]:
+    def _compare(self, owners: dict[str, tuple[str, int]]) -> dict[str, Phrase | None]:
         """Compare each laptop with those in other epochs, and each folder with its laptop."""
         laptops = {one: epoch for one, (bridge, epoch) in owners.items() if one == bridge}
-        found: dict[str, str | None] = {}
+        found: dict[str, Phrase | None] = {}
         for subject, (bridge, epoch) in owners.items():
             if subject in laptops:
                 others = [one for one in laptops if laptops[one] != epoch]
@@ -250,6 +261,6 @@ class DescriptionServer:
                 lists = [one for one in map(self._items.get, (subject, *others)) if one is not None]
                 found[subject] = None
                 if len(lists) > len(others):
-                    texts = contents.list_differences(lists[0], lists[1:])
-                    found[subject] = contents.join_texts(texts)
+                    names = contents.list_differences(lists[0], lists[1:])
+                    found[subject] = contents.join_items(names)
         return found

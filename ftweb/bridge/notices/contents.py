@@ -5,7 +5,7 @@
 - That code comes from an app's folder on this laptop, never from a bundle, since a backup may have
   brought the bundle.
 - Nothing here raises because of the app. Where it has no words, callers count changes instead.
-- Users wrote much of the text, so it is cut short and made safe for a terminal.
+- Users wrote much of the text, so it is cleaned (:mod:`.cleaning`).
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, Final
 
-import msgspec
-
 from ftweb.app import Machine
-from ftweb.app.api.describer import DescribeJob, Description, VersionedState
-from ftweb.app.api.describing import Item, PastRequest
+from ftweb.app.api.describer import DescribeJob, Description, ListedItem, VersionedState
+from ftweb.app.api.describing import PastRequest
+from ftweb.app.api.phrases import Phrase
 from ftweb.bridge.base.app_process import run_app_job
+from ftweb.bridge.notices.cleaning import clean_phrase, clean_text
 from ftweb.errors import AppLoadError
 
 _log = logging.getLogger(__name__)
@@ -31,22 +31,19 @@ NAMED_ITEMS: Final = 5
 """How many items a notice names. It counts the rest."""
 
 ITEM_CHARS: Final = 200
-SENTENCE_CHARS: Final = 1_000
-
-_JOINERS: Final = "\u200c\u200d"
-"""Unprintable, but Persian names and emoji are spelt with them."""
 
 
-def describe_state(app_dir: Path, machine: Machine, *, without: Machine | None = None) -> str:
+def describe_state(app_dir: Path, machine: Machine, *, without: Machine | None = None) -> Phrase:
     """Name what a state holds: "9a, Fractions, 4 March, 24 students; the lesson Cells".
 
-    What ``without`` has too is left out. Returns "" if nothing is left, or the app has no words.
+    What ``without`` has too is left out. The phrase is empty if nothing is left, or the app has no
+    words.
     """
     machines = [machine] if without is None else [machine, without]
     items, *others = list_contents(app_dir, list(map(get_versioned_state, machines))).contents
     if items is None or None in others:
-        return ""
-    return join_texts(list_differences(items, [other or [] for other in others]))
+        return Phrase("")
+    return join_items(list_differences(items, [other or [] for other in others]))
 
 
 def get_versioned_state(machine: Machine) -> VersionedState:
@@ -59,7 +56,12 @@ def list_contents(app_dir: Path, states: Sequence[VersionedState]) -> Descriptio
     outcome = _run_job(app_dir, DescribeJob(states=list(states)))
     if len(outcome.contents) != len(states):
         return Description(has_words=outcome.has_words, contents=[None] * len(states))
-    return msgspec.structs.replace(outcome, advice=clean_text(outcome.advice))
+    return outcome
+
+
+def read_advice(outcome: Description) -> Phrase:
+    """Return the app's sentence on how to get back what was set aside, which may be empty."""
+    return clean_phrase(outcome.advice.read_phrase())
 
 
 def describe_requests(
@@ -73,36 +75,31 @@ def describe_requests(
     return [clean_text(text or "") for text in texts]
 
 
-def list_differences(items: Sequence[Item], others: Sequence[Sequence[Item]]) -> list[str]:
-    """Return the texts of the items that at least one of the other lists lacks in this version."""
+def list_differences(
+    items: Sequence[ListedItem], others: Sequence[Sequence[ListedItem]]
+) -> list[Phrase]:
+    """Name the items that at least one of the other lists lacks in this version."""
     versions = [{item.key: item.version for item in other} for other in others]
-    texts = []
+    names = []
     for item in items:
-        text = clean_text(item.text, ITEM_CHARS)
-        if not versions or any(item.key not in known for known in versions):
-            texts.append(text)
-        elif any(known[item.key] != item.version for known in versions):
-            texts.append(f"{text} (another version)")
-    return texts
+        if versions and all(known.get(item.key) == item.version for known in versions):
+            continue
+        name = clean_phrase(item.words.read_phrase(), ITEM_CHARS)
+        is_everywhere = versions and all(item.key in known for known in versions)
+        names.append(Phrase("{} ({})", name, Phrase("another version")) if is_everywhere else name)
+    return names
 
 
-def join_texts(texts: Sequence[str]) -> str:
-    """Join the first texts with semicolons, and count the rest."""
-    return "; ".join(shorten_list(texts, NAMED_ITEMS))
+def join_items(names: Sequence[Phrase]) -> Phrase:
+    """Join the first names with semicolons, and count the rest."""
+    return Phrase.join("; ", shorten_list(names, NAMED_ITEMS))
 
 
-def shorten_list(texts: Sequence[str], most: int) -> list[str]:
-    """Replace all but the first texts with their count."""
-    if len(texts) <= most + 1:  # "and 1 more" would save nothing
-        return list(texts)
-    return [*texts[:most], f"and {len(texts) - most:,} more"]
-
-
-def clean_text(text: str, most: int = SENTENCE_CHARS) -> str:
-    """Return one short line, without control characters and direction marks."""
-    safe = "".join(one if one.isprintable() or one in _JOINERS else " " for one in text)
-    line = " ".join(safe.split())
-    return line if len(line) <= most else f"{line[: most - 1]}…"
+def shorten_list(names: Sequence[Phrase], most: int) -> list[Phrase]:
+    """Replace all but the first names with their count."""
+    if len(names) <= most + 1:  # "and 1 more" would save nothing
+        return list(names)
+    return [*names[:most], Phrase("and {n} more", len(names) - most)]
 
 
 def _run_job(app_dir: Path, job: DescribeJob) -> Description:

@@ -1,32 +1,60 @@
 """Words the notices about merges. Teachers read them, on pages and in terminals alike.
 
-Pages translate them from this English, so change ``static/src/client/notice-words.ts`` with them.
+Each key is translated in ``static/src/words/*/notices.ts``. Keys are public, since apps add
+languages by them, so a sentence is put together from the keys that there are.
 """
 
 from __future__ import annotations
 
 import time
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
+from ftweb.app.api.phrases import Day, Phrase
 from ftweb.bridge.backups.set_aside import CHANGED_DAYS, SetAsideRecord
 from ftweb.rejoin.set_aside import OwnWork
 
 _CONFLICT: Final = (
-    "The laptops were used apart, and have different results. Nothing changes until you choose "
-    "which to keep, and you can teach meanwhile. The other results are set aside, not deleted."
+    Phrase("The laptops were used apart, and have different results."),
+    Phrase("Nothing changes until you choose which to keep, and you can teach meanwhile."),
+    Phrase("The other results are set aside, not deleted."),
 )
 
 
-def describe_conflict(advice: str) -> str:
-    """Ask for a choice between laptops. ``advice`` is the app's, and may be empty."""
-    return f"{_CONFLICT} {advice}".rstrip()
+def describe_conflict(advice: Phrase | None) -> Phrase:
+    """Ask for a choice between laptops. ``advice`` is the app's."""
+    return _join_words(*_CONFLICT, advice)
 
 
-def describe_choice(laptop: str, holdings: str, *, is_own: bool) -> str:
-    """Describe one side of a conflict. ``holdings`` is from :func:`describe_holdings`."""
-    return f"{'This' if is_own else 'Another'} laptop, {laptop}, {holdings}."
+def describe_old_release(laptop: str) -> Phrase:
+    """Describe a conflict that cannot be decided until ``laptop`` has this release."""
+    return describe_conflict(
+        Phrase("To choose, first install this release of ftweb on {}.", laptop)
+    )
+
+
+def describe_choice(laptop: str, work: OwnWork, contents: Phrase | None, *, is_own: bool) -> Phrase:
+    """Describe one side of a conflict. ``contents`` is as for :func:`describe_set_aside`."""
+    if is_own:
+        return _describe_holdings(Phrase("This laptop, {}, has", laptop), work, contents)
+    return _describe_holdings(Phrase("Another laptop, {}, has", laptop), work, contents)
+
+
+def describe_other_app(laptop: str, source: str) -> Phrase:
+    """Say that ``laptop`` has another version of the app than the laptop ``source``."""
+    both = laptop, source
+    return _join_words(
+        Phrase("{} has another version of the app than {}, so its pages may not work.", *both),
+        Phrase(
+            "Stop ftweb on {}, and start it with the `ftweb bridge` command that {} shows.", *both
+        ),
+        Phrase("No data is lost."),
+    )
+
+
+# --- what was set aside -----------------------------------------------------------------------
 
 
 def describe_set_aside(
@@ -34,9 +62,9 @@ def describe_set_aside(
     laptop: str,
     exports: Sequence[Path] = (),
     *,
-    contents: str | None = None,
-    advice: str = "",
-) -> str:
+    contents: Phrase | None = None,
+    advice: Phrase | None = None,
+) -> Phrase:
     """Describe what was set aside.
 
     Args:
@@ -44,86 +72,134 @@ def describe_set_aside(
         contents: what only that data has, in the app's words; None if the app has none.
         advice: the app's sentence on how to get it back.
     """
-    files = " and ".join(map(str, exports))
     if record.kind == "database":
-        return (
-            "The network was split, and both sides went on. "
-            f"{_format_count(record.left_out, 'change')} from the side of {laptop} could not be "
-            f"merged safely (sent {_format_days(record)}). People who logged in there may have to "
-            f"log in or sign up again. That side's data is on that laptop, in {files}."
+        return _describe_database(record, laptop, exports)
+    if record.kind == "requests":
+        return _describe_requests(record, laptop)
+    event = Phrase("The data of {} was set aside. It has", laptop)
+    if record.from_phones:
+        event = Phrase(
+            "Phones had a class that {} lacks, so it was set aside there. It has", laptop
         )
-    if record.kind == "data":
-        work = OwnWork(changes=record.left_out, after=record.first, last=record.last)
-        fate = "They are not in the present results."
-        if contents:
-            fate = f"That is not in the present results. {advice}".rstrip()
-        elif contents is not None:
-            fate = "The app finds nothing in it that the present results lack."
-        elif record.replayed:
-            fate = "They were added to the present results as far as possible."
-        if exports:
-            fate += f" Its database and uploads are on that laptop, in {files}."
-        event = f"The data of {laptop} was set aside."
-        if record.from_phones:
-            event = f"Phones had a class that {laptop} lacks, so it was set aside there."
-        return f"{event} It {describe_holdings(work, contents)}. {fate}"
-    parts = []
-    if record.left_out:
-        parts.append(
-            f"{_format_count(record.left_out, 'request')} could not be added to the results"
-        )
-    if record.changed:
-        parts.append(f"{_format_count(record.changed, 'request')} got a different answer")
-    text = f"When devices met again, {' and '.join(parts)} (sent {_format_days(record)})."
-    if record.unsaved:
-        text += f" There was no room to list {record.unsaved:,} more."
-    until = "" if record.left_out else f", until {CHANGED_DAYS} days after you dismiss this"
-    return f"{text} The list is kept on {laptop}{until}."
+    work = OwnWork(changes=record.left_out, after=record.first, last=record.last)
+    fate = Phrase("They are not in the present results.")
+    if contents:
+        fate = _join_words(Phrase("That is not in the present results."), advice)
+    elif contents is not None:
+        fate = Phrase("The app finds nothing in it that the present results lack.")
+    elif record.replayed:
+        fate = Phrase("They were added to the present results as far as possible.")
+    first, last = _split_paths(exports)
+    place = Phrase("Its database and uploads are on that laptop, in {}.", last)
+    if first:
+        place = Phrase("Its database and uploads are on that laptop, in {} and {}.", first, last)
+    return _join_words(_describe_holdings(event, work, contents), fate, place if exports else None)
 
 
-def describe_holdings(work: OwnWork, contents: str | None) -> str:
-    """Say what only one history has, in the app's words if there are any: "has: …"."""
-    return f"has: {contents}" if contents else f"has {describe_work(work)}"
-
-
-def describe_work(work: OwnWork) -> str:
-    """Describe the changes that only one history has: "3 changes of its own since …"."""
-    text = f"{_format_count(work.changes, 'change') if work.changes else 'changes'} of its own"
-    if work.after:
-        text += f" since {format_moment(work.after)}"
-    return f"{text}, the last on {format_moment(work.last)}" if work.last else text
-
-
-def describe_other_app(laptop: str, source: str) -> str:
-    """Say that ``laptop`` has another version of the app than the laptop ``source``."""
-    return (
-        f"{laptop} has another version of the app than {source}, so its pages may not work. Stop "
-        f"ftweb on {laptop}, and start it with the `ftweb bridge` command that {source} shows. "
-        "No data is lost."
+def _describe_database(record: SetAsideRecord, laptop: str, exports: Sequence[Path]) -> Phrase:
+    count, (first, last) = record.left_out, _split_paths(exports)
+    lost = Phrase("{n} changes from the side of {} could not be merged safely", count, laptop)
+    if count == 1:
+        lost = Phrase("1 change from the side of {} could not be merged safely", laptop)
+    place = Phrase("That side's data is on that laptop, in {}.", last)
+    if first:
+        place = Phrase("That side's data is on that laptop, in {} and {}.", first, last)
+    return _join_words(
+        Phrase("The network was split, and both sides went on."),
+        Phrase("{} ({}).", lost, _describe_days(record)),
+        Phrase("People who logged in there may have to log in or sign up again."),
+        place,
     )
 
 
-def describe_old_release(laptop: str) -> str:
-    """Describe a conflict that cannot be decided until ``laptop`` has this release."""
-    return f"{_CONFLICT} To choose, first install this release of ftweb on {laptop}."
+def _describe_requests(record: SetAsideRecord, laptop: str) -> Phrase:
+    counts = _join_words(_count_left_out(record.left_out), _count_changed(record))
+    unsaved = Phrase("There was no room to list {n} more.", record.unsaved)
+    kept = Phrase(
+        "The list is kept on {}, until {n} days after you dismiss this.", laptop, CHANGED_DAYS
+    )
+    return _join_words(
+        Phrase("When devices met again,"),
+        Phrase("{} ({}).", counts, _describe_days(record)),
+        unsaved if record.unsaved else None,
+        Phrase("The list is kept on {}.", laptop) if record.left_out else kept,
+    )
 
 
-def format_moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:
-    """Format milliseconds since 1970. Any number is safe, since a phone may have made it up."""
-    try:
-        return time.strftime(form, time.localtime(at / 1000)) if at else "an unknown day"
-    except (OverflowError, OSError, ValueError):
-        return "an unknown day"
+def _count_left_out(count: int) -> Phrase | None:
+    if count == 1:
+        return Phrase("1 request could not be added to the results")
+    return Phrase("{n} requests could not be added to the results", count) if count else None
 
 
-def _format_days(record: SetAsideRecord) -> str:
+def _count_changed(record: SetAsideRecord) -> Phrase | None:
+    match record.changed, bool(record.left_out):
+        case 0, _:
+            return None
+        case 1, False:
+            return Phrase("1 request got a different answer")
+        case 1, True:
+            return Phrase("and 1 request got a different answer")
+        case _, False:
+            return Phrase("{n} requests got a different answer", record.changed)
+        case _:
+            return Phrase("and {n} requests got a different answer", record.changed)
+
+
+def _split_paths(paths: Sequence[Path]) -> tuple[Phrase, str]:
+    """Return a list of all paths but the last, and the last."""
+    return Phrase.join(", ", map(str, paths[:-1])), str(paths[-1]) if paths else ""
+
+
+# --- work and its times -----------------------------------------------------------------------
+
+
+def _describe_holdings(owner: Phrase, work: OwnWork, contents: Phrase | None) -> Phrase:
+    """End a sentence such as "This laptop has", in the app's words if there are any."""
+    if contents:
+        return Phrase("{}: {}.", owner, contents)
+    return Phrase("{} {}.", owner, describe_work(work))
+
+
+def describe_work(work: OwnWork) -> Phrase:
+    """Describe the changes that only one history has: "3 changes of its own since …"."""
+    words = Phrase("{n} changes of its own", work.changes)
+    if work.changes <= 1:
+        words = Phrase("1 change of its own") if work.changes else Phrase("changes of its own")
+    if work.after:
+        day, hour = _split_moment(work.after)
+        words = Phrase.join(", ", [_join_words(words, Phrase("since {d}", day)), hour])
+    if work.last:
+        day, hour = _split_moment(work.last)
+        words = Phrase.join(", ", [words, Phrase("the last on {d}", day), hour])
+    return words
+
+
+def _describe_days(record: SetAsideRecord) -> Phrase:
     """Say on which days a record's requests were sent."""
-    times = (record.first, record.last or record.made)
-    first, last = (format_moment(at, "%a %d %b %Y") for at in times)
+    first, last = (_split_moment(at)[0] for at in (record.first, record.last or record.made))
     if not record.first:
-        return f"on {last} or earlier"
-    return f"on {last}" if first == last else f"from {first} to {last}"
+        return Phrase("sent on {d} or earlier", last)
+    if first == last:
+        return Phrase("sent on {d}", last)
+    return Phrase("sent from {d} to {d}", first, last)
 
 
-def _format_count(number: int, thing: str) -> str:
-    return f"1 {thing}" if number == 1 else f"{number:,} {thing}s"
+def format_moment(at: int) -> str:
+    """Format milliseconds since 1970 for a terminal: "Tue 04 Mar 2025, 10:15"."""
+    return str(Phrase.join(", ", _split_moment(at)))
+
+
+def _split_moment(at: int) -> tuple[Day, str]:
+    """Return a moment's day and time of day. Any number is safe: a phone may have made it up."""
+    if at:
+        with suppress(OverflowError, OSError, ValueError):
+            local = time.localtime(at / 1000)
+            text = time.strftime("%a %d %b %Y", local)
+            day = Day(text, local.tm_mday, local.tm_mon, local.tm_year)
+            return day, time.strftime("%H:%M", local)
+    return Day("an unknown day"), ""
+
+
+def _join_words(*phrases: Phrase | None) -> Phrase:
+    return Phrase.join(" ", phrases)

@@ -15,19 +15,19 @@ import hashlib
 import logging
 import math
 import time
+from collections.abc import Awaitable, Callable
 from pathlib import Path
-from typing import Final
+from typing import Final, Protocol
 from urllib.parse import urlsplit
 
-from ftweb.bridge.auditing.service import Auditing
 from ftweb.bridge.backups.set_aside import FolderKeeper, list_exports
 from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.bridge.group.updater import AppUpdater
 from ftweb.bridge.maintenance.check import quote_for_shell
 from ftweb.bridge.member import Member
 from ftweb.bridge.notices import wording
+from ftweb.bridge.notices.carrying import build_choice, build_notice
 from ftweb.bridge.notices.comparing import DescriptionClient, DescriptionServer
-from ftweb.bridge.rescue.saver import mark_merged_classes
 from ftweb.errors import StorageError
 from ftweb.limits import HEAD_COUNT_SECONDS, HEAD_COUNTS_PER_SECOND
 from ftweb.protocol import codec, frames
@@ -48,10 +48,22 @@ def choose_pause(audience: int) -> float:
     return max(LOOK_SECONDS, min(HEAD_COUNT_SECONDS, audience / HEAD_COUNTS_PER_SECOND))
 
 
+class NoticeSource(Protocol):
+    """A service that has notices of its own, such as the auditing."""
+
+    @property
+    def notices(self) -> list[frames.Notice]:
+        """Its present notices."""
+
+    def take_answer(self, answer: frames.Answer) -> bool:
+        """Note an answer to any notice. Return True if other bridges must not act on it too."""
+
+
 class Notices:
     """Builds this bridge's notices again and again, and carries out the presenter's answers.
 
     Args:
+        mark_merged: marks the set-aside classes that the present history has in full.
         app_dir: the app's folder; None for a bridge that has joined others.
         local_url: where commands on this machine reach the bridge.
     """
@@ -61,7 +73,8 @@ class Notices:
         member: Member,
         keeper: FolderKeeper,
         *,
-        auditing: Auditing | None = None,
+        mark_merged: Callable[[FolderKeeper, frames.Summary], Awaitable[None]],
+        auditing: NoticeSource | None = None,
         updater: AppUpdater | None = None,
         app_dir: Path | None,
         data_dir: Path,
@@ -72,6 +85,7 @@ class Notices:
         self._words = DescriptionClient(relay, lambda: replica.machine)
         self._describer = app_dir and DescriptionServer(relay, lambda: replica.machine, app_dir)
         self._keeper, self._auditing, self._updater = keeper, auditing, updater
+        self._mark_merged = mark_merged
         self._where = ("--at", urlsplit(local_url).netloc, "--data", str(data_dir))
         self._terminal = Terminal()
         self._move = MoveWatch(data_dir)
@@ -91,7 +105,7 @@ class Notices:
                 tidied = clock()
                 self._keeper.tidy()
             if self._keeper.records:
-                await mark_merged_classes(self._keeper, relay.life.summary())
+                await self._mark_merged(self._keeper, relay.life.summary())
             while relay.board.answers:
                 self._handle_answer(relay.board.answers.popleft())
             self._ask_for_words()
@@ -125,10 +139,10 @@ class Notices:
 
     def _make_set_aside_notices(self) -> list[frames.Notice]:
         return [
-            frames.Notice(
-                id=self._id(folder.name),
-                kind=record.kind,
-                text=wording.describe_set_aside(
+            build_notice(
+                self._id(folder.name),
+                record.kind,
+                wording.describe_set_aside(
                     record,
                     self._laptop(self._relay.info.bridge),
                     list_exports(folder),
@@ -146,8 +160,8 @@ class Notices:
         now = Audience(relay.info.urls[0], audience, time.time())
         work = self._replica.machine.lineage.work
         has_ended = work.finished.count == work.last.count > 0  # the last work has archived it
-        text = self._move.update(now, goodbyes=relay.goodbyes, has_ended=has_ended)
-        return [frames.Notice(id=self._id("address"), kind="address", text=text)] if text else []
+        words = self._move.update(now, goodbyes=relay.goodbyes, has_ended=has_ended)
+        return [build_notice(self._id("address"), "address", words)] if words else []
 
     def _make_app_notices(self, others: list[frames.LinkState]) -> list[frames.Notice]:
         info, sources = self._relay.info, [other for other in others if other.app]
@@ -155,10 +169,10 @@ class Notices:
             return []
         if self._updater is not None and not self._updater.needs_restart_by_hand:
             return []
-        text = wording.describe_other_app(
+        words = wording.describe_other_app(
             self._laptop(info.bridge), self._laptop(sources[0].bridge)
         )
-        return [frames.Notice(id=self._id("app"), kind="app", text=text)]
+        return [build_notice(self._id("app"), "app", words)]
 
     def _make_conflict_notices(self) -> list[frames.Notice]:
         rivals = self._rivals()
@@ -167,12 +181,12 @@ class Notices:
         mine = max((rival.mine for rival in rivals), key=lambda work: work.changes)
         choices = [self._choice(self._relay.info.bridge, mine)]
         choices += [self._choice(rival.bridge, rival.theirs) for rival in rivals]
-        text = wording.describe_conflict(self._words.advice)
+        words = wording.describe_conflict(self._words.advice)
         for other in self._relay.others():
             if not other.laptop and any(other.bridge == rival.bridge for rival in rivals):
-                text, choices = wording.describe_old_release(self._laptop(other.bridge)), []
+                words, choices = wording.describe_old_release(self._laptop(other.bridge)), []
         name = self._id(*(rival.bridge for rival in rivals))
-        return [frames.Notice(id=name, kind="conflict", text=text, choices=choices)]
+        return [build_notice(name, "conflict", words, choices=choices)]
 
     def _rivals(self) -> list[Conflict]:
         """Return the conflicts, with only one bridge for each other history."""
@@ -180,11 +194,11 @@ class Notices:
         return list({one.epoch: one for one in conflicts}.values())
 
     def _choice(self, bridge: str, work: OwnWork) -> frames.Choice:
-        holdings = wording.describe_holdings(work, self._words.descriptions.get(bridge))
+        contents = self._words.descriptions.get(bridge)
         is_own = bridge == self._relay.info.bridge
-        return frames.Choice(
-            id=_short(bridge),
-            text=wording.describe_choice(self._laptop(bridge), holdings, is_own=is_own),
+        return build_choice(
+            _short(bridge),
+            wording.describe_choice(self._laptop(bridge), work, contents, is_own=is_own),
             command=quote_for_shell("ftweb", "keep", _short(bridge), *self._where),
         )
 

@@ -34,7 +34,7 @@ def describe_dropped_work(file: Path, data_dir: Path, app_dir: Path | None) -> s
         here, there = outcome.contents
         if here and there is not None and (texts := contents.list_differences(here, [there])):
             lines = [f"  {text}" for text in contents.shorten_list(texts, NAMED_ITEMS)]
-            return "\n".join([heading, *lines, outcome.advice]).rstrip()
+            return "\n".join([heading, *lines, str(contents.read_advice(outcome))]).rstrip()
     mine, theirs = present.lineage.work.last, restored.lineage.work.last
     if not mine.count or mine == theirs:
         return ""

@@ -136,7 +136,7 @@ def _print_requests(
         for kept in requests:
             click.echo(json.dumps(msgspec.to_builtins(kept)))
     else:
-        click.echo(describe_set_aside(record, "this laptop", list_exports(folder)))
+        click.echo(str(describe_set_aside(record, "this laptop", list_exports(folder))))
         texts = _ask_app(folder.resolve().parent.parent, requests, app)
         for kept, text in zip(requests, texts, strict=True):
             click.echo(_in_words(kept, text))

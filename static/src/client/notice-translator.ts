@@ -1,115 +1,99 @@
 /**
- * Translates a notice, phrase by phrase. It works from the English, since that is all that an app's
- * own descriptions and a laptop with an earlier release give. What no phrase matches stays as it is.
- *
- * A phrase may have gaps, which its translation has in the same order: `{}` is any text, such as a
- * name, `{n}` a number, and `{d}` a date. It begins after punctuation or after another phrase, so
- * words inside a title are left alone.
+ * Translates a notice from its phrase (ftweb/app/api/phrases.py). Each key is looked up, numbers and
+ * days take the language's form, and somebody's text is put in as it is. A key without a translation
+ * stays English.
  */
 
-import { NOTICE_WORDS } from "./notice-words";
+import * as v from "valibot";
+
+import { parseLanguage } from "../words/language";
+import { findNoticeWords } from "../words/notices";
+import { createNoticeParser, type Day, GAP } from "./notice-parser";
+
+/** A stretch of a translation. A name or a day has its own direction, so it is isolated. */
+export type Piece = string | { readonly isolated: string };
+
+/** What a notice or a choice says. */
+export interface NoticeWording {
+  readonly text: string;
+  readonly phrase?: unknown;
+}
 
 export interface NoticeTranslator {
   readonly language: string;
   readonly direction: "ltr" | "rtl";
-  readonly translate: (english: string) => string;
+  /** Translate one of the page's own phrases. */
+  readonly lookUp: (key: string, count?: number) => string;
+  readonly translate: (wording: NoticeWording) => Piece[];
 }
 
 interface Phrase {
-  readonly pattern: RegExp;
-  readonly translation: string;
+  readonly key: string;
+  readonly values: readonly Value[];
 }
 
-const MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
+type Value = string | number | Phrase | { english: string } | (Day & { text: string });
 
-/** "Tue 04 Mar 2025", "4 March" or "4 March 2025". */
-const DATE = String.raw`(?:\w{3} )?\d\d? (?:${MONTHS.join("|")})[a-z]*(?: \d{4})?`;
+const part = v.optional(v.number());
+const PhraseSchema: v.GenericSchema<Phrase> = v.object({
+  key: v.string(),
+  values: v.array(
+    v.union([
+      v.string(),
+      v.number(),
+      v.lazy(() => PhraseSchema),
+      v.object({ english: v.string() }),
+      v.object({ text: v.string(), day: part, month: part, year: part }),
+    ]),
+  ),
+});
 
-const GAP = /\{[nd]?\}/g;
-const GAP_PATTERNS: Readonly<Record<string, string>> = {
-  "{}": "(.{1,1000}?)",
-  "{n}": String.raw`(\d+(?:,\d{3})*)`,
-  "{d}": `(${DATE}|an unknown day)`,
-};
-
-/** Up to where the next phrase may begin. */
-const UNKNOWN = /^.*?(?:[.,;:] | \(|$)/s;
-
-/** `own` are the app's words. Those whose key has a space are phrases. */
+/** `own` are the app's words, among which are its phrases and any that replace ftweb's. */
 export function createNoticeTranslator(pageLanguage: string, own: object = {}): NoticeTranslator {
-  const [language = ""] = pageLanguage.toLowerCase().split("-");
-  const texts = new Map<string, unknown>();
-  for (const [english, all] of Object.entries(NOTICE_WORDS))
-    texts.set(english, (all as Record<string, unknown>)[language]);
-  for (const [key, text] of Object.entries(own))
-    if (key.includes(" ") || texts.has(key)) texts.set(key, text);
-  const phrases = [...texts]
-    .filter((pair): pair is [string, string] => typeof pair[1] === "string")
-    // "sent on {d} or earlier" must come before "sent on {d}".
-    .sort(([one], [other]) => other.length - one.length)
-    .map(compilePhrase);
-  if (phrases.length === 0) return { language: "en", direction: "ltr", translate: (text) => text };
-  phrases.push(compilePhrase(["{d}", "{d}"]));
-  const direction = /^(ar|fa|he|ur)$/.test(language) ? "rtl" : "ltr";
-  const fill = (gap: string, value: string): string => {
-    if (gap === "{n}") return Number(value.replaceAll(",", "")).toLocaleString(language || "en");
-    const text = gap === "{d}" ? formatDate(value, language || "en") : value;
-    // Right to left, the parts of an address or a date would otherwise change places.
-    return direction === "rtl" ? `\u2068${text}\u2069` : text;
+  const { lang, dir } = parseLanguage(pageLanguage);
+  const texts = new Map(Object.entries(findNoticeWords(lang)));
+  for (const [key, text] of Object.entries(own)) if (typeof text === "string") texts.set(key, text);
+  // The app's other words have keys such as "title", which plain English must not match.
+  const phrases = [...texts].filter(([key]) => key.includes(" "));
+  const isEnglish = phrases.length === 0;
+  const [language, direction] = isEnglish ? (["en", "ltr"] as const) : [lang, dir];
+
+  const parse = isEnglish
+    ? (english: string) => english
+    : createNoticeParser(phrases, (value) => {
+        if (typeof value === "number") return value.toLocaleString(language);
+        const text = typeof value === "string" ? value : formatDay(value, language);
+        // Right to left, the parts of an address or a date would otherwise change places.
+        return direction === "rtl" ? `\u2068${text}\u2069` : text;
+      });
+
+  const findWords = (key: string): string => texts.get(key) ?? key;
+  const render = (value: Value | undefined): Piece[] => {
+    if (value === undefined) return [];
+    if (typeof value === "string") return [{ isolated: value }];
+    if (typeof value === "number") return [value.toLocaleString(language)];
+    if ("english" in value) return [parse(value.english)];
+    if ("text" in value) return [{ isolated: isEnglish ? value.text : formatDay(value, language) }];
+    const [first = "", ...rest] = findWords(value.key).split(GAP);
+    return [first, ...rest.flatMap((after, at) => render(value.values[at]).concat(after))];
   };
-  return { language, direction, translate: (english) => translateText(english, phrases, fill) };
+
+  return {
+    language,
+    direction,
+    lookUp: (key, count = 0) => findWords(key).replace("{n}", count.toLocaleString(language)),
+    translate({ text, phrase }) {
+      if (phrase === undefined || phrase === null) return [parse(text)];
+      // A later release may have further types of values.
+      return render(v.is(PhraseSchema, phrase) ? phrase : text);
+    },
+  };
 }
 
-function compilePhrase([english, translation]: [string, string]): Phrase {
-  const source = english.replace(
-    /[.*+?^$()|[\]\\]|\{[nd]?\}|[{}]/g,
-    (found) => GAP_PATTERNS[found] ?? `\\${found}`,
-  );
-  return { pattern: new RegExp(`^${source}(?=[.,;:)]*(?: |$))`), translation };
-}
-
-function translateText(
-  english: string,
-  phrases: readonly Phrase[],
-  fill: (gap: string, value: string) => string,
-): string {
-  let [done, rest] = ["", english];
-  while (rest !== "") {
-    const [length, text] = translateStart(rest, phrases, fill);
-    const [punctuation = ""] = /^[.,;:() ]*/.exec(rest.slice(length)) ?? [];
-    done += text + punctuation;
-    rest = rest.slice(length + punctuation.length);
-  }
-  return done;
-}
-
-/** Return the length of a text's first phrase, and its translation. */
-function translateStart(
-  english: string,
-  phrases: readonly Phrase[],
-  fill: (gap: string, value: string) => string,
-): [number, string] {
-  const matches = phrases.flatMap(({ pattern, translation }) => {
-    const [found, ...values] = pattern.exec(english) ?? [];
-    return found ? [{ found, values, translation }] : [];
-  });
-  // A gap can run on into later phrases, so the match with the least in its gaps is the right one.
-  const [best] = matches.sort(
-    (one, other) => one.values.join("").length - other.values.join("").length,
-  );
-  if (!best) {
-    const [unknown = english] = UNKNOWN.exec(english) ?? [];
-    return [unknown.length, unknown];
-  }
-  const { found, values, translation } = best;
-  return [found.length, translation.replace(GAP, (gap) => fill(gap, values.shift() ?? ""))];
-}
-
-function formatDate(english: string, language: string): string {
-  const [, day, month = "", year] = /(\d+) (\w{3})\w*(?: (\d+))?/.exec(english) ?? [];
-  if (day === undefined) return "?";
+function formatDay({ day, month, year }: Day, language: string): string {
   // Without a year, any leap year has the day.
-  const date = new Date(Number(year ?? 2000), MONTHS.indexOf(month), Number(day));
+  const date = new Date(year ?? 2000, (month ?? NaN) - 1, day ?? NaN);
+  if (Number.isNaN(date.getTime())) return "?";
   const form = { day: "numeric", month: "long" } as const;
   return date.toLocaleDateString(language, year ? { ...form, year: "numeric" } : form);
 }

@@ -3,10 +3,10 @@
 import { h, setAttribute, setChildren, setText } from "../kit/dom";
 import { styleLink } from "../module";
 import type { Choice, Notice } from "../protocol/page-status";
-import { createNoticeTranslator } from "./notice-translator";
+import { createNoticeTranslator, type NoticeTranslator, type Piece } from "./notice-translator";
 
 type Answer = (notice: string, choice: string) => void;
-type Translate = (english: string) => string;
+type LookUp = NoticeTranslator["lookUp"];
 
 interface Card {
   readonly element: HTMLElement;
@@ -108,13 +108,11 @@ export function createNotices(
 
 /** Show the panel. It is no dialog, since the lesson must be able to go on. */
 function createPanel(answer: Answer, words?: object): (notices: readonly Notice[]) => void {
-  const { language, direction, translate } = createNoticeTranslator(
-    document.documentElement.lang,
-    words,
-  );
+  const translator = createNoticeTranslator(document.documentElement.lang, words);
+  const { language, direction, lookUp } = translator;
   const title = h("span", { role: "status" });
   const list = h("div");
-  const summary = h("summary", { "data-later": translate("Later") }, title);
+  const summary = h("summary", { "data-later": lookUp("Later") }, title);
   const panel = h("details", { onkeydown: keepFromPage }, summary, list);
   mountPanel(panel, language, direction);
   const seen = new Set<string>();
@@ -134,7 +132,7 @@ function createPanel(answer: Answer, words?: object): (notices: readonly Notice[
       };
       // A notice that returns after its answer is a new one, as when a choice was undone.
       if (!before.has(key) && answered.delete(key)) seen.delete(key);
-      const card = before.get(key) ?? createCard(notice, noteAnswer, translate);
+      const card = before.get(key) ?? createCard(notice, noteAnswer, translator);
       card.update(notice);
       cards.set(key, card);
       // These come in the middle of a lesson, unless the presenter has just made a choice.
@@ -148,8 +146,9 @@ function createPanel(answer: Answer, words?: object): (notices: readonly Notice[
     if (hasNewAudit) setAttribute(panel, "open", false);
     else if (shouldOpen && !hasAudit) setAttribute(panel, "open", true);
     setAttribute(panel, "data-urgent", hasAudit);
-    const more = notices.length > 1 ? ` (and ${notices.length - 1} more)` : "";
-    setText(title, translate(`${TITLES[notices[0]?.kind ?? ""] ?? "A notice"}${more}`));
+    const first = lookUp(TITLES[notices[0]?.kind ?? ""] ?? "A notice");
+    const more = lookUp(notices.length === 2 ? "and 1 more" : "and {n} more", notices.length - 1);
+    setText(title, notices.length > 1 ? `${first} (${more})` : first);
     setAttribute(panel, "hidden", notices.length === 0);
     if (notices.length === 0) setAttribute(panel, "open", false);
     setChildren(
@@ -167,39 +166,49 @@ function keepFromPage(event: KeyboardEvent): void {
 function createCard(
   { id, kind, command, choices }: Notice,
   answer: Answer,
-  translate: Translate,
+  { lookUp, translate }: NoticeTranslator,
 ): Card {
   const text = h("p");
   const rows = choices.map((choice) => {
     const words = (kind === "audit" && AUDIT_WORDS[choice.id]) || KEEP_WORDS;
-    return createChoice(choice, words, () => answer(id, choice.id), translate);
+    return createChoice(choice, words, () => answer(id, choice.id), lookUp);
   });
   const element = h("section", {}, text, ...rows.map(({ row }) => row));
   if (command !== "") {
     element.append(
-      h("p", {}, translate("To look at it, run this in a terminal on that laptop:")),
+      h("p", {}, lookUp("To look at it, run this in a terminal on that laptop:")),
       h("code", { dir: "ltr" }, command),
     );
   }
   if (command !== "" || kind === "address" || (kind === "audit" && choices.length === 0)) {
-    element.append(button(translate("Dismiss"), () => answer(id, "")));
+    element.append(button(lookUp("Dismiss"), () => answer(id, "")));
   }
   return {
     element,
     update(notice) {
-      setText(text, translate(notice.text));
-      rows.forEach(({ label }, index) =>
-        setText(label, translate(notice.choices[index]?.text ?? "")),
+      showPieces(text, translate(notice));
+      rows.forEach(({ label }, at) =>
+        showPieces(label, translate(notice.choices[at] ?? { text: "" })),
       );
     },
   };
+}
+
+/** Change the element only if its text differs, so that a selection in it stays. */
+function showPieces(element: Element, pieces: readonly Piece[]): void {
+  const texts = pieces.map((piece) => (typeof piece === "string" ? piece : piece.isolated));
+  if (element.textContent === texts.join("")) return;
+  element.textContent = "";
+  element.append(
+    ...pieces.map((one) => (typeof one === "string" ? one : h("bdi", {}, one.isolated))),
+  );
 }
 
 function createChoice(
   choice: Choice,
   words: ChoiceWords,
   choose: () => void,
-  translate: Translate,
+  lookUp: LookUp,
 ): { row: Element; label: Element } {
   const label = h("p", { id: `choice-${choice.id}` });
   const step = h("div");
@@ -208,13 +217,13 @@ function createChoice(
     focused.focus();
   };
   // Cancel takes the first button's place, so that a double click decides nothing.
-  const ask = button(translate(words.ask), () =>
-    show(cancel, cancel, h("p", {}, translate(words.question)), confirm),
+  const ask = button(lookUp(words.ask), () =>
+    show(cancel, cancel, h("p", {}, lookUp(words.question)), confirm),
   );
-  const cancel = button(translate("Cancel"), () => show(ask, ask));
-  const confirm = button(translate(words.confirm), () => {
+  const cancel = button(lookUp("Cancel"), () => show(ask, ask));
+  const confirm = button(lookUp(words.confirm), () => {
     choose();
-    show(ask, ask, h("p", {}, translate(words.waiting)));
+    show(ask, ask, h("p", {}, lookUp(words.waiting)));
   });
   // Each laptop has a button with these words, so its name includes the laptop's.
   ask.setAttribute("id", `ask-${choice.id}`);

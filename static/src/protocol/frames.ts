@@ -50,7 +50,9 @@ const Door = v.object({
   devices: v.array(v.string()),
 });
 
-const choice = { id: v.string(), text: v.string(), command: v.string() };
+/** The phrase is checked where it is shown, which phones do not load. */
+const phrase = v.optional(v.unknown());
+const choice = { id: v.string(), text: v.string(), command: v.string(), phrase };
 const Notice = v.object({ ...choice, kind: v.string(), choices: v.array(v.object(choice)) });
 
 const Welcome = v.object({

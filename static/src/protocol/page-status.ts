@@ -21,6 +21,8 @@ export interface Helper {
 export interface Choice {
   readonly id: string;
   readonly text: string;
+  /** The text with typed values (docs/protocol.md), unless the laptop has an earlier release. */
+  readonly phrase?: unknown;
   readonly command: string;
 }
 
@@ -30,6 +32,8 @@ export interface Notice {
   /** `data`, `database`, `requests`, `conflict`, `app`, `address` or `audit`. */
   readonly kind: string;
   readonly text: string;
+  /** As in a choice. */
+  readonly phrase?: unknown;
   /** Opens what was set aside. Without one, only an `address` or an `audit` can be dismissed. */
   readonly command: string;
   readonly choices: readonly Choice[];

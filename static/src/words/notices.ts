@@ -2,6 +2,8 @@
 
 import { findWords } from "./language";
 
+declare const require: (path: string) => unknown;
+
 /** Return the translations of ftweb's phrases into a language such as "de", by their English. */
 export function findNoticeWords(language: string): Readonly<Record<string, string>> {
   return findWords((folder) => require(`./${folder}/notices.ts`), language);

@@ -134,3 +134,15 @@ test("a difference has its own words for each choice, and without any it can be 
   press(body, "Dismiss");
   assert.deepEqual(sent, ["signed", "logged", ""]);
 });
+
+test("a name stands in an element of its own, which an unchanged notice leaves in place", () => {
+  const body = fakeDocument();
+  const show = createNotices(() => assert.fail("nothing was pressed"));
+  const phrase = { key: "The list is kept on {}.", values: ["<b>علي</b>"] };
+  show([{ ...LIST, phrase }, conflict("3")]);
+  const [name] = body.all("bdi");
+  assert.equal(name?.textContent, "<b>علي</b>");
+  assert.equal(body.all("summary")[0]?.textContent, "Some answers need a look (and 1 more)");
+  show([{ ...LIST, phrase }]);
+  assert.equal(body.all("bdi")[0], name);
+});

@@ -19,6 +19,7 @@ from ftweb.relay.bridge_relay import BridgeRelay
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 from tests.bridge.laptops import QUESTION, VOTING, WEEK, files_of, hosting, teacher_at
 from tests.bridge.notices.test_notices import DAY, laptops, run, teach_apart, told  # noqa: F401
+from tests.bridge.notices.translating import translate
 from tests.bridge.test_bridges import on_phones  # noqa: F401
 
 # ruff: noqa: F811 - the fixture is imported
@@ -55,6 +56,37 @@ async def test_a_laptop_without_the_app_names_both_sides_and_what_the_other_set_
         (notice,) = await told(teacher, "data")
     assert "the lesson Fractions" in notice.text
     assert "Cells" not in notice.text
+
+
+@pytest.mark.parametrize("has_phrases", [True, False])
+async def test_a_title_that_looks_like_a_date_reaches_the_other_laptops_page(
+    laptops, monkeypatch, has_phrases
+):
+    describe = BridgeRelay.describe
+
+    def describe_as_before(relay):
+        state = describe(relay)
+        comparison = msgspec.structs.replace(state.comparison, phrases={}, advice_phrase=None)
+        return msgspec.structs.replace(state, comparison=comparison)
+
+    if not has_phrases:
+        monkeypatch.setattr(BridgeRelay, "describe", describe_as_before)
+    await teach_apart(laptops)
+    await laptops.stop()
+    await prepare(laptops.first, "3 Marktwirtschaft, 4 March")
+    laptops.wait(WEEK)
+    await laptops.first.start()
+    await laptops.start_second()
+    async with teacher_at(laptops.second) as teacher:
+        (conflict,) = await told(teacher, "conflict")
+        teacher.answer_notice(conflict.id, conflict.choices[0].id)
+        (notice,) = await told(teacher, "data")
+    for language, texts in translate([conflict.choices[1], notice]).items():
+        for text in texts:
+            assert "the lesson" not in text, language
+            if has_phrases:
+                assert "⟦3 Marktwirtschaft, 4 March⟧" in text, language
+            assert f":{laptops.first.port})⟧" in text, "ftweb's own words are phrases in any case"
 
 
 @pytest.mark.release(part="variants")

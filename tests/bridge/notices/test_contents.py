@@ -5,7 +5,8 @@ import pytest
 import ftweb
 from ftweb.app import Machine
 from ftweb.bridge.notices import contents
-from ftweb.bridge.notices.contents import describe_requests, describe_state
+from ftweb.bridge.notices.cleaning import clean_phrase
+from ftweb.bridge.notices.contents import describe_requests
 
 APP = """
 import ftweb
@@ -20,6 +21,11 @@ def list_items(state):
     for key, title in state["recipes"].items():
         yield ftweb.Item(key=key, text=f"the recipe {title}", version=title)
 """
+PHRASES = WORDS.replace('f"the recipe {title}"', 'ftweb.Phrase("the recipe {}", title)')
+
+
+def describe_state(*arguments, **options):
+    return str(contents.describe_state(*arguments, **options))
 
 
 def write_app(folder, words=WORDS, app=APP):
@@ -41,10 +47,11 @@ def test_what_an_older_state_lacks_is_named(tmp_path):
     assert text == "the recipe Soup; the recipe Rye bread (another version)"
 
 
-def test_lists_and_texts_are_cut_short_and_cannot_steer_a_terminal(tmp_path):
+@pytest.mark.parametrize("words", [WORDS, PHRASES], ids=["strings", "phrases"])
+def test_lists_and_texts_are_cut_short_and_cannot_steer_a_terminal(tmp_path, words):
     titles = ["a\x1b[2J\r\n\u202eb\x9b\u2066", "x" * 9000, "علی\u200cرضا", *"12345"]
     machine = make_machine(**{str(at): title for at, title in enumerate(titles)})
-    first, long, persian, *_, last = describe_state(write_app(tmp_path), machine).split("; ")
+    first, long, persian, *_, last = describe_state(write_app(tmp_path, words), machine).split("; ")
     assert (first, len(long), last) == ("the recipe a [2J b", contents.ITEM_CHARS, "and 3 more")
     assert persian == f"the recipe {titles[2]}"
 
@@ -56,6 +63,8 @@ def test_lists_and_texts_are_cut_short_and_cannot_steer_a_terminal(tmp_path):
         ("return ['Soup']", "must give only ftweb.Item, not str"),
         ("return [ftweb.Item(key=1, text='Soup')]", "must be strings"),
         ("return [ftweb.Item(key='a', text='\\ud800')]", "surrogates"),
+        ("return [ftweb.Item(key='a', text=ftweb.Phrase('{}', ' '))]", "not blank"),
+        ("return [ftweb.Phrase('{n} eggs', '3')]", "words.py:3: TypeError: In Phrase('{n} eggs')"),
         ("raise SystemExit(3)", "ended with status 3"),
     ],
 )
@@ -69,6 +78,31 @@ def test_a_function_that_hangs_is_ended(tmp_path, caplog, monkeypatch):
     monkeypatch.setattr(contents, "DESCRIBE_SECONDS", 1)
     assert describe_state(write_app(tmp_path, "while True: pass"), make_machine()) == ""
     assert "more than 1 s" in caplog.text
+
+
+def test_a_long_list_ends_early_and_keeps_its_keys():
+    recipes = ftweb.Phrase.join("; ", [ftweb.Phrase("the recipe {}", "Soup" * 3)] * 500)
+    short = clean_phrase(ftweb.Phrase("{} {}", recipes, ftweb.Phrase("That is all.")), 40)
+    assert str(short) == "the recipe SoupSoupSoup; the recipe Sou…"
+    assert [one.key for one in short.values[0].values] == ["the recipe {}"] * 2
+
+
+def test_a_phrase_that_cannot_be_cut_becomes_text():
+    hollow = ftweb.Phrase("Soup" + "{}" * 5000, *[""] * 5000)
+    assert clean_phrase(hollow) == ftweb.Phrase("{}", "Soup")
+    assert clean_phrase(ftweb.Phrase("\x1b" + "x" * 99), 4) == ftweb.Phrase("{}", "xxx…")
+
+
+def test_advice_and_requests_may_be_phrases(tmp_path):
+    more = """
+ADVICE = ftweb.Phrase("Ask {}.", "Ada")
+def describe_requests(state, requests, archive): return [ftweb.Phrase("{n} eggs", 1200)]
+"""
+    write_app(tmp_path, WORDS + more)
+    outcome = contents.list_contents(tmp_path, [contents.get_versioned_state(make_machine())])
+    assert contents.read_advice(outcome) == ftweb.Phrase("Ask {}.", "Ada")
+    request = ftweb.PastRequest(message=1, source=ftweb.Source(client_id="c", device_id="d"))
+    assert describe_requests(tmp_path, make_machine(), [request], {}) == ["1,200 eggs"]
 
 
 def test_an_app_without_words_is_no_mistake(tmp_path, caplog):

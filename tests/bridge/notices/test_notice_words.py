@@ -1,47 +1,79 @@
-"""Pages translate notices from their English, so each wording must be one that they know."""
+"""A page translates every phrase of a notice, and none of the names in it."""
 
+import ast
 import copy
-import importlib.util
-import json
+import functools
+import random
 import re
-import subprocess
 from pathlib import Path
 
+import pytest
 from msgspec.structs import replace
 
+from ftweb import Phrase
+from ftweb.app.api.phrases import GAP, make_phrase
 from ftweb.audit.ledger import Difference
 from ftweb.bridge.backups.set_aside import SetAsideRecord
 from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.bridge.notices import contents, wording
+from ftweb.bridge.notices.carrying import build_choice
+from ftweb.bridge.notices.cleaning import clean_phrase
 from ftweb.bridge.notices.difference import make_notice
 from ftweb.rejoin.set_aside import OwnWork
+from ftweb.testing import play
+from tests.bridge.notices.translating import LANGUAGES, ROOT, ask_page, translate
 from tests.examples.conftest import teacher, voting  # noqa: F401 - a fixture
-from tests.examples.test_voting_describing import VOTING, prepare, save, teach
+from tests.examples.test_voting_describing import VOTING, load_describing, prepare, save, teach
 
-ROOT = Path(__file__).resolve().parents[3]
+# ruff: noqa: F811 - the fixture is imported
+
 LAPTOP = "PC (192.0.2.7:8765)"
 NAMES = "ftweb( bridge)?|Ada|three|four"
 MARCH, DAY = 1_741_089_600_000, 86_400_000  # noon on 4 March 2025
 
-SCRIPT = """
-    import { readFileSync } from "node:fs";
-    import { createNoticeTranslator } from "./static/src/client/notice-translator";
-    import words from "./examples/voting/pages/words/presenter/ar.js";
-    const { translate } = createNoticeTranslator("ar", words);
-    console.log(JSON.stringify(JSON.parse(readFileSync(0, "utf8")).map(translate)));
-"""
+
+def carry(phrases):
+    return [build_choice("c", phrase) for phrase in phrases]
 
 
-def find_untranslated(texts):
-    """Return what still has English in Arabic. Names are in ``NAMES``, or in capitals."""
-    esbuild = [ROOT / "node_modules" / ".bin" / "esbuild", "--bundle", "--platform=node"]
-    options = {"cwd": ROOT, "capture_output": True, "encoding": "utf-8", "check": True}
-    bundle = subprocess.run([*esbuild, "--charset=utf8"], input=SCRIPT, **options).stdout
-    output = subprocess.run(["node", "-e", bundle], input=json.dumps(texts), **options).stdout
-    return [text for text in json.loads(output) if re.search("[a-z]", re.sub(NAMES, "", text))]
+def find_untranslated(wordings):
+    """Return what still has English in Arabic. Names are in ``NAMES``, or in capitals.
+
+    Each is also tried without its phrase, as an earlier release sends it.
+    """
+    both = [*wordings, *({"text": one.text} for one in wordings)]
+    texts = translate(both, ["ar"])["ar"]
+    return [text for text in texts if re.search("[a-z]", re.sub(NAMES, "", text))]
 
 
-def list_set_aside_texts():
+def list_keys(paths):
+    """Return the keys with words that these files give to ``Phrase``. Each must be a literal."""
+    keys = set()
+    for path in paths:
+        source = path.read_text("utf-8")
+        for node in ast.walk(ast.parse(source)) if "Phrase" in source else ():
+            if isinstance(node, ast.Call) and ast.unparse(node.func) in ("Phrase", "ftweb.Phrase"):
+                assert isinstance(node.args[0], ast.Constant), f"{path}:{node.lineno}"
+                keys.add(node.args[0].value)
+    return {key for key in keys if any(map(str.isalpha, GAP.sub("", key)))}
+
+
+def list_own_keys():
+    passing_on = ("phrases.py", "cleaning.py")  # they rebuild the phrases of others
+    return list_keys(path for path in ROOT.glob("ftweb/**/*.py") if path.name not in passing_on)
+
+
+def test_every_key_in_the_source_has_a_translation():
+    own, of_app = list_own_keys(), list_keys(VOTING.glob("**/*.py"))
+    assert len(own) > 50
+    assert len(of_app) > 25
+    assert {"ar", "de", "es", "fr"} <= set(LANGUAGES)
+    for language, known in ask_page([], LANGUAGES).items():
+        assert own - {*known["ftweb"]} == set(), language
+        assert of_app - {*known["ftweb"], *known["app"]} == set(), language
+
+
+def list_merge_phrases(laptop=LAPTOP, files=("A.DB", "B.DB", "C.ZIP")):
     base = SetAsideRecord(kind="data", made=MARCH)
     times = [{}, {"first": MARCH}, {"first": MARCH, "last": MARCH + DAY}, {"first": 10**30}]
     records = [
@@ -57,39 +89,41 @@ def list_set_aside_texts():
             {"kind": "requests", "changed": count},
         )
     ]
-    files = [Path("/A.DB"), Path("/B.ZIP")]
-    listed = contents.join_texts(["A (another version)"] * 9)
+    listed = contents.join_items([Phrase("{} ({})", "A", Phrase("another version"))] * 9)
+    work = OwnWork(changes=3, after=MARCH, last=MARCH)
     return [
-        wording.describe_set_aside(record, LAPTOP, files[:count], contents=held)
-        for record in records
-        for count, held in ((record.kind == "database", None), (1, ""), (2, listed))
+        wording.describe_old_release(laptop),
+        wording.describe_other_app(laptop, laptop),
+        *(wording.describe_choice(laptop, work, None, is_own=is_own) for is_own in (True, False)),
+        *(
+            wording.describe_set_aside(record, laptop, [*map(Path, files[:count])], contents=held)
+            for record in records
+            for count, held in ((record.kind == "database", None), (2, Phrase("")), (3, listed))
+        ),
     ]
 
 
-def list_audit_texts():
+def list_audit_wordings():
     base = Difference(id="d", first="X", count=1)
     others = [{"devices": ["a" * 12]}, {"devices": ["a" * 12] * 2}, {"by_presenter": True}]
     differences = [base, *(replace(base, count=2, signed=object(), **one) for one in others)]
     notices = [make_notice(one) for one in differences]
-    return [part.text for notice in notices for part in (notice, *notice.choices)]
+    return [part for notice in notices for part in (notice, *notice.choices)]
 
 
 def test_every_notice_of_a_bridge_is_translated(tmp_path):
     watch = MoveWatch(tmp_path)
     watch.update(Audience("http://192.0.2.1", 20, 1))
     moved = [watch.update(Audience("http://192.0.2.9:80", 2, at)) for at in (2, 9)][1]
-    held = wording.describe_holdings(OwnWork(changes=3, after=MARCH, last=MARCH), None)
-    texts = [
-        moved,
-        wording.describe_conflict(""),
-        wording.describe_old_release(LAPTOP),
-        wording.describe_other_app(LAPTOP, LAPTOP),
-        *(wording.describe_choice(LAPTOP, held, is_own=is_own) for is_own in (True, False)),
-        *list_set_aside_texts(),
-        *list_audit_texts(),
-    ]
-    assert all(texts)
-    assert find_untranslated([*texts, "A new sentence."]) == ["A new sentence."]
+    phrases = [moved, wording.describe_conflict(None), *list_merge_phrases()]
+    wordings = [*carry([*phrases, Phrase("A new sentence.")]), *list_audit_wordings()]
+    assert find_untranslated(wordings) == ["A new sentence."] * 2
+
+
+def test_an_english_page_says_what_the_terminal_says():
+    wordings = [*carry(list_merge_phrases()), *list_audit_wordings()]
+    shown = [re.sub("[⟦⟧]", "", text) for text in translate(wordings, ["en"])["en"]]
+    assert shown == [one.text for one in wordings]
 
 
 def falsify_stored(state):
@@ -108,24 +142,79 @@ def falsify_stored(state):
     yield state | {"created": -1}
 
 
-def test_the_voting_apps_words_in_notices_are_translated(voting, monkeypatch):  # noqa: F811
-    monkeypatch.syspath_prepend(VOTING)
-    spec = importlib.util.spec_from_file_location("describing", VOTING / "describing.py")
-    describing = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(describing)
-    teacher(voting).send({"type": "settings", "names": True})
-    prepare(voting, "", question="Q?")
-    lesson, poll = prepare(voting, "CELLS", question="Q?")
-    teach(voting, "9A", lesson, poll)
-    signed = save(voting).state
+def list_voting_phrases(room, describing, *, title="CELLS", name="9A", student="Ada", **question):
+    """Teach a lesson, and return the app's words for it and for each way to falsify it."""
+    teacher(room).send({"type": "settings", "names": True})
+    prepare(room, "", question="Q?")
+    lesson, poll = prepare(room, title, **{"question": "Q?"} | question)
+    teach(room, name, lesson, poll, student)
+    signed = save(room).state
     ballots = signed["polls"][poll["poll_id"]]["_of"]
-    texts = [describing.ADVICE, contents.describe_state(VOTING, save(voting))]
-    for changed in ({}, dict.fromkeys(ballots, "0")):
+    phrases = [describing.ADVICE, *(item.text for item in describing.list_items(signed))]
+    for changed in ({}, dict.fromkeys(ballots, "0"), dict.fromkeys("xy", "0")):
         logged = copy.deepcopy(signed)
         logged["polls"][poll["poll_id"]]["_of"] = changed
         for pair in ((logged, signed), (signed, logged)):
-            texts.append(describing.describe_difference(*pair, list(ballots)))
-    texts += [describing.describe_difference(one, signed, []) for one in falsify_stored(signed)]
-    assert all(texts)
-    assert len(set(texts[-7:])) == 7
-    assert find_untranslated([*texts, " ".join(texts)]) == []
+            phrases.append(describing.describe_difference(*pair, list(ballots)))
+    phrases += [describing.describe_difference(one, signed, []) for one in falsify_stored(signed)]
+    assert all(phrases)
+    assert len(set(phrases[-7:])) == 7
+    return [clean_phrase(one) for one in phrases]
+
+
+def test_the_voting_apps_words_are_translated_as_phrases_and_as_plain_strings(voting, monkeypatch):
+    phrases = list_voting_phrases(voting, load_describing(monkeypatch))
+    plain = [make_phrase(str(one)) for one in phrases]  # as the app of ftweb 1.3 gives them
+    texts = translate(carry([*phrases, *plain]), ["de"])["de"]
+    texts = [re.sub("[⟦⟧]", "", text).replace("eine Person", "a student") for text in texts]
+    assert texts[: len(phrases)] == texts[len(phrases) :]
+    known = [one for one in (*phrases, *plain) if "a student" not in str(one)]
+    assert find_untranslated(carry([*known, Phrase.join(" ", known)])) == []
+
+
+def test_a_plain_string_of_an_app_leaves_the_names_around_it_alone():
+    record, words = SetAsideRecord(kind="data", made=MARCH), make_phrase("the lesson Cells")
+    phrase = wording.describe_set_aside(record, "PC, 4 March", contents=words)
+    saved = make_notice(Difference(id="d", first="X", count=1, words="What differs: the points."))
+    aside, difference = translate([*carry([phrase]), saved], ["de"])["de"]
+    assert "von ⟦PC, 4 March⟧ wurden beiseitegelegt. Sie enthalten: die Stunde Cells." in aside
+    assert "Das weicht ab: die Punkte." in difference
+
+
+def make_awkward_name(chance, keys, most):
+    """Return a name made of what a parser would take for a gap, a date, a number or a phrase."""
+    bits = ["{}", "{n}", "{d}", "{0}", "$&", "\\1", '"', "'", "„", ",", ".", ";", "(", ")", "<b>"]
+    bits += ["3 Marktwirtschaft", "4 March", "Tue 04 Mar 2025", "1,200", "007", "علي", "1 student"]
+    short = [key for key in keys if len(key) <= most]
+    name = " ".join(chance.choice(chance.choice([bits, bits, short])) for _ in range(4))
+    return name[:most].strip()
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_each_name_arrives_as_it_was_typed(monkeypatch, seed):
+    chance = random.Random(seed)
+    keys = sorted(list_own_keys() | list_keys([VOTING / "describing.py"]))
+    lengths = {"TITLE": 60, "CLASS": 24, "STUDENT": 20, "QUESTION": 80, "ONE": 40, "TWO": 40}
+    lengths |= {"LAPTOP": 200, "FILE": 200}
+    names = {mark: make_awkward_name(chance, keys, most) for mark, most in lengths.items()}
+    describing = load_describing(monkeypatch)
+
+    def translate_with(names):
+        with play(VOTING) as room:
+            phrases = list_voting_phrases(
+                room,
+                describing,
+                title=names["TITLE"],
+                name=names["CLASS"],
+                student=names["STUDENT"],
+                question=names["QUESTION"],
+                options=[names["ONE"], names["TWO"]],
+            )
+        phrases += list_merge_phrases(names["LAPTOP"], [names["FILE"]] * 3)[:22]
+        return translate(carry(phrases), [*LANGUAGES, "en"])
+
+    marked = translate_with({mark: mark for mark in names})
+    for language, texts in translate_with(names).items():
+        assert all(f"⟦{name}⟧" in "".join(texts) for name in names.values()), language
+        fill = functools.partial(re.sub, f"(?<=⟦)({'|'.join(names)})(?=⟧)", lambda m: names[m[0]])
+        assert texts == [fill(text) for text in marked[language]], language

@@ -1103,6 +1103,7 @@ kind: rating
   "a lesson without a title": "درس بلا عنوان",
   "the list of class {}": "قائمة الصف {}",
   "a class": "صف",
+  "a student": "طالب",
   "1 student": "طالب واحد",
   "{n} students": "الطلاب: {n}",
   "It is the phone of {}.": "إنه هاتف {}.",

@@ -1116,6 +1116,7 @@ kind: rating
   "a lesson without a title": "eine Stunde ohne Titel",
   "the list of class {}": "die Liste der Klasse {}",
   "a class": "eine Klasse",
+  "a student": "eine Person",
   "1 student": "1 Person",
   "{n} students": "{n} Teilnehmende",
   "It is the phone of {}.": "Es ist das Handy von {}.",

@@ -1116,6 +1116,7 @@ kind: rating
   "a lesson without a title": "una lección sin título",
   "the list of class {}": "la lista de la clase {}",
   "a class": "una clase",
+  "a student": "un estudiante",
   "1 student": "1 estudiante",
   "{n} students": "{n} estudiantes",
   "It is the phone of {}.": "Es el móvil de {}.",

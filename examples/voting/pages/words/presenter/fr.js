@@ -1119,6 +1119,7 @@ kind: rating
   "a lesson without a title": "une leçon sans titre",
   "the list of class {}": "la liste de la classe {}",
   "a class": "une classe",
+  "a student": "un élève",
   "1 student": "1 élève",
   "{n} students": "{n} élèves",
   "It is the phone of {}.": "C’est le téléphone de {}.",
