@@ -7,7 +7,7 @@ Each part imports only from those below it::
 
     server       starts and stops all parts in order; start here
     web          the routes: everything that answers at the bridge's port
-    status/      health, metrics, and the notices and advice that a presenter sees
+    status/      health, metrics, and the advice that a presenter sees
     archivist    encrypts what an app archives, and saves it as a file
     auditing/    has the host's results checked, and acts on a difference
     rescue/      takes a lesson over from the phones

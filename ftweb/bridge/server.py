@@ -46,6 +46,7 @@ from ftweb.bridge.maintenance.site_editor import SiteEditor
 from ftweb.bridge.maintenance.upgrade import open_records
 from ftweb.bridge.member import Member
 from ftweb.bridge.native_host import run_native_host
+from ftweb.bridge.notices.service import Notices
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets, find_runtime
 from ftweb.bridge.replica.audit_log import AuditLogStorage
@@ -55,7 +56,6 @@ from ftweb.bridge.rescue.saver import mark_merged_classes
 from ftweb.bridge.sockets.http_server import HttpServer, uvicorn_config
 from ftweb.bridge.sockets.listener import listen, report_unless_reset
 from ftweb.bridge.status.health import Health
-from ftweb.bridge.status.notices import Notices
 from ftweb.bridge.web import Web
 from ftweb.client.sealing import KeyPair
 from ftweb.errors import FtwebError, StorageError

@@ -1,6 +1,6 @@
 """Carries notices to presenters and other bridges, and the presenters' answers back.
 
-:mod:`ftweb.bridge.status.notices` writes the notices, and acts on the answers.
+:mod:`ftweb.bridge.notices.service` writes the notices, and acts on the answers.
 """
 
 from __future__ import annotations

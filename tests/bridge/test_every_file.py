@@ -15,12 +15,12 @@ from ftweb.bridge.base.layout import LAYOUT, NATIVE_FOLDER, USERS_BACKUP
 from ftweb.bridge.data.hosting import restrict_hosting
 from ftweb.bridge.data.label import Label, save_label
 from ftweb.bridge.files.store import FileStore
-from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.bridge.group.join import Presenter, ask, join, remember_nats, save_bridges
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.tokens import TokenFilter
 from ftweb.bridge.maintenance.check import load_keys
 from ftweb.bridge.nats import embedded
+from ftweb.bridge.notices.moved import Audience, MoveWatch
 from ftweb.bridge.rescue.histories import read_history
 from ftweb.bridge.rescue.takeover import take_over
 from ftweb.cli import commands, network, standalone

@@ -40,7 +40,7 @@ class Laptops:
         monkeypatch.setattr(links.DialedLink, "__aenter__", dial_over_cable)
         monkeypatch.setattr(links, "RETRY_MOST", 0.2)
         monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 1.0)
-        monkeypatch.setattr("ftweb.bridge.status.notices.LOOK_SECONDS", 0.02)
+        monkeypatch.setattr("ftweb.bridge.notices.service.LOOK_SECONDS", 0.02)
 
     async def start(self):
         await self._start(first := self.bridges[0])

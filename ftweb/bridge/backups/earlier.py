@@ -37,7 +37,7 @@ class EarlierData:
     """It is a class from phones, all of which the present data has."""
 
     def make_notice_id(self, bridge_id: str) -> str:
-        """Return the id that :mod:`ftweb.bridge.status.notices` gives this folder's notice."""
+        """Return the id that :mod:`ftweb.bridge.notices.service` gives this folder's notice."""
         return hashlib.sha256(ascii((bridge_id, (self.folder.name,))).encode()).hexdigest()[:16]
 
 

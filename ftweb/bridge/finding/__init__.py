@@ -5,5 +5,4 @@ tab that is a member also has a replica of the lesson.
 
 - :mod:`.endpoint` answers pages that look for their bridge, and accepts their vouchers.
 - :mod:`.collector` collects the replicas that pages send, and chooses the best.
-- :mod:`.moved` tells the presenter when phones have not found the new address.
 """

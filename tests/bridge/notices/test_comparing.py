@@ -12,7 +12,7 @@ from ftweb.app import load_app
 from ftweb.app.machine.lineage import Replayable
 from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.data.label import save_label
-from ftweb.bridge.finding.moved import AUDIENCE_FILE, Audience
+from ftweb.bridge.notices.moved import AUDIENCE_FILE, Audience
 from ftweb.cli.datadir import label_of
 from ftweb.limits import BATCH_BYTES
 from ftweb.relay.bridge_relay import BridgeRelay

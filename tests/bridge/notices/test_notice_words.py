@@ -14,11 +14,11 @@ from ftweb import Phrase
 from ftweb.app.api.phrases import GAP, make_phrase
 from ftweb.audit.ledger import Difference
 from ftweb.bridge.backups.set_aside import SetAsideRecord
-from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.bridge.notices import contents, wording
 from ftweb.bridge.notices.carrying import build_choice
 from ftweb.bridge.notices.cleaning import clean_phrase
 from ftweb.bridge.notices.difference import make_notice
+from ftweb.bridge.notices.moved import Audience, MoveWatch
 from ftweb.rejoin.set_aside import OwnWork
 from ftweb.testing import play
 from tests.bridge.notices.translating import LANGUAGES, ROOT, ask_page, translate

@@ -10,7 +10,7 @@ import pytest
 from ftweb.bridge.backups.set_aside import read_set_aside_records
 from ftweb.bridge.backups.throwaway import make_throwaway
 from ftweb.bridge.base.config import load_bridge_id, load_identity
-from ftweb.bridge.status.notices import LOOK_SECONDS, REPEAT_SECONDS, Terminal, choose_pause
+from ftweb.bridge.notices.service import LOOK_SECONDS, REPEAT_SECONDS, Terminal, choose_pause
 from ftweb.cli.commands import cli
 from ftweb.limits import HEAD_COUNT_SECONDS
 from ftweb.protocol import frames
@@ -39,7 +39,7 @@ async def teach_apart(laptops):
 @pytest.fixture
 async def laptops(config, monkeypatch):
     monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
-    monkeypatch.setattr("ftweb.bridge.status.notices.LOOK_SECONDS", 0.02)
+    monkeypatch.setattr("ftweb.bridge.notices.service.LOOK_SECONDS", 0.02)
     monkeypatch.setattr("ftweb.bridge.notices.comparing.REFRESH_SECONDS", 1.0)
     monkeypatch.setattr("ftweb.bridge.notices.comparing.WAIT_SECONDS", 60.0)
     made = Laptops(config, monkeypatch)

@@ -21,13 +21,13 @@ from typing import Final, Protocol
 from urllib.parse import urlsplit
 
 from ftweb.bridge.backups.set_aside import FolderKeeper, list_exports
-from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.bridge.group.updater import AppUpdater
 from ftweb.bridge.maintenance.check import quote_for_shell
 from ftweb.bridge.member import Member
 from ftweb.bridge.notices import wording
 from ftweb.bridge.notices.carrying import build_choice, build_notice
 from ftweb.bridge.notices.comparing import DescriptionClient, DescriptionServer
+from ftweb.bridge.notices.moved import Audience, MoveWatch
 from ftweb.errors import StorageError
 from ftweb.limits import HEAD_COUNT_SECONDS, HEAD_COUNTS_PER_SECOND
 from ftweb.protocol import codec, frames

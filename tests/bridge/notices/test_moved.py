@@ -3,7 +3,7 @@ import time
 
 import pytest
 
-from ftweb.bridge.finding.moved import AUDIENCE_FILE, SHOWN_SECONDS, Audience, MoveWatch
+from ftweb.bridge.notices.moved import AUDIENCE_FILE, SHOWN_SECONDS, Audience, MoveWatch
 from ftweb.limits import SETTLE_SECONDS
 from ftweb.protocol import frames
 from tests.bridge.conftest import eventually
