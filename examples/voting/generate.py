@@ -48,6 +48,8 @@ def find_mistakes() -> Iterator[str]:
 def _find_setting_mistakes(name: str, setting: Setting) -> Iterator[str]:
     if not re.fullmatch("[a-z][a-z0-9_]*", name):
         yield "needs a name of small letters, digits and underscores"
+    if name in _list_other_members():
+        yield "has the name of another member of a question (pages/lib/types.d.ts)"
     if setting.type not in TYPES:
         yield "needs bool, int, float or str as its type"
     if setting.effect not in EFFECTS:
@@ -58,6 +60,16 @@ def _find_setting_mistakes(name: str, setting: Setting) -> Iterator[str]:
         yield "needs `most`"
     if setting.type in (bool, str) and setting.default is not None:
         yield "can have no default, since a switch is off and a text empty unless it is set"
+    if setting.effect == "marking" and setting.get_default() is None:
+        yield "needs a default, so that a correction can take it back"
+
+
+def _list_other_members() -> list[str]:
+    text = PHONE.with_name("types.d.ts").read_text("utf-8")
+    bodies = re.findall(
+        r"^interface (?:Question|Poll|Draft)\b.*?^}", text, re.MULTILINE | re.DOTALL
+    )
+    return re.findall(r"^  (\w+)\??:", "".join(bodies), re.MULTILINE)
 
 
 def list_phone_imports() -> set[str]:

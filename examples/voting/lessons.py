@@ -10,12 +10,15 @@ from asking import digest
 from rules.kinds import BY_HAND, SOLVED
 from rules.limits import ROUNDS
 from rules.rounds import is_settled, note_closing, prepare_opening
+from rules.settings import list_settings
 
 from ftweb import Refusal, Server
 
+TIMING: Final = list_settings("timing")
 WRITTEN_DOWN: Final = (
-    *("kind", "question", "options", "seconds", "picture", "targets", "unit", "shuffled"),
-    *("commitment", "_sealed", "weight", "partial", "strict", "_explanation", "_flag"),
+    *("kind", "question", "options", *TIMING, "picture", "targets"),
+    *list_settings("meaning", "display"),
+    *("commitment", "_sealed", *list_settings("marking"), "_explanation", "_flag"),
 )
 """What a teacher gives a question."""
 _ASKED: Final = (*WRITTEN_DOWN, "first", "round", "practice", "page")
@@ -122,8 +125,8 @@ def add_round(state: Any, poll_id: str, tag: str | None) -> str:
     again = {"quick": True, "first": earlier[0], "round": last.get("round", 1) + 1}
     again["practice"] = is_settled(_find_rounds(state, poll_id).values())
     # In a reopened class, the poll and the lesson's question may have been corrected apart.
-    asked = {name: poll[name] for name in WRITTEN_DOWN if name in poll and name != "seconds"}
-    limit = {"seconds": last["seconds"]} if "seconds" in last else {}
+    asked = {name: poll[name] for name in WRITTEN_DOWN if name in poll and name not in TIMING}
+    limit = {name: last[name] for name in TIMING if name in last}
     state["_questions"][made] = asked | limit | again
     order = state["lessons"][state["lesson"]]["_order"]
     order.insert(order.index(earlier[-1]) + 1, made)

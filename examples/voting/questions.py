@@ -5,9 +5,8 @@ from __future__ import annotations
 import unicodedata
 from typing import Annotated, Any, Final, TypedDict
 
-from msgspec import Meta, Struct
+from msgspec import Meta
 from rules.kinds import (
-    ARRANGED,
     CHOICE,
     NEEDS_KEY,
     REPEATING,
@@ -19,21 +18,17 @@ from rules.kinds import (
 from rules.limits import (
     EXPLANATION_CHARS,
     LAST_PAGE_NUMBER,
-    LEAST_SECONDS,
-    MOST_SECONDS,
-    MOST_WEIGHT,
     OPTION_CHARS,
     OPTIONS,
     QUESTION_CHARS,
     RAW_CHARS,
     SEALED_CHARS,
-    UNIT_CHARS,
 )
+from rules.setting_members import SentSettings
+from rules.settings import SETTINGS
 
 from ftweb import Refusal, files
 
-type Seconds = Annotated[int, Meta(ge=LEAST_SECONDS, le=MOST_SECONDS)]
-type Weight = Annotated[float, Meta(ge=0, le=MOST_WEIGHT)]
 type Sealed = Annotated[str, Meta(max_length=SEALED_CHARS)]
 type Explanation = Annotated[str, Meta(max_length=EXPLANATION_CHARS)]
 
@@ -63,21 +58,15 @@ class Page(TypedDict):
     number: Annotated[int, Meta(ge=1, le=LAST_PAGE_NUMBER)]
 
 
-class Draft(Struct):
-    """A question as a message has it."""
+class Draft(SentSettings):
+    """A question as a message has it, with the members of ``settings.py``."""
 
     kind: Kind
     question: str
     options: list[str] | None = None
     key: Key | None = None
-    seconds: Seconds | None = None
     picture: Picture | None = None
-    weight: Weight | None = None
-    partial: bool | None = None
     targets: list[str] | None = None
-    unit: str | None = None
-    strict: bool | None = None
-    shuffled: bool | None = None
     explanation: Sealed | None = None
     flag: Sealed | None = None
     page: Page | None = None
@@ -97,28 +86,32 @@ def check(draft: Draft) -> dict[str, Any]:
     elif kind in NEEDS_KEY:
         raise Refusal("bad_question", "This kind of question needs a right answer.")
     if draft.seconds is not None:
-        if kind == "slide":
+        if kind not in SETTINGS["seconds"].kinds:
             raise Refusal("bad_question", "A slide has no time limit.")
         question["seconds"] = draft.seconds
     if (picture := draft.picture) is not None:
         file = files.check_manifest(picture["manifest"])
         question["picture"] = {"id": file.id, "alt": picture["alt"], "_manifest": file.to_dict()}
-    if draft.weight not in (None, 1):
-        question["weight"] = draft.weight
-    return question | _extras(draft)
+    return question | _check_settings(draft) | _extras(draft)
+
+
+def _check_settings(draft: Draft) -> dict[str, Any]:
+    """Return the settings that the kind takes, unless they have their default."""
+    checked = {}
+    for name, setting in SETTINGS.items():
+        value = getattr(draft, name)
+        if value and setting.type is str and not (value := clean(value, int(setting.most or 0))):
+            raise Refusal("bad_question", f"A {name} has up to {setting.most} characters.")
+        if draft.kind in setting.kinds and value not in (None, setting.get_default()):
+            checked[name] = value
+    return checked
 
 
 def _extras(draft: Draft) -> dict[str, Any]:
     """Return the members that only some kinds have, as far as they are set."""
-    kind, unit = draft.kind, draft.unit and clean(draft.unit, UNIT_CHARS)
-    if draft.unit and not unit:
-        raise Refusal("bad_question", f"A unit has up to {UNIT_CHARS} characters.")
+    kind = draft.kind
     members = {
-        "partial": kind in ("multiple", *ARRANGED) and draft.partial,
         "targets": kind == "matching" and check_options(kind, draft.targets or []),
-        "unit": kind == "number" and unit,
-        "strict": kind in ("short", "number") and draft.strict,
-        "shuffled": kind in ("single", "multiple", "ranking") and draft.shuffled,
         "page": kind == "slide" and draft.page,
         "_explanation": kind in VOTED and draft.explanation,
         "_flag": draft.flag,

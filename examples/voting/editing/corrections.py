@@ -8,14 +8,18 @@ from typing import Any, Final
 import lessons
 import scores
 from rules.kinds import ARRANGED, ORDERED
+from rules.settings import list_settings
 
 from editing import versions
 from ftweb import Refusal
 
-_SHOWN: Final = ("question", "options", "picture", "targets", "unit", "shuffled", "_explanation")
-_MARKING: Final = ("commitment", "_sealed", "weight", "partial", "strict")
-_BALLOT: Final = ("kind", "options", "targets", "unit")
-_COMPARED: Final = (*_BALLOT, "question", "_sealed", "weight", "partial", "strict")
+_SHOWN: Final = (
+    *("question", "options", "picture", "targets"),
+    *(*list_settings("meaning", "display"), "_explanation"),
+)
+_MARKING: Final = ("commitment", "_sealed", *list_settings("marking"))
+_BALLOT: Final = ("kind", "options", "targets", *list_settings("meaning"))
+_COMPARED: Final = (*_BALLOT, "question", "_sealed", *list_settings("marking"))
 
 
 def fits(poll: Any, question: dict[str, Any]) -> bool:

@@ -10,9 +10,10 @@ import lessons
 import runs
 from lessons import lesson_of
 from msgspec import Meta
-from questions import Draft, Key, Page, Picture, Sealed, Seconds, Weight, check
+from questions import Draft, Key, Page, Picture, Sealed, check
 from rules.kinds import Kind
 from rules.limits import LESSON_PAGES, LESSON_QUESTIONS, LESSONS, ROUNDS
+from rules.setting_members import accept_settings
 from serving import Reply, Tag, Title, bind_to_run, open_poll, server
 
 from editing import corrections, versions
@@ -29,33 +30,29 @@ class Tagged(Draft):
 
 
 @server.on("create_poll", presenter=True)
+@accept_settings
 def create_poll(
     kind: Kind,
     question: str,
     options: list[str] | None = None,
     key: Key | None = None,
-    seconds: Seconds | None = None,
     picture: Picture | None = None,
     replaces: str | None = None,
     lesson_id: str | None = None,
     open: bool = True,  # noqa: A002 - the field's name in messages
     tag: Tag | None = None,
-    weight: Weight | None = None,
-    partial: bool | None = None,
     targets: list[str] | None = None,
-    unit: str | None = None,
-    strict: bool | None = None,
-    shuffled: bool | None = None,
     explanation: Sealed | None = None,
     flag: Sealed | None = None,
     page: Page | None = None,
+    **settings: Any,
 ) -> Reply:
     """Add a question to a lesson, and ask it unless ``open`` is false.
 
     A replaced question gets a new id, so that no vote for the old wording can count for it.
     """
-    basics = (kind, question, options, key, seconds, picture, weight, partial)
-    checked = check(Draft(*basics, targets, unit, strict, shuffled, explanation, flag, page))
+    basics = (kind, question, options, key, picture, targets, explanation, flag)
+    checked = check(Draft(*basics, page, **settings))
     reply = _create(checked, tag, replaces, lesson_id, is_asked=open)
     with server.change() as state:
         gone = [versions.get_stem(replaces)] if replaces else []
@@ -125,31 +122,27 @@ def clear_flags(poll_ids: list[str]) -> None:
 
 
 @server.on("edit_poll", presenter=True)
+@accept_settings
 def edit_poll(
     poll_id: str,
     kind: Kind,
     question: str,
     options: list[str] | None = None,
     key: Key | None = None,
-    seconds: Seconds | None = None,
     picture: Picture | None = None,
-    weight: Weight | None = None,
-    partial: bool | None = None,
     opened: str | None = None,
     targets: list[str] | None = None,
-    unit: str | None = None,
-    strict: bool | None = None,
-    shuffled: bool | None = None,
     explanation: Sealed | None = None,
     flag: Sealed | None = None,
     is_correction: bool = False,
+    **settings: Any,
 ) -> Reply:
     """Correct a question, and keep its ballots. A revealed one needs its key ``opened``.
 
     ``is_correction`` says that it stays the same question, whatever changes in its texts.
     """
-    basics = (kind, question, options, key, seconds, picture, weight, partial)
-    checked = check(Draft(*basics, targets, unit, strict, shuffled, explanation, flag))
+    basics = (kind, question, options, key, picture, targets, explanation, flag)
+    checked = check(Draft(*basics, **settings))
     with server.change() as state:
         now = server.accepted_at()
         corrections.note_change(state, poll_id, checked, now, is_correction=is_correction)

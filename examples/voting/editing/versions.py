@@ -16,9 +16,10 @@ from collections.abc import Sequence
 from typing import Any, Final, NotRequired, TypedDict
 
 import msgspec
-from questions import Sealed, Weight
+from questions import Sealed
 from rules.kinds import Kind
 from rules.limits import LESSON_VERSIONS
+from rules.setting_members import ComparedSettings
 
 MARK_CHARS: Final = 6
 DELETIONS: Final = 1_500
@@ -27,7 +28,7 @@ TICK: Final = 0.001
 """A correction is at least this much later than the one that it replaces, whatever clocks say."""
 
 
-class Version(TypedDict):
+class Version(ComparedSettings):
     """What a correction compares or changes of a question."""
 
     kind: Kind
@@ -35,10 +36,6 @@ class Version(TypedDict):
     options: list[str]
     _sealed: NotRequired[Sealed]
     targets: NotRequired[list[str]]
-    unit: NotRequired[str]
-    weight: NotRequired[Weight]
-    partial: NotRequired[bool]
-    strict: NotRequired[bool]
     image: NotRequired[str]
     """The hash of its picture."""
 

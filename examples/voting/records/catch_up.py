@@ -23,7 +23,7 @@ from serving import Tag, Title, server
 
 from ftweb import Refusal
 
-ALLOWED: Final = frozenset(lessons.WRITTEN_DOWN) - {"seconds", "_explanation", "_flag"}
+ALLOWED: Final = frozenset(lessons.WRITTEN_DOWN) - {*lessons.TIMING, "_explanation", "_flag"}
 """What a poll takes from the original."""
 
 

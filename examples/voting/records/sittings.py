@@ -42,7 +42,7 @@ def join_run(run_id: str, column: ShortId | None) -> None:
 @server.on("restore_questions", presenter=True)
 def restore_questions(run_id: str, parts: int) -> None:
     """Give a lesson back, for one run, the questions of an archived run that it has lost."""
-    sent = catch_up.read_parts(run_id, parts, catch_up.ALLOWED | {"seconds"})
+    sent = catch_up.read_parts(run_id, parts, catch_up.ALLOWED | set(lessons.TIMING))
     with server.change() as state:
         lesson = state["lessons"].get(sent["lesson_id"], {"_order": []})
         lost = sent["polls"].keys() - state["_questions"].keys()

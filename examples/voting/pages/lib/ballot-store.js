@@ -1,6 +1,7 @@
 // A phone's ballots: makes one for a poll, sends its votes, and keeps it while it may be needed.
 
 import { createBallot, image } from "./ballot.js";
+import { SHOWN_SETTINGS } from "./generated.js";
 import { INPUTS } from "./inputs.js";
 import { same } from "./polls.js";
 import { explain } from "./words.js";
@@ -71,7 +72,7 @@ export function createBallotStore(connection, page) {
     const poll = connection.state?.polls[id];
     if (!poll) return undefined;
     const content = [poll.kind, poll.question, poll.options, poll.picture?.id];
-    const form = [poll.named, poll.targets, poll.unit, poll.shuffled];
+    const form = [poll.named, poll.targets, ...SHOWN_SETTINGS.map((name) => poll[name])];
     return [connection.state?.run.id, id, ...content, ...form].join();
   }
 

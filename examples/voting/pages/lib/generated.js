@@ -14,7 +14,21 @@ const matchKinds =
   ({ kind }) =>
     kinds.includes(kind);
 
+export const wantsAnswer = matchKinds(
+  "single",
+  "multiple",
+  "short",
+  "number",
+  "matching",
+  "ordering",
+  "rating",
+  "ranking",
+  "text",
+  "cloud",
+);
+export const isArranged = matchKinds("matching", "ordering");
 export const isWritten = matchKinds("short", "number", "text", "cloud", "questions");
+export const isTyped = matchKinds("short", "number");
 
 /** @type {(keyof QuestionSettings)[]} */
 export const SHOWN_SETTINGS = ["unit", "shuffled"];

@@ -2,27 +2,17 @@
 
 type Choice = string | string[];
 
-interface Question {
+interface Question extends QuestionSettings {
   kind: Kind;
   question: string;
   /** For a rating: the labels of its two ends, or of all five steps. */
   options: string[];
-  seconds?: number;
   picture?: { id: string; alt: string; _manifest: import("/ftweb/files.js").Manifest };
   /** Quiz questions have these two. */
   commitment?: string;
   _sealed?: string;
-  /** How much it counts, if not once. 0 leaves it out of the marks. */
-  weight?: number;
-  /** Where students choose several answers, a part of the right ones earns a part of the mark. */
-  partial?: boolean;
   /** What the options of a matching question are matched with. */
   targets?: string[];
-  unit?: string;
-  /** Capitals and accents count in a short answer. */
-  strict?: boolean;
-  /** Each phone shows the options in an order of its own. */
-  shuffled?: boolean;
   /** Both are sealed. A question with a flag is neither shown nor asked. */
   _explanation?: string;
   _flag?: string;
@@ -196,22 +186,18 @@ interface AnswerSource {
 /** `cast` resolves to whether the vote was accepted. */
 type MakeInputs = (poll: Poll, cast: (choice: Choice) => Promise<boolean>, source?: AnswerSource) => Inputs;
 
+type DraftSettings = { [Name in keyof QuestionSettings]?: QuestionSettings[Name] | undefined };
+
 /** A question as the teacher writes it, in the form or in a file. */
-interface Draft {
+interface Draft extends DraftSettings {
   kind: Kind;
   question: string;
   /** An ordering's are in the right order. */
   options: { text: string; right: boolean; match?: string | undefined }[];
   /** Spellings, or numbers such as `9.81±0.05`. */
   accepted?: string[] | undefined;
-  strict?: boolean | undefined;
-  unit?: string | undefined;
   distractors?: string[] | undefined;
   explanation?: string | undefined;
-  shuffled?: boolean | undefined;
-  seconds?: number | undefined;
-  weight?: number | undefined;
-  partial?: boolean | undefined;
   /** `source` is the address of an image; in a file it may be a file name. */
   picture?: { alt: string; source: string } | undefined;
 }

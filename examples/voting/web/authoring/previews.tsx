@@ -12,6 +12,7 @@ import { listTargets } from "../model/draft-key";
 import { dataUrlToBlob } from "../model/pictures";
 import { Preview } from "../present/preview";
 import { hasOptions } from "../rules/generated";
+import { pickSettings } from "../rules/settings";
 import { draft } from "./editor";
 
 /** A picture that has been replaced may still be loading. */
@@ -19,19 +20,19 @@ const REVOKE_MS = 10_000;
 
 /** Both previews. They repeat the form, so screen readers skip them. */
 export function Previews(): VNode {
-  const { kind, question: text, options, picture, unit = "", strict = false } = draft.value;
+  const { kind, question: text, options, picture } = draft.value;
   const source = useBlobUrl(picture?.source);
   const texts =
     hasOptions({ kind }) && !options.length ? ["…", "…"] : options.map((one) => one.text);
   const targets = kind === "matching" && { targets: listTargets(draft.value).sort() };
-  // Sorted, since a random order would change with every key.
+  // Sorted and not shuffled, since a random order would change with every key.
   if (kind === "ordering") texts.sort();
   const question = {
     kind,
     question: text.trim() || t(`${kind}Kind`),
     options: texts,
-    unit,
-    strict,
+    ...pickSettings(draft.value),
+    shuffled: false,
     ...targets,
   };
   return (

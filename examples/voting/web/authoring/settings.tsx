@@ -4,17 +4,19 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { canShuffle, hasParts, needsOrder } from "../model/fields";
+import { needsOrder } from "../model/fields";
 import {
+  DISPLAY_SETTINGS,
   EXPLANATION_CHARS,
   KINDS,
-  LEAST_SECONDS,
-  MOST_SECONDS,
-  MOST_WEIGHT,
   OPTION_CHARS,
   QUESTION_CHARS,
+  takesVotes,
+  TIMING_SETTINGS,
 } from "../rules/generated";
-import { changeFields, fields, locked, openedDraft, takePicture } from "./editor";
+import { takesSetting } from "../rules/settings";
+import { changeFields, draft, fields, openedDraft, takePicture } from "./editor";
+import { SettingField } from "./setting-field";
 import { TextField } from "./text-field";
 
 export const KindChoice = (): VNode => (
@@ -51,24 +53,10 @@ export const ScaleFields = (): VNode => (
 );
 
 export function MarkingFields(): VNode {
-  const { kind, weight, leftOut, partial = false } = fields.value;
+  const { leftOut } = fields.value;
   return (
     <div class="inline-fields">
-      <label>
-        {t("editWeight")}
-        <input
-          class="field"
-          data-testid="new-weight"
-          type="number"
-          min={0}
-          max={MOST_WEIGHT}
-          step="any"
-          disabled={leftOut}
-          readOnly={locked.value}
-          value={weight}
-          onInput={(event) => changeFields({ weight: event.currentTarget.value })}
-        />
-      </label>
+      <SettingField name="weight" label="editWeight" handle="new-weight" disabled={leftOut} />
       <label>
         <input
           type="checkbox"
@@ -78,17 +66,7 @@ export function MarkingFields(): VNode {
         />
         {t("editLeftOut")}
       </label>
-      {hasParts(kind) && (
-        <label>
-          <input
-            type="checkbox"
-            data-testid="new-partial"
-            checked={partial}
-            onChange={() => changeFields({ partial: !partial })}
-          />
-          {t("editPartial")}
-        </label>
-      )}
+      <SettingField name="partial" label="editPartial" handle="new-partial" />
     </div>
   );
 }
@@ -107,9 +85,10 @@ export const OpenMarkingFields = (): VNode => (
 );
 
 export function MoreSettings(): VNode {
-  const { kind, seconds, picture, explanation = "", shuffled = false } = fields.value;
+  const { kind, picture, explanation = "" } = fields.value;
   const [fold, chooser] = [useRef<HTMLDetailsElement>(null), useRef<HTMLInputElement>(null)];
-  const used = kind === "slide" || !!seconds || !!picture || !!explanation || shuffled;
+  const isSet = [...TIMING_SETTINGS, ...DISPLAY_SETTINGS].some((name) => name in draft.value);
+  const used = kind === "slide" || !!picture || !!explanation || isSet;
   const unfold = () => fold.current?.setAttribute("open", "");
   useLayoutEffect(() => {
     if (used) unfold();
@@ -124,21 +103,7 @@ export function MoreSettings(): VNode {
     <details id="more" data-testid="more" ref={fold} onInvalidCapture={unfold}>
       <summary>{t("timerAndPicture")}</summary>
       <div class="inline-fields">
-        {kind !== "slide" && (
-          <label>
-            {t("limit")}
-            <input
-              class="field"
-              data-testid="seconds"
-              type="number"
-              min={LEAST_SECONDS}
-              max={MOST_SECONDS}
-              readOnly={locked.value}
-              value={seconds}
-              onInput={(event) => changeFields({ seconds: event.currentTarget.value })}
-            />
-          </label>
-        )}
+        <SettingField name="seconds" label="limit" handle="seconds" />
         <label class="file-chooser">
           {t("pictureHow")}
           <input
@@ -166,7 +131,7 @@ export function MoreSettings(): VNode {
           </button>
         </div>
       )}
-      {kind !== "slide" && (
+      {takesVotes({ kind }) && (
         <div class="inline-fields">
           <label class="grows">
             {t("editExplanation")}
@@ -179,7 +144,7 @@ export function MoreSettings(): VNode {
               onText={(text) => changeFields({ explanation: text })}
             />
           </label>
-          {canShuffle(kind) && <ShuffleField />}
+          {takesSetting({ kind }, "shuffled") && <ShuffleField />}
         </div>
       )}
     </details>

@@ -6,14 +6,9 @@ import { isQuiz } from "../model/fields";
 import { findGiveaway } from "../model/giveaway";
 import { readRange } from "../model/ranges";
 import { ToleratedHint } from "../results/accept-answer";
-import {
-  ACCEPTED_ANSWERS,
-  ANSWER_CHARS,
-  OPTION_CHARS,
-  OPTIONS,
-  UNIT_CHARS,
-} from "../rules/generated";
+import { ACCEPTED_ANSWERS, ANSWER_CHARS, OPTION_CHARS, OPTIONS } from "../rules/generated";
 import { changeFields, draft, fields } from "./editor";
+import { SettingField } from "./setting-field";
 import { TextField } from "./text-field";
 
 const replaceAt = <Item,>(items: Item[], at: number, item: Item): Item[] =>
@@ -126,17 +121,7 @@ export function NumberFields(): VNode {
               onText={(text) => set(at, [value, text])}
             />
           </label>
-          {at === 0 && (
-            <label>
-              {t("editUnit")}
-              <TextField
-                data-testid="new-unit"
-                value={unit}
-                most={UNIT_CHARS}
-                onText={(text) => changeFields({ unit: text })}
-              />
-            </label>
-          )}
+          {at === 0 && <SettingField name="unit" label="editUnit" handle="new-unit" />}
         </div>
       ))}
       <div class="inline-fields">

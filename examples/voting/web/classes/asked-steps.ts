@@ -2,22 +2,25 @@
 
 import { t } from "/lib/words.js";
 import { listRounds } from "../model/rounds";
-import { wantsAnswer } from "../rules/generated";
+import {
+  DISPLAY_SETTINGS,
+  MARKING_SETTINGS,
+  MEANING_SETTINGS,
+  wantsAnswer,
+} from "../rules/generated";
 
 /** What is taken from a poll. Everything else may tell how the class answered. */
-const COPIED_MEMBERS = new Set([
+const COPIED_MEMBERS = new Set<string>([
   "kind",
   "question",
   "options",
   "picture",
   "targets",
-  "unit",
-  "shuffled",
   "commitment",
   "_sealed",
-  "weight",
-  "partial",
-  "strict",
+  ...DISPLAY_SETTINGS,
+  ...MEANING_SETTINGS,
+  ...MARKING_SETTINGS,
 ]);
 
 /**

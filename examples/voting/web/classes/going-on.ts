@@ -5,6 +5,8 @@ import { splitIntoParts } from "./reopen-parts";
 import { loadRun } from "./runs";
 import type { RunSummary } from "./runs";
 import { send, state } from "../model/server";
+import { TIMING_SETTINGS } from "../rules/generated";
+import { pickSettings } from "../rules/settings";
 import { listAskedSteps } from "./asked-steps";
 import { addSitting, listLessonColumns, listSittingIds } from "./column-links";
 
@@ -30,10 +32,8 @@ export async function restoreQuestions(columnId: string): Promise<void> {
     const { lessons, _questions } = state.peek();
     const steps = listAskedSteps(run, false).filter(([one]) => run.polls[one]?.weight !== 0);
     const lost = new Map(steps.filter(([one]) => !_questions[one]));
-    for (const [one, step] of lost) {
-      const seconds = run.polls[one]?.seconds;
-      if (seconds) Object.assign(step, { seconds });
-    }
+    for (const [one, step] of lost)
+      Object.assign(step, pickSettings(run.polls[one] ?? {}, TIMING_SETTINGS));
     const lesson = lessons[run.lesson_id];
     if (lost.size === 0 && lesson) continue;
     const parts = splitIntoParts({

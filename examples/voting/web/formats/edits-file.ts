@@ -4,11 +4,11 @@
 /* oxlint-disable no-await-in-loop -- one key at a time keeps the page responsive */
 
 import * as v from "valibot";
-import { KINDS, MOST_WEIGHT, RAW_CHARS } from "../rules/generated";
+import { KINDS, MARKING_SETTINGS, MEANING_SETTINGS, RAW_CHARS } from "../rules/generated";
 import type { LessonDocument, LessonEdit, QuestionVersion } from "./collection";
 import { checkDocument } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
-import { Id, limitList, limitNumber, limitText } from "./question-entry";
+import { describeSettings, Id, limitList, limitNumber, limitText } from "./question-entry";
 import { convertSealed, KeyEntry, mapTo } from "./run-entry";
 
 const EDITS_PATH = "ftweb-edits.json";
@@ -21,12 +21,10 @@ const VersionEntry = v.strictObject({
   question: EarlierText,
   options: Texts,
   targets: v.exactOptional(Texts),
-  unit: v.exactOptional(EarlierText),
+  ...describeSettings(MEANING_SETTINGS, () => EarlierText),
   image: v.exactOptional(limitText(64)),
   _sealed: v.exactOptional(KeyEntry),
-  weight: v.exactOptional(limitNumber(0, MOST_WEIGHT)),
-  partial: v.exactOptional(v.boolean()),
-  strict: v.exactOptional(v.boolean()),
+  ...describeSettings(MARKING_SETTINGS, () => EarlierText),
 });
 const EditEntry = v.strictObject({
   at: limitNumber(0, Number.MAX_SAFE_INTEGER),

@@ -14,17 +14,22 @@ import {
   isTyped,
   KINDS,
   LAST_PAGE_NUMBER,
-  LEAST_SECONDS,
-  MOST_SECONDS,
-  MOST_WEIGHT,
   needsKey,
   OPTION_CHARS,
   OPTIONS,
   QUESTION_CHARS,
   SEALED_CHARS,
   takesVotes,
-  UNIT_CHARS,
 } from "../rules/generated";
+import type { Setting, SettingName } from "../rules/settings";
+import {
+  getSetting,
+  listSettingsOfType,
+  mapSettings,
+  pickSettings,
+  SETTING_NAMES,
+  takesSetting,
+} from "../rules/settings";
 import { describePlace, FileReference, hashText } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
@@ -61,6 +66,29 @@ export const limitList = <Item extends v.GenericSchema>(
 export const Id = v.pipe(v.string(), v.regex(/^(?!constructor$)[a-z0-9-]{1,40}(_\d{1,6})?$/));
 export const Tag = v.pipe(v.string(), v.regex(/^[a-z]{8}$/));
 
+/** In the order in which a file has them. */
+const FILED_SETTINGS = (["number", "boolean", "string"] as const).flatMap(listSettingsOfType);
+
+type SettingEntries = {
+  [Name in SettingName]-?: v.ExactOptionalSchema<
+    v.GenericSchema<Required<QuestionSettings>[Name]>,
+    undefined
+  >;
+};
+
+/** Returns the schemas of some settings, which are all optional. */
+export function describeSettings<Name extends SettingName>(
+  names: readonly Name[],
+  describeText: (most: number) => v.GenericSchema<string>,
+): Pick<SettingEntries, Name> {
+  function describe({ type, isWhole, least = 0, most = 0 }: Setting): v.GenericSchema {
+    if (type !== "number") return type === "string" ? describeText(most) : v.boolean();
+    return isWhole ? v.pipe(limitNumber(least, most), v.integer()) : limitNumber(least, most);
+  }
+  const entries = mapSettings(names, (name) => v.exactOptional(describe(getSetting(name))));
+  return entries as Pick<SettingEntries, Name>;
+}
+
 /** The limits are the server's, so that it refuses nothing halfway. */
 export const QuestionEntry = v.strictObject({
   id: v.exactOptional(Id),
@@ -77,12 +105,7 @@ export const QuestionEntry = v.strictObject({
   salt: v.exactOptional(v.pipe(limitText(1000), v.regex(/^[^:]*$/))),
   explanation: v.exactOptional(limitText(EXPLANATION_CHARS)),
   flag: v.exactOptional(limitText(8000)),
-  seconds: v.exactOptional(v.pipe(limitNumber(LEAST_SECONDS, MOST_SECONDS), v.integer())),
-  weight: v.exactOptional(limitNumber(0, MOST_WEIGHT)),
-  partial: v.exactOptional(v.boolean()),
-  strict: v.exactOptional(v.boolean()),
-  shuffled: v.exactOptional(v.boolean()),
-  unit: v.exactOptional(limitShownText(UNIT_CHARS)),
+  ...describeSettings(FILED_SETTINGS, limitShownText),
   picture: v.exactOptional(v.strictObject({ file: FileReference, alt: limitText(QUESTION_CHARS) })),
   page: v.exactOptional(
     v.strictObject({
@@ -137,6 +160,12 @@ function areDistinct(texts: string[] = [], least = texts.length): boolean {
   return texts.length >= 2 && new Set(stored).size >= least;
 }
 
+function isMisfitSetting(entry: QuestionEntry, name: SettingName): boolean {
+  const value = entry[name];
+  if (value === undefined || value === getSetting(name).default) return false;
+  return !takesSetting(entry, name) || (typeof value === "string" && !VISIBLE.test(value));
+}
+
 /** Returns the name of a member that does not suit the question's kind. */
 function findMisfit(entry: QuestionEntry): string | undefined {
   const { kind, options = [] } = entry;
@@ -147,12 +176,8 @@ function findMisfit(entry: QuestionEntry): string | undefined {
       ? !areDistinct(options, different)
       : !counts.includes(options.length),
     targets: kind === "matching" ? !areDistinct(entry.targets) : entry.targets,
-    partial: entry.partial && !["multiple", "matching", "ordering"].includes(kind),
-    shuffled: entry.shuffled && !["single", "multiple", "ranking"].includes(kind),
-    strict: entry.strict && !isTyped(entry),
-    unit: entry.unit && (kind !== "number" || !VISIBLE.test(entry.unit)),
+    ...mapSettings(SETTING_NAMES, (name) => isMisfitSetting(entry, name)),
     page: entry.page && kind !== "slide",
-    seconds: entry.seconds && kind === "slide",
     explanation: entry.explanation && !takesVotes(entry),
   };
   return Object.entries(misfits).find(([, isMisfit]) => isMisfit)?.[0];
@@ -192,7 +217,6 @@ export async function writeQuestion(
   const open = async (sealed?: string): Promise<string | undefined> =>
     sealed ? ((await writer.open(sealed, title)) as string) : undefined;
   const { kind, question, options, targets, picture, page } = stored;
-  const { seconds, weight, partial, strict, shuffled, unit } = stored;
   const key = await open(stored._sealed);
   noteMarking(writer, stored, key);
   return {
@@ -205,12 +229,7 @@ export async function writeQuestion(
     salt: key?.slice(key.lastIndexOf(":") + 1),
     explanation: await open(stored._explanation),
     flag: await open(stored._flag),
-    seconds,
-    weight,
-    partial,
-    strict,
-    shuffled,
-    unit,
+    ...pickSettings(stored, FILED_SETTINGS),
     page,
     picture: picture && { file: await writer.addFile(picture._manifest, title), alt: picture.alt },
   };

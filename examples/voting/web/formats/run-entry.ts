@@ -8,7 +8,9 @@
 import * as v from "valibot";
 import type { Correction } from "../model/corrections";
 import { parseRightAnswers } from "../model/corrections";
-import { KINDS, LARGEST_COUNT, TITLE_CHARS } from "../rules/generated";
+import { KINDS, LARGEST_COUNT, MARKING_SETTINGS, TITLE_CHARS } from "../rules/generated";
+import type { SettingName } from "../rules/settings";
+import { getSetting, mapSettings, SETTING_NAMES } from "../rules/settings";
 import type { RunDocument } from "./collection";
 import { checkDocument, describePlace, FileReference } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
@@ -85,11 +87,12 @@ const RollEntry = describeObject(
     _column: v.strictObject({ of: v.nullable(Id), at: number }),
   },
 );
+/** Results keep a setting that today's limits would refuse. */
+const describeSetting = (name: SettingName): v.GenericSchema =>
+  ({ string: text, number, boolean: flag })[getSetting(name).type];
 const WORDING = { question: text, options: texts };
 const MARKING = {
-  weight: number,
-  partial: flag,
-  strict: flag,
+  ...mapSettings(MARKING_SETTINGS, describeSetting),
   right: texts,
   commitment: text,
   _sealed: KeyEntry,
@@ -104,15 +107,14 @@ const PollEntry = describeObject(
   },
   {
     ...MARKING,
+    ...mapSettings(SETTING_NAMES, describeSetting),
     _explanation: text,
     _flag: text,
     explanation: text,
     targets: texts,
-    unit: text,
     first: text,
     round: number,
     rules: number,
-    seconds: number,
     named: flag,
     shown: flag,
     _counts: mapTo(number),

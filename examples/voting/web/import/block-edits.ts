@@ -15,7 +15,8 @@ import { clearFlags, getFlagParts, sealFlag } from "../model/flags";
 import { loadReader } from "../model/question-reader";
 import { state } from "../model/server";
 import { sendThrottled, waitForTurn } from "../model/throttle";
-import { isChoice, QUESTION_CHARS } from "../rules/generated";
+import { isChoice, QUESTION_CHARS, TIMING_SETTINGS } from "../rules/generated";
+import { pickSettings } from "../rules/settings";
 import { describeExcessLength } from "../ui/text";
 import {
   addParts,
@@ -197,11 +198,17 @@ async function replaceBlock(outcome: ImportOutcome, block: Block, made: Block[])
  * file, or what was set in the form.
  */
 function fillFromOld(draft: Draft, old: EditedDraft): EditedDraft {
-  const { picture, shared, seconds, explanation, weight, shuffled } = old;
+  const { picture, shared, explanation } = old;
+  // The lines of an answer show these three, if they hold.
+  const { partial: _, strict: __, unit: ___, ...settings } = pickSettings(old);
   const given = Object.entries(draft).filter(([, value]) => value !== undefined);
-  const kept = { seconds, explanation, ...(!draft.picture && { picture, shared }) };
-  const marking = draft.kind === old.kind && { weight, shuffled };
-  const whole = { ...draft, ...kept, ...marking, ...Object.fromEntries(given) };
+  const kept = {
+    ...pickSettings(old, TIMING_SETTINGS),
+    explanation,
+    ...(!draft.picture && { picture, shared }),
+  };
+  const ofKind = draft.kind === old.kind && settings;
+  const whole = { ...draft, ...kept, ...ofKind, ...Object.fromEntries(given) };
   if (draft.kind === "text" && old.accepted) return { ...old, question: draft.question };
   const rights = old.options.filter(({ right }) => right).map(({ text }) => text);
   const fits = rights.every((text) => draft.options.some((one) => one.text === text));

@@ -2,6 +2,7 @@
 // source lines of its question, and says which text it has taken out of the class's sight.
 
 import type { Accounted } from "/ftweb/questions.js";
+import { storeSettings } from "../rules/settings";
 
 export type Correction = "written" | "options" | "first" | "last";
 
@@ -170,10 +171,11 @@ function askAsWritten(draft: Draft, source: QuestionSource): Corrected {
   const typed = isOwnKey && isKeyAsRead ? keyLines.map((one) => one.text.trim()) : [];
   const known = stripMarkup(draft.explanation ?? "");
   const key = (typed.length > 0 ? typed : read).filter((one) => !known.includes(stripMarkup(one)));
-  const { seconds, weight, picture, explanation } = draft;
+  const { picture, explanation } = draft;
+  const settings = storeSettings({ ...draft, kind: "text" });
   const question = [text, ...parts.values()].join("\n");
   const written = moveToExplanation(
-    { kind: "text", question, options: [], seconds, weight, picture, explanation },
+    { kind: "text", question, options: [], ...settings, picture, explanation },
     key,
   );
   if (isOrderTelling(draft, parts)) return { ...written, leak: "order" };

@@ -3,9 +3,10 @@
 
 import { listAccepted } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
+import { PART_DEFAULTS } from "../model/correction-times";
 import { parseRightAnswers } from "../model/corrections";
 import type { Collection, LessonDocument, QuestionVersion } from "../formats/collection";
-import { isTyped, SETTINGS } from "../rules/generated";
+import { isTyped } from "../rules/generated";
 
 export type Open = Collection["open"];
 export type Keyed = QuestionVersion & { right: string[] };
@@ -41,7 +42,7 @@ export const isKeyPart = (part: string): boolean => part === "key" || isAnswerPa
 export function readPart(version: Keyed, part: string): unknown {
   if (isAnswerPart(part)) return version.right.includes(part.slice(1));
   if (part === "key") return isTyped(version) ? version.right[0] : version.right;
-  return Reflect.get(version, part) ?? Reflect.get(SETTINGS, part);
+  return Reflect.get(version, part) ?? Reflect.get(PART_DEFAULTS, part);
 }
 
 export const hasSamePart = (one: Keyed, other: Keyed, part: string): boolean =>
@@ -64,6 +65,6 @@ export function copyPart<Version extends Keyed>(to: Version, from: Keyed, part: 
 /** Lists the parts that a correction can change, and in which two versions differ. */
 export function listChangedParts(before: Keyed, after: Keyed): string[] {
   const further = isTyped(after) ? [...before.right.slice(1), ...after.right.slice(1)] : [];
-  const parts = new Set([...Object.keys(SETTINGS), "key", ...further.map((one) => `=${one}`)]);
+  const parts = new Set([...Object.keys(PART_DEFAULTS), "key", ...further.map((one) => `=${one}`)]);
   return [...parts].filter((part) => !hasSamePart(before, after, part));
 }

@@ -5,19 +5,19 @@
 import { listAccepted } from "/lib/marks.js";
 import { ownReader } from "../classes/runs";
 import { TICK } from "../model/amendments";
-import { getChangeTime, getSetting } from "../model/correction-times";
-import type { Setting } from "../model/correction-times";
+import { getChangeTime, getPart, PART_DEFAULTS } from "../model/correction-times";
+import type { Part } from "../model/correction-times";
 import type { Correction } from "../model/corrections";
 import { makeKey } from "../model/keys";
 import { connection } from "../model/server";
 import type { Collection, RunDocument } from "../formats/collection";
-import { isTyped, SETTINGS } from "../rules/generated";
+import { isTyped } from "../rules/generated";
 import { toCanonicalJson } from "./ids";
 
-const NAMES = Object.keys(SETTINGS) as Setting[];
+const NAMES = Object.keys(PART_DEFAULTS) as Part[];
 
 const describe = (correction: Correction): string =>
-  toCanonicalJson([NAMES.map((name) => getSetting(correction, name)), correction.right]);
+  toCanonicalJson([NAMES.map((name) => getPart(correction, name)), correction.right]);
 
 /** Returns what two corrections say together. Its key is still sealed as in the one it came from. */
 function joinParts(poll: Poll, earlier: Correction, later: Correction): Correction {
@@ -30,7 +30,7 @@ function joinParts(poll: Poll, earlier: Correction, later: Correction): Correcti
   const parts = Object.keys({ ...earlier.changed, ...later.changed });
   const joined = {
     ...pick("key"),
-    ...Object.fromEntries(NAMES.map((name) => [name, getSetting(pick(name), name)])),
+    ...Object.fromEntries(NAMES.map((name) => [name, getPart(pick(name), name)])),
     changed: Object.fromEntries(parts.map((part) => [part, getChangeTime(pick(part), part)])),
   };
   if (!isTyped(poll) || !joined.right) return joined;

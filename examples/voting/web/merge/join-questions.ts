@@ -9,6 +9,8 @@ import { addSalt, formatKey } from "../model/key-text";
 import { connection } from "../model/server";
 import { canShareBallots } from "../classes/column-sharing";
 import type { LessonEdit } from "../formats/collection";
+import { MEANING_SETTINGS } from "../rules/generated";
+import { storeSettings } from "../rules/settings";
 import {
   copyPart,
   hasSamePart,
@@ -37,19 +39,18 @@ interface OpenedQuestion {
 }
 
 /** What a key's meaning depends on. An edit of one of these may have made a whole new key. */
-const BALLOT = new Set(["kind", "options", "targets", "unit", "commitment"]);
+const BALLOT = new Set(["kind", "options", "targets", ...MEANING_SETTINGS, "commitment"]);
 
 /** The server tidies the spaces in a text. */
 export const tidy = (text: string): string => text.normalize().replace(/\s+/g, " ").trim();
 
 /** Returns all that is not sealed of a question. A key is known by its commitment. */
 export function describeQuestion(stored: Question): string {
-  const { question, options, targets = [], picture, weight = 1, unit = "", ...rest } = stored;
-  const { kind, seconds, commitment, page, partial, strict, shuffled, _explanation } = rest;
-  const texts = [[question, unit], options, targets].map((all) => all.map(tidy));
-  const switches = [partial, strict, shuffled, _explanation].map(Boolean);
+  const { kind, question, options, targets = [], picture, commitment, page, _explanation } = stored;
+  const texts = [[question], options, targets].map((all) => all.map(tidy));
   const shown = picture && [picture.alt, picture._manifest.sha256];
-  return toCanonicalJson([kind, texts, switches, weight, seconds, commitment, page, shown]);
+  const settings = storeSettings(stored);
+  return toCanonicalJson([kind, texts, settings, !!_explanation, commitment, page, shown]);
 }
 
 async function openQuestion(edited: EditedQuestion): Promise<OpenedQuestion> {

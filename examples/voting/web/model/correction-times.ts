@@ -2,17 +2,20 @@
 // question can be joined: a new key here, a new weight or one more accepted answer there.
 
 import { same } from "/lib/polls.js";
+import { MARKING_SETTINGS } from "../rules/generated";
+import { readSettings } from "../rules/settings";
+import type { MarkingSetting } from "../rules/settings";
 import { TICK } from "./amendments";
 import type { Correction } from "./corrections";
 
 /** The parts of a correction beside its key, with what each is if it is not given. */
-export const SETTINGS = { question: "", options: [], weight: 1, partial: false, strict: false };
-export type Setting = keyof typeof SETTINGS;
+export const PART_DEFAULTS = { question: "", options: [], ...readSettings({}, MARKING_SETTINGS) };
+export type Part = "question" | "options" | MarkingSetting;
 
-export const getSetting = (correction: Correction, name: Setting): unknown =>
-  correction[name] ?? SETTINGS[name];
+export const getPart = (correction: Correction, name: Part): unknown =>
+  correction[name] ?? PART_DEFAULTS[name];
 
-/** Returns when a setting, the `key`, or `=` and an accepted answer was last changed. */
+/** Returns when such a part, the `key`, or `=` and an accepted answer was last changed. */
 export const getChangeTime = ({ changed = {} }: Correction, part: string): number =>
   changed[part] ?? changed["all"] ?? 0;
 
@@ -30,10 +33,10 @@ export function stampCorrection(
   const answers = [...before, ...after].filter(
     (one) => before.includes(one) !== after.includes(one),
   );
-  const settings = (Object.keys(SETTINGS) as Setting[]).filter(
-    (name) => !same(getSetting(poll, name), getSetting({ ...poll, ...correction }, name)),
+  const plain = (Object.keys(PART_DEFAULTS) as Part[]).filter(
+    (name) => !same(getPart(poll, name), getPart({ ...poll, ...correction }, name)),
   );
-  const parts = [...settings, ...answers.map((one) => `=${one}`)];
+  const parts = [...plain, ...answers.map((one) => `=${one}`)];
   if (!same(before, after)) parts.push("key");
   const changed = earlier.value?.changed ?? { all: earlier.at };
   const stamp = (part: string): number =>

@@ -1,6 +1,7 @@
 // Applies a teacher's corrections and the right answers to a run before it is marked. Its ballots
 // never change.
 
+import type { MarkingSetting } from "../rules/settings";
 import { listRounds } from "./rounds";
 
 /**
@@ -9,7 +10,7 @@ import { listRounds } from "./rounds";
  */
 export type Correction = Pick<
   Poll,
-  "question" | "options" | "weight" | "partial" | "strict" | "commitment" | "_sealed" | "right"
+  "question" | "options" | MarkingSetting | "commitment" | "_sealed" | "right"
 > & {
   /** When each part was changed (correction-times.ts). */
   changed?: Record<string, number>;

@@ -1,6 +1,7 @@
 // Turns what the teacher wrote into the members of a message, and a stored question into a draft.
 
 import { t } from "/lib/words.js";
+import { pickSettings } from "../rules/settings";
 import { parseRightAnswers } from "./corrections";
 import { splitOffKey, mergeKey } from "./draft-key";
 import { needsOrder } from "./fields";
@@ -52,8 +53,7 @@ function hasVotes(stored: Question | undefined): boolean {
 
 /** Returns the members that a draft, a message and a stored question have alike. */
 function pickCommonMembers(one: Draft | Question): Omit<Draft, "options"> {
-  const { kind, question, seconds, weight, partial, unit, strict, shuffled } = one;
-  return { kind, question, seconds, weight, partial, unit, strict, shuffled };
+  return { kind: one.kind, question: one.question, ...pickSettings(one) };
 }
 
 const dropUndefined = (members: object): object =>

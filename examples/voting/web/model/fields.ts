@@ -2,7 +2,25 @@
 // options, and what was typed for another kind of question.
 
 import { refersToOptions } from "/ftweb/answers.js";
-import { canBeMarkedByHand, hasOptions, isArranged, isChoice, OPTIONS } from "../rules/generated";
+import {
+  canBeMarkedByHand,
+  hasOptions,
+  isArranged,
+  isChoice,
+  MARKING_SETTINGS,
+  needsKey,
+  OPTIONS,
+  takesVotes,
+} from "../rules/generated";
+import type { NumberSetting } from "../rules/settings";
+import {
+  listSettingsOfType,
+  mapSettings,
+  readSettings,
+  SETTING_NAMES,
+  storeSettings,
+  takesSetting,
+} from "../rules/settings";
 import { formatRange, readRange } from "./ranges";
 
 export type Option = Draft["options"][number];
@@ -13,26 +31,25 @@ export type Option = Draft["options"][number];
  */
 export type EditedDraft = Draft & { shared?: string | undefined };
 
-export interface Fields extends Omit<EditedDraft, "seconds" | "weight"> {
+/** A setting that is a number is here as it was typed. */
+export interface Fields extends Omit<EditedDraft, NumberSetting>, Record<NumberSetting, string> {
   low: string;
   /** A file can label the three middle steps of a rating. The form keeps them. */
   middle: Option[];
   high: string;
-  seconds: string;
-  weight: string;
   leftOut: boolean;
   /** The right numbers, as typed. */
   ranges: string[][];
 }
 
-export const canShuffle = (kind: Kind): boolean => isChoice({ kind }) || kind === "ranking";
 /** Whether an option such as "All of the above" needs the others to stay in their order. */
 export const needsOrder = (options: Option[]): boolean =>
   options.some(({ text }) => refersToOptions(text));
-export const hasParts = (kind: Kind): boolean => kind === "multiple" || isArranged({ kind });
 export const isQuiz = (draft: Draft): boolean =>
   isArranged(draft) || !!draft.accepted?.length || draft.options.some(({ right }) => right);
 export const makeOption = (text: string): Option => ({ text, right: false });
+
+const NUMBER_SETTINGS = listSettingsOfType("number") as NumberSetting[];
 
 /** Adds empty options, so that there is always one to type into. */
 export function addSpareOption(options: Option[]): Option[] {
@@ -43,6 +60,7 @@ export function addSpareOption(options: Option[]): Option[] {
 export function draftToFields(draft: EditedDraft): Fields {
   const steps = draft.kind === "rating" ? draft.options : [];
   const numbers = draft.kind === "number" ? (draft.accepted ?? []) : [];
+  const settings = readSettings({ ...draft, weight: draft.weight || undefined });
   return {
     ...draft,
     accepted: draft.kind === "short" ? draft.accepted : [],
@@ -51,45 +69,43 @@ export function draftToFields(draft: EditedDraft): Fields {
     low: steps[0]?.text ?? "",
     middle: steps.slice(1, -1),
     high: steps.at(-1)?.text ?? "",
-    seconds: String(draft.seconds ?? ""),
-    weight: String(draft.weight || 1),
+    ...mapSettings(NUMBER_SETTINGS, (name) => String(settings[name] ?? "")),
     leftOut: draft.weight === 0,
   };
 }
 
 export function fieldsToDraft(fields: Fields): EditedDraft {
   const { kind, question, picture, shared } = fields;
-  const seconds = (kind !== "slide" && Number(fields.seconds)) || undefined;
-  const draft = {
-    kind,
-    question,
-    options: readOptions(fields),
-    seconds,
-    picture,
-    shared,
-    ...readExtraFields(fields),
-  };
-  if (!isQuiz(draft) && !canBeMarkedByHand(draft)) return draft;
-  const weight = fields.leftOut ? 0 : Number(fields.weight || 1);
-  return { ...draft, weight, partial: hasParts(kind) && !!fields.partial };
+  const options = readOptions(fields);
+  const draft = { kind, question, options, picture, shared, ...readExtraFields(fields) };
+  const isMarked = isQuiz(draft) || needsKey(draft) || canBeMarkedByHand(draft);
+  return { ...draft, ...readSettingFields(fields, isMarked) };
+}
+
+function readSettingFields(fields: Fields, isMarked: boolean): QuestionSettings {
+  const numbers = mapSettings(NUMBER_SETTINGS, (name) => (fields[name] ? +fields[name] : null));
+  const hidden: readonly string[] = isMarked ? [] : MARKING_SETTINGS;
+  const names = SETTING_NAMES.filter((name) => !hidden.includes(name));
+  const given = { ...fields, ...numbers, ...(fields.leftOut && { weight: 0 }) };
+  // Once the teacher has switched it off, a question does not become strict by itself.
+  const isLenient = isMarked && takesSetting(fields, "strict") && fields.strict === false;
+  return { ...storeSettings(given, names), ...(isLenient && { strict: false }) };
 }
 
 const dropBlankTexts = (texts: string[] = []): string[] =>
   texts.map((one) => one.trim()).filter(Boolean);
 
 function readExtraFields(fields: Fields): Partial<Draft> {
-  const { kind, strict, unit = "" } = fields;
+  const { kind, unit = "" } = fields;
   // What is no number yet stays in the draft as typed. The form does not save it.
   const numbers = fields.ranges.map(
     (one) => readRange(one, unit).range || dropBlankTexts(one).join("±"),
   );
   return {
-    ...(kind === "short" && { accepted: dropBlankTexts(fields.accepted), strict }),
-    ...(kind === "number" && { accepted: dropBlankTexts(numbers), unit: unit.trim() }),
-    ...(kind === "number" && numbers.some(Boolean) && { strict }),
+    ...(kind === "short" && { accepted: dropBlankTexts(fields.accepted) }),
+    ...(kind === "number" && { accepted: dropBlankTexts(numbers) }),
     ...(kind === "matching" && { distractors: dropBlankTexts(fields.distractors) }),
-    shuffled: (canShuffle(kind) && fields.shuffled) || undefined,
-    explanation: (kind !== "slide" && fields.explanation?.trim()) || undefined,
+    explanation: (takesVotes(fields) && fields.explanation?.trim()) || undefined,
   };
 }
 

@@ -13,7 +13,8 @@ import { makeKey } from "../model/keys";
 import type { Key } from "../model/keys";
 import { isRevealed } from "../model/rounds";
 import { connection, send, state } from "../model/server";
-import { ACCEPTED_ANSWERS } from "../rules/generated";
+import { ACCEPTED_ANSWERS, MARKING_SETTINGS } from "../rules/generated";
+import { pickSettings } from "../rules/settings";
 
 /** The poll to correct. Without `run`, it is the lesson's, and that of its class in progress. */
 export interface CorrectionTarget {
@@ -66,6 +67,7 @@ async function storeCorrection(
     const correction = {
       strict: !!poll.strict,
       ...typed,
+      ...pickSettings({ ...poll, ...typed }, MARKING_SETTINGS),
       ...key,
       ...(made && { right: parseRightAnswers(made.opened) }),
     };

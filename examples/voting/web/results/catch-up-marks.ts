@@ -9,8 +9,10 @@ import { getBallot, listMarkedRounds } from "/lib/marks.js";
 import { canShareBallots } from "../classes/column-sharing";
 import { copyJson } from "../model/copy";
 import { readAmendments } from "../model/amendments";
+import { MARKING_SETTINGS } from "../rules/generated";
 import { attendees, createIdFinder, resolveMergedId } from "../rules/roll";
 import type { Attendee, StudentList } from "../rules/roll";
+import { readSettings } from "../rules/settings";
 
 declare global {
   interface Seat {
@@ -123,8 +125,9 @@ export function copyMarking(catchUp: ArchivedRun, original: ArchivedRun): Archiv
     const { right: _, unrevealed: __, rules: ___, ...unmarked } = asked;
     const poll = original.polls[id];
     if (!poll?.right || !canShareBallots(asked, poll)) return [id, unmarked];
-    const { right, weight = 1, partial = false, strict = false, rules } = poll;
-    return [id, Object.assign(unmarked, { right, weight, partial, strict }, rules && { rules })];
+    const { right, rules } = poll;
+    const marking = { right, ...readSettings(poll, MARKING_SETTINGS) };
+    return [id, Object.assign(unmarked, marking, rules && { rules })];
   });
   return { ...catchUp, polls: Object.fromEntries(polls) };
 }

@@ -18,7 +18,8 @@ import { numberQuestions } from "../model/rounds";
 import { canShareBallots } from "../classes/column-sharing";
 import { hasAnswered } from "./catch-up-marks";
 import { toColumnKey } from "../classes/column-keys";
-import { canBeMarkedByHand, isArranged } from "../rules/generated";
+import { canBeMarkedByHand, isArranged, MARKING_SETTINGS } from "../rules/generated";
+import { readSettings } from "../rules/settings";
 
 declare global {
   interface Run {
@@ -132,13 +133,11 @@ function prepareSitting(
 }
 
 function readMarking(poll: Poll): unknown {
-  const { named, right = [], weight = 1, partial, strict, rules } = poll;
+  const { named, right = [], rules } = poll;
   return [
     !!named,
     isArranged(poll) ? right : [...right].sort(),
-    weight,
-    !!partial,
-    !!strict,
+    readSettings(poll, MARKING_SETTINGS),
     rules,
   ];
 }

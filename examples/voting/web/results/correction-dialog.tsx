@@ -9,7 +9,6 @@ import { parseRightAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { toOneLine } from "../model/draft-key";
 import { isAnyMoved } from "../rules/corrections";
-import { hasParts } from "../model/fields";
 import { formatKey } from "../model/key-text";
 import { formatRange, readRange } from "../model/ranges";
 import {
@@ -23,6 +22,7 @@ import {
   OPTION_CHARS,
   QUESTION_CHARS,
 } from "../rules/generated";
+import { takesSetting } from "../rules/settings";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";
 import { ToleratedHint } from "./accept-answer";
@@ -159,7 +159,7 @@ function CorrectionFields({ poll, others }: { poll: Poll; others: OtherClass[] }
             />
           </label>
           <Checkbox name="out" on={poll.weight === 0} label={t("remarkLeftOut")} />
-          {hasParts(poll.kind) && (
+          {takesSetting(poll, "partial") && (
             <Checkbox name="partial" on={!!poll.partial} label={t("remarkPartial")} />
           )}
         </>

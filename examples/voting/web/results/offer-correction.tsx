@@ -7,7 +7,8 @@ import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
 import { mergeKey } from "../model/draft-key";
 import type { SealedDraft } from "../model/drafts";
-import { canBeMarkedByHand, isChoice } from "../rules/generated";
+import { canBeMarkedByHand, isChoice, MARKING_SETTINGS } from "../rules/generated";
+import { readSettings } from "../rules/settings";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
 import type { CorrectionTarget } from "./apply-correction";
@@ -121,8 +122,8 @@ export async function offerEditedKey(
   if (isOnlyMoved || hasSameMarking(old, after)) return;
   // An edit may make another question of it. So classes are compared with its new wording, and keep
   // their own.
-  const { right = [], weight = 1, partial = false, strict = false } = old;
-  const source = { id, poll: { ...after, right, weight, partial, strict } };
+  const marking = { right: old.right ?? [], ...readSettings(old, MARKING_SETTINGS) };
+  const source = { id, poll: { ...after, ...marking } };
   const others = await listUncorrected(source, after);
   if (others.length > 0) await askForClasses(others, source.poll, after);
 }

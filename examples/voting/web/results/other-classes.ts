@@ -9,7 +9,14 @@ import type { RunSummary } from "../classes/runs";
 import { parseRightAnswers } from "../model/corrections";
 import { openKey } from "../model/keys";
 import { state } from "../model/server";
-import { canBeMarkedByHand, isChoice, isTyped } from "../rules/generated";
+import {
+  canBeMarkedByHand,
+  isChoice,
+  isTyped,
+  MARKING_SETTINGS,
+  MEANING_SETTINGS,
+} from "../rules/generated";
+import { mapSettings, pickSettings, readSettings } from "../rules/settings";
 import { isArchived, sendCorrection } from "./apply-correction";
 import type { CorrectionTarget } from "./apply-correction";
 import { isCatchUpRun } from "./catch-up-marks";
@@ -63,7 +70,7 @@ export const hasSameBallots = (one: Question, other: Question): boolean =>
   one.kind === other.kind &&
   same(one.options, other.options) &&
   same(one.targets ?? [], other.targets ?? []) &&
-  (one.unit ?? "") === (other.unit ?? "");
+  same(readSettings(one, MEANING_SETTINGS), readSettings(other, MEANING_SETTINGS));
 
 function compareQuestion(poll: Poll, target: CorrectionTarget): Omit<OtherClass, "id" | "label"> {
   const theirs = target.poll;
@@ -132,11 +139,9 @@ export async function listOtherClasses(source: CorrectionTarget): Promise<OtherC
   return (await Promise.all(found)).flat();
 }
 
-const readMarking = ({ right = [], weight = 1, partial = false, strict = false }: Poll) => ({
-  right,
-  weight,
-  partial,
-  strict,
+const readMarking = (poll: Poll) => ({
+  right: poll.right ?? [],
+  ...readSettings(poll, MARKING_SETTINGS),
 });
 
 /** Whether a weight means anything: the question has a key, or is marked by hand. */
@@ -162,14 +167,15 @@ function repeatAccepted(before: string[], after: string[], theirs: string[]): st
 /** Returns a class's question as it is after the change from `before` to `after`. */
 export function repeatCorrection(before: Poll, after: Poll, theirs: Poll): Poll {
   const [was, is, own] = [readMarking(before), readMarking(after), readMarking(theirs)];
+  const settings = mapSettings(MARKING_SETTINGS, (name) =>
+    repeatChange(was[name], is[name], own[name]),
+  );
   return {
     ...theirs,
     question: repeatChange(before.question, after.question, theirs.question),
     options: after.options,
     right: (isTyped(theirs) ? repeatAccepted : repeatChange)(was.right, is.right, own.right),
-    weight: repeatChange(was.weight, is.weight, own.weight),
-    partial: repeatChange(was.partial, is.partial, own.partial),
-    strict: repeatChange(was.strict, is.strict, own.strict),
+    ...pickSettings(settings),
   };
 }
 
