@@ -9,6 +9,7 @@ import zipfile
 
 import pytest
 
+from ftweb.bridge.base.absent import find_absent_files
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.testing import play
 from tests.examples.conftest import EXAMPLES, refused
@@ -18,7 +19,7 @@ VOTING = EXAMPLES / "voting"
 
 def generate(app, *flags):
     """Run the generator without site-packages, as a teacher's own Python would."""
-    command = [sys.executable, "-S", app / "generate.py", *flags]
+    command = [sys.executable, "-S", app / "web" / "generate.py", *flags]
     return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
@@ -44,6 +45,7 @@ def test_the_generated_files_are_current():
 def test_no_tab_loads_the_generator():
     with zipfile.ZipFile(io.BytesIO(make_bundle(VOTING).tab_data)) as bundle:
         assert not [name for name in bundle.namelist() if name.endswith("generate.py")]
+    assert find_absent_files(VOTING) == ()
 
 
 def test_a_changed_limit_reaches_both_pages(copy):

@@ -1,4 +1,4 @@
-"""The kinds of question, and their traits. After a change, run ``generate.py``.
+"""The kinds of question, and their traits. After a change, run ``web/generate.py``.
 
 Code asks for a trait instead of listing kinds: ``poll["kind"] in WRITTEN`` in Python, and
 ``isWritten(poll)`` on the pages. ``settings.py`` says which kinds take which setting.

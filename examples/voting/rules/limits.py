@@ -1,4 +1,4 @@
-"""The limits that both the server and the pages know. After a change, run ``generate.py``.
+"""The limits that both the server and the pages know. After a change, run ``web/generate.py``.
 
 Lowering one deletes nothing: lessons and results that exceed it still open, and can be asked.
 """

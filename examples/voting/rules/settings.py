@@ -1,4 +1,4 @@
-"""The plain settings of a question. After a change, run ``generate.py``.
+"""The plain settings of a question. After a change, run ``web/generate.py``.
 
 A row is all that messages, the state, corrections, lesson files, term files and merging need. A
 question has a member for each setting that its kind takes and that differs from its default. Phones

@@ -1,6 +1,6 @@
-"""Writes the pages' copy of the limits, kinds and settings in ``rules/``.
+"""Writes the pages' copy of the limits, kinds and settings in the server's ``rules/``.
 
-Run ``python generate.py`` after a change there, and then build the presenter's page. ``--check``
+Run ``python web/generate.py`` after a change there, and then build the presenter's page. ``--check``
 only compares. This needs nothing but Python, and no tab loads it.
 """
 
@@ -13,14 +13,17 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Final, get_args
 
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
+
 from rules import kinds, limits
 from rules.settings import SETTINGS, Effect, Setting, list_settings
 
-PHONE: Final = Path(__file__).parent / "pages" / "lib" / "generated.js"
-PRESENTER: Final = Path(__file__).parent / "web" / "rules" / "generated.ts"
+APP: Final = Path(__file__).resolve().parent.parent
+PHONE: Final = APP / "pages" / "lib" / "generated.js"
+PRESENTER: Final = APP / "web" / "rules" / "generated.ts"
 
 HEAD: Final = (
-    "// Written by generate.py from rules/limits.py, kinds.py and settings.py: do not edit."
+    "// Written by web/generate.py from rules/limits.py, kinds.py and settings.py: do not edit."
 )
 WIDTH: Final = 100
 """Prettier's, so that it leaves the files as they are."""
@@ -75,7 +78,7 @@ def _list_other_members() -> list[str]:
 def list_phone_imports() -> set[str]:
     """Return the names that files under ``pages/`` import, so that a phone loads no others."""
     pattern = r'import \{([^}]*)\} from "[^"]*/generated\.js"'
-    paths = [path for path in PHONE.parent.parent.rglob("*.js") if "built" not in path.parts[-2:]]
+    paths = [path for path in (APP / "pages").rglob("*.js") if "built" not in path.parts[-2:]]
     lists = [found for path in paths for found in re.findall(pattern, path.read_text("utf-8"))]
     return set(re.findall(r"\w+", " ".join(lists)))
 

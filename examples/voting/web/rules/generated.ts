@@ -1,4 +1,4 @@
-// Written by generate.py from rules/limits.py, kinds.py and settings.py: do not edit.
+// Written by web/generate.py from rules/limits.py, kinds.py and settings.py: do not edit.
 
 export const LESSONS = 500;
 export const LESSON_QUESTIONS = 50;
