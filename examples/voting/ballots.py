@@ -133,8 +133,11 @@ def cast(poll: Any, device_id: str, choice: str | list[str], unfinished: bool = 
 
 def hold_unfinished(poll: Any, device_id: str) -> None:
     """Make a device's next ballot wait for approval. What it has sent before stays public."""
+    approved = len(poll.get("_approved", ()))
     approve_public(poll, device_id)
     poll.setdefault("_held", {}).setdefault(device_id, UNFINISHED)
+    if len(poll["_approved"]) > approved:
+        recount(poll)  # others may have been waiting with the same answer
 
 
 def approve_public(poll: Any, device_id: str) -> None:

@@ -33,6 +33,16 @@ def test_unfinished_text_waits_for_the_teacher_or_for_its_student(voting):
     assert count(voting, cloud) == {"sun": 1, "moon": 1, "sta": 1}
 
 
+def test_an_answer_that_stays_public_counts_for_all_who_wait_with_it(voting):
+    text = add(voting, kind="text", open=True)
+    voting.join("ben").send(vote(text, "sun") | UNFINISHED)
+    ada(voting).send(vote(text, "sun"))
+    ada(voting).send(vote(text, "sunn") | UNFINISHED)
+    assert count(voting, text) == {"sun": 1}
+    voting.join("ben").send(withdraw(text))
+    assert voting.state["polls"][text]["counts"] == {}
+
+
 def test_a_device_that_the_teacher_holds_back_stays_so(voting):
     text = add(voting, kind="text", open=True)
     ada(voting).send(vote(text, "rude"))
