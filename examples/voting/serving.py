@@ -106,14 +106,7 @@ def ask(state: Any, poll_id: str, *, timed: bool = True) -> Reply:
         runs.check_room(server)
         # ftweb 1.1 saved lessons without the note, so the first question looks at all.
         lessons.note_maths(state, [poll_id] if state["polls"] and not timed else None)
-        question = state["_questions"][poll_id].copy()
-        # Fixed from here on: an anonymous poll never gets names afterwards.
-        named = lessons.is_named(state, poll_id)
-        box = {"counts": {}, "voters": 0, "_of": {}, **get_rules(question["kind"])}
-        is_marked = "commitment" in question or lessons.is_marked_by_hand(state, poll_id)
-        if is_marked or question["kind"] in SOLVED:
-            box["_counts"] = {}
-        state["polls"][poll_id] = {**question, **box, "named": named, "shown": False}
+        state["polls"][poll_id] = make_poll(state, poll_id)
     poll = state["polls"][poll_id]
     if "right" in poll:
         raise Refusal("revealed", "The class has seen the right answer already.")
@@ -131,6 +124,18 @@ def ask(state: Any, poll_id: str, *, timed: bool = True) -> Reply:
     apply_moderation(state, poll)
     status = "closed" if poll["kind"] == "slide" else "open"
     return lessons.update(server, state, poll_id, status=status)
+
+
+def make_poll(state: Any, poll_id: str) -> dict[str, Any]:
+    """Return a question's poll, without ballots or a status, as ``web/rules/serving.ts`` does."""
+    question = state["_questions"][poll_id].copy()
+    # Fixed from here on: an anonymous poll never gets names afterwards.
+    named = lessons.is_named(state, poll_id)
+    box = {"counts": {}, "voters": 0, "_of": {}, **get_rules(question["kind"])}
+    is_marked = "commitment" in question or lessons.is_marked_by_hand(state, poll_id)
+    if is_marked or question["kind"] in SOLVED:
+        box["_counts"] = {}
+    return {**question, **box, "named": named, "shown": False}
 
 
 def apply_moderation(state: Any, poll: Any) -> None:
