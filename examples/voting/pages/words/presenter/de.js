@@ -1,3 +1,5 @@
+import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT } from "../../lib/generated.js";
+
 export default {
   advice: "Lasst alle Seiten offen. Damit andere beitreten können, starte ftweb auf dem Laptop neu.",
   // Presenting
@@ -307,7 +309,7 @@ export default {
   read_noOptions: "Keine Optionen gefunden, daher wird frei geantwortet.",
   read_sameOptions: "Zwei Optionen waren gleich. Eine wurde behalten.",
   read_missingPicture: "Das Bild fehlt. Wähle auch „{}“, oder füge es im Editor ein.",
-  read_badTime: "Die Zeit „{}“ wurde weggelassen. Ein Zeitlimit geht von 5 bis 3600 Sekunden.",
+  read_badTime: `Die Zeit „{}“ wurde weggelassen. Ein Zeitlimit geht von ${LEAST_SECONDS} bis ${MOST_SECONDS} Sekunden.`,
   read_badKind: "Die Art „{}“ ist unbekannt oder passt nicht.",
   read_quote: "Ein Zitat wurde weggelassen, da es ein Tipp sein kann.",
   read_ignored: "Weggelassen: „{}“",
@@ -488,7 +490,7 @@ kind: rating
   saveLatest: "Letzte Stunde speichern",
   classWithoutName: "Klasse ohne Namen",
   createClass: "Neue Klasse",
-  read_badMarking: "Die Wertung „{}“ wurde weggelassen. Ein Gewicht reicht von 0 bis 10, und der Rest muss zur Art der Frage passen.",
+  read_badMarking: `Die Wertung „{}“ wurde weggelassen. Ein Gewicht reicht von 0 bis ${MOST_WEIGHT}, und der Rest muss zur Art der Frage passen.`,
   listTitle: "Teilnehmende hinzufügen",
   listAdd: "Hinzufügen",
   listPaste: "Namen einfügen, einen pro Zeile, oder Zellen",
@@ -598,7 +600,7 @@ kind: rating
   handoutsMany: "Eine Stunde hat bis zu {} Materialien.",
   linkAddress: "Webadresse",
   linkName: "Name (optional)",
-  bad_link: "Nötig ist eine http- oder https-Adresse mit bis zu 2.000 Zeichen.",
+  bad_link: `Nötig ist eine http- oder https-Adresse mit bis zu ${LINK_CHARS.toLocaleString("de")} Zeichen.`,
   enlargeSlide: "Vergrößern",
   askAfter: "Frage dahinter einfügen",
   afterSlide: "Welche Frage folgt auf Folie {}?",
@@ -1063,7 +1065,7 @@ kind: rating
   fact_fromOne: "Es ist unklar, wie diese Tabelle ihre Optionen zählt. Meint die Lösung 1 die erste Option?",
   fact_quotes: "Die Zitate unter den Fragen wurden weggelassen. Sind es Hinweise, die die Klasse nicht braucht?",
   fact_numbers: "Die Fragen dieser Datei sind nicht fortlaufend nummeriert. Sind alle da?",
-  fact_times: "Die Zeitlimits dieser Datei liegen nicht zwischen 5 und 3600 Sekunden. Die Fragen ohne Zeitlimit stellen?",
+  fact_times: `Die Zeitlimits dieser Datei liegen nicht zwischen ${LEAST_SECONDS} und ${MOST_SECONDS} Sekunden. Die Fragen ohne Zeitlimit stellen?`,
   fact_kinds: "Die Fragearten in dieser Datei sind unbekannt oder passen nicht. Sollen Optionen und Lösungen entscheiden?",
   fact_blanks:
     "Wörter in Klammern, fette oder unterstrichene Wörter wurden zu Lücken. Sind das die Lösungen?",

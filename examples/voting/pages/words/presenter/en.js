@@ -1,5 +1,7 @@
 // English omits the kit's and the server's own texts. de.js has the full list.
 
+import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT } from "../../lib/generated.js";
+
 export default {
   advice: "Keep all pages open. To let new people join, run ftweb on the laptop again.",
   // Presenting
@@ -267,7 +269,7 @@ export default {
   read_noOptions: "No options were found, so students write their answer.",
   read_sameOptions: "Two options were the same. One was kept.",
   read_missingPicture: "The picture is missing. Choose “{}” too, or add it in the editor.",
-  read_badTime: "The time “{}” was left out. A time limit is from 5 to 3600 seconds.",
+  read_badTime: `The time “{}” was left out. A time limit is from ${LEAST_SECONDS} to ${MOST_SECONDS} seconds.`,
   read_badKind: "The kind “{}” is unknown or does not fit.",
   read_quote: "A quote was left out, since it may be a hint.",
   read_ignored: "Left out: “{}”",
@@ -437,7 +439,7 @@ kind: rating
   saveLatest: "Save the latest lesson",
   classWithoutName: "Class without a name",
   createClass: "New class",
-  read_badMarking: "The marking “{}” was left out. A weight is from 0 to 10, and the rest must fit the kind of question.",
+  read_badMarking: `The marking “{}” was left out. A weight is from 0 to ${MOST_WEIGHT}, and the rest must fit the kind of question.`,
   listTitle: "Add students",
   listAdd: "Add",
   listPaste: "Paste names, one on each line, or cells",
@@ -547,7 +549,7 @@ kind: rating
   handoutsMany: "A lesson has up to {} handouts.",
   linkAddress: "Web address",
   linkName: "Name (optional)",
-  bad_link: "Give an http or https address of up to 2,000 characters.",
+  bad_link: `Give an http or https address of up to ${LINK_CHARS.toLocaleString("en")} characters.`,
   enlargeSlide: "Enlarge",
   askAfter: "Put a question after it",
   afterSlide: "Which question follows slide {}?",
@@ -993,7 +995,7 @@ kind: rating
   fact_fromOne: "It is unclear how this table counts its options. Does the right answer 1 mean the first option?",
   fact_quotes: "The quotes below the questions were left out. Are they hints, which the class does not need?",
   fact_numbers: "The questions in this file are not numbered in sequence. Are all of them here?",
-  fact_times: "This file’s time limits are not from 5 to 3600 seconds. Ask the questions without one?",
+  fact_times: `This file’s time limits are not from ${LEAST_SECONDS} to ${MOST_SECONDS} seconds. Ask the questions without one?`,
   fact_kinds: "The kinds of question that this file names are unknown or do not fit. Let the options and answers decide?",
   fact_blanks:
     "Words in brackets, bold or underlined were turned into blanks. Are they the answers?",

@@ -1,3 +1,5 @@
+import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT } from "../../lib/generated.js";
+
 export default {
   advice: "Hay que dejar todas las páginas abiertas. Para que entre más gente, reinicia ftweb en el portátil.",
   // Presenting
@@ -307,7 +309,7 @@ export default {
   read_noOptions: "No se encontraron opciones, así que se responde por escrito.",
   read_sameOptions: "Dos opciones eran iguales. Se conservó una.",
   read_missingPicture: "Falta la imagen. Elige también «{}», o añádela en el editor.",
-  read_badTime: "Se descartó el tiempo «{}». El límite va de 5 a 3600 segundos.",
+  read_badTime: `Se descartó el tiempo «{}». El límite va de ${LEAST_SECONDS} a ${MOST_SECONDS} segundos.`,
   read_badKind: "El tipo «{}» es desconocido o no encaja.",
   read_quote: "Se descartó una cita, porque puede ser una pista.",
   read_ignored: "Descartado: «{}»",
@@ -488,7 +490,7 @@ kind: rating
   saveLatest: "Guardar la última lección",
   classWithoutName: "Clase sin nombre",
   createClass: "Clase nueva",
-  read_badMarking: "Se omitió la puntuación «{}». El peso va de 0 a 10, y lo demás debe encajar con el tipo de pregunta.",
+  read_badMarking: `Se omitió la puntuación «{}». El peso va de 0 a ${MOST_WEIGHT}, y lo demás debe encajar con el tipo de pregunta.`,
   listTitle: "Añadir estudiantes",
   listAdd: "Añadir",
   listPaste: "Pega nombres, uno por línea, o celdas",
@@ -598,7 +600,7 @@ kind: rating
   handoutsMany: "Una lección tiene hasta {} materiales.",
   linkAddress: "Dirección web",
   linkName: "Nombre (opcional)",
-  bad_link: "Hace falta una dirección http o https de hasta 2000 caracteres.",
+  bad_link: `Hace falta una dirección http o https de hasta ${LINK_CHARS} caracteres.`,
   enlargeSlide: "Ampliar",
   askAfter: "Poner una pregunta después",
   afterSlide: "¿Qué pregunta sigue a la diapositiva {}?",
@@ -1063,7 +1065,7 @@ kind: rating
   fact_fromOne: "No está claro cómo cuenta esta tabla sus opciones. ¿La respuesta 1 es la primera opción?",
   fact_quotes: "Se omitieron las citas bajo las preguntas. ¿Son pistas que la clase no necesita?",
   fact_numbers: "Las preguntas de este archivo no tienen números consecutivos. ¿Están todas?",
-  fact_times: "Los límites de tiempo de este archivo no están entre 5 y 3600 segundos. ¿Hacer las preguntas sin límite?",
+  fact_times: `Los límites de tiempo de este archivo no están entre ${LEAST_SECONDS} y ${MOST_SECONDS} segundos. ¿Hacer las preguntas sin límite?`,
   fact_kinds: "Los tipos de pregunta de este archivo son desconocidos o no encajan. ¿Dejar que decidan las opciones y las respuestas?",
   fact_blanks:
     "Las palabras entre corchetes o paréntesis, en negrita o subrayadas se convirtieron en huecos. ¿Son las respuestas?",

@@ -1,3 +1,5 @@
+import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT } from "../../lib/generated.js";
+
 export default {
   advice: "Gardez toutes les pages ouvertes. Pour accueillir d’autres élèves, relancez ftweb sur l’ordinateur.",
   // Presenting
@@ -307,7 +309,7 @@ export default {
   read_noOptions: "Aucune option trouvée : la réponse est donc libre.",
   read_sameOptions: "Deux options étaient identiques. Une seule a été gardée.",
   read_missingPicture: "L’image manque. Choisissez aussi « {} », ou ajoutez-la dans l’éditeur.",
-  read_badTime: "La durée « {} » a été écartée. Une limite va de 5 à 3600 secondes.",
+  read_badTime: `La durée « {} » a été écartée. Une limite va de ${LEAST_SECONDS} à ${MOST_SECONDS} secondes.`,
   read_badKind: "Le type « {} » est inconnu ou ne convient pas.",
   read_quote: "Une citation a été écartée, car c’est peut-être un indice.",
   read_ignored: "Écarté : « {} »",
@@ -488,7 +490,7 @@ kind: rating
   saveLatest: "Enregistrer la dernière leçon",
   classWithoutName: "Classe sans nom",
   createClass: "Nouvelle classe",
-  read_badMarking: "Le barème « {} » a été omis. Un poids va de 0 à 10, et le reste doit convenir au type de question.",
+  read_badMarking: `Le barème « {} » a été omis. Un poids va de 0 à ${MOST_WEIGHT}, et le reste doit convenir au type de question.`,
   listTitle: "Ajouter des élèves",
   listAdd: "Ajouter",
   listPaste: "Collez des noms, un par ligne, ou des cellules",
@@ -599,7 +601,7 @@ kind: rating
   handoutsMany: "Une leçon a au plus {} documents.",
   linkAddress: "Adresse web",
   linkName: "Nom (facultatif)",
-  bad_link: "Indiquez une adresse http ou https de 2 000 caractères au plus.",
+  bad_link: `Indiquez une adresse http ou https de ${LINK_CHARS.toLocaleString("fr")} caractères au plus.`,
   enlargeSlide: "Agrandir",
   askAfter: "Placer une question après",
   afterSlide: "Quelle question suit la diapositive {} ?",
@@ -1065,7 +1067,7 @@ kind: rating
   fact_fromOne: "La façon dont ce tableau compte ses options n’est pas claire. La réponse 1 désigne-t-elle la première option ?",
   fact_quotes: "Les citations sous les questions ont été omises. Sont-elles des indices dont la classe n’a pas besoin ?",
   fact_numbers: "Les questions de ce fichier ne sont pas numérotées à la suite. Sont-elles toutes là ?",
-  fact_times: "Les durées de ce fichier ne sont pas comprises entre 5 et 3600 secondes. Poser les questions sans limite de temps ?",
+  fact_times: `Les durées de ce fichier ne sont pas comprises entre ${LEAST_SECONDS} et ${MOST_SECONDS} secondes. Poser les questions sans limite de temps ?`,
   fact_kinds: "Les types de question de ce fichier sont inconnus ou ne conviennent pas. Laisser les options et les réponses en décider ?",
   fact_blanks:
     "Des mots entre crochets ou parenthèses, en gras ou soulignés sont devenus des trous. Sont-ils les réponses ?",
