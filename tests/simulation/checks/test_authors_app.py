@@ -182,9 +182,10 @@ def test_the_voting_apps_invariants_hold() -> None:
 )
 @pytest.mark.release(part="planted")
 def test_a_broken_example_is_found(line: str, broken: str, invariant: str, tmp_path: Path) -> None:
-    sources = {path.name: path.read_text(encoding="utf-8") for path in VOTING.glob("*.py")}
+    sources = {path.relative_to(VOTING): path.read_text("utf-8") for path in VOTING.rglob("*.py")}
     assert any(line in text for text in sources.values())
     for name, text in sources.items():
+        (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(text.replace(line, broken), encoding="utf-8")
     summary = run_many(range(1, 21), app_dir=tmp_path)
     found = {result.violation.invariant for result in summary.violations if result.violation}
