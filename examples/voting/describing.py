@@ -14,6 +14,7 @@ from typing import Any, Final, NotRequired, TypedDict
 import ballots
 import lessons
 from people.roll import Roll, SchoolClass, get_roll, list_attendees
+from rules.kinds import WITH_OPTIONS
 
 from ftweb import Item, Part, PastRequest
 
@@ -401,7 +402,7 @@ def _name_answer(poll: Poll, choice: object) -> str:
         targets = {str(at): text for at, text in enumerate(poll.get("targets", ()))}
         pairs = zip(options, chosen, strict=False)
         return ", ".join(f"{option}: {targets.get(one, one)}" for option, one in pairs)
-    if poll["kind"] in ("single", "multiple", "ranking", "ordering"):
+    if poll["kind"] in WITH_OPTIONS:
         texts = dict(zip(ballots.option_ids(poll), options, strict=True))
         chosen = [texts.get(one) or one for one in chosen]
     return ", ".join(chosen)

@@ -87,8 +87,8 @@ const TICKED: KeyStyle = {
     options: options.map((text, at) => ({ text, right: right.includes(String(at)) })),
   }),
   find({ options }, texts) {
-    const places = texts.map((text) => options.indexOf(text));
-    return places.includes(-1) ? undefined : options.map((_, at) => places.includes(at));
+    const places = new Set(texts.map((text) => options.indexOf(text)));
+    return places.has(-1) ? undefined : options.map((_, at) => places.has(at));
   },
 };
 
