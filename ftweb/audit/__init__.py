@@ -9,6 +9,7 @@ users see.
 - :mod:`.auditor` follows with a state machine of its own, and runs the handlers. Start here.
 - :mod:`.route` finds the entries that lead to a state which the replica has got whole.
 - :mod:`.parts` divides a state into the *parts* that get a verdict each, such as lessons.
+- :mod:`.repeating` finds out whether a handler is to blame for a difference, and not a host.
 - :mod:`.ledger` holds the verdicts. It is a file beside the replica, so no host can write it.
 
 Nothing here does I/O. :mod:`ftweb.bridge.auditing` runs the auditor in a process of its own.

@@ -6,9 +6,10 @@
    disagree about it, whether the wrong entry has touched it or only something that it depends on.
 3. When the replica gets a state whole, the entries that lead there are checked (:mod:`.route`). If
    nobody has them, each part that has changed is "missed".
-4. A result may differ although nobody has lied: under another version of the app, or on a laptop
-   that is too slow. What changes then is "failed", and nobody is blamed. Nothing that a student can
-   type is such an excuse.
+4. A result may differ although nobody has lied: under another version of the app, on a laptop that
+   is too slow, or if its handler also differs between two runs here (:mod:`.repeating`). What
+   changes then is "failed", and nobody is blamed. Nothing that a student can type is such an excuse
+   for a repeatable handler.
 5. The signed results are dropped when a presenter's request does not fit them. Taking them would
    undo that request, which may have erased somebody's data.
 6. A part also differs if it builds on a source that does, however much later it begins.
@@ -34,6 +35,8 @@ from ftweb.app.state import patch, payload
 from ftweb.audit.jobs import Applied, AuditRound, Jump, Report, Resume, Term
 from ftweb.audit.ledger import Difference, Ledger, PartVerdict, SignedResults, Verdict, choose_worst
 from ftweb.audit.parts import AppParts, has_source_in, make_digest, read_carried
+from ftweb.audit.repeating.blame import RunTrials, find_apps_faults
+from ftweb.audit.repeating.messages import UnrepeatableHandler
 from ftweb.audit.route import (
     Departure,
     Stretch,
@@ -63,6 +66,7 @@ class Auditor:
     Args:
         bundle: the hash of the tabs' bundle of this version of the app.
         describe_file: returns the manifest of the file in which a bridge archives a value.
+        run_trials: tries a handler whose result differs; by default all count as repeatable.
         machine: an empty state machine; a simulator passes one with small limits.
     """
 
@@ -74,10 +78,12 @@ class Auditor:
         verifier: ProofVerifier,
         bundle: str,
         describe_file: Callable[[Json], Json],
+        run_trials: RunTrials = lambda _: [],
         machine: Machine | None = None,
     ) -> None:
         self._server, self._verifier, self._bundle = server, verifier, bundle
-        self._describe_file = describe_file
+        self._describe_file, self._run_trials = describe_file, run_trials
+        self._unrepeatable: dict[str, UnrepeatableHandler] = {}
         self._parts = AppParts(server)
         self._ledger = ledger
         self._stretches: deque[Stretch] = deque(maxlen=STRETCHES)
@@ -114,7 +120,10 @@ class Auditor:
             if self._signed is not None:
                 state, agenda = self._signed.machine.state, self._signed.machine.agenda
                 difference.signed = SignedResults(state=state, agenda=agenda.to_json())
-        return Report(ledger=self._ledger, done=done, lacks_after=lacks_after or 0)
+        unrepeatable, self._unrepeatable = list(self._unrepeatable.values()), {}
+        return Report(
+            ledger=self._ledger, done=done, lacks_after=lacks_after or 0, unrepeatable=unrepeatable
+        )
 
     def _make_rerun(self, machine: Machine) -> Rerun:
         return Rerun(self._server, machine, self._verifier)
@@ -306,6 +315,10 @@ class Auditor:
             own = await self._logged.recompute(command)
             if type(own) is commands.Request and own.error is not None:
                 return ""  # the words of an error vary with the versions of libraries
+        if handlers := await find_apps_faults(self._logged, command, finding, self._run_trials):
+            self._unrepeatable |= {handler.key: handler for handler in handlers}
+            self._begin_doubt("failed")
+            return ""
         return str(finding)
 
     def _begin_doubt(self, verdict: Verdict) -> None:

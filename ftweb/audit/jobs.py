@@ -5,6 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from ftweb.audit.ledger import Ledger, PartVerdict
+from ftweb.audit.repeating.messages import UnrepeatableHandler
 from ftweb.raft import Entry
 
 type Logs = dict[int, list[Entry]]
@@ -70,3 +71,5 @@ class Report(msgspec.Struct, frozen=True, kw_only=True):
     """How many of its events were handled. The next one is a jump, which needs more entries."""
     lacks_after: int = 0
     """The index after which it needs them."""
+    unrepeatable: list[UnrepeatableHandler] = []
+    """The handlers whose results could not be checked in this job."""

@@ -14,6 +14,7 @@ from ftweb.app.machine import archive
 from ftweb.bridge.base.app_in_bridge import ConfinedChecker
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.sealed_requests import RequestOpener
+from ftweb.bridge.base.unrepeatable import UnrepeatableHandlers
 from ftweb.bridge.replica.bootstrap import log_saved_state
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import FrameError
@@ -70,13 +71,23 @@ class Member(Listener):
         self.archive_changed = asyncio.Event()
         has_app = config.app_dir is not None
         start = prepare_startup(storage, records, keeper, has_app=has_app, continues=here.continues)
+        self.unrepeatable = UnrepeatableHandlers()
+        self._checker: ConfinedChecker | None = None
+        if config.checks is not None:
+            self._checker = ConfinedChecker(
+                config.checks,
+                verifier,
+                app_dir=config.app_dir,
+                found=self.unrepeatable,
+                load_saved=storage.load,
+            )
         self.replica = Replica(
             node_id=start.node_id,
             storage=start.storage,
             clock=_clock_of(loop),
             listener=self,
             settings=config.settings,
-            checker=None if config.checks is None else ConfinedChecker(config.checks, verifier),
+            checker=self._checker,
         )
         self.relay = BridgeRelay(
             info=here,
@@ -105,6 +116,8 @@ class Member(Listener):
     def close(self) -> None:
         """Stop the timers, close the links."""
         self.relay.close()
+        if self._checker is not None:
+            self._checker.close()
 
     # --- the replica's listener: the relay, which can be made only after it --------------------
 

@@ -122,7 +122,7 @@ class Web:
         tab = self._space.guard(self._tab)
         app: App = Front(own=own, tab=tab, assets=assets, serves_http=config.serves_http)
         if playground is not None:
-            app = playground.wrap(app, assets, member.replica.machine)
+            app = playground.wrap(app, assets, member.replica)
         self.app = SecurityMiddleware(refuse_outdated_bridges(app), hosts)
 
     def _list_health_routes(self, health: Health, metrics: list[Route]) -> list[Route]:

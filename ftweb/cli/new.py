@@ -17,7 +17,7 @@ import click
 
 from ftweb.app.api.server import check_name
 from ftweb.app.disk.path_list import ONLY, PART_OF_APP
-from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, README
+from ftweb.bridge.base.selection.rules import ALWAYS_UNLISTED, NOT_FOR_TABS, PYTEST_SETTINGS
 from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.bridge.pages.assets import find_runtime
 from ftweb.cli.builtin import built_in_apps
@@ -33,6 +33,12 @@ LIST_HEADING: Final = f"""\
 # Phones get what is listed here, and nothing else. Add each file or folder that the app reads.
 # A line with * leaves out what looks like data, such as a database or an export of marks.
 {ONLY}
+"""
+
+TEST_SETTINGS: Final = """\
+[pytest]
+# A test fails if it runs a handler that is not repeatable. With "warn" it only says so.
+ftweb_unrepeatable = error
 """
 
 
@@ -63,6 +69,7 @@ def create_app(directory: Path, template: str = ORIGIN) -> None:
         dirs_exist_ok=True,
     )
     write_list_of_files(directory)
+    (directory / PYTEST_SETTINGS).write_text(TEST_SETTINGS, "utf-8", newline="\n")
     if template == "typescript":
         shutil.copytree(Path(__file__).with_name("typescript"), directory, dirs_exist_ok=True)
         shutil.copy(find_runtime() / "ftweb.tgz", directory / "web")
@@ -78,7 +85,7 @@ def write_list_of_files(directory: Path) -> None:
     tops = {name.partition("/")[0] for name in list_folder(directory).files}
     lines = {
         f"{top}/*" if (directory / top).is_dir() else "*.py" if top.endswith(".py") else top
-        for top in tops - {NOT_FOR_TABS, README}
+        for top in tops - {NOT_FOR_TABS, *ALWAYS_UNLISTED}
     }
     text = LIST_HEADING + "".join(f"{line}\n" for line in sorted(lines | {"pages/*"}))
     (directory / PART_OF_APP).write_text(text, "utf-8", newline="\n")

@@ -6,9 +6,10 @@ itself. So its log is the truth, whatever the tabs say: one phone can pose as a 
 1. The bridge ends every dispute in the same way: it begins a new epoch from its own log. That
    deposes the host, and undoes any configuration or snapshot that it gave to others. Requests that
    only tabs have are run again (:mod:`ftweb.rejoin.recall`).
-2. The device that disagreed cannot be a member for BENCH_SECONDS, unless there is no other tab.
-3. A request or job that is disputed twice ends with ``not_repeatable``. Its handler probably
-   returns a different result each time, and would depose one host after another.
+2. The device that disagreed cannot be a member for BENCH_SECONDS, unless there is no other tab. It
+   is not blamed if the handler also differs between two runs on the laptop.
+3. Such a request or job ends with ``not_repeatable``, and so does any that is disputed twice. It
+   would depose one host after another.
 4. The relay does nothing on a tab's word alone. It answers nothing early, never adopts the tabs'
    epoch, and reruns even the requests that tabs say were refused.
 """
@@ -38,6 +39,8 @@ NOT_REPEATABLE: Final = Failure(code="not_repeatable", message=CODES["not_repeat
 
 OBJECTION_SECONDS: Final = 0.5
 """How long an objection waits: the bridge may yet refuse the same entry, and blame the host."""
+
+_OBJECTION: Final = DisputeError("it refuses the host's entries")
 
 
 class Disputes(Arbiter):
@@ -80,7 +83,7 @@ class Disputes(Arbiter):
         """Handle the objection of a tab that has refused an entry, and so cannot stay in this
         epoch."""
         if node_id in self._replica.node.configuration.members:
-            self._plan(OBJECTION_SECONDS, node_id, DisputeError("it refuses the host's entries"))
+            self._plan(OBJECTION_SECONDS, node_id, _OBJECTION)
 
     def _plan(self, seconds: float, node_id: str, error: DisputeError) -> None:
         if not self._alarm.is_set or self._loop.time() + seconds < self._alarm.due:
@@ -91,18 +94,21 @@ class Disputes(Arbiter):
         epoch, node_id, error = self._next
         if epoch != self._replica.epoch:
             return
-        _log.warning("Overruled node %a: %s.", node_id[:8], error)
-        connection = self._registry.with_node(node_id)
-        if connection is not None:
-            self._directory.ban(connection.device_id, BENCH_SECONDS)
+        checker = self._replica.checker
+        assert checker is not None
+        if not (error.is_apps_fault or (error is _OBJECTION and checker.has_run_unrepeatable())):
+            _log.warning("Overruled node %a: %s.", node_id[:8], error)
+            if (connection := self._registry.with_node(node_id)) is not None:
+                self._directory.ban(connection.device_id, BENCH_SECONDS)
         if error.command is not None:
             command = error.command
             key = (command.id, 0, 0) if isinstance(command, commands.Run) else _key(command)
-            if key in self._disputed:
+            if key in self._disputed and not error.is_apps_fault:
                 _log.error(
                     "That request is refused: its handler seems not to be repeatable. Use "
                     "server.time() and server.random, and sort sets (docs/strategies.md)."
                 )
+            if key in self._disputed or error.is_apps_fault:
                 if isinstance(command, commands.Run):
                     self._replica.runner.give_up({command.id: NOT_REPEATABLE})
                 else:

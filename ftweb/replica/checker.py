@@ -15,8 +15,8 @@ This is *active replication*, which an app can turn on.
 from __future__ import annotations
 
 import logging
-from collections.abc import Sequence
-from typing import Final, Protocol
+from collections.abc import Coroutine, Sequence
+from typing import Any, Final, Protocol
 
 import msgspec
 
@@ -36,13 +36,17 @@ OBJECTION: Final = "objection"
 
 class DisputeError(FrameError):
     """A leader sent something that this replica cannot confirm. ``command`` is the disputed
-    request or run, if any."""
+    request or run, if any. ``is_apps_fault``: its handler is known not to be repeatable."""
 
     def __init__(
-        self, message: str, command: commands.Request | commands.Run | None = None
+        self,
+        message: str,
+        command: commands.Request | commands.Run | None = None,
+        *,
+        is_apps_fault: bool = False,
     ) -> None:
         super().__init__(message)
-        self.command = command
+        self.command, self.is_apps_fault = command, is_apps_fault
 
 
 class Arbiter(Protocol):
@@ -121,10 +125,26 @@ class Checker:
                     copy.apply(entry.index, entry.data)
             head = Rerun(self._server, copy, self._verifier)
         for entry in entries:
-            finding = _run(head, entry) if entry.kind is EntryKind.COMMAND else None
-            if finding is not None and not self._is_excused(finding):
-                raise DisputeError(str(finding), finding.command)
+            if entry.kind is EntryKind.COMMAND:
+                _finish(head.apply(entry.index, entry.data, self._judge))
         self._head, self._head_index = head, entries[-1].index
+
+    async def _judge(
+        self, head: Rerun, command: commands.Command, finding: UnconfirmedResult
+    ) -> None:
+        if not self._is_excused(finding):
+            is_apps_fault = await self.is_apps_fault(head, command, finding)
+            raise DisputeError(str(finding), finding.command, is_apps_fault=is_apps_fault)
+
+    async def is_apps_fault(
+        self, head: Rerun, command: commands.Command, finding: UnconfirmedResult
+    ) -> bool:
+        """Whether an unrepeatable handler accounts for a finding. Only a bridge can tell."""
+        return False
+
+    def has_run_unrepeatable(self) -> bool:
+        """Whether one accounts for an objection to the latest entries. Only a bridge can tell."""
+        return False
 
     def _is_excused(self, finding: UnconfirmedResult) -> bool:
         """Whether the host gave the request up, and may be believed."""
@@ -143,11 +163,10 @@ def objection(refused: frames.Raft, own: str) -> frames.Raft:
     )
 
 
-def _run(head: Rerun, entry: Entry) -> UnconfirmedResult | None:
-    """Run the check synchronously. Active replication has no asynchronous handlers."""
+def _finish(check: Coroutine[Any, Any, object]) -> None:
+    """Run a check synchronously. Active replication has no asynchronous handlers."""
     try:
-        head.apply(entry.index, entry.data).send(None)
-    except StopIteration as done:
-        finding: UnconfirmedResult | None = done.value
-        return finding
+        check.send(None)
+    except StopIteration:
+        return
     raise AssertionError("a handler was awaited")

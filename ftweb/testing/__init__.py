@@ -28,7 +28,8 @@ def play(
 ) -> AbstractContextManager[Room]:
     """Run an app's handlers without a browser and without a network.
 
-    Use it in a ``with`` statement, which yields the :class:`~ftweb.testing.room.Room`.
+    Use it in a ``with`` statement, which yields the :class:`~ftweb.testing.room.Room`. At its end
+    the handlers that have run are checked to be repeatable, if ``ftweb run`` would check them.
 
     Args:
         app: the directory that holds ``app.py``, or a server.

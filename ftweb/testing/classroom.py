@@ -7,11 +7,11 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-from playwright.sync_api import BrowserContext, Page
+from playwright.sync_api import BrowserContext, Error, Page
 
 SECONDS = 30.0
 """The default timeout. It is long because a tab has to boot Python first."""
@@ -117,6 +117,14 @@ class Classroom:
         """Cut or restore a device's network. Used by :class:`Device`."""
         url = f"http://localhost:{self._started['port']}/ftweb/dev/cut"
         self._context.request.post(url, data={"device": host, "off": off, "dead": dead})
+
+    def _fetch_unrepeatable(self) -> list[str]:
+        """Ask ``ftweb dev`` which of the handlers that have run are not repeatable."""
+        url = f"http://localhost:{self._started['port']}/ftweb/dev/unrepeatable"
+        findings: list[str] = []
+        with suppress(Error):  # the test may have closed the browser
+            findings = self._context.request.get(url, timeout=0).json()
+        return findings
 
     # --- who hosts ------------------------------------------------------------------------------
 

@@ -2,7 +2,7 @@
 
 The host, the state machine, the sessions and what each device may see are the real ones. There is
 no network between them: what a handler did is committed at once. What a tab or a bridge would
-refuse is refused here too (:mod:`.tab`).
+refuse is refused here too (:mod:`.tab`), and handlers are checked as in class (:mod:`.repeats`).
 """
 
 from __future__ import annotations
@@ -42,6 +42,7 @@ from ftweb.protocol.live import channel_of
 from ftweb.relay.disputes import NOT_REPEATABLE
 from ftweb.relay.live.table import LiveTable
 from ftweb.testing.live import PlayedLive
+from ftweb.testing.repeats import PlayedLog
 from ftweb.testing.tab import Tab
 
 if TYPE_CHECKING:
@@ -186,6 +187,7 @@ class Room:
         if server.has_disk:
             self._machine.disk = self._await(prepare_disk(server))
             server = self._import()
+        self._log = PlayedLog(tab.app, server, self._machine)
         self._begin(server)
 
     def _now(self) -> int:
@@ -237,6 +239,7 @@ class Room:
         source = Source(
             client_id=_id(f"page {self._opened}"), device_id=_id(name), presenter=presenter
         )
+        self._log.add_sender(source)
         page = Page(self, source)
         self.pages.append(page)
         self.live_of[page] = PlayedLive(source, self._live, lambda: self._machine.agenda)
@@ -392,6 +395,7 @@ class Room:
 
     def _apply(self, command: commands.Command) -> list[Effect]:
         index = self._machine.applied_index + 1
+        self._log.add_entry(index, command)
         effects = self._machine.apply(index, command)
         self._host.applied(index, command)
         for effect in effects:
@@ -408,8 +412,10 @@ class Room:
 @contextmanager
 def open_room(app: Path | str | Server, state: Any, version: int) -> Iterator[Room]:
     """See :func:`ftweb.testing.play`."""
+    __tracebackhide__ = True
     with closing(Tab(app)) as tab:
-        yield Room(tab, state, version)
+        yield (room := Room(tab, state, version))
+    room._log.check()
 
 
 def _id(text: str) -> str:

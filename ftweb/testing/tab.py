@@ -82,14 +82,15 @@ class Tab:
         app: its directory, or a server; the imports of a server's module are not checked.
 
     Attributes:
+        app: the server, or the directory's absolute path.
         failures: gets the errors of tasks and callbacks that handlers have left behind.
     """
 
     def __init__(self, app: Path | str | Server) -> None:
         self.failures: list[RequestError] = []
         # The working directory changes while the app runs.
-        self._app = app if isinstance(app, Server) else Path(app).absolute()
-        self._folder = self._app if isinstance(self._app, Path) else None
+        self.app = app if isinstance(app, Server) else Path(app).absolute()
+        self._folder = self.app if isinstance(self.app, Path) else None
         self._lacks = make_missing_module_test(self._folder) if self._folder else None
         self._absent = find_absent_files(self._folder) if self._folder else ()
         if self._absent:  # pytest shows it beside a failure
@@ -136,20 +137,20 @@ class Tab:
         # `from time import sleep` may have been run before, in a module that is not imported again.
         spaces = (getattr(module, "__dict__", {}) for module in list(sys.modules.values()))
         self._sleepers = [space for space in spaces if space.get("sleep") is _REAL_SLEEP]
-        if isinstance(self._app, Server):
-            if self._app.has_disk and self._app.workspace is None:
+        if isinstance(self.app, Server):
+            if self.app.has_disk and self.app.workspace is None:
                 raise AppLoadError("Give play() the directory of an app that has a database.")
-            self._web = self._app.web is not None
-            return self._app
+            self._web = self.app.web is not None
+            return self.app
         frameworks.forget_models()
         token = _INSIDE.set(self)
         try:
             with self._stand_ins():
                 # The laptop reads the first content, which tabs lack.
-                absent = self._absent if outlined or not uses_disk(self._app) else ()
-                server = load_app(self._app, outlined=outlined, absent=absent)
+                absent = self._absent if outlined or not uses_disk(self.app) else ()
+                server = load_app(self.app, outlined=outlined, absent=absent)
         except AppLoadError as error:
-            if isinstance(error.__cause__, ModuleNotFoundError) and is_unfetched(self._app):
+            if isinstance(error.__cause__, ModuleNotFoundError) and is_unfetched(self.app):
                 hint = "Run `ftweb check` on the app once, to fetch what requirements.txt lists."
                 raise AppLoadError(f"{error.message}. {hint}") from error.__cause__
             raise

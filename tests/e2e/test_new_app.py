@@ -59,7 +59,7 @@ def build(app: Path) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-def passed(app: Path) -> str:
+def passed(app: Path, status: int = 0) -> str:
     """Run an app's own tests as its author would, and return pytest's output."""
     with sync_playwright() as playwright:
         path = find_chromium(playwright)  # may differ from Playwright's own
@@ -71,7 +71,7 @@ def passed(app: Path) -> str:
         text=True,
         env={key: value for key, value in os.environ.items() if not key.startswith("PYTEST")},
     )
-    assert done.returncode == 0, done.stdout
+    assert done.returncode == status, done.stdout
     return done.stdout
 
 
@@ -84,6 +84,15 @@ def app(tmp_path: Path) -> Path:
 
 def test_a_new_app_passes_its_tests(app: Path) -> None:
     assert "2 passed" in passed(app)
+
+
+def test_both_tests_of_a_new_app_fail_if_it_stores_the_order_of_a_set(app: Path) -> None:
+    source, line = (app / "app.py").read_text("utf-8"), '        state["hands"].append('
+    stored = '        state["names"] = list(set([name, "the teacher"]))\n'
+    (app / "app.py").write_text(source.replace(line, stored + line), "utf-8")
+    output = passed(app, status=1)
+    assert re.search("1 failed, 1 passed, .*1 error", output)  # the fixture reports after its test
+    assert output.count("Failed: Handler raise_hand (app.py:") >= 2
 
 
 def test_a_new_poll_counts_every_vote_when_its_host_is_killed(tmp_path: Path) -> None:

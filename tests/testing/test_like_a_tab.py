@@ -18,6 +18,7 @@ from ftweb import RequestError, init_server
 from ftweb.errors import AppLoadError
 from ftweb.limits import HANDLER_SECONDS, PAYLOAD_BYTES
 from ftweb.testing import play
+from tests.unrepeatable import collect_findings
 
 APP = """\
 import asyncio, random, threading, time, ftweb
@@ -238,10 +239,14 @@ def test_a_message_that_cannot_travel(tmp_path: Path, value: object, code: str) 
 @pytest.mark.parametrize("varies", ["random.random()", "time.time()"])
 def test_active_replication_needs_repeatable_handlers(tmp_path: Path, varies: str) -> None:
     active = 'replication="active"'
-    with play(write(tmp_path, f"return {varies}", active)) as room:
+    with (
+        collect_findings() as found,
+        play(write(tmp_path, f"return {varies}", active)) as room,
+    ):
         with pytest.raises(RequestError) as caught:
             room.join("ada").send(WORK)
         assert (caught.value.code, room.state) == ("not_repeatable", {"n": 0})
+    assert f"Likely cause: {varies.partition('.')[2]} at app.py" in found[0]
     with play(write(tmp_path, "return server.random.random() + server.time()", active)) as room:
         room.join("ada").send(WORK)
         assert room.state == {"n": 1}

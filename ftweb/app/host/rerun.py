@@ -13,6 +13,8 @@
 
 from __future__ import annotations
 
+import math
+from collections.abc import Awaitable, Callable
 from itertools import zip_longest
 from typing import Final
 
@@ -38,6 +40,17 @@ from ftweb.raft.types import Index, Json, Record
 
 _EFFECTS: Final = ("change", "outbox", "scheduled", "cancelled")
 
+_PLACES: Final = {
+    "error": "the error that it ends with",
+    "outbox": "the messages that it sends",
+    "scheduled": "the jobs that it schedules",
+    "cancelled": "the jobs that it cancels",
+    "regrouped": "its changes to groups",
+    "writes": "what it writes",
+}
+
+type _Result = commands.Request | commands.Run
+
 _HAS_DISK: Final = "apps with a database or a folder are not covered"
 
 TOO_LONG: Final = f"its handler does not return within {RERUN_SECONDS:g} s"
@@ -57,6 +70,8 @@ class UnconfirmedResult(Record, frozen=True, kw_only=True):
     """False: it could not be checked."""
     reason: str
     """Never quotes the state, which may be hidden."""
+    own: commands.Request | commands.Run | None = None
+    """What the app's code has given here, if the finding is that the logged result differs."""
 
     def __str__(self) -> str:
         if not isinstance(self.command, commands.Request):
@@ -68,6 +83,9 @@ class UnconfirmedResult(Record, frozen=True, kw_only=True):
         return f"entry {self.index}{named}: {self.reason}"
 
 
+type OnFinding = Callable[[Rerun, commands.Command, UnconfirmedResult], Awaitable[None]]
+
+
 class Rerun:
     """Checks and applies log entries in order.
 
@@ -75,16 +93,29 @@ class Rerun:
         server: the app.
         machine: the state before the first entry. Entries are applied to it.
         verifier: identifies each request's sender.
+        is_timed: False is faster, for requests that are known to end.
     """
 
-    def __init__(self, server: Server, machine: Machine, verifier: ProofVerifier) -> None:
+    def __init__(
+        self, server: Server, machine: Machine, verifier: ProofVerifier, *, is_timed: bool = True
+    ) -> None:
+        self._is_timed = is_timed
         self._server = server
         self.machine = machine
         self._verifier = verifier
         self._host: Host | None = None
 
-    async def apply(self, index: Index, data: Json) -> UnconfirmedResult | None:
+    def with_machine(self, machine: Machine) -> Rerun:
+        """Return a checker of the same app for another machine."""
+        return Rerun(self._server, machine, self._verifier)
+
+    async def apply(
+        self, index: Index, data: Json, on_finding: OnFinding | None = None
+    ) -> UnconfirmedResult | None:
         """Check a command, then apply it. Suspends only where an asynchronous handler does.
+
+        Args:
+            on_finding: awaited between the two, if there is a finding.
 
         Raises:
             FrameError: the command is invalid or out of place.
@@ -93,16 +124,16 @@ class Rerun:
         if type(command) is commands.SetClock and self._server.replication == "active":
             raise FrameError(f"Entry {index} puts the clock back, which only the bridge may do.")
         finding = await self.check(index, command)
+        if finding is not None and on_finding is not None:
+            await on_finding(self, command, finding)
         self.machine.apply(index, command)
         return finding
 
     async def check(self, index: Index, command: commands.Command) -> UnconfirmedResult | None:
         """Check the command that is to be applied next."""
         finding = None
-        if type(command) is commands.Request and (found := await self._check(command)):
-            finding = UnconfirmedResult(
-                index=index, command=command, wrong=found[0], reason=found[1]
-            )
+        if type(command) is commands.Request:
+            finding = await self._check_request(index, command)
         elif type(command) is commands.Runs:
             finding = await self._check_runs(index, command)
         elif type(command) is commands.Setup and not self._is_apps_setup(command):
@@ -171,34 +202,44 @@ class Rerun:
     def _is_apps_setup(self, setup: commands.Setup) -> bool:
         return setup == self._server.hooks.setup(max(setup.at, self.machine.clock))
 
-    async def _check(self, command: commands.Request) -> tuple[bool, str] | None:
-        """Return ``(wrong, reason)`` for a finding, or None if the result is confirmed."""
+    async def _check_request(
+        self, index: Index, command: commands.Request
+    ) -> UnconfirmedResult | None:
+        def report(
+            reason: str, *, wrong: bool = True, own: commands.Request | None = None
+        ) -> UnconfirmedResult:
+            return UnconfirmedResult(
+                index=index, command=command, wrong=wrong, reason=reason, own=own
+            )
+
         machine, error = self.machine, command.error
         source = verified_sender(command, self._verifier)
         if source is None:
-            return True, "its sender never signed this request"
+            return report("its sender never signed this request")
         if command.at < machine.clock:
-            return True, "its time goes back"
+            return report("its time goes back")
         if command.adopt and not machine.lineage.is_foreign(command.session, machine.applied_index):
-            return True, "it reopens a session"
+            return report("it reopens a session")
         if machine.status_of(command) is not RequestStatus.NEW:
             return None  # replicas ignore its result
         if error is not None and (has_effect(command) or command.reply is not None):
-            return True, "it failed, and yet has an effect"
+            return report("it failed, and yet has an effect")
         if error is not None and error.ftweb_code in GIVEN_UP:
-            return False, f"the host gave it up ({error.code})"
+            return report(f"the host gave it up ({error.code})", wrong=False)
         if error == _FULL and trust.read(command.request) is not None:
             return None  # it depends on how much the host had committed by then
         if command.client_id.startswith(HTTP_CLIENT) and self._server.web is not None:
-            return False, "it came over HTTP"
+            return report("it came over HTTP", wrong=False)
         if self._server.has_disk:
-            return False, _HAS_DISK
-        reason = await self._compare(command, source)
-        if reason is not None and command.replay and error is not None:
-            return False, "it was refused in another epoch"
-        if reason is not None and error is not None and _was_too_large(error):
-            return False, "its change was too large for the ftweb that logged it"
-        return None if reason is None else (True, reason)
+            return report(_HAS_DISK, wrong=False)
+        reason, own = await self._compare(command, source)
+        if reason is None:
+            return None
+        if command.replay and error is not None:
+            return report("it was refused in another epoch", wrong=False)
+        if error is not None and _was_too_large(error):
+            return report("its change was too large for the ftweb that logged it", wrong=False)
+        return report(reason, own=None if reason == TOO_LONG else own)
 
     async def _check_runs(self, index: Index, logged: commands.Runs) -> UnconfirmedResult | None:
         def report(
@@ -227,13 +268,13 @@ class Rerun:
                 if mine is None
                 else self._describe_difference(mine, run, earlier)
             ):
-                return report(run, reason)
+                return replace(report(run, reason), own=None if reason == TOO_LONG else mine)
             earlier += run.change
         return None
 
     def _dry_host(self) -> Host:
         if self._host is None:
-            machine, limit = self.machine, TimeLimit(RERUN_SECONDS)
+            machine, limit = self.machine, TimeLimit(RERUN_SECONDS if self._is_timed else math.inf)
             self._host = Host(
                 self._server,
                 machine,
@@ -243,16 +284,19 @@ class Rerun:
             )
         return self._host
 
-    async def _compare(self, logged: commands.Request, source: Source) -> str | None:
+    async def _compare(
+        self, logged: commands.Request, source: Source
+    ) -> tuple[str | None, commands.Request | None]:
+        """Return how the logged result differs, and the app's own."""
         forward = _to_forward(logged, source)
         try:
             own = await self._dry_host().dry_run(forward, at=logged.at, seed=logged.seed or 0)
         except TooLong:
-            return TOO_LONG
-        return self._describe_difference(own, logged, [])
+            return TOO_LONG, None
+        return self._describe_difference(own, logged, []), own
 
-    def _describe_difference[R: (commands.Request, commands.Run)](
-        self, own: R, logged: R, earlier: patch.Patch
+    def _describe_difference(
+        self, own: _Result, logged: _Result, earlier: patch.Patch
     ) -> str | None:
         """Return how a result differs from the logged one; None if it does not.
 
@@ -260,17 +304,42 @@ class Rerun:
         """
         if own.error is not None and own.error.ftweb_code in GIVEN_UP:
             return TOO_LONG
+        if (part := self._find_differing_part(own, logged, earlier)) is None:
+            return None
+        what = f"{part} jobs are" if part in _EFFECTS[2:] else f"{part} is"
+        return f"its {what} not what the app's code gives"
+
+    def locate_difference(self, one: _Result, other: _Result) -> str:
+        """Return where two results of the next call differ, as in ``reply[0]``; empty if nowhere.
+
+        It may quote keys of the state.
+        """
+        if one.error == other.error == _FULL:
+            return ""
+        match self._find_differing_part(one, other, []):
+            case None:
+                return ""
+            case "change":
+                states = (patch.outcome(self.machine.state, it.change) for it in (one, other))
+                return "state" + _find_path(*(payload.decode(text or b"0") for text in states))
+            case "reply":
+                return "reply" + _find_path(getattr(one, "reply", 0), getattr(other, "reply", 0))
+            case part:
+                return _PLACES[part]
+
+    def _find_differing_part(
+        self, own: _Result, logged: _Result, earlier: patch.Patch
+    ) -> str | None:
         if self._comparable_error(
             None if own.error == _FULL else own.error
         ) != self._comparable_error(logged.error):
-            return "its error is not what the app's code gives"
+            return "error"
         for part in (*_EFFECTS, "regrouped", "writes", "reply"):
             mine, theirs = getattr(own, part, None), getattr(logged, part, None)
             if payload.encode(mine) != payload.encode(theirs):
                 if part == "change" and self._has_same_effect(own.change, logged.change, earlier):
                     continue
-                what = f"{part} jobs are" if part in _EFFECTS[2:] else f"{part} is"
-                return f"its {what} not what the app's code gives"
+                return part
         return None
 
     def _has_same_effect(self, own: patch.Patch, logged: patch.Patch, earlier: patch.Patch) -> bool:
@@ -288,6 +357,24 @@ class Rerun:
         # Python's messages vary between versions, but active hosts log only generic ones.
         varies = error.ftweb_code in FOR_PRESENTERS and self._server.replication != "active"
         return (error.code,) if varies else (error.code, error.message)
+
+
+def is_rerun_in_class(audit: bool, replication: str, *, has_disk: bool) -> bool:
+    """Return whether ``ftweb run`` runs an app's handlers again, so they must be repeatable."""
+    return (audit or replication == "active") and not has_disk
+
+
+def _find_path(one: Json, other: Json) -> str:
+    """Return the subscripts that lead to the first place where two values differ."""
+    members: list[tuple[object, Json, Json]] = []
+    if isinstance(one, dict) and isinstance(other, dict) and list(one) == list(other):
+        members = [(key, one[key], other[key]) for key in one]
+    elif isinstance(one, list) and isinstance(other, list) and len(one) == len(other):
+        members = list(zip(range(len(one)), one, other, strict=True))
+    for key, mine, theirs in members:
+        if not payload.same(mine, theirs):
+            return f"[{key!r:.60}]{_find_path(mine, theirs)}"
+    return ""
 
 
 def _to_forward(logged: commands.Request, source: Source) -> Forward:

@@ -1,6 +1,7 @@
 """Gives the auditor its work in rounds, and acts on each report.
 
 - A phone that has logged a wrong result is barred from hosting (:mod:`ftweb.relay.trust`).
+- A handler that is not repeatable is reported instead.
 - Taking the signed results begins an epoch with them, as an upgrade does. The data before that is
   kept as a dated copy.
 - A bridge asks the others, in turn, about the parts that it could not check. It takes their verdict
@@ -105,6 +106,7 @@ class Auditing:
         saved: Saved | None,
     ) -> None:
         self._config, self._bundle, self._storage = config, bundle, storage
+        self._unrepeatable = member.unrepeatable
         self._relay, self._loop = member.relay, asyncio.get_running_loop()
         self._trail = Trail(
             replica=member.replica,
@@ -256,6 +258,7 @@ class Auditing:
     def _finish(self, report: Report) -> None:
         self._running, self._ledger = None, report.ledger
         self._trail.finish_job(report)
+        self._unrepeatable.add(report.unrepeatable)
         if report.ledger.difference is None:
             self._answer = None
         if (barred := frozenset(report.ledger.barred)) != self._relay.trust.barred:

@@ -11,7 +11,7 @@ from ftweb.app.api.server import Server
 from ftweb.app.disk.path_list import is_listed, parse_paths
 from ftweb.app.disk.schema import is_database
 from ftweb.bridge.base.bundle import select_members
-from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, README
+from ftweb.bridge.base.selection.rules import ALWAYS_UNLISTED, NOT_FOR_TABS
 from ftweb.bridge.base.selection.walk import Listing, list_folder
 from ftweb.errors import AppLoadError
 
@@ -41,7 +41,7 @@ def _find_absent_files(app_dir: Path, *_version: object) -> tuple[str, ...]:
     """Read the whole app. Each test of an app asks, so the result is cached by its ``_version``."""
     listing, (_, selection) = list_folder(app_dir), select_members(app_dir)
     absent = [one.name for one in selection.withheld if one.may_be_listed]
-    absent += [name for name in selection.unlisted if name != README]
+    absent += [name for name in selection.unlisted if name not in ALWAYS_UNLISTED]
     if uses_disk(app_dir):  # it may declare any of them, and the import gets only their outlines
         absent = [name for name in absent if not is_database(app_dir / name)]
     sources = (listing.files[name] for name in selection.sent if name.endswith(".py"))

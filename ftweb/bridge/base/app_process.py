@@ -7,8 +7,8 @@ hangs can be stopped, and its output does not mix with ftweb's.
   in a *scratch* folder. It ends without tidying up, so its parent deletes that.
 - Its entry point is :mod:`.app_child`. It runs in the app's virtual environment, if there is one.
 - Most children do one :class:`AppJob`, which they find in the scratch folder. They leave their
-  result and their output there. The auditor and a native host run for longer, over links of their
-  own, and take only :func:`make_child_command` and :func:`make_child_environment` from here.
+  result and their output there. The auditor, the trials of handlers and a native host run for
+  longer, and take only :func:`make_child_command` and :func:`make_child_environment` from here.
 
 Two things run an app in ftweb's own process: the simulator, and a bridge with active replication
 (:mod:`.app_in_bridge`).

@@ -28,19 +28,26 @@ from typing import Any, Final
 import msgspec
 from starlette.applications import Starlette
 from starlette.requests import Request
-from starlette.responses import HTMLResponse, RedirectResponse, Response, StreamingResponse
+from starlette.responses import (
+    HTMLResponse,
+    JSONResponse,
+    RedirectResponse,
+    Response,
+    StreamingResponse,
+)
 from starlette.routing import Route
 
-from ftweb.app import Machine
 from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.printed import Printed
+from ftweb.bridge.dev.repeats import RepeatWatch
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.limits import PRINTED_CHARS, PRINTED_LINES
 from ftweb.protocol import codec, frames
 from ftweb.relay.wire import Prepared
+from ftweb.replica.replica import Replica
 
 PATH: Final = "/ftweb/dev"
 SITE: Final = "ftweb.localhost"
@@ -147,6 +154,7 @@ class Playground:
         self.wants_restart = False
         self.restart_state: Any = None
         """The state to restart from, with fresh data; None for the app's initial one."""
+        self.repeats = RepeatWatch(app_dir)
         self._stop = stop
         self._printed = Printed(app_dir)
         self._run = secrets.token_hex(8)
@@ -161,12 +169,14 @@ class Playground:
                 Route(f"{PATH}/cut", self._cut, methods=["POST"]),
                 Route(f"{PATH}/printed", self._print, methods=["POST"]),
                 Route(f"{PATH}/restart", self._restart_fresh, methods=["POST"]),
+                Route(f"{PATH}/unrepeatable", self._list_unrepeatable),
             ]
         )
 
-    def wrap(self, app: App, assets: Assets, machine: Machine) -> App:
+    def wrap(self, app: App, assets: Assets, replica: Replica) -> App:
         """Become middleware around the bridge's application."""
-        self._app, self._assets, self._machine = app, assets, machine
+        self._app, self._assets, self._machine = app, assets, replica.machine
+        self.repeats.follow(replica)
         assets.replace_host_page(_with_script(host_page.FILES["host.html"].encode()))
         return self
 
@@ -197,6 +207,7 @@ class Playground:
         self._assets.reload_app(self.prepare(bundle))
         self._error = ""
         if server_part(before) != server_part(bundle):
+            self.repeats.forget_findings()
             for device in self._devices.values():
                 for wire in device.wires:
                     self._send_new_app(wire)
@@ -306,6 +317,9 @@ class Playground:
         self.wants_restart = True
         self._stop.set()
         return Response(status_code=202)
+
+    async def _list_unrepeatable(self, request: Request) -> Response:
+        return JSONResponse(await self.repeats.list_findings())
 
     async def _news(self, request: Request) -> Response:
         """Server-sent events. With ``?state`` they include the app's state."""

@@ -1,4 +1,4 @@
-"""Words the notice that tells a presenter of a difference."""
+"""Words the notices that tell a presenter of a difference, or of an unrepeatable handler."""
 
 from __future__ import annotations
 
@@ -6,6 +6,8 @@ from typing import Final
 
 from ftweb.app.api.phrases import Phrase, decode_phrase
 from ftweb.audit.ledger import Difference
+from ftweb.audit.parts import make_digest
+from ftweb.audit.repeating.messages import UnrepeatableHandler
 from ftweb.bridge.notices.carrying import build_choice, build_notice
 from ftweb.bridge.notices.cleaning import clean_phrase, clean_text
 from ftweb.limits import DEVICE_CHARS
@@ -41,6 +43,17 @@ def make_notice(difference: Difference) -> frames.Notice:
         )
     choices = () if difference.signed is None else _CHOICES
     return build_notice(difference.id, "audit", Phrase.join(" ", sentences), choices=choices)
+
+
+def make_unrepeatable_notice(handler: UnrepeatableHandler) -> frames.Notice:
+    """Return the notice of a handler that is not repeatable. Every bridge gives it the same id."""
+    phrase = Phrase(
+        "The app's handler {} ({}) is not repeatable, so its results cannot be checked. No phone "
+        "is to blame. The terminal names the likely cause.",
+        clean_text(handler.name),
+        clean_text(handler.location),
+    )
+    return build_notice(make_digest(handler.key)[:16], "audit", phrase)
 
 
 def _name_hosts(difference: Difference) -> Phrase:

@@ -27,6 +27,7 @@ from ftweb.bridge.member import Member
 from ftweb.bridge.notices import wording
 from ftweb.bridge.notices.carrying import build_choice, build_notice
 from ftweb.bridge.notices.comparing import DescriptionClient, DescriptionServer
+from ftweb.bridge.notices.difference import make_unrepeatable_notice
 from ftweb.bridge.notices.moved import Audience, MoveWatch
 from ftweb.errors import StorageError
 from ftweb.limits import HEAD_COUNT_SECONDS, HEAD_COUNTS_PER_SECOND
@@ -85,7 +86,7 @@ class Notices:
         self._words = DescriptionClient(relay, lambda: replica.machine)
         self._describer = app_dir and DescriptionServer(relay, lambda: replica.machine, app_dir)
         self._keeper, self._auditing, self._updater = keeper, auditing, updater
-        self._mark_merged = mark_merged
+        self._mark_merged, self._unrepeatable = mark_merged, member.unrepeatable
         self._where = ("--at", urlsplit(local_url).netloc, "--data", str(data_dir))
         self._terminal = Terminal()
         self._move = MoveWatch(data_dir)
@@ -111,7 +112,8 @@ class Notices:
             self._ask_for_words()
             others = sorted(relay.others(), key=lambda other: other.bridge)
             own = [] if self._auditing is None else self._auditing.notices
-            own = [*own, *self._make_app_notices(others), *self._make_set_aside_notices()][:NOTICES]
+            own = [*own, *self._make_app_notices(others), *self._make_set_aside_notices()]
+            own = [*own, *map(make_unrepeatable_notice, self._unrepeatable.unread)][:NOTICES]
             # Every bridge finds the same difference.
             theirs = {notice.id: notice for other in others for notice in other.notices}
             for notice in own:
@@ -223,6 +225,9 @@ class Notices:
         for notice in self._make_conflict_notices():
             if notice.id == answer.notice and any(c.id == answer.choice for c in notice.choices):
                 self._choose_history(answer.choice)
+        for handler in self._unrepeatable.unread.copy():
+            if make_unrepeatable_notice(handler).id == answer.notice:
+                self._unrepeatable.unread.remove(handler)
         if answer.notice == self._id("address"):
             self._move.dismiss()
         for folder in self._keeper.records:

@@ -13,7 +13,7 @@ from ftweb.app.disk.schema import OUTLINE
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.selection.content import Claim
 from ftweb.bridge.base.selection.pages import PAGES
-from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, README
+from ftweb.bridge.base.selection.rules import ALWAYS_UNLISTED, NOT_FOR_TABS
 from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.bridge.replica.inventory import printable
 
@@ -73,7 +73,7 @@ def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list
     ]
     if (more := len(staying) - _MAX_NOTES) > 0:
         staying[_MAX_NOTES:] = [f"And {more} more that stay. See `ftweb check --files`."]
-    if unlisted := [name for name in selection.unlisted if name != README]:
+    if unlisted := [name for name in selection.unlisted if name not in ALWAYS_UNLISTED]:
         more = len(unlisted) - _MAX_UNLISTED
         names = ", ".join(unlisted[:_MAX_UNLISTED]) + f" and {more} more" * (more > 0)
         staying.append(f"Phones do not get what {PART_OF_APP} does not list: {names}.")

@@ -12,7 +12,9 @@ import json
 import logging
 import os
 from collections.abc import Iterator
+from contextlib import closing
 from dataclasses import asdict, dataclass, field
+from functools import partial
 from itertools import chain, pairwise
 from pathlib import Path
 from typing import Final
@@ -21,14 +23,16 @@ import click
 import msgspec
 
 from ftweb.app import Machine, Server, commands
-from ftweb.app.host.rerun import Rerun
+from ftweb.app.host.rerun import Rerun, UnconfirmedResult
 from ftweb.app.state import payload
+from ftweb.audit.repeating.blame import RunTrials, find_apps_faults
 from ftweb.bridge.base.absent import load_app_as_in_tab
 from ftweb.bridge.base.app_process import run_app_job
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
 from ftweb.bridge.base.escapes import escape_controls
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, write_private
+from ftweb.bridge.base.repeater import Repeater, stamp_files
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.replica.audit_log import AUDIT_FOLDER, read_audit_log
 from ftweb.cli.checks.check import check_app
@@ -62,7 +66,10 @@ class AuditJob(msgspec.Struct, frozen=True):
     def run(self, app_dir: Path) -> AuditReport:
         logging.disable()  # handlers that failed originally will fail again
         data_dir = Path(os.fsdecode(self.data_dir))
-        return asyncio.run(audit(data_dir, load_app_as_in_tab(app_dir), self.bundle))
+        with closing(Repeater()) as repeater:
+            run_trials = partial(repeater.run_trials, app_dir, imported=stamp_files(app_dir))
+            server = load_app_as_in_tab(app_dir)
+            return asyncio.run(audit(data_dir, server, self.bundle, run_trials))
 
 
 def note_app(data_dir: Path, app_dir: Path) -> None:
@@ -91,10 +98,21 @@ def run_audit(data_dir: Path, app_dir: Path | None, *, as_json: bool) -> int:
     return 1 if report.wrong else 3 if report.not_covered else 0
 
 
-async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
+async def audit(
+    data_dir: Path, server: Server, bundle: str, run_trials: RunTrials = lambda _: []
+) -> AuditReport:
     """Check the saved log against an app. ``bundle`` is the hash of the app's bundle."""
     verifier, current = _read(data_dir)
     report, machine = AuditReport(), Machine()
+
+    async def note_finding(
+        rerun: Rerun, command: commands.Command, finding: UnconfirmedResult
+    ) -> None:
+        if faults := await find_apps_faults(rerun, command, finding, run_trials):
+            report.not_covered += [f"entry {finding.index}: {handler}" for handler in faults]
+        else:
+            (report.wrong if finding.wrong else report.not_covered).append(str(finding))
+
     for part, following in pairwise(chain(read_audit_log(data_dir), [current, None])):
         if part is None:
             continue
@@ -116,10 +134,9 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
                 machine.apply(entry.index, entry.data)
                 skipped += 1
                 continue
-            finding = await rerun.apply(entry.index, entry.data)
-            if finding is not None:
-                (report.wrong if finding.wrong else report.not_covered).append(str(finding))
-            elif entry.index > 1 or machine.version != server.version:
+            if await rerun.apply(entry.index, entry.data, note_finding):
+                continue
+            if entry.index > 1 or machine.version != server.version:
                 report.confirmed += len(commands.results(commands.parse(entry.data)))
             elif not payload.same(machine.state, server.initial_state):
                 report.wrong.append("entry 1: its initial state is not the app's")
@@ -161,5 +178,5 @@ def _for_people(report: AuditReport, app_dir: Path) -> Iterator[str]:
     if report.other_version:
         yield "The app's files have changed since this log began."
     if report.wrong:
-        yield "Either a host lied, or a handler is not repeatable (docs/strategies.md)."
+        yield "Most likely a host lied: those results do not vary here (docs/strategies.md)."
     yield "No audit sees requests that a host ignored, or whether its times and seeds were fair."

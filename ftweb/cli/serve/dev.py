@@ -18,6 +18,7 @@ from typing import Any
 
 import click
 
+from ftweb.app.host.rerun import is_rerun_in_class
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.backups.restore import clear_data
 from ftweb.bridge.base.bundle import Bundle, make_bundle
@@ -107,6 +108,7 @@ class _Run:
         data_dir = self._options.data or data_dir_by_path(self._app_dir, "dev")
         if start.fresh:
             clear_data(data_dir)
+        self._playground.repeats.switch(on=_is_checked(facts))
         await self._note(facts, bundle)
         config = BridgeConfig.create(
             name=facts.name,
@@ -136,6 +138,7 @@ class _Run:
             self._playground.join_at(_join_path(started))
 
         watching = asyncio.create_task(self._watch(facts, bundle, stamps))
+        trying = asyncio.create_task(self._playground.repeats.run())
         try:
             signalled = await serve(
                 config,
@@ -146,7 +149,8 @@ class _Run:
             )
         finally:
             watching.cancel()
-            await asyncio.wait([watching])
+            trying.cancel()
+            await asyncio.wait([watching, trying])
         if signalled:
             return None
         if self._playground.wants_restart:
@@ -200,6 +204,7 @@ class _Run:
                 _say(f"{names}: restarting the bridge.")
                 self._stop.set()
                 return
+            self._playground.repeats.switch(on=_is_checked(facts))
             _say(f"{names} taken up.")
             await self._note(facts, bundle)
 
@@ -210,6 +215,11 @@ class _Run:
         for note in self._noted:
             if note not in before:
                 _say(f"Note: {note}")
+
+
+def _is_checked(facts: AppFacts) -> bool:
+    has_disk = bool(facts.databases or facts.folders)
+    return is_rerun_in_class(facts.audits, facts.options["replication"], has_disk=has_disk)
 
 
 def _join_path(started: Started) -> str:

@@ -49,8 +49,10 @@ from ftweb.bridge.base.selection.references import Reference, References
 
 NOT_FOR_TABS: Final = "not-for-tabs.txt"
 
-README: Final = "README.md"
-"""Every template has one. It need not be listed, and nobody needs to be told that it stays."""
+PYTEST_SETTINGS: Final = "pytest.ini"
+
+ALWAYS_UNLISTED: Final = frozenset({"README.md", PYTEST_SETTINGS})
+"""Every template has them. They need not be listed, and nobody needs to be told that they stay."""
 
 DATA_DIRECTORY: Final = "a data directory of ftweb"
 

@@ -105,6 +105,8 @@ export default {
   "These phones host no more.": "لن تشغّل هذه الهواتف الصف بعد الآن.",
   "Most likely one of the app's handlers is not repeatable.":
     "الأرجح أن إحدى دوال التطبيق لا تعطي النتيجة نفسها عند تكرارها.",
+  "The app's handler {} ({}) is not repeatable, so its results cannot be checked. No phone is to blame. The terminal names the likely cause.":
+    "دالة التطبيق {} ({}) لا تعطي النتيجة نفسها عند تكرارها، لذا يتعذر التحقق من نتائجها. لا ذنب لأي هاتف في ذلك. تذكر الطرفية السبب المرجّح.",
   "To keep it from hosting, let only your own devices run the class.":
     "لمنعه من ذلك اجعل أجهزتك وحدها تشغّل الصف.",
   "The results of the signed answers can no longer be taken: the results were edited since, or the laptop has missed a part of what followed.":

@@ -114,6 +114,8 @@ export default {
   "These phones host no more.": "Diese Handys führen die Stunde nicht mehr.",
   "Most likely one of the app's handlers is not repeatable.":
     "Wahrscheinlich ist ein Handler der App nicht wiederholbar.",
+  "The app's handler {} ({}) is not repeatable, so its results cannot be checked. No phone is to blame. The terminal names the likely cause.":
+    "Der Handler {} ({}) der App ist nicht wiederholbar, daher lassen sich seine Ergebnisse nicht prüfen. Kein Handy ist schuld. Das Terminal nennt die wahrscheinliche Ursache.",
   "To keep it from hosting, let only your own devices run the class.":
     "Um das zu verhindern, lass nur deine eigenen Geräte die Stunde führen.",
   "The results of the signed answers can no longer be taken: the results were edited since, or the laptop has missed a part of what followed.":

@@ -112,6 +112,8 @@ export default {
   "These phones host no more.": "Esos móviles ya no llevan la clase.",
   "Most likely one of the app's handlers is not repeatable.":
     "Lo más probable es que un manejador de la aplicación no sea repetible.",
+  "The app's handler {} ({}) is not repeatable, so its results cannot be checked. No phone is to blame. The terminal names the likely cause.":
+    "El manejador {} ({}) de la aplicación no es repetible, así que sus resultados no se pueden comprobar. Ningún móvil tiene la culpa. La terminal indica la causa probable.",
   "To keep it from hosting, let only your own devices run the class.":
     "Para evitarlo, haz que solo tus dispositivos lleven la clase.",
   "The results of the signed answers can no longer be taken: the results were edited since, or the laptop has missed a part of what followed.":

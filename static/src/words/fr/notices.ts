@@ -115,6 +115,8 @@ export default {
   "These phones host no more.": "Ces téléphones ne font plus tourner la classe.",
   "Most likely one of the app's handlers is not repeatable.":
     "Un gestionnaire de l’application n’est sans doute pas reproductible.",
+  "The app's handler {} ({}) is not repeatable, so its results cannot be checked. No phone is to blame. The terminal names the likely cause.":
+    "Le gestionnaire {} ({}) de l’application n’est pas reproductible : ses résultats ne peuvent donc pas être vérifiés. Aucun téléphone n’est en cause. Le terminal indique la cause probable.",
   "To keep it from hosting, let only your own devices run the class.":
     "Pour l’en empêcher, laissez seuls vos appareils faire tourner la classe.",
   "The results of the signed answers can no longer be taken: the results were edited since, or the laptop has missed a part of what followed.":

@@ -1,0 +1,248 @@
+"""Runs each handler of a log several times, as different devices would, and compares the results.
+
+The runs and the comparison are those that check a class (:mod:`ftweb.app.host.rerun`).
+
+- The app is imported twice. The *plain* copy is a host that has run everything so far. The *varied*
+  one is another device (:mod:`.variation`). Both run each request.
+- A handler's first calls get *thorough* trials. It runs a second time in the same copy, under the
+  other variation, and in a device that has just taken over.
+- A handler that draws random numbers runs many times, since two draws are often alike.
+- After a difference, one site is varied at a time, to find the line that is to blame.
+"""
+
+from __future__ import annotations
+
+import inspect
+import time
+from collections import Counter
+from collections.abc import AsyncIterator, Callable
+from pathlib import Path
+from typing import Any, Final
+
+import msgspec
+
+from ftweb.app import Machine, Server, commands
+from ftweb.app.api.hooks import Handler, name_of
+from ftweb.app.host.rerun import Rerun
+from ftweb.app.host.time_limit import TooLong
+from ftweb.app.machine.agenda import GIVEN_UP
+from ftweb.app.machine.sessions import RequestStatus
+from ftweb.audit.repeating.app_copy import AppCopy
+from ftweb.audit.repeating.messages import (
+    Cause,
+    TrialRequest,
+    UnrepeatableHandler,
+    split_steps,
+)
+from ftweb.audit.repeating.variation import TURNS, VariableSite, Variation
+from ftweb.protocol.frames import Source
+from ftweb.protocol.senders import split
+
+THOROUGH_CALLS: Final = 3
+"""How many calls of each handler get thorough trials, in one request for trials."""
+
+ALL_CALLS: Final = 64
+SAMPLE: Final = 10
+"""After so many calls of a handler only every tenth is tried, so that a test of a hall is quick."""
+
+DRAWS: Final = 40
+"""Runs of a handler that draws random numbers. So many tosses of a coin are never all alike."""
+
+DRAWS_BEFORE_BLAME: Final = 2_000
+"""The same where a phone is about to be blamed. It may have had a rare draw."""
+
+DRAW_SECONDS: Final = 1.0
+"""The draws beyond :data:`DRAWS` end after this long."""
+
+_LIKELIEST: Final[tuple[Cause, ...]] = ("chance", "clock", "hash", "order")
+
+type _Step = commands.Request | commands.Runs
+
+
+class _GivenSenders:
+    """Stands in for a verifier. The asking process has checked the signatures, if there are any."""
+
+    def __init__(self, senders: dict[str, Source]) -> None:
+        self._senders = senders
+
+    def request(self, proof: str, *, session: int, serial: int, payload: Any) -> Source:
+        return self._senders.get(proof) or split(proof).source
+
+
+class HandlerTrials:
+    """Tries the handlers of one version of an app.
+
+    Args:
+        load: imports the app in a folder.
+        on_progress: called before each entry, for a watchdog.
+    """
+
+    def __init__(
+        self, folder: Path, load: Callable[[Path], Server], on_progress: Callable[[], None]
+    ) -> None:
+        self._folder, self._load, self._on_progress = folder, load, on_progress
+        self._variation = Variation()
+        self._reruns: dict[AppCopy, Rerun] = {}
+        self._plain, self._varied = self._import(0), self._import(TURNS[0])
+        self._is_used = False
+        self._has_differed = False
+
+    def _import(self, turn: int) -> AppCopy:
+        self._on_progress()
+        return AppCopy(self._folder, self._load, self._variation, turn)
+
+    async def run(self, asked: TrialRequest) -> list[UnrepeatableHandler]:
+        """Return the handlers that are not repeatable, each once."""
+        is_stale = self._has_differed or asked.own or self._plain.find_changed_variable()
+        if self._is_used and is_stale:
+            self._plain, self._varied = self._import(0), self._import(TURNS[0])
+        self._senders, self._is_used = _GivenSenders(asked.senders), True
+        self._is_timed = asked.own is not None  # the others have ended in time before
+        self._reruns.clear()
+        machine = Machine()
+        if asked.snapshot:
+            machine.restore(asked.snapshot)
+        found: dict[str, UnrepeatableHandler] = {}
+        calls = Counter[str]()
+        for index, data in asked.entries:
+            self._on_progress()
+            command = commands.parse(data)
+            is_tried = index >= asked.first and machine.version == self._plain.server.version
+            for before, step in split_steps(machine, command) if is_tried else ():
+                if (handler := self._find_handler(before, step)) is None:
+                    continue
+                key = " ".join(map(str, self._locate(handler)))
+                # One function may answer all types of messages.
+                calls[kind := f"{key} {_read_type(step)}"] += 1
+                if key not in found and (calls[kind] <= ALL_CALLS or calls[kind] % SAMPLE == 0):
+                    is_thorough = calls[kind] <= THOROUGH_CALLS
+                    if one := await self._try(before, step, handler, asked.own, is_thorough):
+                        found[key] = one
+            machine.apply(index, command)
+        self._has_differed = bool(found)
+        return list(found.values())
+
+    def _find_handler(self, machine: Machine, step: _Step) -> Handler | None:
+        server = self._plain.server
+        if isinstance(step, commands.Request):
+            is_new = machine.status_of(step) is RequestStatus.NEW
+            return server.handler_for(step.client_id, step.request) if is_new else None
+        run, job = step.runs[0], machine.agenda.first
+        if not machine.agenda.allows(run, step.at):
+            return None
+        if run.kind == "job":
+            return server.hooks.jobs.get(job.name) if job else None
+        return server.hooks.presence.get(run.kind)
+
+    def _locate(self, handler: Handler) -> tuple[str, str, int]:
+        code = getattr(inspect.unwrap(handler), "__code__", None)
+        file, line = (code.co_filename, code.co_firstlineno) if code else ("app.py", 1)
+        return name_of(handler), self._plain.shorten_path(file), line
+
+    # --- one call -----------------------------------------------------------------------------
+
+    async def _try(
+        self,
+        machine: Machine,
+        step: _Step,
+        handler: Handler,
+        own: _Step | None,
+        is_thorough: bool,
+    ) -> UnrepeatableHandler | None:
+        (logged,) = commands.results(step)
+        if isinstance(step, commands.Request) and step.error is not None:
+            is_disputed = step.error.ftweb_code == "not_repeatable"
+            step = msgspec.structs.replace(step, error=None) if is_disputed else step
+        if (first := await self._run(self._plain, machine, step)) is None:
+            return None
+        sites, rerun = list(self._variation.sites), self._reruns[self._plain]
+        # The words of a refusal explain no other difference, and `audit=True` ignores them.
+        reads_errors = logged.error is not None and (
+            own is not None or self._plain.server.replication == "active"
+        )
+
+        def compare(other: commands.Request | commands.Run | None) -> str:
+            if other is None or (first.error and other.error and not reads_errors):
+                return ""
+            return rerun.locate_difference(first, other)
+
+        async for other in self._run_again(machine, step, sites, own, is_thorough):
+            if place := compare(other):
+                name, file, line = self._locate(handler)
+                cause, culprit = await self._find_cause(machine, step, sites, compare)
+                return UnrepeatableHandler(
+                    name=name, file=file, line=line, place=place, cause=cause, culprit=culprit
+                )
+        return None
+
+    async def _run_again(
+        self,
+        machine: Machine,
+        step: _Step,
+        sites: list[VariableSite],
+        own: _Step | None,
+        is_thorough: bool,
+    ) -> AsyncIterator[commands.Request | commands.Run | None]:
+        if is_thorough and self._varied.find_changed_variable():
+            self._varied = self._import(TURNS[0])
+        yield await self._run(self._varied, machine, step, TURNS[0])
+        if is_thorough:
+            yield await self._run(self._plain, machine, step, TURNS[1])
+        if own is not None:
+            yield commands.results(own)[0]
+        if any(site.cause == "chance" for site in sites):
+            end = time.monotonic() + DRAW_SECONDS
+            for draw in range(DRAWS if own is None else DRAWS_BEFORE_BLAME):
+                if draw < DRAWS or time.monotonic() < end:
+                    yield await self._run(self._plain, machine, step)
+
+    async def _run(
+        self,
+        copy: AppCopy,
+        machine: Machine,
+        step: _Step,
+        turn: int = 0,
+        only: VariableSite | None = None,
+    ) -> commands.Request | commands.Run | None:
+        """Return a call's result; None if it has none, or takes too long."""
+        if copy not in self._reruns or self._reruns[copy].machine is not machine:
+            self._reruns[copy] = Rerun(copy.server, machine, self._senders, is_timed=self._is_timed)
+        self._variation.begin(turn, only)
+        try:
+            with copy.activate():
+                command = await self._reruns[copy].recompute(step)
+        except TooLong:
+            return None
+        result = next(iter(commands.results(command)), None) if command else None
+        return None if result and result.error and result.error.ftweb_code in GIVEN_UP else result
+
+    async def _find_cause(
+        self,
+        machine: Machine,
+        step: _Step,
+        sites: list[VariableSite],
+        compare: Callable[[commands.Request | commands.Run | None], str],
+    ) -> tuple[Cause, str]:
+        plain = self._plain
+        variable = plain.find_changed_variable()
+        is_steady = not compare(await self._run(plain, machine, step))
+        sites = sorted(sites, key=lambda site: _LIKELIEST.index(site.cause))
+        for site in sites:
+            if site.cause == "chance" or (site.cause == "clock" and not (is_steady or variable)):
+                return self._blame(site)
+            for turn in TURNS if is_steady else ():
+                if compare(await self._run(plain, machine, step, turn, site)):
+                    return self._blame(site)
+        if variable:
+            return "global", variable
+        if is_steady and plain.import_sites:
+            return self._blame(min(plain.import_sites, key=lambda one: _LIKELIEST.index(one.cause)))
+        return "unknown", ""
+
+    def _blame(self, site: VariableSite) -> tuple[Cause, str]:
+        return site.cause, f"{site.what} at {self._plain.shorten_path(site.file)}:{site.line}"
+
+
+def _read_type(step: _Step) -> str:
+    message = getattr(step, "request", None)
+    return str(message.get("type")) if isinstance(message, dict) else ""
