@@ -107,9 +107,11 @@ def is_marked_by_hand(state: Any, poll_id: str) -> bool:
     if not is_on or question["kind"] not in BY_HAND or question.get("weight") == 0:
         return False
     first = question.get("first", poll_id)
-    if "quick" in questions[first] or not state["polls"].get(first, {}).get("named", True):
+    lesson_id = lesson_of(state, poll_id)
+    was_named = polls_of(state, lesson_id).get(first, {}).get("named", True)
+    if "quick" in questions[first] or not was_named:
         return False
-    order = state["lessons"][lesson_of(state, poll_id)]["_order"]
+    order = state["lessons"][lesson_id]["_order"]
     return any("commitment" in questions[one] for one in order)
 
 
