@@ -153,9 +153,11 @@ def outputs(running):
     yield from _keys("browse", re.findall(r'"(\w+)":', inspect.getsource(browse.as_object)))
     if "audit" in cli.commands:
         yield from _keys("audit", _output("audit", running.data, "--app", running.app))
-    for app in running.app.parent.glob("*/*.py"):
-        for message in re.findall(r'^@server.on\("(\w+)"', app.read_text("utf-8"), re.M):
-            yield f"app {app.parent.name} answers {message}"
+    examples = running.app.parent
+    for module in (*examples.glob("*/*.py"), *examples.glob("*/*/*.py")):
+        app = module.relative_to(examples).parts[0]
+        for message in re.findall(r'^@server.on\("(\w+)"', module.read_text("utf-8"), re.M):
+            yield f"app {app} answers {message}"
 
 
 async def routes(running):
