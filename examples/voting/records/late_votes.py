@@ -14,26 +14,31 @@ import lessons
 import runs
 import scores
 from asking import digest
+from asking.casting import withdraw_ballot
 from ballots import Choice
 from msgspec import Meta
+from people.cards import publish_names
 from people.roll import Id, Seat, ShortId, Student, copy_students, get_roll
 from people.students import put_students
-from questions import SOLVED
-from rules.marking import get_rules
-from serving import apply_moderation, server
+from serving import apply_moderation, make_poll, server
 
 from ftweb import Refusal
 
 REMEMBERED_LISTS: Final = 200
+_OF_POLL: Final = ("_asked", "ends", "_hidden", "_approved")
+"""What a late question brings along for its poll only."""
 
 
 class LateBallot(TypedDict):
     """A choice, when it was confirmed, and the share of the time that was left."""
 
-    choice: Choice
+    choice: Choice | None
+    """None takes the ballot back."""
     at: float
     left: NotRequired[Annotated[float, Meta(ge=0, le=1)]]
     unfinished: NotRequired[bool]
+    replaces: NotRequired[Choice]
+    """A late ballot that was sent before, and so is known to be older."""
 
 
 @server.on("add_late_seats", presenter=True)
@@ -48,6 +53,7 @@ def add_late_seats(run_id: str, seats: dict[ShortId, Seat], students: dict[Id, S
             if seat["student"] not in roll["_students"]:
                 raise Refusal("bad_name", "This class has no such student.")
             roll.setdefault("_seats", {}).setdefault(device_id, seat)
+        publish_names(roll)
         scores.publish(state)
 
 
@@ -57,44 +63,41 @@ def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> No
     runs.check_room(server)
     with server.change() as state:
         run = _find_run(state, run_id)
-        if poll_id in run["polls"]:
+        if poll := run["polls"].get(poll_id):
+            if question.get("practice") is True and not poll["voters"]:
+                poll["practice"] = True  # the remote has opened it after the reveal
             return
         order = state["lessons"][run["lesson_id"]]["_order"]
         is_prepared = poll_id in order and "quick" not in question
         if not is_prepared and (poll_id in state["_questions"] or "quick" not in question):
             raise Refusal("bad_question", "This question belongs to another lesson.")
-        named = state["settings"]["names"] or "commitment" in question
-        named = named or (is_prepared and lessons.is_named(state, poll_id))
-        poll = {**question, "counts": {}, "voters": 0, "_of": {}, "named": named}
-        if "commitment" in question or question.get("kind") in SOLVED:
-            poll["_counts"] = {}
-        run["polls"][poll_id] = (
-            poll | get_rules(poll["kind"]) | {"status": "closed", "shown": False}
-        )
-        apply_moderation(state, run["polls"][poll_id])
         if not is_prepared:
             state["_questions"][poll_id] = {
-                key: question[key] for key in question if key != "_asked"
+                key: question[key] for key in question if key not in _OF_POLL
             }
             order.append(poll_id)
             lessons.gather_rounds(state, state["lessons"][run["lesson_id"]])
+        own = {key: question[key] for key in (*_OF_POLL, "practice") if key in question}
+        run["polls"][poll_id] = make_poll(state, poll_id) | own | {"status": "closed"}
+        apply_moderation(state, run["polls"][poll_id])
 
 
 @server.on("add_late_ballots", presenter=True)
 def add_late_ballots(run_id: str, poll_id: str, cast: dict[ShortId, LateBallot]) -> None:
     """Put ballots into a poll, open or not. None replaces a ballot that may be newer."""
     with server.change() as state:
-        poll = _find_run(state, run_id)["polls"].get(poll_id)
+        run = _find_run(state, run_id)
+        poll = run["polls"].get(poll_id)
         if poll is None:
             raise Refusal("unknown_poll", "This class was not asked that question.")
         for device_id, late in sorted(cast.items(), key=lambda one: one[1]["at"]):
-            if device_id in poll["_of"] and late["at"] < poll.get("_voted_at", math.inf):
+            may_be_newer = late["at"] < poll.get("_voted_at", math.inf)
+            if may_be_newer and poll["_of"].get(device_id) not in (None, late.get("replaces")):
                 continue
-            poll["_voted_at"] = max(late["at"], poll.get("_voted_at", 0))
-            choice = ballots.check_choice(poll, late["choice"])
-            ballots.cast(poll, device_id, choice, late.get("unfinished", False))
-            if "left" in late:
-                poll.setdefault("_left", {})[device_id] = late["left"]
+            _cast_late(poll, device_id, late)
+            if seat := run["names"].get("_seats", {}).get(device_id):
+                seat["answered"] = True
+        publish_names(run["names"])
         digest.note_change(poll, server.time())
         digest.renew(poll)
         scores.publish(state)
@@ -108,6 +111,17 @@ def settle_late_requests(list_id: ShortId, count: Annotated[int, Meta(ge=0)]) ->
         seen[list_id] = max(count, seen.get(list_id, 0))
         for oldest in list(seen)[:-REMEMBERED_LISTS]:
             del seen[oldest]
+
+
+def _cast_late(poll: Any, device_id: str, late: LateBallot) -> None:
+    poll["_voted_at"] = max(late["at"], poll.get("_voted_at", 0))
+    if late["choice"] is not None:
+        choice = ballots.check_choice(poll, late["choice"])
+        ballots.cast(poll, device_id, choice, late.get("unfinished", False))
+        if "left" in late:
+            poll.setdefault("_left", {})[device_id] = late["left"]
+    elif device_id in poll["_of"]:
+        withdraw_ballot(poll, device_id)
 
 
 def _find_run(state: Any, run_id: str) -> Any:

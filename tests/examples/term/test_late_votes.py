@@ -218,24 +218,165 @@ def test_a_deleted_student_does_not_come_back(outage, school):
     assert outage.offer() == []
 
 
-CHOICES = [
-    *("0", "3", 1, 1.5, "5", " a \u202e b ", "", "x" * 201, "1,5", "1,500", "1e999", None),
-    *("84/7", "-1 1/2", "1/0", "1/2/3", "٣/٤"),
-    *([], ["1", "0"], ["0", "0"], ["2", "0", "1"], ["a", "A"], [*"abcd"], [1]),
-]
+def finish(outage, how):
+    """Add the late votes, and return the run once it has ended."""
+    outage.leave(how)
+    outage.add()
+    outage.school.start("9c")
+    return outage.school.read(outage.run)
 
 
-@pytest.mark.parametrize(
-    "kind", ["single", "multiple", "ranking", "rating", "text", "cloud", "questions", "number"]
-)
-def test_the_page_takes_the_same_choices_as_the_server(school, kind):
-    options = [*"abc"] if kind in ("single", "multiple", "ranking") else []
-    poll_id = create(school.room, kind=kind, options=options)
-    for choice in CHOICES:
-        try:
-            school.tap("ada", "vote", poll_id=poll_id, choice=choice)
-            stored = school.phone("ada").state["polls"][poll_id]["mine"]
-        except RequestError:
-            stored = None
-        question = school.room.state["_questions"][poll_id]
-        assert school.page("checkLateChoice", question, choice) == stored, choice
+def prepare(outage, kind, **more):
+    """Add a question to the lesson, which the remote then asks."""
+    poll_id = create(outage.school.room, kind=kind, options=[], open=False, **more)
+    outage.note("remote", "open_poll", poll_id=poll_id)
+    return poll_id
+
+
+@everywhere
+def test_texts_are_cleaned_and_folded_as_in_time(outage, how):
+    cloud = prepare(outage, "cloud")
+    outage.vote(cloud, ada=["café", "cafe", "a\x85b"], ben=["\u3164"])
+    assert finish(outage, how)["polls"][cloud]["counts"] == {"=cafe": 1, "=a b": 1}
+
+
+@everywhere
+def test_an_unfinished_text_waits_but_not_what_was_sent_before(outage, how):
+    cloud = prepare(outage, "cloud")
+    outage.vote(cloud, ada=["sun"])
+    outage.note("ada", "vote", poll_id=cloud, choice=["sun", "mo"], unfinished=True)
+    assert finish(outage, how)["polls"][cloud]["counts"] == {"=sun": 1}
+
+
+@everywhere
+def test_a_stored_ballot_can_be_taken_back(outage, how):
+    outage.note("ada", "withdraw_vote", poll_id=outage.one)
+    assert outage.offer() == [("Ada", 0, 1, False)]
+    poll = finish(outage, how)["polls"][outage.one]
+    assert (poll["_of"], poll["_counts"], poll["voters"]) == ({}, {}, 0)
+
+
+@everywhere
+def test_whoever_asked_first_is_the_author(outage, school, how):
+    school.do("settings", names=True)
+    asked = prepare(outage, "questions")
+    outage.vote(asked, ada=["Why?"], ben=["Why?"])
+    outage.vote(asked, ada=["Why?", "How?"])
+    assert finish(outage, how)["polls"][asked]["_upvoted"] == {outage.device("ben"): [0]}
+
+
+@everywhere
+def test_a_written_answer_in_a_quiz_is_named_and_secret_in_each_round(outage, school, how):
+    school.do("settings", mark_written=True)
+    text = prepare(outage, "text")
+    outage.note("remote", "ask_again", {"poll_id": "pagainone"}, poll_id=text)
+    outage.vote("pagainone", ada="Because")
+    polls = finish(outage, how)["polls"]
+    assert polls[text]["named"] is polls["pagainone"]["named"] is True
+    assert (polls["pagainone"]["counts"], polls["pagainone"]["_counts"]) == ({}, {"=Because": 1})
+
+
+@everywhere
+def test_a_further_round_stays_anonymous_and_hides_what_was_hidden(outage, school, how):
+    text = create(school.room, kind="text", options=[])
+    school.do("moderate", poll_id=text, answer="rude", show=False)
+    school.do("settings", mark_written=True)
+    outage.note("remote", "ask_again", {"poll_id": "pagainone"}, poll_id=text)
+    outage.vote("pagainone", ada="Rude!", ben="fine")
+    poll = finish(outage, how)["polls"]["pagainone"]
+    assert (poll["named"], poll["counts"]) == (False, {"=fine": 1})
+
+
+@everywhere
+def test_a_further_round_is_timed_and_marked_unless_the_class_had_answered(outage, school, how):
+    timed, key = ask(school, "Timed", seconds=16)
+    outage.note("remote", "open_poll", poll_id=timed)
+    outage.note("remote", "reveal", poll_id=timed, key=key)
+    outage.note("remote", "ask_again", {"poll_id": "pagainone"}, poll_id=timed)
+    school.room.wait(2)
+    outage.vote("pagainone", ada=RIGHT)
+    poll = finish(outage, how)["polls"]["pagainone"]
+    assert (poll["practice"], poll["_left"]) == (False, {outage.device("ada"): round(13 / 16, 3)})
+
+
+@everywhere
+def test_an_empty_round_that_is_opened_after_the_reveal_is_for_practice(outage, school, how):
+    again = school.do("ask_again", poll_id=outage.one)["poll_id"]
+    outage.note("remote", "reveal", poll_id=outage.one, key=outage.key)
+    outage.note("remote", "open_poll", poll_id=again)
+    outage.vote(again, ada=RIGHT)
+    finish(outage, how)
+    assert school.table("byStudent", outage.run)["Ada"]["Marks"] == 0
+
+
+@everywhere
+def test_a_newcomer_is_enrolled_as_in_time(outage, school, how):
+    school.do("settings", moderated=True)
+    outage.note("dua", "set_name", name="Dua", code="BCD234")
+    outage.vote(outage.one, dua=WRONG)
+    outage.note("other", "enter_code", {"accepted": True}, code="bcd-\u0662\u0663\u0664")
+    outage.vote(outage.one, other=RIGHT)
+    run = finish(outage, how)
+    assert run["names"]["_of"][outage.device("other")] == "Dua"
+    dua = run["names"]["_students"][school.page("idOf", "Dua")]
+    assert (dua["unapproved"], dua["unlisted"], dua["enrolled"]) == (True, True, run["date"])
+    assert outage.read_answers() == {"Ada": "a", "Ben": "-", "Dua": "b"}
+
+
+@everywhere
+def test_a_tablet_that_its_student_has_left_counts_for_the_next(outage, school, how):
+    outage.note("own", "enter_code", {"accepted": True}, code=school.code_of("9a", "Ada"))
+    outage.note("ada", "set_name", name="Cem")
+    outage.vote(outage.one, ada=RIGHT)
+    finish(outage, how)
+    assert outage.read_answers() == {"Ada": "a", "Ben": "-", "Cem": "b"}
+
+
+@everywhere
+def test_a_student_changes_an_answer_that_she_gave_on_an_earlier_phone(outage, school, how):
+    school.tap("own", "enter_code", code=school.code_of("9a", "Ada"))
+    outage.vote(outage.one, own=RIGHT)
+    finish(outage, how)
+    assert outage.read_answers()["Ada"] == "b"
+
+
+def test_no_name_is_taken_where_codes_are_required(outage, school):
+    school.do("require_codes", name="9a", on=True)
+    outage.note("prank", "set_name", name="Cem")
+    assert outage.offer() == []
+
+
+def test_whoever_has_a_late_answer_cannot_say_not_me(outage, school):
+    outage.vote(outage.one, ben=WRONG)
+    outage.add()
+    with pytest.raises(RequestError, match="Only your teacher"):
+        school.tap("ben", "not_me")
+
+
+def test_an_answer_from_an_earlier_sitting_stands(outage, school):
+    outage.run = school.page("goOn", outage.run)
+    school.tap("ada", "attend")
+    school.do("open_poll", poll_id=outage.one)
+    outage.vote(outage.one, ada=RIGHT)
+    assert outage.offer() == []
+    finish(outage, "ended")
+    assert outage.read_answers()["Ada"] == "a"
+
+
+@everywhere
+def test_a_full_poll_takes_those_for_which_it_has_room(outage, school, how):
+    text = create(school.room, kind="text", options=[])
+    state = school.room.state
+    state["polls"][text]["_bytes"] = 299_995
+    school.restart(state)
+    outage.vote(text, ada="Too long", ben="Fits")
+    assert finish(outage, how)["polls"][text]["_of"] == {outage.device("ben"): "Fits"}
+
+
+def test_a_changed_answer_counts_after_a_student_was_deleted_for_good(outage, school):
+    outage.vote(outage.one, ada=RIGHT)
+    outage.leave("ended")
+    school.page("setDeleted", "9a", "Ben", True)
+    school.page("erase", "9a", "Ben")
+    outage.add()
+    assert outage.read_answers() == {"Ada": "b"}

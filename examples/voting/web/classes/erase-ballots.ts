@@ -1,9 +1,10 @@
 // Takes ballots out of a finished poll. It undoes what `cast` in ballots.py has done.
 
-import { fold, isWritten, listOf, rows } from "/lib/polls.js";
+import { fold, listOf, rows } from "/lib/polls.js";
 import { copyJson } from "../model/copy";
-import { weighBallot } from "../rules/ballots";
+import { measureBallot, weighBallot } from "../rules/ballots";
 import type { SavedPoll } from "../rules/ballots";
+import { isWritten } from "../rules/generated";
 
 const COUNTS = new Set(["counts", "_counts", "_all"]);
 /** The members that list written answers by their fold. */
@@ -25,7 +26,7 @@ function eraseBallot(poll: SavedPoll, device: string): void {
   if (poll._of && device in poll._of) {
     const chosen = listOf(poll._of[device]);
     poll.voters -= 1;
-    if (poll._bytes) poll._bytes -= new TextEncoder().encode(chosen.join("")).length;
+    if (poll._bytes) poll._bytes -= measureBallot(chosen);
     for (const counts of [poll.counts, poll._counts, poll._all])
       if (counts)
         subtract(

@@ -3,10 +3,11 @@
 
 import type { Manifest } from "/ftweb/files.js";
 import type { RunVerdict } from "../model/verdict-codes";
+import type { MarkingSetting, MeaningSetting } from "../rules/settings";
 
 declare global {
   interface Lesson {
-    /** A mark for each of its last edits, in one string (versions.py). */
+    /** A mark for each of its last edits, in one string (editing/versions.py). */
     _versions?: string;
     /** What was changed with each of those marks. Earlier releases did not note that. */
     _edits?: Record<string, LessonEdit>;
@@ -25,7 +26,7 @@ declare global {
 /** What a correction compares or changes of a question. `image` is the hash of its picture. */
 export type QuestionVersion = { image?: string } & Pick<
   Question,
-  "kind" | "question" | "options" | "targets" | "unit" | "_sealed" | "weight" | "partial" | "strict"
+  "kind" | "question" | "options" | "targets" | "_sealed" | MeaningSetting | MarkingSetting
 >;
 
 /** What one edit of a lesson has changed (versions.py). Ids are stems. */
@@ -65,6 +66,8 @@ export interface RunDocument {
   corrections: Record<string, { sealed: string; at: number; isOwn?: true }>;
   /** What its laptop has found. It is not in the run, since a phone that hosts can write that. */
   verdict?: RunVerdict | undefined;
+  /** It was just made from this laptop's copy, so a ballot that it lacks was taken back. */
+  isRewritten?: boolean | undefined;
 }
 
 /**

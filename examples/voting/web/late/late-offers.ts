@@ -13,6 +13,7 @@ import type { RunLabel } from "../merge/collect";
 import type { Collection, RunDocument } from "../formats/collection";
 import { compareCollection } from "../merge/compare";
 import { getRunKey, getStem, groupBy } from "../merge/ids";
+import type { LateBallot } from "./late-ballots";
 import { readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { applyLateAddition, planLateAddition } from "./late-votes";
@@ -102,7 +103,24 @@ function splitEntries<Value>(all: [string, Value][], size: number): Record<strin
   );
 }
 
-/** Adds to a run that is in progress or paused, which standbys have anyway (late_votes.py). */
+/**
+ * Returns the `cast` of each message for a poll. A key stands in one only once, and names the ballot
+ * of an earlier one that it `replaces`.
+ */
+function splitBallots(ballots: LateBallot[]): Record<string, object>[] {
+  const [messages, sent] = [[] as Record<string, object>[], new Map<string, Choice | null>()];
+  let cast: Record<string, object> | undefined;
+  for (const { key, ...ballot } of ballots) {
+    if (!cast || key in cast || Object.keys(cast).length >= BALLOTS_PER_MESSAGE)
+      messages.push((cast = {}));
+    const replaces = sent.get(key);
+    cast[key] = { ...ballot, ...(replaces && { replaces }) };
+    sent.set(key, ballot.choice);
+  }
+  return messages;
+}
+
+/** Adds to a run that is in progress or paused, which standbys have anyway (records/late_votes.py). */
 async function addToUnfinishedRun(run_id: string, addition: LateAddition): Promise<void> {
   for (const seats of splitEntries(Object.entries(addition.seats), SEATS_PER_MESSAGE)) {
     const needed = new Set(Object.values(seats).map(({ student }) => student));
@@ -113,16 +131,26 @@ async function addToUnfinishedRun(run_id: string, addition: LateAddition): Promi
   asked.sort(([, a], [, b]) => (a.round ?? 1) - (b.round ?? 1));
   for (const [poll_id, question] of asked)
     await send("add_late_poll", { run_id, poll_id, question });
-  for (const [poll_id, all] of Object.entries(addition.ballots)) {
-    const inOrder = Object.entries(all).sort(([, a], [, b]) => a.at - b.at);
-    for (const cast of splitEntries(inOrder, BALLOTS_PER_MESSAGE))
+  for (const [poll_id, ballots] of Object.entries(addition.ballots))
+    for (const cast of splitBallots(ballots))
       await send("add_late_ballots", { run_id, poll_id, cast });
-  }
 }
 
-/** Adds what the requests have for the run with this id. Doing it again changes nothing. */
-export async function addLateVotes(id: string, requests: LateRequest[]): Promise<void> {
+/**
+ * Adds what the requests have for the run with this id. Doing it again changes nothing. A phone that
+ * is not `ticked` gains nothing, but its requests may explain those of the others.
+ */
+export async function addLateVotes(
+  id: string,
+  requests: LateRequest[],
+  ticked: Set<string>,
+): Promise<void> {
   const { collection, run, addition } = await planRun(id, requests);
+  const unwanted = new Set(
+    addition.phones.map(({ device }) => device).filter((one) => !ticked.has(one)),
+  );
+  const wanted = requests.filter(({ presenter, device }) => presenter || !unwanted.has(device));
+  if (wanted.length < requests.length) return addLateVotes(id, wanted, ticked);
   if (!addition.phones.length) return;
   const now = state.peek();
   const unfinished = [{ id: now.run.id, date: now.run._date }, ...Object.values(now._paused)];
@@ -135,8 +163,8 @@ export async function addLateVotes(id: string, requests: LateRequest[]): Promise
   const classes = collection.classes.map((one) =>
     Object.assign({}, one, { list: { ...Object.fromEntries(enrolled), ...one.list } }),
   );
-  const changed = { ...collection.runs[0], run: applyLateAddition(run, addition, now) };
-  const runs = [changed as RunDocument];
+  const changed = { run: applyLateAddition(run, addition, now), isRewritten: true };
+  const runs = [{ ...collection.runs[0], ...changed } as RunDocument];
   const comparison = await compareCollection({ ...collection, classes, runs });
   const keys = comparison.offers.flatMap(({ kind, key }) => (kind === "run" ? key : []));
   // She is not shown the corrections, so leaving them out must not count as her decision.

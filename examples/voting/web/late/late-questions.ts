@@ -1,50 +1,71 @@
 // Finds the questions that a remote asked while the laptop was away. Only a presenter's request
 // counts, so no student can answer a question that the class never saw.
 
+import type { SavedPoll } from "../rules/ballots";
+import type { TimedQuestion } from "../rules/casting";
+import { isSettled, opensForPractice } from "../rules/rounds";
+import type { RoundStanding } from "../rules/rounds";
+import { pickSettings, storeSettings } from "../rules/settings";
 import { readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 
-/** A question as a request has asked it. `_asked` is when its timer began. */
-export type AskedQuestion = Question & { practice?: boolean; _asked?: number };
+/** A question as a request has asked it. A further round hides what the last one did. */
+export type AskedQuestion = TimedQuestion & Pick<SavedPoll, "_hidden" | "_approved">;
 
 type Sources = Pick<VotingState, "_questions" | "lessons">;
 
 const OPENING = new Set(["open_poll", "reopen_poll", "keep_open"]);
-const WRITTEN_DOWN = new Set(
-  "kind question options seconds targets unit shuffled weight partial strict".split(" "),
-);
-const SEALED = new Set(["commitment", "_sealed", "_explanation", "picture"]);
+const WORDING = ["kind", "question", "options", "targets"];
+const SEALED = ["commitment", "_sealed", "_explanation", "picture"];
 
-const pick = (members: object, names: Set<string>): Partial<Question> =>
+const pick = (members: object, names: string[]): Partial<Question> =>
   Object.fromEntries(
-    Object.entries(members).filter(([name, value]) => names.has(name) && value !== null),
+    Object.entries(members).filter(([name, value]) => names.includes(name) && value !== null),
   );
 
 function readCreatedQuestion({ message }: LateRequest): Question {
   const { commitment, sealed } = Object(message.key) as { commitment?: string; sealed?: string };
   const key = commitment && sealed ? { commitment, _sealed: sealed } : {};
-  return { kind: "single", question: "", options: [], ...pick(message, WRITTEN_DOWN), ...key };
+  const wording: Question = {
+    kind: "single",
+    question: "",
+    options: [],
+    ...pick(message, WORDING),
+  };
+  return { ...wording, ...storeSettings({ ...message, kind: wording.kind }), ...key };
+}
+
+/** Starts a question's timer at a time, or stops it. Points count from the first start. */
+function setTimer(given: AskedQuestion, at: number | undefined): AskedQuestion {
+  const { ends: _, ...question } = given;
+  if (!at || !question.seconds) return question;
+  return { ...question, _asked: question._asked ?? at, ends: at + question.seconds };
 }
 
 /** Follows the presenters' requests, and knows at any time which questions have been asked. */
 export class QuestionFinder {
   readonly #asked = new Map<string, AskedQuestion>();
   readonly #created = new Map<string, Question>();
-  /** The first rounds of the questions whose right answer the class has seen. */
+  /** The polls whose right answer the class has seen. */
   readonly #revealed = new Set<string>();
+  /** By poll, the devices that have a ballot. */
+  readonly #voters = new Map<string, Set<string>>();
   readonly #run: ArchivedRun;
   readonly #sources: Sources;
 
   constructor(run: ArchivedRun, sources: Sources) {
     this.#run = run;
     this.#sources = sources;
-    for (const [id, { first = id, right, voters }] of Object.entries(run.polls))
-      if (right && voters) this.#revealed.add(first);
+    for (const [id, poll] of Object.entries(run.polls)) {
+      this.#asked.set(id, poll);
+      if (poll.right) this.#revealed.add(id);
+      this.#voters.set(id, new Set(Object.keys(poll._of ?? {})));
+    }
   }
 
   /** Returns a question that the run has, or that has been asked since. */
   find(id: string): AskedQuestion | undefined {
-    return new Map(Object.entries(this.#run.polls)).get(id) ?? this.#asked.get(id);
+    return this.#asked.get(id);
   }
 
   follow(request: LateRequest): void {
@@ -56,8 +77,14 @@ export class QuestionFinder {
     } else if (OPENING.has(type)) this.#ask(id, at);
     else if (type === "start_paced" || type === "fill_paced")
       for (const step of this.#listOrder()) this.#ask(step);
-    else if (type === "ask_again") this.#addRound(id, made);
-    else if (type === "reveal") this.#revealed.add(this.find(id)?.first ?? id);
+    else if (type === "ask_again") this.#addRound(id, made, at);
+    else if (type === "reveal" && this.find(id)?.commitment) this.#revealed.add(id);
+  }
+
+  noteVote(id: string, device: string, hasBallot: boolean): void {
+    const voters = this.#voters.get(id) ?? new Set();
+    this.#voters.set(id, voters);
+    voters[hasBallot ? "add" : "delete"](device);
   }
 
   #listOrder(): string[] {
@@ -66,23 +93,39 @@ export class QuestionFinder {
 
   #ask(id: string, at?: number): void {
     const prepared = this.#listOrder().includes(id) ? this.#sources._questions[id] : undefined;
-    const question = this.#created.get(id) ?? prepared;
-    if (!question || this.#asked.has(id)) return;
-    this.#asked.set(id, at && question.seconds ? { ...question, _asked: at } : question);
+    const question = this.find(id) ?? this.#created.get(id) ?? prepared;
+    if (!question) return;
+    const rounds = this.#listRounds(question.first ?? id).map((one) => this.#describe(one));
+    const practice = !!question.commitment && opensForPractice(rounds, this.#describe(id));
+    this.#asked.set(id, { ...setTimer(question, at), ...(practice && { practice }) });
   }
 
-  #addRound(id: string, made: string): void {
+  #listRounds(first: string): string[] {
+    const getRound = (id: string): number => this.find(id)?.round ?? 1;
+    const ids = [...this.#asked.keys()].filter((id) => (this.find(id)?.first ?? id) === first);
+    return ids.sort((a, b) => getRound(a) - getRound(b));
+  }
+
+  #describe(id: string): RoundStanding {
+    const isAnswered = !!this.#voters.get(id)?.size;
+    return { isAnswered, isRevealed: this.#revealed.has(id), practice: this.find(id)?.practice };
+  }
+
+  #addRound(id: string, made: string, at: number): void {
     const earlier = this.find(id);
-    if (!earlier) return;
+    if (!earlier || this.#asked.has(made)) return;
     const first = earlier.first ?? id;
-    const known = Object.entries({ ...Object.fromEntries(this.#asked), ...this.#run.polls });
-    const rounds = known.filter(([key, one]) => key !== made && one.first === first).length;
-    this.#asked.set(made, {
-      ...(pick(earlier, new Set([...WRITTEN_DOWN, ...SEALED])) as Question),
+    const rounds = this.#listRounds(first);
+    const { round = 1, _hidden = [] } = this.find(rounds[rounds.length - 1] ?? id) ?? earlier;
+    const question: AskedQuestion = {
+      ...(pick(earlier, [...WORDING, ...SEALED]) as Question),
+      ...pickSettings(earlier),
+      ...(_hidden.length > 0 && { _hidden, _approved: [] }),
       quick: true,
       first,
-      round: rounds + 2,
-      practice: this.#revealed.has(first),
-    });
+      round: round + 1,
+      practice: isSettled(rounds.map((one) => this.#describe(one))),
+    };
+    this.#asked.set(made, setTimer(question, at));
   }
 }

@@ -58,8 +58,10 @@ export async function decideLateVotes(
   for (const offer of offers) {
     const shown = offer.phones.map(({ device }) => device);
     const ticked = new Set(shown.filter((device) => isTicked(offer, device)));
-    const wanted = requests.filter(({ presenter, device }) => presenter || ticked.has(device));
-    if (ticked.size) await addLateVotes(offer.id, wanted);
+    const wanted = requests.filter(
+      ({ presenter, device }) => presenter || ticked.has(device) || !shown.includes(device),
+    );
+    if (ticked.size) await addLateVotes(offer.id, wanted, ticked);
   }
   for (const [list_id, count] of Object.entries(counts))
     await send("settle_late_requests", { list_id, count });

@@ -1,34 +1,26 @@
-// Works out what late requests add to one run, as if they had come in time.
-//
-// 1. A phone's last vote in a poll counts. Whether the poll is still open does not matter.
-// 2. It replaces a stored ballot only if it is later than every vote that the poll has had.
-// 3. A student who has answered on another phone keeps that answer.
-// 4. No amendment is touched, so the teacher's marks and her choice of owners hold.
+// Works out what late requests add to one run, as if they had come in time. No amendment is touched,
+// so the teacher's marks and her choice of owners hold.
 
-import { RULES } from "/lib/marks.js";
-import { isWritten, same } from "/lib/polls.js";
-import { copyJson } from "../model/copy";
-import { attendees } from "../rules/roll";
 import { compareNames } from "../model/compare-names";
-import type { StudentList } from "../rules/roll";
+import { copyJson } from "../model/copy";
 import { numberQuestions } from "../model/rounds";
-import { addBallot, checkChoice } from "../rules/ballots";
+import { checkChoice } from "../rules/ballots";
+import { measureTimeLeft } from "../rules/casting";
+import { hasAnsweredEarlier } from "../rules/earlier";
+import { attendees, resolveMergedId } from "../rules/roll";
+import type { Attendee, StudentList } from "../rules/roll";
+import { createPoll } from "../rules/serving";
+import { groupBy } from "../merge/ids";
+import { castLateBallots, planLateBallots } from "./late-ballots";
+import type { DatedPoll, LateBallot, LateVote, StayKeys } from "./late-ballots";
+import { listPlaces } from "./late-places";
+import type { LatePlace } from "./late-places";
 import { QuestionFinder } from "./late-questions";
 import type { AskedQuestion } from "./late-questions";
 import { readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
-import { SeatFinder } from "../rules/attending";
-
-type TimedPoll = Poll & { _voted_at?: number; _closed_at?: number };
-
-export interface LateBallot {
-  choice: Choice;
-  at: number;
-  /** The share of the time that was left. */
-  left?: number;
-  /** The phone sent it by itself, so free text waits for approval. */
-  unfinished?: true;
-}
+import { SeatFinder } from "./late-seats";
+import type { Stay } from "./late-seats";
 
 /** What one phone adds, for the teacher to see. */
 export interface LatePhone {
@@ -43,58 +35,120 @@ export interface LatePhone {
   isAfterClose: boolean;
 }
 
-/** What a run lacks. Ballots are by poll, and then by the key of their seat. */
+/** What a run lacks. Seats are by key, and ballots by poll. */
 export interface LateAddition {
   students: StudentList;
   seats: Record<string, Seat>;
+  /** One that the run has already was opened again without votes, and is for practice. */
   questions: Record<string, AskedQuestion>;
-  ballots: Record<string, Record<string, LateBallot>>;
+  ballots: Record<string, LateBallot[]>;
   phones: LatePhone[];
 }
 
-/** By device and then by poll. */
-type LastVotes = Map<string, Map<string, LateBallot>>;
+/** What the votes of one stay come to. */
+type Gain = Pick<LatePhone, "added" | "changed" | "isAfterClose">;
 
-function readVote({ message, at }: LateRequest, question: AskedQuestion): LateBallot | undefined {
-  const choice = checkChoice(question, message.choice);
-  const { _asked, seconds, commitment } = question;
+/** Returns what a request does to a ballot, or undefined if the server would refuse it. */
+function readVote(
+  { type, message, at }: LateRequest,
+  question: AskedQuestion,
+): Omit<LateBallot, "key"> | undefined {
+  if (type === "withdraw_vote") return { choice: null, at };
+  const [choice, left] = [checkChoice(question, message.choice), measureTimeLeft(question, at)];
   if (choice === undefined) return undefined;
-  if (message.unfinished === true && !commitment) return { choice, at, unfinished: true };
-  if (!_asked || !seconds || !commitment) return { choice, at };
-  const share = Math.max(0, 1 - Math.max(0, at - _asked) / seconds);
-  return { choice, at, left: Math.round(1000 * share) / 1000 };
+  const unfinished = message.unfinished === true;
+  return { choice, at, ...(left !== undefined && { left }), ...(unfinished && { unfinished }) };
 }
 
+/** Returns the votes by poll, in order. */
 function followRequests(
+  { names }: ArchivedRun,
   requests: LateRequest[],
   questions: QuestionFinder,
   seats: SeatFinder,
-): LastVotes {
-  const found: LastVotes = new Map();
+): Map<string, LateVote[]> {
+  const found = new Map<string, LateVote[]>();
   for (const request of requests) {
     const { type, device, presenter, message } = request;
     if (presenter) questions.follow(request);
     seats.follow(request);
-    if (type === "withdraw_vote") found.get(device)?.delete(readText(message.poll_id));
-    if (presenter && type !== "vote") continue;
-    const votes = found.get(device) ?? new Map<string, LateBallot>();
-    found.set(device, votes);
     const id = readText(message.poll_id);
-    const question = type === "vote" ? questions.find(id) : undefined;
-    const ballot = question && readVote(request, question);
-    if (ballot) votes.set(id, ballot);
+    const question = type === "vote" || type === "withdraw_vote" ? questions.find(id) : undefined;
+    const vote = question && readVote(request, question);
+    if (!vote) continue;
+    const student = seats.findStudent(device) ?? "";
+    if (hasAnsweredEarlier(names, student, question.first ?? id)) continue;
+    const stay = seats.noteVote(device, id, vote.choice !== null);
+    questions.noteVote(id, device, vote.choice !== null);
+    if (!found.has(id)) found.set(id, []);
+    found.get(id)?.push({ ...vote, stay, student: stay.seat?.student });
   }
   return found;
 }
 
-function replacesBallot(poll: TimedPoll, key: string, { choice, at }: LateBallot): boolean {
-  return at > (poll._voted_at ?? Infinity) && !same(poll._of?.[key], choice);
+/** Returns by key whose ballots it holds, and each stay's keys, once the run has these places. */
+function findOwners(
+  { names }: ArchivedRun,
+  _students: StudentList,
+  places: LatePlace[],
+): { owners: Map<string, Attendee>; keys: StayKeys } {
+  const added = places.flatMap(({ key, seat }) => (seat ? [[key, seat] as const] : []));
+  const _seats = { ...names._seats, ...Object.fromEntries(added) };
+  const all = attendees({ ...names, _students, _seats });
+  const owners = new Map(all.flatMap((one) => one.devices.map((key) => [key, one] as const)));
+  const findId = (key: string): unknown => names._amendments?.owners?.[key] ?? _seats[key]?.student;
+  const keys: StayKeys = new Map();
+  for (const { stay, key } of places) {
+    // Merged students keep a ballot each, since the teacher can part them again.
+    const isHers = (one: string): boolean => !!stay.isIntruder || findId(one) === findId(key);
+    keys.set(stay, { key, all: owners.get(key)?.devices.filter(isHers) ?? [key] });
+  }
+  return { owners, keys };
 }
 
-/** Whether the run had closed a poll by then. Without a stored time, it may have. */
-function isCastAfterClose(poll: TimedPoll | undefined, { at }: LateBallot): boolean {
-  return poll !== undefined && at > (poll._closed_at ?? 0);
+/** Adds the ballots and their questions to a plan. Returns what each stay gains by them. */
+function planBallots(
+  plan: LateAddition,
+  { run, now, requests }: { run: ArchivedRun; now: VotingState; requests: LateRequest[] },
+  votes: Map<string, LateVote[]>,
+  questions: QuestionFinder,
+  keys: StayKeys,
+): Map<Stay, Gain> {
+  const gains = new Map<Stay, Gain>();
+  const refused = requests.filter(({ isRefused }) => isRefused);
+  for (const [id, cast] of votes) {
+    const [stored, question] = [run.polls[id], questions.find(id) as AskedQuestion];
+    const poll: DatedPoll = stored ?? createPoll(now, run, id, question);
+    const { ballots, changes } = planLateBallots(poll, cast, keys);
+    if (!changes.length) continue;
+    plan.ballots[id] = ballots;
+    if (!stored || (question.practice && !stored.practice && !stored.voters))
+      plan.questions[id] = question;
+    const devices = new Set(
+      refused.flatMap((one) => (one.message.poll_id === id ? one.device : [])),
+    );
+    // Without a stored time, the poll may have been closed by then.
+    const afterClose = cast.filter(({ at }) => stored && at > (poll._closed_at ?? 0));
+    for (const [key, stay] of changes) {
+      const gain = gains.get(stay) ?? { added: 0, changed: 0, isAfterClose: false };
+      gains.set(stay, gain);
+      gain[poll._of?.[key] ? "changed" : "added"]++;
+      gain.isAfterClose ||= devices.has(stay.device) && afterClose.some((one) => one.stay === stay);
+    }
+  }
+  return gains;
 }
+
+/** Returns one line for a phone that several have held in turn. */
+const joinPhones = (stays: LatePhone[]): LatePhone =>
+  stays.reduce((one, other) => ({
+    device: one.device,
+    name: [...new Set([one.name, other.name])].filter(Boolean).join(", "),
+    added: one.added + other.added,
+    changed: one.changed + other.changed,
+    isUnproven: one.isUnproven || other.isUnproven,
+    isAfterClose: one.isAfterClose || other.isAfterClose,
+  }));
 
 /**
  * Returns what the requests add to a run. They are those that name it, and all of presenters.
@@ -106,46 +160,29 @@ export function planLateAddition(
   requests: LateRequest[],
   now: VotingState,
 ): LateAddition {
-  const [questions, seats] = [new QuestionFinder(run, now), new SeatFinder(run.names, list)];
+  const questions = new QuestionFinder(run, now);
+  const seats = new SeatFinder(run, list, now.settings.moderated);
+  const votes = followRequests(run, requests, questions, seats);
+  const places = listPlaces(run, seats);
+  const { owners, keys } = findOwners(run, seats.list, places);
   const plan: LateAddition = { students: {}, seats: {}, questions: {}, ballots: {}, phones: [] };
-  const hasBallot = (id: string, key: string): boolean =>
-    !!(run.polls[id]?._of?.[key] ?? plan.ballots[id]?.[key]);
-  for (const [device, votes] of followRequests(requests, questions, seats)) {
-    const { key, seat, student } = seats.place(device, plan.seats) ?? {};
-    if (!key) continue;
+  const gains = planBallots(plan, { run, now, requests }, votes, questions, keys);
+  const phones: LatePhone[] = [];
+  for (const { stay, key, seat, student } of places) {
+    const { name = "", devices = [] } = owners.get(key) ?? {};
+    const { added = 0, changed = 0, isAfterClose = false } = gains.get(stay) ?? {};
+    // A name also brings her the ballots that the phone had cast without one.
+    const brought = seat ? run.order.filter((id) => run.polls[id]?._of?.[key]).length : 0;
+    const isKnown = stay.isIntruder || devices.some((one) => run.names._seats?.[one]);
+    if (!added && !changed && !brought && (!seat || isKnown)) continue;
     if (seat) plan.seats[key] = seat;
     if (seat && student) plan.students[seat.student] ??= student;
-    const _students = { ...plan.students, ...run.names._students, ...list };
-    const roll = { ...run.names, _students, _seats: { ...run.names._seats, ...plan.seats } };
-    const owner = attendees(roll).find(({ devices }) => devices.includes(key));
-    const others = owner?.devices.filter((one) => one !== key) ?? [];
     const isUnproven = seat?.by === "name" || seat?.by === "new";
-    const phone = {
-      device,
-      name: owner?.name ?? "",
-      added: 0,
-      changed: 0,
-      isUnproven,
-      isAfterClose: false,
-    };
-    // A name also brings her the ballots that the phone had cast without one.
-    if (seat) phone.added = run.order.filter((id) => hasBallot(id, key)).length;
-    for (const [id, ballot] of votes) {
-      const [poll, isChange] = [run.polls[id], hasBallot(id, key)];
-      if (others.some((other) => hasBallot(id, other))) continue;
-      if (isChange && !(poll && replacesBallot(poll, key, ballot))) continue;
-      phone[isChange ? "changed" : "added"]++;
-      const isRefused = requests.some(
-        (one) => one.isRefused && one.device === device && one.message.poll_id === id,
-      );
-      phone.isAfterClose ||= isRefused && isCastAfterClose(poll, ballot);
-      (plan.ballots[id] ??= {})[key] = ballot;
-      if (!poll) plan.questions[id] = questions.find(id) as AskedQuestion;
-    }
-    if (phone.added || phone.changed || (seat && !others.length)) plan.phones.push(phone);
-    else Reflect.deleteProperty(plan.seats, key);
+    const gain = { added: added + brought, changed, isAfterClose };
+    phones.push({ device: stay.device, name, ...gain, isUnproven });
   }
   addFirstRounds(plan, run, questions);
+  plan.phones = [...groupBy(phones, ({ device }) => device).values()].map(joinPhones);
   plan.phones.sort((a, b) => compareNames(a.name, b.name));
   return plan;
 }
@@ -159,37 +196,13 @@ function addFirstRounds(plan: LateAddition, run: ArchivedRun, questions: Questio
 }
 
 function insertPoll(run: ArchivedRun, id: string, question: AskedQuestion, now: VotingState): void {
-  const named = now.settings.names || !!question.commitment;
-  const moderated = now.settings.moderated && question.kind !== "number";
-  const box = { status: "closed", shown: false, counts: {}, voters: 0, _of: {}, named } as const;
-  const rules = RULES.kinds.includes(question.kind) && { rules: RULES.version };
-  run.polls[id] = {
-    ...question,
-    ...box,
-    ...rules,
-    ...(moderated && isWritten(question) && { moderated }),
-  };
+  run.polls[id] = createPoll(now, run, id, question);
   const prepared = now.lessons[run.lesson_id]?._order ?? [];
   const getPlace = (one: string): number => prepared.indexOf(run.polls[one]?.first ?? one);
   const next = getPlace(id) < 0 ? -1 : run.order.findIndex((one) => getPlace(one) > getPlace(id));
   run.order.splice(next < 0 ? run.order.length : next, 0, id);
   const number = numberQuestions(prepared, now._questions)[question.first ?? id];
   if (run.numbers) run.numbers[id] = number ?? Math.max(0, ...Object.values(run.numbers)) + 1;
-}
-
-/** Puts ballots into a poll, in place of those with the same keys, and counts all again. */
-function castBallots(poll: TimedPoll, ballots: Record<string, LateBallot>): void {
-  const box = { ...poll._of };
-  for (const [key, { choice, at, left }] of Object.entries(ballots)) {
-    box[key] = choice;
-    poll._voted_at = Math.max(poll._voted_at ?? 0, at);
-    if (left !== undefined) (poll._left ??= {})[key] = left;
-  }
-  Object.assign(poll, { _of: {}, counts: {} });
-  if (poll._all) poll._all = {};
-  if (poll._counts) poll._counts = {};
-  if (poll._bytes) poll._bytes = 0;
-  for (const [key, choice] of Object.entries(box)) addBallot(poll, key, choice);
 }
 
 /** Returns a copy of a finished run with an addition. */
@@ -203,15 +216,16 @@ export function applyLateAddition(
   roll._students = { ...students, ...roll._students };
   roll._seats = { ...roll._seats, ...seats };
   for (const [key, { student, left }] of Object.entries(seats))
-    if (!left) roll._of[key] = roll._students[student]?.name ?? "";
+    if (!left) roll._of[key] = roll._students[resolveMergedId(roll._students, student)]?.name ?? "";
   // As after a reopening, this copy's ballots count when it meets an earlier one (join-runs.ts).
   roll._sitting = (roll._sitting ?? 0) + 1;
   const byRound = Object.entries(questions).sort(([, a], [, b]) => (a.round ?? 1) - (b.round ?? 1));
-  for (const [id, question] of byRound) insertPoll(run, id, question, now);
+  for (const [id, question] of byRound)
+    if (run.polls[id]) run.polls[id].practice = true;
+    else insertPoll(run, id, question, now);
   for (const [id, cast] of Object.entries(ballots)) {
-    castBallots(run.polls[id] as Poll, cast);
-    for (const seat of Object.keys(cast).flatMap((key) => roll._seats?.[key] ?? []))
-      seat.answered = true;
+    castLateBallots(run.polls[id] as Poll, cast);
+    for (const seat of cast.flatMap(({ key }) => roll._seats?.[key] ?? [])) seat.answered = true;
   }
   return run;
 }

@@ -129,7 +129,7 @@ function chooseVerdict({ theirs, own }: RunPlan): Verdict {
 async function addRun(plan: RunPlan, basis: VotingState, carrier: Carrier): Promise<void> {
   const [{ theirs, own }, verdict] = [plan, chooseVerdict(plan)];
   const carried = await carryRun(theirs, carrier);
-  const { run, corrections } = own ? joinRuns(own, carried) : carried;
+  const { run, corrections } = own ? joinRuns(own, { ...theirs, ...carried }) : carried;
   const { manifest } = await uploadFile(await connection.seal(run), ARCHIVE_FILE, "text/plain");
   const { id: run_id, name: _, ...summary } = summarizeRun(run);
   const questions = new Set(Object.values(numberQuestions(run.order, run.polls))).size;

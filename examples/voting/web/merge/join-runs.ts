@@ -9,6 +9,8 @@ import { copyJson } from "../model/copy";
 import { normalizeName } from "../rules/roll";
 import { canShareBallots } from "../classes/column-sharing";
 import { addBallot } from "../rules/ballots";
+import { MARKING_SETTINGS } from "../rules/generated";
+import { pickSettings } from "../rules/settings";
 import type { RunDocument } from "../formats/collection";
 import { toCanonicalJson } from "./ids";
 import { translateStudents } from "./translate-run";
@@ -19,9 +21,7 @@ type SavedRoll = Names & { _disowned?: Record<string, number> };
 const CORRECTED = [
   "question",
   "options",
-  "weight",
-  "partial",
-  "strict",
+  ...MARKING_SETTINGS,
   "commitment",
   "_sealed",
   "right",
@@ -185,11 +185,11 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   })) as [RunDocument, RunDocument];
   // Somebody was deleted for good here. A later student may have her name, and so her id.
   const erasedAt = mine.run.names._changed?.["erased"];
-  const [base, rest] =
-    !erasedAt && wentFurther(other.run, mine.run) ? [other, mine] : [mine, other];
+  const isTheirs = theirs.isRewritten || (!erasedAt && wentFurther(other.run, mine.run));
+  const [base, rest] = isTheirs ? [other, mine] : [mine, other];
   const run = copyJson(base.run);
   const { _listed, _students = {} } = mine.run.names;
-  if (erasedAt) {
+  if (erasedAt && !theirs.isRewritten) {
     const { _students: listed = {}, _changed = {} } = other.run.names;
     // A student who enrolled after this lesson is in neither roll, and may have got a mark since.
     const isKept = (id: string): boolean =>
@@ -201,7 +201,7 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   run.names._students = { ...other.run.names._students, ..._students };
   if (_listed) run.names._listed = _listed;
   if (!erasedAt) Reflect.deleteProperty(run.names._changed ?? {}, "erased");
-  addAnswers(run, rest.run, !!erasedAt);
+  if (!theirs.isRewritten) addAnswers(run, rest.run, !!erasedAt);
   addFinalKeys(run, rest.run);
   addAmendments(run.names, rest.run.names);
   const column = pickLaterLink(mine.run.names._column, other.run.names._column);
@@ -218,8 +218,8 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
 /** Returns all of a run that its results depend on, as text. */
 export function describeResults({ run, corrections }: RunDocument): string {
   const polls = Object.entries(run.polls).map(([id, { _of, question, options, ...marking }]) => {
-    const { commitment, weight, partial, strict, _hidden } = marking;
-    return [id, { _of, question, options, commitment, weight, partial, strict, _hidden }] as const;
+    const [{ commitment, _hidden }, settings] = [marking, pickSettings(marking, MARKING_SETTINGS)];
+    return [id, { _of, question, options, commitment, ...settings, _hidden }] as const;
   });
   const seats = Object.entries(run.names._seats ?? {}).flatMap(([device, { student, late }]) =>
     late ? [] : [[device, student] as const],

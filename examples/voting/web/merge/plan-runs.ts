@@ -102,7 +102,8 @@ async function relateToOwn(
   const { own, theirs } = plan;
   if (!own) return;
   theirs.corrections = await joinKeys(own, theirs, collection);
-  const isSame = describeResults(joinRuns(own, theirs)) === describeResults(own);
+  const isSame =
+    !theirs.isRewritten && describeResults(joinRuns(own, theirs)) === describeResults(own);
   plan.relation = isSame ? "same" : unfinished.has(own.run.id) ? "busy" : "newer";
 }
 
@@ -138,6 +139,7 @@ export async function planRuns(
     const theirs = translatePolls(fileRun(given, group), (id) => ids.get(id) ?? id);
     theirs.run.lesson_id = lesson.id;
     theirs.verdict = given.verdict;
+    theirs.isRewritten = given.isRewritten;
     runIds.set(given.run.id, (theirs.run.id = own?.run.id ?? claimId(given.run.id, taken)));
     return [{ theirs, own, group, relation: deleted.has(key) ? "deleted" : "new" }];
   });

@@ -1,123 +1,75 @@
-// Works out whose phone each late vote came from, as attending.py would have.
-//
-// 1. A seat that the run has stays, unless the phone has said "Not me" and given another name.
-// 2. A name that a student has used on another phone gives this one only the gaps in her answers.
-// 3. A name that the teacher has removed gets no seat, and a deleted student no answer.
+// Finds the student who is meant by a name, a personal code or a device, as people/attending.py and
+// people/seats.py do.
 
-import { findFreeId, NAME_CHARS, hashName, normalizeName } from "./roll";
-import { matchName } from "./matching";
+import { DEVICES } from "./generated";
+import { resolveMergedId } from "./roll";
 import type { StudentList } from "./roll";
-import { readText } from "../late/late-requests";
-import { cleanText } from "./questions";
-import type { LateRequest } from "../late/late-requests";
 
-interface Identity {
-  id: string;
-  student: Student;
-  by: Seat["by"];
+const DIGIT = /\p{Nd}/u;
+
+export const isCode = (value: unknown): value is string =>
+  typeof value === "string" && /^[A-Z2-9]{6}$/.test(value);
+
+/** Returns a digit of any script in ASCII. Unicode has each script's ten in a row. */
+function readDigit(digit: string): string {
+  let value = 0;
+  while (DIGIT.test(String.fromCodePoint((digit.codePointAt(0) ?? 0) - value - 1))) value++;
+  return String(value % 10);
 }
 
-/** Where a phone's late ballots go. */
-export interface LatePlace {
-  /** The device, or a parked key if its own seat is not that student's (seats.py). */
-  key: string;
-  /** What the roll lacks for that. */
-  seat?: Seat;
-  student?: Student;
+/** Returns the id of the student whose personal code has been typed. */
+export function matchCode(list: StudentList, typed: string): string | undefined {
+  const signs = typed.normalize("NFKC").replace(/[^\p{L}\p{N}]/gu, "");
+  const wanted = signs.toUpperCase().replace(/\p{Nd}/gu, readDigit);
+  return Object.keys(list).find((id) => list[id]?.code === wanted);
 }
 
-const PARKED = "~late~";
+/** Returns the entry of a student who has typed a name that the list lacks. */
+export function createStudent(
+  { name: className, date, names }: Pick<Run, "name" | "date" | "names">,
+  list: StudentList,
+  { name, code }: { name: string; code: string | undefined },
+  isModerated: boolean,
+): Student {
+  const { _listed, _seats = {}, _students = {} } = names;
+  const isFree = Object.values(list).every((one) => one.code !== code);
+  const newcomers = new Set(
+    Object.values(_seats).flatMap(({ student, by }) => (by === "new" ? student : [])),
+  );
+  const hasListed = Object.entries(_students).some(
+    ([id, { deleted }]) => !deleted && !newcomers.has(id),
+  );
+  return {
+    name,
+    ...(code && className && isFree && { code }),
+    ...(isModerated && { unapproved: true }),
+    ...(_listed && hasListed && { unlisted: true }),
+    ...(_listed && date && { enrolled: date }),
+  };
+}
 
-/** Follows the requests that name phones. */
-export class SeatFinder {
-  /** Who each phone says it is; null once it has given its name up. */
-  readonly #named = new Map<string, Identity | null>();
-  readonly #disowned = new Set<string>();
-  readonly #names: Names;
-  readonly #list: StudentList;
+/** Whether two ids are one student's. */
+export const isSameStudent = (list: StudentList, one: string, other: string): boolean =>
+  resolveMergedId(list, one) === resolveMergedId(list, other);
 
-  /** `list` is the class's, which may be newer than the run's. */
-  constructor(names: Names, list: StudentList) {
-    this.#names = names;
-    this.#list = { ...names._students, ...list };
-  }
+/** Whether a seat was taken or used since the run was last reopened. */
+export const isFresh = ({ _sitting = 0 }: Names, { sitting = 0 }: Seat): boolean =>
+  sitting === _sitting;
 
-  follow({ type, device, presenter, message, reply }: LateRequest): void {
-    const other = presenter ? readText(message.device_id) : "";
-    if (type === "set_name") this.#name(device, this.#findByName(message.name, message.code));
-    else if (type === "enter_code" && reply.accepted) this.#name(device, this.#findByCode(message));
-    else if (type === "answer_claim" && other && message.allow) {
-      const identity = this.#findByName(message.name);
-      this.#name(other, identity && { ...identity, by: "code" });
-    } else if (type === "not_me" || (type === "remove_name" && other)) {
-      const freed = type === "not_me" ? device : other;
-      this.#named.set(freed, null);
-      this.#disowned.add(freed);
-    }
-  }
+/** By device, the student as whom it is recognised. The latest are last. */
+export type Hints = Map<string, string>;
 
-  /**
-   * Returns where a phone's ballots go, or undefined if its student has been deleted. `taken` has
-   * the seats that other late phones get.
-   */
-  place(device: string, taken: Record<string, Seat>): LatePlace | undefined {
-    const { _students = {}, _amendments } = this.#names;
-    const _seats = { ...this.#names._seats, ...taken };
-    const own = _seats[device];
-    if (_amendments?.owners?.[device]) return { key: device };
-    const identity = own && !this.#disowned.has(device) ? undefined : this.#identify(device);
-    const id = identity?.id ?? (this.#disowned.has(device) ? undefined : own?.student);
-    if (this.#list[id ?? ""]?.deleted) return undefined;
-    const key = !own || (own.student === id && !own.late) ? device : PARKED + device;
-    if (!id || _seats[key]) return { key };
-    const seat: Seat = { student: id, by: identity?.by ?? own?.by ?? "name", answered: true };
-    const hasPhone = Object.values(_seats).some(({ student, late }) => student === id && !late);
-    if (hasPhone || key !== device) seat.left = 1;
-    if (hasPhone && seat.by !== "code") seat.doubted = true;
-    return identity && !_students[id] ? { key, seat, student: identity.student } : { key, seat };
-  }
+export const listHints = ({ _students = {} }: Names): Hints =>
+  new Map(
+    Object.entries(_students).flatMap(([id, { devices = [] }]) =>
+      devices.map((device) => [device, id] as const),
+    ),
+  );
 
-  #name(device: string, identity: Identity | undefined): void {
-    if (identity) this.#named.set(device, identity);
-  }
-
-  #identify(device: string): Identity | undefined {
-    if (this.#named.has(device)) return this.#named.get(device) ?? undefined;
-    if (this.#names.codes_required) return undefined;
-    // Only the run's own list says who had this phone on that day.
-    const students = Object.entries(this.#names._students ?? {});
-    const [id] = students.find(([, { devices }]) => devices?.includes(device)) ?? [];
-    return this.#describe(id, "device");
-  }
-
-  #describe(id: string | undefined, by: Seat["by"]): Identity | undefined {
-    const { name, deleted = false, into = null } = this.#list[id ?? ""] ?? {};
-    if (!id || name === undefined) return undefined;
-    const isMerged = !!into && into in (this.#names._students ?? {});
-    return { id, by, student: { name, ...(deleted && { deleted }), ...(isMerged && { into }) } };
-  }
-
-  #findByCode({ code }: LateRequest["message"]): Identity | undefined {
-    const typed = readText(code).normalize("NFKC").toUpperCase();
-    const wanted = typed.replace(/[^A-Z\d]/g, "");
-    const students = [this.#names._students ?? {}, this.#list].flatMap(Object.entries<Student>);
-    return this.#describe(students.find(([, one]) => one.code === wanted)?.[0], "code");
-  }
-
-  #findByName(typed: unknown, code?: unknown): Identity | undefined {
-    const name = cleanText(readText(typed), NAME_CHARS);
-    const { _students = {}, _removed = [], _listed, codes_required } = this.#names;
-    if (!name || _removed.map(normalizeName).includes(normalizeName(name))) return undefined;
-    if (codes_required && code !== undefined) return undefined;
-    const deleted = Object.entries(this.#list).find(
-      ([id, one]) => one.deleted && (one.name ? hashName(one.name) : id) === hashName(name),
-    );
-    const known = matchName(_students, name) ?? matchName(this.#list, name) ?? deleted?.[0];
-    if (known) return this.#describe(known, "name");
-    const student: Student = { name };
-    const isFree = Object.values(this.#list).every((one) => one.code !== code);
-    if (_listed && isFree && /^[A-Z2-9]{6}$/.test(readText(code))) student.code = readText(code);
-    if (_listed && Object.keys(_students).length) student.unlisted = true;
-    return { id: findFreeId(this.#list, name), student, by: "new" };
-  }
+/** Remembers a student's device. One that she has left without a code may be a tablet. */
+export function addHint(hints: Hints, device: string, { student, by }: Seat): void {
+  hints.delete(device);
+  const others = [...hints.keys()].filter((one) => hints.get(one) === student);
+  for (const other of by === "code" ? others.slice(0, 1 - DEVICES) : others) hints.delete(other);
+  hints.set(device, student);
 }

@@ -1,14 +1,29 @@
 // The ballot box of one poll, as in ballots.py.
 
-import { isArranged } from "/lib/marks.js";
-import { fold, isWritten, listOf } from "/lib/polls.js";
+import { fold, listOf } from "/lib/polls.js";
+import {
+  ANSWER_CHARS,
+  CLOUD_WORDS,
+  CLOUD_WORD_CHARS,
+  POLL_BYTES,
+  SUPPORTED_QUESTIONS,
+  isArranged,
+  isFreeText,
+  isListed,
+  isOneText,
+  isOrdered,
+  isWritten,
+} from "./generated";
 import { cleanText } from "./questions";
 
-export type SavedPoll = Poll & { _approved?: string[]; _held?: Record<string, true> };
+/** In `_held`, a device that is held back for one ballot only. */
+const UNFINISHED = "unfinished";
 
-const WRITTEN_CHARS = 200;
-/** How many texts a ballot may list, and how long each may be. */
-const LISTS = { cloud: [3, 30], questions: [10, WRITTEN_CHARS] } as const;
+export type SavedPoll = Poll & {
+  _approved?: string[];
+  _held?: Record<string, true | typeof UNFINISHED>;
+};
+
 const UNMATCHED = "-";
 const FRACTION = /^-?(\d{1,15} )?\d{1,15}\/[1-9]\d{0,14}$/;
 const NUMBER = /^(?!-?[1-9]\d{0,2},\d{3}$)-?\d{1,30}([.,]\d{1,30})?(e[-+]?\d{1,3})?$/;
@@ -16,38 +31,50 @@ const NUMBER = /^(?!-?[1-9]\d{0,2},\d{3}$)-?\d{1,30}([.,]\d{1,30})?(e[-+]?\d{1,3
 const isText = (value: unknown): value is string => typeof value === "string";
 const listIds = (items: unknown[] = []): string[] => items.map((_, at) => String(at));
 
-function checkTexts(kind: keyof typeof LISTS, texts: string[]): Choice | undefined {
-  const [most, longest] = LISTS[kind];
+function checkTexts(question: Question, texts: string[]): Choice | undefined {
+  const [most, longest] =
+    question.kind === "cloud"
+      ? [CLOUD_WORDS, CLOUD_WORD_CHARS]
+      : [SUPPORTED_QUESTIONS, ANSWER_CHARS];
   const cleaned = texts.flatMap((text) => cleanText(text, longest) ?? []);
   if (texts.length > most || cleaned.length < texts.length) return undefined;
-  return [...new Map(cleaned.map((text) => [text.toLowerCase(), text])).values()];
+  return [...new Map(cleaned.map((text) => [fold(text, question), text])).values()];
 }
 
-function checkList({ kind, options, targets }: Question, chosen: string[]): Choice | undefined {
-  if (kind === "cloud" || kind === "questions") return checkTexts(kind, chosen);
+function checkList(question: Question, chosen: string[]): Choice | undefined {
+  if (isListed(question)) return checkTexts(question, chosen);
+  const { kind, options, targets } = question;
   const ids = kind === "matching" ? [...listIds(targets), UNMATCHED] : listIds(options);
   if (!chosen.length || !chosen.every((id) => ids.includes(id))) return undefined;
   const isWhole = chosen.length === options.length;
   if (kind === "matching") return isWhole ? chosen : undefined;
   if (new Set(chosen).size < chosen.length) return undefined;
   if (kind === "multiple") return ids.filter((id) => chosen.includes(id));
-  return isWhole && (kind === "ranking" || kind === "ordering") ? chosen : undefined;
+  return isWhole && isOrdered(question) ? chosen : undefined;
+}
+
+function checkNumber(text: string): string | undefined {
+  if (FRACTION.test(text)) return text;
+  const number = text.replace(",", ".");
+  return NUMBER.test(text) && Number.isFinite(+number) ? number : undefined;
 }
 
 /** Returns a choice as it is stored, or undefined if the server would refuse it. */
 export function checkChoice(question: Question, choice: unknown): Choice | undefined {
   if (Array.isArray(choice)) return choice.every(isText) ? checkList(question, choice) : undefined;
   const { kind, options } = question;
-  if (kind === "text" || kind === "short")
-    return isText(choice) ? cleanText(choice, WRITTEN_CHARS) : undefined;
-  const text =
-    isText(choice) || (Number.isInteger(choice) && kind !== "single") ? String(choice) : "";
+  const takesInteger = kind === "rating" || kind === "number";
+  const text = takesInteger && Number.isInteger(choice) ? String(choice) : choice;
+  if (!isText(text)) return undefined;
+  if (isOneText(question)) return cleanText(text, ANSWER_CHARS);
   if (kind === "single") return listIds(options).includes(text) ? text : undefined;
   if (kind === "rating") return /^[1-5]$/.test(text) ? text : undefined;
-  if (kind === "number" && FRACTION.test(text)) return text;
-  const number = text.replace(",", ".");
-  return kind === "number" && NUMBER.test(text) && Number.isFinite(+number) ? number : undefined;
+  return kind === "number" ? checkNumber(text) : undefined;
 }
+
+/** Returns how many bytes a written ballot has. */
+export const measureBallot = (choice: Choice | undefined): number =>
+  new TextEncoder().encode(listOf(choice).join("")).length;
 
 /** Returns what a ballot adds to `counts`. Of written answers, only some may count. */
 export function weighBallot(
@@ -67,15 +94,71 @@ function isPublic(poll: SavedPoll, device: string, text: string): boolean {
   return !poll._hidden?.includes(key);
 }
 
-/** Puts a ballot into a poll and counts it, unless the device has one there. */
-export function addBallot(poll: Poll, device: string, choice: Choice): void {
-  const [box, chosen] = [(poll._of ??= {}), listOf(choice)];
-  if (device in box) return;
+function countBallot(poll: Poll, device: string, choice: Choice): void {
+  const change = weighBallot(poll, listOf(choice), (text) => isPublic(poll, device, text));
+  for (const counts of poll._all ? [poll._all, poll.counts] : [poll._counts ?? poll.counts])
+    for (const [name, votes] of change) counts[name] = (counts[name] ?? 0) + votes;
+}
+
+/** Counts all ballots again. */
+export function recount(poll: Poll): void {
+  for (const member of ["counts", "_counts", "_all"] as const) if (poll[member]) poll[member] = {};
+  for (const [device, choice] of Object.entries(poll._of ?? {})) countBallot(poll, device, choice);
+}
+
+function putBallot(poll: Poll, device: string, choice: Choice): void {
+  const box = (poll._of ??= {});
+  if (isWritten(poll))
+    poll._bytes = (poll._bytes ?? 0) + measureBallot(choice) - measureBallot(box[device]);
   box[device] = choice;
   poll.voters = Object.keys(box).length;
-  if (isWritten(poll))
-    poll._bytes = (poll._bytes ?? 0) + new TextEncoder().encode(chosen.join("")).length;
-  for (const counts of poll._all ? [poll._all, poll.counts] : [poll._counts ?? poll.counts])
-    for (const [name, votes] of weighBallot(poll, chosen, (text) => isPublic(poll, device, text)))
-      counts[name] = (counts[name] ?? 0) + votes;
+}
+
+/** Adds and counts a ballot that was cast already, unless the device has one there. */
+export function addBallot(poll: Poll, device: string, choice: Choice): void {
+  if (poll._of && device in poll._of) return;
+  putBallot(poll, device, choice);
+  countBallot(poll, device, choice);
+}
+
+/** Notes which questions of a new ballot somebody else has asked. */
+function noteUpvotes(poll: Poll, device: string, texts: string[]): void {
+  const [upvoted, box] = [(poll._upvoted ??= {}), poll._of ?? {}];
+  const was = new Map(
+    listOf(box[device]).map((text, at) => [fold(text, poll), !!upvoted[device]?.includes(at)]),
+  );
+  const isAsked = (text: string): boolean =>
+    Object.entries(box).some(
+      ([other, choice]) => listOf(choice).includes(text) && isPublic(poll, other, text),
+    );
+  const now = texts.flatMap((text, at) => ((was.get(fold(text, poll)) ?? isAsked(text)) ? at : []));
+  if (now.length) upvoted[device] = now;
+  else delete upvoted[device];
+}
+
+/** Makes a device's next ballot wait for approval. What it has sent before stays public. */
+function holdUnfinished(poll: SavedPoll, device: string): void {
+  const staying = listOf(poll._of?.[device]).filter((text) => isPublic(poll, device, text));
+  const folds = staying.map((text) => fold(text, poll));
+  poll._approved = [...new Set([...(poll._approved ?? []), ...folds])];
+  (poll._held ??= {})[device] ??= UNFINISHED;
+}
+
+/**
+ * Puts a ballot into the box, in place of the device's earlier one. Returns false if there is no
+ * room. `recount` must follow.
+ */
+export function castBallot(
+  poll: SavedPoll,
+  device: string,
+  choice: Choice,
+  unfinished = false,
+): boolean {
+  const growth = measureBallot(choice) - measureBallot(poll._of?.[device]);
+  if (isWritten(poll) && (poll._bytes ?? 0) + growth > POLL_BYTES) return false;
+  if (poll.kind === "questions" && poll.named) noteUpvotes(poll, device, listOf(choice));
+  if (unfinished && isFreeText(poll)) holdUnfinished(poll, device);
+  else if (poll._held?.[device] === UNFINISHED) delete poll._held[device];
+  putBallot(poll, device, choice);
+  return true;
 }

@@ -4,17 +4,16 @@
 /** A class's students, by id. */
 export type StudentList = Record<string, Student>;
 
-export const NAME_CHARS = 30;
-
 /**
  * Returns the form in which names are compared. It ignores case, width, the kind of apostrophe and
  * invisible characters.
  */
 export function normalizeName(name: string): string {
-  // Python's casefold, which keeps the Turkish dotless i.
+  // Python's casefold, which keeps the Turkish dotless i, and makes Cherokee capitals.
   const folded = name
     .normalize("NFKC")
-    .replace(/[^ı]/gu, (sign) => sign.toLowerCase().toUpperCase().toLowerCase());
+    .replace(/[^ı]/gu, (sign) => sign.toLowerCase().toUpperCase().toLowerCase())
+    .replace(/\p{sc=Cherokee}/gu, (sign) => sign.toUpperCase());
   return folded
     .replaceAll("’", "'")
     .replace(/[\xad\u1160\u200b-\u200f\u2060-\u2064\u2800\ufeff]|\ufe0f/g, "")
@@ -61,7 +60,7 @@ export interface Attendee {
 }
 
 /** Begins a key that holds ballots in place of a device. */
-const PARKED = "~";
+export const PARKED = "~";
 
 /** The answers that the teacher has given to a student count after those of her own devices. */
 const GIVEN_RANK = 1000;

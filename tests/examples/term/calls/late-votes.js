@@ -1,10 +1,8 @@
 // What the box with late votes calls. `lists` stands for the requests that the bridge has set aside.
 
 import { decideLateVotes, findLateVotes } from "web/late/late-store";
-import { checkChoice } from "web/rules/ballots";
 
 export default {
-  checkLateChoice: checkChoice,
   async listLatePhones(lists) {
     const { offers, problem } = await findLateVotes(lists);
     return problem ?? offers.flatMap(({ phones }) => phones);
