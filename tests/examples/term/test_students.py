@@ -150,6 +150,7 @@ def test_page_and_server_give_a_name_the_same_id(school):
     school.start("9a")
     names = [
         "Weiß",
+        "ᏣᎳᎩ",
         "ΟΔΥΣΣΕΑΣ",
         "I\u015f\u0131l İnce",
         "O\u2019Neil",
