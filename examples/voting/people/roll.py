@@ -112,7 +112,7 @@ ListOrigin = TypedDict("ListOrigin", {"class": str, "edits": int, "at": float})
 
 
 class ColumnLink(TypedDict):
-    """Says whose column of the term a run shares (sittings.py), and since when."""
+    """Says whose column of the term a run shares (records/sittings.py), and since when."""
 
     of: ShortId | None
     at: float
@@ -151,7 +151,7 @@ class Roll(TypedDict, total=False):
     _column: ColumnLink
     earlier: Earlier
     _converting: bool
-    """Some devices in ``_of`` have no seat yet (roll_upgrade.py)."""
+    """Some devices in ``_of`` have no seat yet (migrations/roll_upgrade.py)."""
     codes_required: bool
 
     # Disputes (claims.py), and limits on what a phone may try (attending.py).

@@ -5,7 +5,7 @@
 2. Only a presenter's page can read the original. It sends the questions as ``reopen_part``
    messages, without ballots or explanations. They keep their ids.
 3. Another student may catch up later, so nothing is revealed. A catch-up stays self-paced until it
-   is archived (``paced.py``), and its polls take no key (``scores.py``).
+   is archived (``asking/paced.py``), and its polls take no key (``scores.py``).
 4. Only scripts start one. The pages go on with the lesson instead (``sittings.py``).
 """
 

@@ -1,4 +1,4 @@
-"""Reads what the students of the run in progress have from its earlier sittings (sittings.py)."""
+"""Reads what the current run's students have from its earlier sittings (records/sittings.py)."""
 
 from __future__ import annotations
 

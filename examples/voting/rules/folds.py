@@ -30,7 +30,7 @@ def choose_fold(poll: Mapping[str, object]) -> Fold:
     """Return a poll's fold. Only in a question with a key is ``3.10`` taken for a number.
 
     Elsewhere it may be a version, a verse or a date. ``keeps_commas`` comes from
-    ``moderation_upgrade.py``.
+    ``migrations/moderation_upgrade.py``.
     """
     if poll["kind"] in SOLVED:
         return fold_number

@@ -1,4 +1,4 @@
-/** The runs that share a column of the term. sittings.py has the rules. */
+/** The runs that share a column of the term. records/sittings.py has the rules. */
 
 /** Says whose column a run shares. */
 interface ColumnLink {

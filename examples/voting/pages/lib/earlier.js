@@ -1,4 +1,4 @@
-// Reads what this phone's student has from the lesson's earlier sittings (sittings.py).
+// Reads what this phone's student has from the lesson's earlier sittings (records/sittings.py).
 
 /** @param {VotingState} state */
 export function readEarlier({ lessons, lesson }) {

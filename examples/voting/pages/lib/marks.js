@@ -1,5 +1,5 @@
-// The rules that mark a ballot, and that say which rounds count. marking.py, scores.py and rounds.py
-// have the same.
+// The rules that mark a ballot, and that say which rounds count. rules/marking.py, scores.py and
+// rules/rounds.py have the same.
 
 import { foldAnswer, isSpellingOf } from "/ftweb/answers.js";
 import { isArranged } from "./generated.js";
@@ -8,7 +8,9 @@ import { describe, fold } from "./polls.js";
 
 export { isArranged, isTyped } from "./generated.js";
 
-/** The rules for polls that are asked today, and the kinds that have them, as in marking.py. */
+/**
+ * The rules for polls that are asked today, and the kinds that have them, as in rules/marking.py.
+ */
 export const RULES = { version: 3, kinds: ["short", "number", "ordering"] };
 
 /** The prefix of a key's entry that counts, but that students are not shown. */

@@ -1,5 +1,6 @@
 // The written answers that a phone knows, and its "Show more" button. The state has only the top
-// ones of a large poll (digest.py). The others come on request, and are renewed now and then.
+// ones of a large poll (asking/digest.py). The others come on request, and are renewed now and
+// then.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { ANSWERS_PER_PAGE, DIGEST_ANSWERS } from "./generated.js";

@@ -1,10 +1,10 @@
 // Numbers as people type them, and the accepted ranges of a key, such as `9.81±0.05`.
-// numerals.py says what a numeral is, and has the same rules.
+// rules/numerals.py says what a numeral is, and has the same rules.
 
 import { readNumber } from "/ftweb/answers.js";
 import { same } from "./polls.js";
 
-/** As in marking.py. */
+/** As in rules/marking.py. */
 const ROUNDING = 1e-15;
 const LARGEST_DENOMINATOR = 10_000;
 

@@ -1,4 +1,4 @@
-/** A lesson that students work through at their own speed (paced.py). */
+/** A lesson that students work through at their own speed (asking/paced.py). */
 interface Paced {
   /** The polls. One that has just been deleted may still be listed. */
   order: string[];
@@ -7,7 +7,7 @@ interface Paced {
 }
 
 interface Names {
-  /** In a catch-up, the id of the run that its students have missed (catch_up.py). */
+  /** In a catch-up, the id of the run that its students have missed (records/catch_up.py). */
   _catch_up?: string;
 }
 

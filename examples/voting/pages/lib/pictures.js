@@ -1,5 +1,5 @@
 // Loads the locked copies of the lesson's pictures, and opens one when its question has come.
-// ahead.py has the rules.
+// asking/ahead.py has the rules.
 
 import { loadModule } from "/ftweb/client.js";
 import { fileAddress } from "./slide-page.js";

@@ -1,4 +1,4 @@
-/** Classes, students, and who sat at which device in a run. roll.py has the rules. */
+/** Classes, students, and who sat at which device in a run. people/roll.py has the rules. */
 
 interface SchoolClass {
   name: string;

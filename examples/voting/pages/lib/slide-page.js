@@ -1,5 +1,5 @@
 // <slide-page> is a page of the teacher's PDF on a phone: its picture and its text if the teacher
-// shares them (slides.py), and else a hint to look at the screen.
+// shares them (editing/slides.py), and else a hint to look at the screen.
 
 import { h } from "/ftweb/kit.js";
 import { t } from "./words.js";

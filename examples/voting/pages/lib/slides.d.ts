@@ -1,4 +1,4 @@
-/** Slides and handouts in the state (slides.py). */
+/** Slides and handouts in the state (editing/slides.py). */
 
 /* oxlint-disable consistent-type-imports -- an import statement would make these types local */
 

@@ -1,5 +1,5 @@
 // Looks after what a student has filled in but not sent. It is saved for a reload, and handed in
-// when the teacher collects it (collecting.py) or the time ends. If that fails, she is told.
+// when the teacher collects it (asking/collecting.py) or the time ends. If that fails, she is told.
 
 import { byId, h, setText } from "/ftweb/kit.js";
 import {

@@ -1,4 +1,4 @@
-// The form's field for any row of settings.py: a checkbox, a number or a line of text.
+// The form's field for any row of rules/settings.py: a checkbox, a number or a line of text.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";

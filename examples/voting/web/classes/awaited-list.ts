@@ -1,4 +1,5 @@
-// Finds who is who in a run that had to do without its class's list. awaiting.py has the rules.
+// Finds who is who in a run that had to do without its class's list. records/awaiting.py has the
+// rules.
 
 import { attendees, hashName, normalizeName, resolveMergedId, findFreeId } from "../rules/roll";
 import { foldName, matchName } from "../rules/matching";

@@ -1,7 +1,7 @@
 // Loads a class with its runs and its list of students, and saves changes to that list.
 //
 // A list is built only from all of its class's runs. One from some would lack merges and codes, and
-// would be the next list's base. Until then a run does without (awaiting.py).
+// would be the next list's base. Until then a run does without (records/awaiting.py).
 
 /* oxlint-disable no-await-in-loop -- one file or message at a time keeps the page responsive */
 

@@ -1,4 +1,4 @@
-// Finds the runs that share a column of the term, without loading them (sittings.py).
+// Finds the runs that share a column of the term, without loading them (records/sittings.py).
 
 import { computed } from "@preact/signals";
 import { pastRuns } from "./class-store";

@@ -1,5 +1,5 @@
 // Deletes a student for good: rewrites each archive file and sealed edit that has something of hers.
-// erasing.py puts them all in place at once.
+// people/erasing.py puts them all in place at once.
 //
 // A rewritten run gets the roll that `loadRun` gives. So its amendments are in the file from then
 // on, and the list of a class from which it was filed away is not.

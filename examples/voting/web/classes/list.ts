@@ -1,4 +1,4 @@
-// Makes a class's list from its runs and its edits. roll.py says why the server cannot.
+// Makes a class's list from its runs and its edits. people/roll.py says why the server cannot.
 //
 // 1. The run that was given the list last has it whole, with the edits up to then.
 // 2. Later edits are laid over that.

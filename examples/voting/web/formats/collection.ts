@@ -18,7 +18,7 @@ declare global {
   interface VotingState {
     /** How many ids have been made. */
     created: number;
-    /** Notes of what was deleted (versions.py). */
+    /** Notes of what was deleted (editing/versions.py). */
     _deleted?: string[];
   }
 }
@@ -29,7 +29,7 @@ export type QuestionVersion = { image?: string } & Pick<
   "kind" | "question" | "options" | "targets" | "_sealed" | MeaningSetting | MarkingSetting
 >;
 
-/** What one edit of a lesson has changed (versions.py). Ids are stems. */
+/** What one edit of a lesson has changed (editing/versions.py). Ids are stems. */
 export interface LessonEdit {
   at: number;
   parts: string[];
@@ -43,7 +43,7 @@ export interface LessonDocument extends Pick<
   "_title" | "_order" | "_decks" | "_files" | "_handouts" | "_on_phones"
 > {
   id: string;
-  /** A mark for each of its last edits, the oldest first (versions.py). */
+  /** A mark for each of its last edits, the oldest first (editing/versions.py). */
   versions: string[];
   edits?: Record<string, LessonEdit>;
   questions: Record<string, Question>;

@@ -62,7 +62,7 @@ export const limitList = <Item extends v.GenericSchema>(
   // The length comes first, or millions of items would be checked before it.
   v.pipe(v.custom<unknown[]>(Array.isArray), v.maxLength(most), v.array(item));
 
-/** As in adding.py. Every object has a `constructor`, so that cannot be a key of one. */
+/** As in records/adding.py. Every object has a `constructor`, so that cannot be a key of one. */
 export const Id = v.pipe(v.string(), v.regex(/^(?!constructor$)[a-z0-9-]{1,40}(_\d{1,6})?$/));
 export const Tag = v.pipe(v.string(), v.regex(/^[a-z]{8}$/));
 

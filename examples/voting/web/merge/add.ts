@@ -1,4 +1,4 @@
-// Adds what the teacher has ticked, with the messages of adding.py.
+// Adds what the teacher has ticked, with the messages of records/adding.py.
 
 /* oxlint-disable no-await-in-loop -- each message builds on those before */
 

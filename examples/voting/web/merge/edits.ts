@@ -1,5 +1,5 @@
-// Reads what a lesson's edits have changed (versions.py), and takes a question apart into what can
-// change by itself: each member, its key, and each further accepted answer.
+// Reads what a lesson's edits have changed (editing/versions.py), and takes a question apart into
+// what can change by itself: each member, its key, and each further accepted answer.
 
 import { listAccepted } from "/lib/marks.js";
 import { same } from "/lib/polls.js";

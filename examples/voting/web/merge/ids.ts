@@ -52,6 +52,9 @@ export const toCanonicalJson = (value: unknown): string =>
       : member,
   );
 
-/** Returns what a run is known by on every laptop. versions.py notes a deletion in the same form. */
+/**
+ * Returns what a run is known by on every laptop. editing/versions.py notes a deletion in the same
+ * form.
+ */
 export const getRunKey = ({ id, date }: Pick<Run, "id" | "date">): string =>
   `${getStem(id)}@${Math.floor((date ?? 0) * 1000)}`;

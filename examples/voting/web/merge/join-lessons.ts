@@ -1,5 +1,6 @@
 // Joins two versions of a lesson that was edited on both laptops. Each takes over what only the other
-// has changed since they parted (versions.py). Both laptops come to the same lesson and marks.
+// has changed since they parted (editing/versions.py). Both laptops come to the same lesson and
+// marks.
 //
 // No edit of a question is lost. If both changed the same part of it, the version that gives way
 // follows it as a further question, with a flag. An edit outweighs a deletion.

@@ -1,5 +1,5 @@
 // Finds the classes that a correction has not reached, since the laptop on which it was made did not
-// have them (versions.py). They may be here, or come with the collection.
+// have them (editing/versions.py). They may be here, or come with the collection.
 //
 // A class gets a corrected part of a question if it still has what that part was before. It does not
 // if the teacher has left it out, or has changed that part for this class since.

@@ -1,6 +1,6 @@
 // Decides what becomes of each lesson of a collection: it is here already, replaces an earlier
-// version of itself, is joined with its version here, or is added. versions.py says what a lesson's
-// marks mean.
+// version of itself, is joined with its version here, or is added. editing/versions.py says what a
+// lesson's marks mean.
 
 /* oxlint-disable no-await-in-loop -- one lesson at a time keeps the page responsive */
 

@@ -23,7 +23,10 @@ export interface Filing {
 /** One of the sealed changes beside an archived run. They apply in order. */
 export type SealedAmendment = Amendments & { filed?: Filing; at?: number };
 
-/** A correction is at least this much later than the one that it replaces, as in versions.py. */
+/**
+ * A correction is at least this much later than the one that it replaces, as in
+ * editing/versions.py.
+ */
 export const TICK = 0.001;
 
 export const AMENDMENT_KINDS = ["owners", "marks", "rounds", "answers"] as const;

@@ -1,5 +1,5 @@
 // Has the phones send what their students have filled in, before something closes the questions.
-// collecting.py has the rules.
+// asking/collecting.py has the rules.
 
 import { signal } from "@preact/signals";
 import { isCollected } from "../rules/generated";

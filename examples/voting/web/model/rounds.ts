@@ -7,7 +7,9 @@ export { listRounds };
 
 declare global {
   interface Question {
-    /** Whether a further round came after the right answer, and so is not marked (rounds.py). */
+    /**
+     * Whether a further round came after the right answer, and so is not marked (rules/rounds.py).
+     */
     practice?: boolean;
   }
 

@@ -1,4 +1,4 @@
-// Chooses what students are asked when they catch up on a run, and sends it (catch_up.py).
+// Chooses what students are asked when they catch up on a run, and sends it (records/catch_up.py).
 
 import { t } from "/lib/words.js";
 import { listAskedSteps } from "../classes/asked-steps";

@@ -1,5 +1,6 @@
-// Starts a catch-up, in which absent students answer an earlier lesson's questions (catch_up.py).
-// Teachers go on with the lesson instead, but released scripts press this button.
+// Starts a catch-up, in which absent students answer an earlier lesson's questions
+// (records/catch_up.py). Teachers go on with the lesson instead, but released scripts press this
+// button.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";

@@ -1,4 +1,4 @@
-// Tells the run in progress what its students have from its earlier sittings (sittings.py).
+// Tells the run in progress what its students have from its earlier sittings (records/sittings.py).
 
 import { computed } from "@preact/signals";
 import { same } from "/lib/polls.js";

@@ -1,5 +1,5 @@
 // Reads the rolls in the archive files of ftweb 1.2 and earlier, which knew students by name.
-// roll_upgrade.py does the same for the state.
+// migrations/roll_upgrade.py does the same for the state.
 
 import { hashName } from "./roll";
 import type { StudentList } from "./roll";

@@ -1,4 +1,4 @@
-// Reads and copies a question's plain settings, by the table of settings.py.
+// Reads and copies a question's plain settings, by the table of rules/settings.py.
 
 import { SETTINGS } from "./generated";
 import type { MARKING_SETTINGS, MEANING_SETTINGS } from "./generated";

@@ -1,4 +1,4 @@
-// Tells the phones what to load ahead of the lesson's questions. See ahead.py.
+// Tells the phones what to load ahead of the lesson's questions. See asking/ahead.py.
 
 /* oxlint-disable no-await-in-loop -- one file at a time leaves room for the stage */
 

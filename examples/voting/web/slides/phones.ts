@@ -1,4 +1,4 @@
-// Draws the slides that phones are to get, and shares them. See slides.py.
+// Draws the slides that phones are to get, and shares them. See editing/slides.py.
 
 /* oxlint-disable no-await-in-loop -- one file at a time leaves room for the stage */
 
