@@ -41,8 +41,8 @@ _UNREPEATABLE: Final = {
 """By what replaces them. A name is followed by its number of arguments, since one may be a seed."""
 
 _DIFFERS: Final = (
-    "differs when the laptop runs a handler again (audit=True, docs/checking.md), so an honest "
-    "phone would be taken for a cheat."
+    "differs when the laptop runs a handler again (audit=True, docs/checking.md), so its "
+    "results could not be checked."
 )
 
 _SLEEPS: Final = ("time.sleep", "asyncio.sleep")
