@@ -6,12 +6,10 @@ import { isArranged } from "./generated.js";
 import { getNumeral, hasFormOf, isNear, isSameNumeral, readValue, showRange } from "./numbers.js";
 import { describe, fold } from "./polls.js";
 
-export { isArranged, isTyped } from "./generated.js";
-
 /**
- * The rules for polls that are asked today, and the kinds that have them, as in rules/marking.py.
+ * The rules for polls that are asked today, as in rules/marking.py.
  */
-export const RULES = { version: 3, kinds: ["short", "number", "ordering"] };
+export const RULES = 3;
 
 /** The prefix of a key's entry that counts, but that students are not shown. */
 export const TOLERATED = "~~ ";

@@ -2,8 +2,6 @@
 
 import { isTyped, isWritten } from "./generated.js";
 
-export { isWritten };
-
 /** @param {number} index */
 export const letter = (index) => String.fromCharCode(65 + index);
 

@@ -79,7 +79,7 @@ function PhonePreview({
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const poll: Poll = { ...question, status: "open", shown: false, counts: {}, voters: 0 };
-    poll.rules = RULES.version;
+    poll.rules = RULES;
     const make = { ...INPUTS, ...LISTS, ...KINDS }[poll.kind] as MakeInputs;
     const inputs = make(poll, () => Promise.resolve(false));
     const { element, update } = createBallot(poll, inputs, image(poll, source));

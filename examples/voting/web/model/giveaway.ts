@@ -186,7 +186,7 @@ function listSums(question: string): string[] {
 
 function countsOnlyIfLenient(kind: Kind, right: string[], ballot: string): boolean {
   const unasked = { question: "", status: "open", shown: false, counts: {}, voters: 0 } as const;
-  const poll: Poll = { ...unasked, kind, options: [], right, rules: RULES.version };
+  const poll: Poll = { ...unasked, kind, options: [], right, rules: RULES };
   return credit(poll, ballot) === 1 && credit({ ...poll, strict: true }, ballot) === 0;
 }
 

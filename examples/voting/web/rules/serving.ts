@@ -37,7 +37,7 @@ export function createPoll(
     voters: 0,
     _of: {},
     named: now.settings.names || isMarked,
-    ...(hasRules(question) && { rules: RULES.version }),
+    ...(hasRules(question) && { rules: RULES }),
     ...((isMarked || isSolved(question)) && { _counts: {} }),
     ...(now.settings.moderated && canBeModerated(question) && { moderated: true }),
   };
