@@ -33,7 +33,7 @@ else:
         "SentSettings", [(name, one | None, None) for name, one in _TYPES.items()], kw_only=True
     )
     _COMPARED = {name: _TYPES[name] for name in list_settings("meaning", "marking")}
-    ComparedSettings = TypedDict("ComparedSettings", _COMPARED, total=False)  # noqa: UP013
+    ComparedSettings = TypedDict("ComparedSettings", _COMPARED, total=False)
 
 
 def accept_settings[F: Callable[..., Any]](handler: F) -> F:
