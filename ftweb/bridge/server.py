@@ -248,16 +248,7 @@ class _Bridge:
         tls = config.certificate.context if config.certificate else None
         server = HttpServer(uvicorn_config(self._web.app, config.proxy), listener, tls)
         copier = Copier(self._storage, self._config)
-        notices = Notices(
-            self._member,
-            self._keeper,
-            mark_merged=mark_merged_classes,
-            auditing=self._auditing,
-            updater=self.updater,
-            app_dir=config.app_dir,
-            data_dir=config.data_dir,
-            local_url=self._started.local_url,
-        )
+        notices = self._make_notices()
         with _quiet_resets(), contextlib.closing(copier):
             async with asyncio.TaskGroup() as tasks:
                 replica = tasks.create_task(self._member.run(), name="replica")
@@ -305,6 +296,18 @@ class _Bridge:
         if self._group.is_superseded and self._member.relay.life.is_site:
             return "may have yielded"
         return "stays" if self._group.needs_new_id.is_set() else "none"
+
+    def _make_notices(self) -> Notices:
+        return Notices(
+            self._member,
+            self._keeper,
+            mark_merged=mark_merged_classes,
+            auditing=self._auditing,
+            updater=self.updater,
+            app_dir=self._config.app_dir,
+            data_dir=self._config.data_dir,
+            local_url=self._started.local_url,
+        )
 
     async def _follow_addresses(self) -> None:
         async for addresses in address_readings():
