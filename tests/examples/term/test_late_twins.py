@@ -35,9 +35,9 @@ def is_comparable(stored, group, device, spellings, *, disowns):
     """
     now = group.school.room.state
     before, roll = (state["lessons"]["l0"]["names"] for state in (stored, now))
-    voted_before, voted = (
-        {key for poll in state["polls"].values() for key in poll["_of"]} for state in (stored, now)
-    )
+    voted_before = {key for poll in stored["polls"].values() for key in poll["_of"]}
+    taken = [one for one in group.requests if not one["refusal"]]
+    voted = {one["device_id"] for one in taken if one["message"]["type"] == "vote"}
 
     def is_meant(names):
         return any(find_spellings(one) == spellings for one in names)

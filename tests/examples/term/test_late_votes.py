@@ -340,6 +340,25 @@ def test_a_student_changes_an_answer_that_she_gave_on_an_earlier_phone(outage, s
     assert outage.read_answers()["Ada"] == "b"
 
 
+@everywhere
+def test_she_takes_back_the_answers_of_both_her_phones(outage, school, how):
+    school.tap("ben", "vote", poll_id=outage.one, choice=WRONG)
+    school.tap("own", "vote", poll_id=outage.one, choice=RIGHT)
+    school.tap("own", "enter_code", code=school.code_of("9a", "Ben"))
+    outage.note("own", "withdraw_vote", poll_id=outage.one)
+    finish(outage, how)
+    assert outage.read_answers()["Ben"] == "-"
+
+
+def test_what_a_nameless_phone_took_back_is_not_her_answer(outage, school):
+    outage.note("cem", "set_name", name="Cem")
+    outage.vote(outage.one, cem=RIGHT, own=WRONG)
+    outage.note("own", "withdraw_vote", poll_id=outage.one)
+    outage.note("own", "enter_code", {"accepted": True}, code=school.code_of("9a", "Cem"))
+    finish(outage, "ended")
+    assert outage.read_answers()["Cem"] == "b"
+
+
 def test_no_name_is_taken_where_codes_are_required(outage, school):
     school.do("require_codes", name="9a", on=True)
     outage.note("prank", "set_name", name="Cem")

@@ -90,21 +90,30 @@ export function planLateBallots(
   places: StayKeys,
 ): { ballots: LateBallot[]; changes: [key: string, stay: Stay][] } {
   const placed = votes.filter(({ stay }) => places.has(stay));
-  const [keys, lastStays] = [new Map<LateVote, string>(), new Map<string, Stay>()];
+  const wanted = new Map<LateVote, LateBallot[]>();
+  const written: { keys: string[]; stay: Stay }[] = [];
   for (const hers of groupBy(placed, ({ stay }) => places.get(stay)?.all[0] ?? "").values()) {
-    const [chosen, key = ""] = chooseVotes(poll, hers, places);
+    const [chosen, key] = chooseVotes(poll, hers, places);
+    const last = chosen[chosen.length - 1];
+    if (!last || !key) continue;
+    // Her ballots on phones that she has left would count again if she took this one back.
+    const parked = (places.get(last.stay)?.all ?? []).filter(
+      (one) => last.stay.isStored && one !== key && one.startsWith(PARKED) && poll._of?.[one],
+    );
     // Of the other kinds, a ballot leaves no trace when it is replaced.
-    for (const vote of isFreeText(poll) || isListed(poll) ? chosen : chosen.slice(-1)) {
-      keys.set(vote, key);
-      lastStays.set(key, vote.stay);
-    }
+    (isFreeText(poll) || isListed(poll) ? chosen : [last]).forEach((vote, place) => {
+      const { stay: _, student: __, ...ballot } = vote;
+      const withdrawn = place ? [] : parked.map((one) => ({ key: one, choice: null, at: vote.at }));
+      wanted.set(vote, [{ ...ballot, key }, ...withdrawn]);
+    });
+    written.push({ keys: [key, ...parked], stay: last.stay });
   }
-  const wanted = placed.flatMap((vote) => {
-    const [{ stay: _, ...ballot }, key] = [vote, keys.get(vote)];
-    return key ? [{ ...ballot, key }] : [];
-  });
   const after = copyJson(poll);
-  const ballots = castLateBallots(after, wanted);
+  const ballots = castLateBallots(
+    after,
+    placed.flatMap((vote) => wanted.get(vote) ?? []),
+  );
   const isChanged = (key: string): boolean => !same(readBallot(poll, key), readBallot(after, key));
-  return { ballots, changes: [...lastStays].filter(([key]) => isChanged(key)) };
+  const changed = written.filter(({ keys }) => keys.some(isChanged));
+  return { ballots, changes: changed.map(({ keys: [key = ""], stay }) => [key, stay]) };
 }

@@ -157,14 +157,16 @@ export class SeatFinder {
 
   #seat(device: string, student: string, by: Seat["by"], isIntruder = false): void {
     const stay = this.#getStay(device);
-    if (!this.#canSeat(stay, student)) return;
+    const canSeat = this.#canSeat(stay, student);
+    const isHers = !isIntruder && (canSeat || stay.seat?.student === student);
+    if (isHers && by !== "device" && this.#run.names._listed)
+      addHint(this.#hints, device, { student, by });
+    if (!canSeat) return;
     for (const holder of isIntruder ? [] : this.#listHolders(student, device)) this.#leave(holder);
     if (stay.seat?.student !== student) this.#dropSeat(stay);
     const answered = by !== "device" && this.#hasBallots(stay);
     stay.seat = { student, by, ...(answered && { answered }) };
     stay.isIntruder = isIntruder;
-    if (by !== "device" && !isIntruder && this.#run.names._listed)
-      addHint(this.#hints, device, stay.seat);
   }
 
   /** Frees a phone. What was answered on it stays with its student. */
