@@ -416,8 +416,10 @@ def test_drafts_read_like_dicts_and_lists() -> None:
     assert [2] in items
     assert items[1] in items
     assert items * 2 == 2 * items
-    assert repr(d) == "DraftDict({'x': 1, 'y': [2]})"
-    assert repr(items) == "DraftList([1, [2], {'z': 3}, 1])"
+    assert repr(d) == str(d) == "{'x': 1, 'y': [2]}"
+    assert f"{items}" == str(items[:]) == "[1, [2], {'z': 3}, 1]"
+    assert (str(d.keys()), str(d.values())) == ("dict_keys(['x', 'y'])", "dict_values([1, [2]])")
+    assert str(d.items()) == "dict_items([('x', 1), ('y', [2])])"
     for use in (lambda: items[4], lambda: d["none"], lambda: items.index(9), lambda: hash(d)):
         with pytest.raises((IndexError, KeyError, ValueError, TypeError)):
             use()

@@ -21,7 +21,17 @@ behind it. Each change is made in the state at once, and the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, MutableSequence
+from collections.abc import (
+    Callable,
+    ItemsView,
+    Iterable,
+    Iterator,
+    KeysView,
+    Mapping,
+    MutableMapping,
+    MutableSequence,
+    ValuesView,
+)
 from typing import Any, SupportsIndex, cast, overload
 
 from ftweb.app.state import cut, payload
@@ -147,6 +157,10 @@ class _Draft:
     def __len__(self) -> int:
         return len(self._read())
 
+    def __repr__(self) -> str:
+        """Print like the plain value, since handlers put drafts into texts for pages."""
+        return repr(self._data)
+
     def __copy__(self) -> Any:
         return payload.clone(self._read())
 
@@ -254,8 +268,29 @@ class DraftDict(_Draft, MutableMapping[str, Any]):
         self.update(other)
         return self
 
+    def keys(self) -> KeysView[str]:
+        return _DraftKeys(self)
+
+    def values(self) -> ValuesView[Any]:
+        return _DraftValues(self)
+
+    def items(self) -> ItemsView[str, Any]:
+        return _DraftItems(self)
+
+
+class _DraftKeys(KeysView[str]):
     def __repr__(self) -> str:
-        return f"DraftDict({self._data!r})"
+        return f"dict_keys({list(self)})"
+
+
+class _DraftValues(ValuesView[Any]):
+    def __repr__(self) -> str:
+        return f"dict_values({list(self)})"
+
+
+class _DraftItems(ItemsView[str, Any]):
+    def __repr__(self) -> str:
+        return f"dict_items({list(self)})"
 
 
 class DraftList(_Draft, MutableSequence[Any]):
@@ -409,9 +444,6 @@ class DraftList(_Draft, MutableSequence[Any]):
         return cast(list[Json], payload.clone(self._read() * times))
 
     __rmul__ = __mul__
-
-    def __repr__(self) -> str:
-        return f"DraftList({self._data!r})"
 
     def _wrap(self, position: int) -> Any:
         return wrap(self._data[position], self._scope, self, position)
