@@ -37,6 +37,7 @@ from starlette.responses import (
 )
 from starlette.routing import Route
 
+from ftweb.app.machine.machine import Machine
 from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.printed import Printed
@@ -162,6 +163,7 @@ class Playground:
         self._listeners: set[asyncio.Queue[Event]] = set()
         self._error = ""
         self._bundle: Bundle | None = None
+        self._machine: Machine | None = None
         self._own = Starlette(
             routes=[
                 Route(PATH, self._page),
@@ -179,6 +181,10 @@ class Playground:
         self.repeats.follow(replica)
         assets.replace_host_page(_with_script(host_page.FILES["host.html"].encode()))
         return self
+
+    def get_state(self) -> Any:
+        """Return the app's committed state, read-only; None until the bridge runs."""
+        return None if self._machine is None else self._machine.state
 
     def join_at(self, path: str) -> None:
         """Phones that are added from now on open this path: the join code may be new."""
@@ -332,6 +338,7 @@ class Playground:
     async def _events(self, *, with_state: bool) -> AsyncIterator[str]:
         queue: asyncio.Queue[Event] = asyncio.Queue()
         self._listeners.add(queue)
+        assert self._machine is not None
         shown = -1
         try:
             yield _event({"event": "run", "run": self._run})

@@ -153,17 +153,20 @@ def log_saved_state(state: Any, config: BridgeConfig) -> None:
 
     An author who has just added those keys would wonder where they are.
     """
-    initial = config.initial_state
-    missing = []
-    if isinstance(state, dict) and isinstance(initial, dict):
-        missing = [repr(key) for key in initial if key not in state]
     _log.info("Using the state saved in %s. To start fresh, delete that folder.", config.data_dir)
-    if missing:
+    if missing := name_missing_keys(state, config.initial_state):
         _log.warning(
             "That state lacks %s from the initial state. It was saved by an earlier app.py or by "
             "another app. Its handlers may fail unless an @server.upgrade adds what is missing.",
-            ", ".join(missing),
+            missing,
         )
+
+
+def name_missing_keys(state: Any, initial: Any) -> str:
+    """Return the keys of the initial state that a state lacks, as text; nothing if it has all."""
+    if not (isinstance(state, dict) and isinstance(initial, dict)):
+        return ""
+    return ", ".join(repr(key) for key in initial if key not in state)
 
 
 def next_start(data_dir: Path) -> int:

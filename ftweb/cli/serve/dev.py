@@ -23,6 +23,7 @@ from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.backups.restore import clear_data
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.dev.playground import NAMES, PATH, Playground, server_part
+from ftweb.bridge.replica.bootstrap import name_missing_keys
 from ftweb.cli.checks.check import AppFacts
 from ftweb.cli.checks.report import notes
 from ftweb.cli.checks.requirements import PYPROJECT, WANTED
@@ -206,7 +207,16 @@ class _Run:
                 return
             self._playground.repeats.switch(on=_is_checked(facts))
             _say(f"{names} taken up.")
+            if code_saved:
+                self._warn_of_missing_keys(facts)
             await self._note(facts, bundle)
+
+    def _warn_of_missing_keys(self, facts: AppFacts) -> None:
+        if missing := name_missing_keys(self._playground.get_state(), facts.state):
+            _say(
+                f"The state is kept, and lacks {missing} from the initial state. Handlers may "
+                "fail until you press Start afresh in the playground."
+            )
 
     async def _note(self, facts: AppFacts, bundle: Bundle) -> None:
         """Name the likely mistakes that the last version did not have."""

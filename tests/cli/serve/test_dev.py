@@ -59,6 +59,16 @@ def test_refused_code_is_checked_again_when_it_is_saved_again(ftweb, app, tmp_pa
     ftweb.until_it_says(process, "app.py taken up")
 
 
+def test_a_new_key_of_the_initial_state_suggests_a_fresh_start(ftweb, app):
+    process = ftweb.start("dev", app, "--json", "--port", "0")
+    ftweb.first_line(process)
+    (app / "app.py").write_text(f"{GOOD_APP}# more", encoding="utf-8")
+    ftweb.until_it_says(process, "taken up")
+    (app / "app.py").write_text(GOOD_APP.replace("{}}", '{}, "total": 0}'), encoding="utf-8")
+    assert "lacks" not in ftweb.until_it_says(process, "taken up")
+    assert "lacks 'total' from" in ftweb.until_it_says(process, "Start afresh")
+
+
 def test_code_that_is_saved_during_a_check_is_checked_too(ftweb, app):
     process = ftweb.start("dev", app, "--json", "--port", "0")
     ftweb.first_line(process)
