@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import ast
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
+from itertools import pairwise
 from typing import Final
 
 from ftweb.app.api.hints import USE_BRACKETS
@@ -19,12 +20,18 @@ _COMMITS: Final = frozenset({"change", "commit_state", "commit_change"})
 _HANDLERS: Final = frozenset({"on", "on_receive", "on_join", "on_leave", "job", "every"})
 
 _ADDING: Final = frozenset({"append", "extend", "insert", "update", "add", "setdefault"})
-_CHANGING: Final = _ADDING | {"clear", "pop", "popitem", "remove", "reverse", "sort"}
+_REMOVING: Final = frozenset({"clear", "pop", "popitem", "popleft", "remove", "discard"})
+_CHANGING: Final = _ADDING | _REMOVING | {"reverse", "sort", "appendleft", "subtract", "rotate"}
+_STORING: Final = frozenset({"append", "insert", "setdefault"})
 _TO_PARTS: Final = frozenset({"get", "setdefault", "values", "items"})
 """The methods whose results are parts of the container, and not new values."""
 
 _METHODS: Final = frozenset({*dir(dict), *dir(list), *dir(str)})
 _BUILT: Final = ast.Dict | ast.List | ast.DictComp | ast.ListComp
+_CONTAINERS: Final = frozenset(
+    {"dict", "list", "set", "sorted"}
+    | {f"collections.{name}" for name in ("Counter", "defaultdict", "deque", "OrderedDict")}
+)
 
 _USE_CHANGE: Final = "To change the state, do it inside `with server.change() as state:`."
 
@@ -52,6 +59,12 @@ class _HandlerSource(PythonSource):
             if any(value and "init_server(" in ast.unparse(value) for value in values)
         }
         self._async = {one.name for one in tree.body if isinstance(one, ast.AsyncFunctionDef)}
+        self._first_keys = {
+            node.arg if isinstance(node, ast.keyword) else node.value
+            for node in self._scopes[None]
+            if isinstance(node, ast.keyword | ast.Constant)
+        }
+        """The keys that the initial state may have."""
 
     def find_mistakes(self) -> _Mistakes:
         for function, nodes in self._scopes.items():
@@ -63,13 +76,16 @@ class _HandlerSource(PythonSource):
             if function is not None:
                 yield from self._find_changed_copies(function, bindings)
                 yield from self._find_rebound_drafts(function, bindings)
+                drafts = _trace_names(bindings, self._is_draft)
+                yield from self._find_changes_after_storing(function, drafts)
+                yield from self._find_changed_defaults(function, drafts)
                 if self._is_handler(function):
                     yield from self._find_changed_globals(function, bindings)
 
     # --- the mistakes ---------------------------------------------------------------------
 
     def _explain_statement(self, node: ast.AST, bindings: _Bindings) -> str | None:
-        """Explain a forgotten ``@``, ``raise``, ``await`` or ``as``, and ``server.state = …``."""
+        """Explain a forgotten ``@``, ``raise``, ``await`` or ``as``, and other idle statements."""
         match node:
             case ast.Expr(ast.Call(called)) if self._get_member(called) in ("on", "every"):
                 return f"This does nothing without @. Write @{ast.unparse(node)} above the def."
@@ -77,6 +93,8 @@ class _HandlerSource(PythonSource):
                 return "This refuses nothing. Write `raise` before it."
             case ast.Expr(ast.Call(ast.Name(name))) if name in self._async - bindings.keys():
                 return f"{name}() is async, and does not run without await. Write: await {name}(…)"
+            case ast.Expr(ast.Compare(ast.Subscript(), [ast.Eq()])):
+                return "This only compares. To assign, write = instead of ==."
             case ast.With(items) if any(
                 self._is_draft(one.context_expr) and not one.optional_vars for one in items
             ):
@@ -157,6 +175,54 @@ class _HandlerSource(PythonSource):
                     remedy = f'Write {name}["key"] = …, or {name}.clear() and {name}.update(…).'
                 yield node.lineno, f"This changes only the name {name}, not the state. {remedy}"
 
+    def _find_changes_after_storing(self, function: Function, drafts: set[str]) -> _Mistakes:
+        """Find ``row["a"] = 9`` after ``state["rows"].append(row)``, which stored a copy."""
+        for name, binding, value in self._list_assignments(function):
+            if not self._is_plain(value):
+                continue
+            uses = self._list_uses(function, name)
+            for store in [binding, *self._list_later(binding, name)]:
+                if (stored := _find_stored_name(store, name, drafts)) is None:
+                    continue
+                place = store.targets if isinstance(store, ast.Assign) else []
+                again = "".join(
+                    f": {name} = {ast.unparse(one)}"
+                    for one in place
+                    if isinstance(one, ast.Subscript) and self._parents[stored] is store
+                )
+                for change in self._list_later_changes(store, name):
+                    if not any(self._may_see(use, change, binding, stored) for use in uses):
+                        text = f"The state holds a copy of {name}, so this change is lost."
+                        remedy = f"Store {name} after changing it, or first take it from the state"
+                        yield _get_position(change)[0], f"{text} {remedy}{again}."
+
+    def _find_changed_defaults(self, function: Function, drafts: set[str]) -> _Mistakes:
+        """Find ``state.get("hands", []).append(1)``, also by way of a name."""
+        changes = [
+            (node, part)
+            for node in self._scopes[function]
+            if self._find_changed_root(node) is not None
+            for part in _list_owners(node.value if isinstance(node, ast.Expr) else node)
+        ]
+        for name, binding, value in self._list_assignments(function):
+            if _read_default(value) and not any(
+                self._is_passed(use) or self._is_tested(use)
+                for use in self._list_uses(function, name)
+            ):
+                changes += [(one, value) for one in self._list_later_changes(binding, name)]
+        tests = (node for node in self._scopes[function] if isinstance(node, ast.Compare))
+        asked = {(ast.unparse(one.comparators[0]), ast.unparse(one.left)) for one in tests}
+        for change, part in changes:
+            if not (_is_adding(change) and (found := _read_default(part))):
+                continue
+            owner, key, default = map(ast.unparse, found)
+            is_there = (owner, key) in asked or (
+                isinstance(found[1], ast.Constant) and found[1].value in self._first_keys
+            )
+            if _is_among(_find_root(found[0]), drafts) and not is_there:
+                text = f"If {key} is missing, this changes only the default, not the state."
+                yield _get_position(change)[0], f"{text} Use {owner}.setdefault({key}, {default})."
+
     def _find_changed_globals(self, function: Function, bindings: _Bindings) -> _Mistakes:
         """Find ``votes[name] = choice`` and ``count += 1`` for a variable of the module."""
         for node in self._scopes[function]:
@@ -164,7 +230,7 @@ class _HandlerSource(PythonSource):
                 case ast.AugAssign(ast.Name(name)), _ if self._is_declared_global(function, name):
                     pass
                 case _, ast.Name(name) if name not in bindings and any(
-                    isinstance(value, _BUILT) for value in self._globals.get(name, ())
+                    self._is_container(value) for value in self._globals.get(name, ())
                 ):
                     pass
                 case _:
@@ -187,6 +253,20 @@ class _HandlerSource(PythonSource):
 
     def _is_copy(self, node: ast.expr | None) -> bool:
         return self._get_member(getattr(node, "func", node)) in _COPIES
+
+    def _is_container(self, node: ast.expr | None) -> bool:
+        if isinstance(node, ast.Call):
+            return self._name(node.func) in _CONTAINERS
+        return isinstance(node, _BUILT | ast.Set | ast.SetComp)
+
+    def _is_plain(self, node: ast.expr) -> bool:
+        """Return whether a value is surely no draft. A capital letter suggests a TypedDict."""
+        match node:
+            case ast.Call(ast.Name(name)) if name[0].isupper():
+                return True
+            case ast.Call(ast.Attribute(attr="copy" | "deepcopy")):
+                return True
+        return self._is_container(node)
 
     def _is_handler(self, function: Function) -> bool:
         marks = (getattr(one, "func", one) for one in function.decorator_list)
@@ -236,6 +316,66 @@ class _HandlerSource(PythonSource):
                 return _find_root(owner)
         return None
 
+    def _list_assignments(self, function: Function) -> Iterator[tuple[str, ast.AST, ast.expr]]:
+        """Yield each local name that is assigned, with the statement and the value."""
+        for node in self._scopes[function]:
+            match node, self._parents[node]:
+                case ast.Name(name, ast.Store()), (
+                    ast.Assign(value=value) | ast.AnnAssign(value=ast.expr() as value)
+                ) as statement if not self._is_declared_global(function, name):
+                    yield name, statement, value
+
+    def _list_later(self, statement: ast.AST, name: str) -> Iterator[ast.AST]:
+        """Yield the nodes that may run after a statement, until a jump or a new value of a name."""
+        for inner, outer in pairwise([statement, *self._around(statement)]):
+            if isinstance(inner, ast.FunctionDef | ast.AsyncFunctionDef):
+                return
+            blocks = (getattr(outer, field, []) for field in ("body", "orelse", "finalbody"))
+            block = next((one for one in blocks if inner in one), [inner])
+            for later in block[block.index(inner) + 1 :]:
+                nodes = list(ast.walk(later))
+                if isinstance(later, ast.Return | ast.Raise | ast.Continue | ast.Break) or any(
+                    isinstance(one, ast.Name) and one.id == name and isinstance(one.ctx, ast.Store)
+                    for one in nodes
+                ):
+                    return
+                yield from nodes
+
+    def _list_later_changes(self, statement: ast.AST, name: str) -> list[ast.AST]:
+        later = self._list_later(statement, name)
+        return [node for node in later if _is_among(self._find_changed_root(node), {name})]
+
+    def _list_uses(self, function: Function, name: str) -> list[ast.Name]:
+        """Return where a name is read for something else than to change its value."""
+        roots = set(map(self._find_changed_root, self._scopes[function]))
+        return [read for read in _list_reads(function, {name}) if read not in roots]
+
+    def _may_see(self, use: ast.Name, change: ast.AST, binding: ast.AST, stored: ast.AST) -> bool:
+        """Return whether a use may see a change to the value that ``binding`` made."""
+        if use is not stored and self._is_passed(use):
+            return True
+        statement = next(
+            one for one in [change, *self._around(change)] if isinstance(one, ast.stmt)
+        )
+        if use in ast.walk(statement):
+            return False
+        return self._can_follow(use, change, renewed=frozenset(self._around(binding)))
+
+    def _is_passed(self, use: ast.Name) -> bool:
+        """Return whether a name's whole value goes somewhere else."""
+        match self._parents[use]:
+            case ast.Subscript() | ast.Attribute() | ast.Compare() | ast.Call(ast.Name("len")):
+                return False
+        return True
+
+    def _is_tested(self, use: ast.Name) -> bool:
+        """Return whether a condition may tell a stored value from an empty default."""
+        match self._parents[use]:
+            case ast.Compare(ops=[ast.NotIn()]):
+                return False
+        path = pairwise([use, *self._around(use)])
+        return any(inner is getattr(outer, "test", None) for inner, outer in path)
+
     def _hands_on(self, read: ast.Name, change: ast.AST, names: set[str]) -> bool:
         """Return whether a container that may hold the change is returned, passed or stored."""
         path: ast.expr = read
@@ -250,12 +390,19 @@ class _HandlerSource(PythonSource):
             return True
         return ast.unparse(change).startswith((f"{ast.unparse(path)}[", f"{ast.unparse(path)}."))
 
-    def _can_follow(self, read: ast.Name, change: ast.AST) -> bool:
-        """Return whether a name may be read after a change: further down, in a loop or later."""
+    def _can_follow(
+        self, read: ast.Name, change: ast.AST, renewed: Collection[ast.AST] = ()
+    ) -> bool:
+        """Return whether a name may be read after a change: further down, in a loop or later.
+
+        Args:
+            renewed: loops that give the name a new value in each round.
+        """
         end = getattr(change, "end_lineno", 0), getattr(change, "end_col_offset", 0)
         if _get_position(read) >= end or self._function(read) is not self._function(change):
             return True
         loops = {one for one in self._around(change) if isinstance(one, ast.For | ast.While)}
+        loops.difference_update(renewed)
         return any(one in loops or isinstance(one, ast.Lambda) for one in self._around(read))
 
 
@@ -269,6 +416,39 @@ def _find_root(node: ast.expr | None) -> ast.expr | None:
                 node = owner
             case _:
                 return node
+
+
+def _list_owners(node: ast.AST) -> Iterator[ast.expr]:
+    """Yield ``a.get("b")``, ``a.get`` and ``a`` for ``a.get("b")["c"]``."""
+    while isinstance(node, ast.Subscript | ast.Attribute | ast.Call):
+        node = node.func if isinstance(node, ast.Call) else node.value
+        yield node
+
+
+def _read_default(node: ast.expr) -> tuple[ast.expr, ast.expr, ast.expr] | None:
+    """Return the owner, key and default of ``a.get("b", [])`` or ``a.get("b") or []``."""
+    match node:
+        case ast.Call(ast.Attribute(owner, "get"), [key, default]) | ast.BoolOp(
+            ast.Or(), [ast.Call(ast.Attribute(owner, "get"), [key]), default]
+        ) if isinstance(default, _BUILT):
+            return owner, key, default
+    return None
+
+
+def _find_stored_name(node: ast.AST, name: str, drafts: set[str]) -> ast.expr | None:
+    """Return where a statement puts a name's value into a draft, alone or within a literal."""
+    match node:
+        case ast.Assign(targets, value):
+            places = [one for one in targets if isinstance(one, ast.Subscript)]
+            owners, values = [one.value for one in places], [value, *targets]
+        case ast.Expr(ast.Call(ast.Attribute(owner, method), [*_, value])) if method in _STORING:
+            owners, values = [owner], [value]
+        case _:
+            return None
+    if not any(_is_among(_find_root(one), drafts) for one in owners):
+        return None
+    values += value.values if isinstance(value, ast.Dict) else getattr(value, "elts", [])
+    return next((one for one in values if _is_among(one, {name})), None)
 
 
 def _trace_names(bindings: _Bindings, is_origin: Callable[[ast.expr | None], bool]) -> set[str]:

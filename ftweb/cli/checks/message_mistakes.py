@@ -108,7 +108,10 @@ def _read_field(field: HtmlTag) -> _WrittenValue:
     is_computed = field.binds("type") or field.binds("data-number")
     if is_computed or field_type == "checkbox" or "multiple" in given:
         kind = ""
-    return _WrittenValue(kind=kind, is_field=True, is_sure="disabled" not in given)
+    is_disabled = "disabled" in given or any(
+        "disabled" in one.attributes or one.binds("disabled") for one in field.fieldsets
+    )
+    return _WrittenValue(kind=kind, is_field=True, is_sure=not is_disabled)
 
 
 def _read_value(source: str) -> _WrittenValue:

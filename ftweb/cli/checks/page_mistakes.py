@@ -1,14 +1,14 @@
 """Finds what keeps a page's scripts and styles from working.
 
-That is what the Content Security Policy blocks (:func:`ftweb.bridge.pages.assets.policy`), and
-scripts that are not loaded. A browser says so at most in its console, and the page does nothing.
+That is what the Content Security Policy blocks (:func:`ftweb.bridge.pages.assets.policy`), files
+that are not loaded, and values that never show. A browser says so at most in its console.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
-from posixpath import basename, splitext
+from collections.abc import Collection, Iterator, Mapping
+from posixpath import basename, dirname, splitext
 from typing import Final
 from urllib.parse import unquote, urljoin
 
@@ -32,6 +32,14 @@ _ALPINE: Final = re.compile(r"x-(send|text|show|if|for|data|model|on|bind)\b")
 _FTWEB_MODULE: Final = re.compile(r"/ftweb/(?!flyweb\.js)[\w-]+\.js")
 _MODULE_SYNTAX: Final = re.compile(r"""(?:^|;)[ \t]*(?:import(?:\s*[{*"']|\s+\w)|export\s)""", re.M)
 _NOT_AWAITED: Final = re.compile(r"\b(?:const|let|var)\s+([\w$]+)\s*=\s*connect\([^()]*\)(?!\s*\.)")
+
+_EXPRESSIONS: Final = ("x-", ":", "@")
+_HIDDEN: Final = re.compile(r"(?<![\w$.])(?:state|mine|ours)(?:\??\.\w+|\[[^\]]*\])*?\??\.(_\w*)")
+_PLACEHOLDER: Final = re.compile(
+    r"<!--.*?-->|<(code|pre|script|textarea)\b.*?</\1|\{\{\s*((?:state|mine|ours)\b[^{}\n]*)\}\}",
+    re.DOTALL,
+)
+"""``{{ state.name }}``, or a part of a page in which that may be meant."""
 
 _TO_CSS: Final = 'Put it in a .css file in pages/, and load that with <link rel="stylesheet">.'
 _TO_LISTENER: Final = "Use Alpine's @{event} (docs/pages.md), or addEventListener in a .js file."
@@ -104,8 +112,8 @@ def find_script_mistakes(name: str, pages: Mapping[str, str]) -> Iterator[tuple[
             is_classic = tag.attributes.get("type", "").lower() != "module"
             if is_classic and "nomodule" not in tag.attributes and _is_module(path, pages):
                 yield tag.line, f'{basename(path)} is a module. Add type="module" to its <script>.'
-        is_page = name in _ENTRIES or any(tag.name in ("html", "head", "body") for tag in tags)
-        if is_page and not any(_may_load_alpine(path, pages) for path in scripts.values()):
+        has_alpine = any(_may_load_alpine(path, pages) for path in scripts.values())
+        if _is_whole_page(name, tags) and not has_alpine:
             used = ((tag, one) for tag in tags for one in tag.attributes if _ALPINE.match(one))
             if first := next(used, None):
                 remedy = _advise_loading("/ftweb/alpine.js")
@@ -120,13 +128,66 @@ def find_script_mistakes(name: str, pages: Mapping[str, str]) -> Iterator[tuple[
                 yield line, "connect() gives a promise. Write `await connect()`."
 
 
+def find_display_mistakes(
+    name: str, text: str, files: Collection[str], *, has_routes: bool
+) -> Iterator[tuple[int, str]]:
+    """Yield the line and remedy for each value or style that a page asks for and never gets.
+
+    Args:
+        files: the paths within ``pages/``.
+        has_routes: the app answers HTTP, so it may serve further files, and fill in templates.
+    """
+    if not is_html(name) or not _is_whole_page(name, tags := read_tags(text)):
+        return
+    if name == "index.html" and "presenter.html" in files:
+        yield from _find_hidden_members(tags)
+    if has_routes:
+        return
+    folders = {dirname(f"/{one}") for one in files}  # any other may be made by a build
+    for tag in tags:
+        if tag.name == "link" and "stylesheet" in tag.attributes.get("rel", "").lower().split():
+            path = _resolve_source(name, tag, "href")
+            if dirname(path) in folders and path[1:] not in files:
+                yield tag.locate("href"), f"There is no pages{path}, so its styles are missing."
+    if not _has_own_script(name, tags):  # which may be a library that fills these in
+        for found in _PLACEHOLDER.finditer(text):
+            if value := (found[2] or "").strip():
+                line = text.count("\n", 0, found.start()) + 1
+                yield line, f'{found[0]} is shown as it is. Write <span x-text="{value}"></span>.'
+
+
+def _find_hidden_members(tags: list[HtmlTag]) -> Iterator[tuple[int, str]]:
+    """Find ``state._key`` in the phones' page, unless that page asks who is a presenter."""
+    expressions = [
+        (tag.locate(name), mask_script(value))
+        for tag in tags
+        for name, value in tag.attributes.items()
+        if name.startswith(_EXPRESSIONS)
+    ]
+    if any("presenter" in code.lower() for _, code in expressions):
+        return
+    remedy = "Read `mine`, or let a handler publish the value under a name without the underscore."
+    for line, code in expressions:
+        if found := _HIDDEN.search(code):
+            yield line, f"Phones never get {found[1]}, which is hidden. {remedy}"
+
+
+def _is_whole_page(name: str, tags: list[HtmlTag]) -> bool:
+    return name in _ENTRIES or any(tag.name in ("html", "head", "body") for tag in tags)
+
+
+def _has_own_script(page: str, tags: list[HtmlTag]) -> bool:
+    scripts = filter(_is_script_tag, tags)
+    return any(not _resolve_source(page, tag).startswith("/ftweb/") for tag in scripts)
+
+
 def _advise_loading(path: str) -> str:
     return f'Add <script type="module" src="{path}"></script> to the page.'
 
 
-def _resolve_source(page: str, script: HtmlTag) -> str:
-    """Return the path that a ``<script>`` loads, such as ``/main.js``; nothing if it is inline."""
-    address = re.split(r"[?#]", script.attributes.get("src", ""))[0]
+def _resolve_source(page: str, tag: HtmlTag, attribute: str = "src") -> str:
+    """Return the path that a tag loads, such as ``/main.js``; nothing if it is inline."""
+    address = re.split(r"[?#]", tag.attributes.get(attribute, ""))[0]
     return address if not address or "//" in address else unquote(urljoin(f"/{page}", address))
 
 
@@ -151,11 +212,5 @@ def _is_never_loaded(script: str, pages: Mapping[str, str]) -> bool:
     if "/" in script or any(stem.search(text) for name, text in pages.items() if name != script):
         return False
     return any(
-        all(
-            _resolve_source(name, tag).startswith("/ftweb/")
-            for tag in read_tags(pages[name])
-            if _is_script_tag(tag)
-        )
-        for name in _ENTRIES
-        if name in pages
+        not _has_own_script(name, read_tags(pages[name])) for name in _ENTRIES if name in pages
     )

@@ -29,6 +29,8 @@ class HtmlTag:
     text: str
     form: HtmlTag | None
     """The form around it."""
+    fieldsets: tuple[HtmlTag, ...]
+    """The fieldsets around it."""
 
     def locate(self, attribute: str) -> int:
         """Return the line of an attribute."""
@@ -61,6 +63,7 @@ class _TagParser(HTMLParser):
         super().__init__()
         self.tags: list[HtmlTag] = []
         self._form: HtmlTag | None = None
+        self._fieldsets: tuple[HtmlTag, ...] = ()
 
     def parse_marked_section(self, i: int, report: bool = True) -> int:
         """Browsers take ``<![…`` for a comment. Older Pythons raise an error for most of them."""
@@ -69,13 +72,26 @@ class _TagParser(HTMLParser):
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         given = {name: (value or "").strip() for name, value in attrs}
         line, text = self.getpos()[0], self.get_starttag_text() or ""
-        self.tags.append(HtmlTag(name=tag, attributes=given, line=line, text=text, form=self._form))
+        self.tags.append(
+            HtmlTag(
+                name=tag,
+                attributes=given,
+                line=line,
+                text=text,
+                form=self._form,
+                fieldsets=self._fieldsets,
+            )
+        )
         if tag == "form":
             self._form = self.tags[-1]
+        elif tag == "fieldset":
+            self._fieldsets += (self.tags[-1],)
 
     def handle_endtag(self, tag: str) -> None:
         if tag == "form":
             self._form = None
+        elif tag == "fieldset":
+            self._fieldsets = self._fieldsets[:-1]
 
 
 def mask_script(text: str) -> str:

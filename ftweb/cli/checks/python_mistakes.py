@@ -45,6 +45,11 @@ _DIFFERS: Final = (
     "results could not be checked."
 )
 
+_PRINTS: Final = re.compile(
+    r"print|pprint\.pprint|(.*log.*)?\.(debug|info|warning|error|exception|critical|log)", re.I
+)
+"""The owner has no name in ``logging.getLogger().info``."""
+
 _SLEEPS: Final = ("time.sleep", "asyncio.sleep")
 _INSTEAD: Final = "Use server.after() or @server.every()."
 _CATCH_ALL: Final = frozenset({"Exception", "BaseException"})
@@ -96,8 +101,27 @@ class _File(PythonSource):
             name, arguments = self._name(call.func), len(call.args) + len(call.keywords)
             is_imported = name.partition(".")[0] in self._packages
             for remedy, pattern in _UNREPEATABLE.items():
-                if is_imported and pattern.fullmatch(f"{name}/{arguments}"):
+                differs = is_imported and pattern.fullmatch(f"{name}/{arguments}")
+                if differs and not self._is_only_printed(call, set()):
                     yield call.lineno, f"{name}() {_DIFFERS} Use {remedy}."
+
+    def _is_only_printed(self, value: ast.AST, followed: set[str]) -> bool:
+        """Return whether a value ends in ``print`` or a log alone, also by way of local names."""
+        for outer in self._around(value):
+            match outer, self._function(outer):
+                case ast.Call(called), _ if _PRINTS.fullmatch(self._name(called)):
+                    return True
+                case ast.Assign([ast.Name(name)]), function if function:
+                    if name in followed:
+                        return True
+                    followed.add(name)
+                    nodes = list(ast.walk(function))
+                    return not any(isinstance(n, ast.Global | ast.Nonlocal) for n in nodes) and all(
+                        self._is_only_printed(n, followed)
+                        for n in nodes
+                        if isinstance(n, ast.Name) and n.id == name and isinstance(n.ctx, ast.Load)
+                    )
+        return False
 
     def _is_handler(self, node: ast.AST) -> bool:
         """Whether it is a function under one of a server's decorators."""

@@ -23,7 +23,11 @@ from ftweb.cli.checks.data_mistakes import data_mistakes
 from ftweb.cli.checks.handler_mistakes import find_handler_mistakes
 from ftweb.cli.checks.message_mistakes import find_message_mistakes
 from ftweb.cli.checks.notes import collect_notes
-from ftweb.cli.checks.page_mistakes import find_script_mistakes, page_mistakes
+from ftweb.cli.checks.page_mistakes import (
+    find_display_mistakes,
+    find_script_mistakes,
+    page_mistakes,
+)
 from ftweb.cli.checks.page_source import is_html, is_script
 from ftweb.cli.checks.python_mistakes import python_mistakes
 from ftweb.cli.checks.python_source import parse_python
@@ -213,8 +217,9 @@ def _find_idle_code(facts: AppFacts, bundle: Bundle) -> Iterator[str]:
         for name, content in sorted(bundle.pages.items())
         if is_html(name) or is_script(name)
     }
-    for name in pages:
+    for name, page in pages.items():
         found = [*find_script_mistakes(name, pages), *find_message_mistakes(name, pages, facts)]
+        found += find_display_mistakes(name, page, bundle.pages, has_routes=facts.serves_http)
         yield from (f"pages/{name}:{line}: {text}" for line, text in sorted(found))
 
 

@@ -7,16 +7,24 @@ import pytest
 from ftweb.cli.checks.handler_mistakes import find_handler_mistakes
 
 START = """\
-import ftweb
+import collections, ftweb
+from collections import defaultdict
+voted = set()
+tally = collections.Counter()
+teams = defaultdict(list)
 START, votes, cache, total = {"n": 0}, {}, {}, 0
 names = []
 cache = {}
 vote = ftweb.init_server("vote", state=START)
+FIRST = {"queue": []}
 async def save(): pass
 @server.on("go")
 async def go(source):
 """
 BLOCK = "with server.change() as state:\n "
+STORED = BLOCK + "row = {'a': 1}\n state['rows'].append(row)\n "
+NEW = BLOCK + "me = state['_of'].get(id)\n if me is None:\n  me = state['_of'][id] = {}\n"
+GOT = BLOCK + "hands = state.get('hands', [])\n "
 COPY = "state = server.get_state()\n"
 
 
@@ -53,6 +61,22 @@ def find_in_handler(body):
         ("", "with server.change(): pass", "", "no name for the state"),
         ("", "server.state = {}", "", "not the state"),
         ("", "names.append(source.device_id)", "", "names is a variable of the module"),
+        ("", "voted.add(source.device_id)", "", "voted is a variable of the module"),
+        ("", "voted.discard(source.device_id)", "", "voted is a variable of the module"),
+        ("", "tally['a'] += 1", "", "tally is a variable of the module"),
+        ("", "teams['a'].append(1)", "", "teams is a variable of the module"),
+        (BLOCK, "state['n'] == 1", "", "write = instead of =="),
+        (NEW + " ", "me['choice'] = 1", "", "me = state['_of'][id]"),
+        (STORED, "row['a'] = 9", "", "The state holds a copy of row"),
+        (BLOCK + "me = Me(n=1)\n state['me'] = me\n ", "me['n'] += 1", "", "me = state['me']"),
+        (BLOCK + "a = []\n state['b'] = {'a': a}\n ", "a.append(1)", "", "a copy of a"),
+        (BLOCK + "a = []\n state.setdefault('a', a)\n ", "a.append(1)", "", "a copy of a"),
+        (BLOCK + "for n in 'ab':\n  a = {}\n  state[n] = a\n  ", "a[n] = 1", "", "a copy of a"),
+        (GOT, "hands.append(1)", "return len(hands)", "state.setdefault('hands', [])"),
+        (GOT + "if 1 not in hands:\n  ", "hands.append(1)", "", "setdefault"),
+        (BLOCK + "me = state['_of'].get(id) or {}\n ", "me['a'] = 1", "", "setdefault(id, {})"),
+        (BLOCK, "state['_of'].get(id, {})['a'] = 5", "", "state['_of'].setdefault(id, {})"),
+        (BLOCK, "state.get('hands', []).append(1)", "", "setdefault"),
         ("global total\n", "total += 1", "", "the next host lacks it"),
         ("", "ftweb.Refusal('no', 'No.')", "", "`raise`"),
         ("", "save()", "", "await save("),
@@ -95,6 +119,28 @@ def test_what_has_no_effect_is_named(before, line, after, said):
         BLOCK + "state.update(state.get('n'), state.items())",
         BLOCK + "state = Wrapper(state)\n state.ends = 1",
         BLOCK + "return [state.name for state in STATES]",
+        STORED + "row['a'] = 9\n state['rows'].append(row)",
+        STORED + "row['a'] = 9\nreturn row",
+        STORED + "row['a'] = 9\nreturn row['a']",
+        STORED + "reply = [row]\n row['a'] = 9\nreturn reply",
+        STORED + "row = state['rows'][-1]\n row['a'] = 9",
+        BLOCK + "row = {}\n row['a'] = 9\n state['rows'].append(row)",
+        BLOCK + "row = {'a': 1}\n for n in 'ab':\n  state[n] = row\n  row['a'] += 1",
+        BLOCK + "row = find(state)\n state['last'] = row\n row['a'] = 9",
+        BLOCK + "row = state['last'] = state['rows'][0]\n row['a'] = 9",
+        NEW + " else:\n  me['n'] += 1",
+        NEW + "  return\n me['n'] += 1",
+        NEW + " me['n'] = 1\n state['_of'][id] = me",
+        GOT + "hands.append(1)\n state['hands'] = hands",
+        GOT + "state['hands'] = hands = hands + [1]",
+        GOT + "if hands:\n  hands[0] = 1",
+        GOT + "if not hands:\n  return\n hands.append(1)",
+        GOT + "if 'hands' in state:\n  hands.append(1)",
+        GOT + "hands.clear()",
+        GOT + "for hand in hands:\n  hand['up'] = False",
+        BLOCK + "state.get('queue', []).append(1)",
+        BLOCK + "state.setdefault('hands', []).append(1)",
+        BLOCK + "state['_of'].get(id, {}).pop('a', None)",
         "names = []\nnames.append(1)",
         "cache['a'] = 1",
         "await save()\nraise ftweb.Refusal('no', 'No.')",

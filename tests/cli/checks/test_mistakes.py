@@ -59,6 +59,13 @@ def test_work_in_the_background_is_named(body: str) -> None:
         ("server.random.choice('ab'); server.time()", None),
         ("random = server.random; random.choice('ab')", None),
         ("import random; random.Random(7).random()", None),
+        ("import datetime; print(f'{datetime.datetime.now():%H}')", None),
+        ("import logging; logging.getLogger('a').info('%s', time.time())", None),
+        ("began = time.time(); took = time.time() - began; _log.debug(took)", None),
+        ("now = time.time(); print(now); state['at'] = now", "server.time()"),
+        ("now = time.time(); now = now + 1; return now", "server.time()"),
+        ("global now; now = time.time(); print(now)", "server.time()"),
+        ("log.append(time.time())", "server.time()"),
     ],
 )
 def test_what_an_audit_cannot_repeat_is_named(body: str, remedy: str | None) -> None:

@@ -59,6 +59,7 @@ def find_in_pages(facts, pages):
         ('<form x-send="bid"><input name="amout" type="number">', 'Did you mean "amount"?'),
         ('<form x-send="bid"><input id="amount"></form><input name="amount">', "needs amount"),
         ('<form x-send="bid"><input name="amount">', 'type="number"'),
+        ('<form x-send="stop"><fieldset disabled></fieldset><input name="a">', "no parameter a."),
         ('<form><input name="amount"><button x-send="bid">', "move x-send to the <form>"),
     ],
 )
@@ -86,6 +87,8 @@ def test_a_wrong_x_send_is_named(facts, html, said):
         '<form x-send="bid"><amount-field></amount-field>',
         '<form x-send="bid" id="a"></form><input form="a" name="amount" type="number">',
         '<form x-send="stop"><input name="a" disabled><button type="button" name="b">',
+        '<form x-send="stop"><fieldset disabled><fieldset></fieldset><input name="a">',
+        '<form x-send="stop"><fieldset :disabled="true"><input name="a">',
         '<form x-send="stop"><button x-send="play" name="move" value="rock">',
     ],
 )
@@ -157,6 +160,46 @@ def test_on_receive_takes_only_the_unknown_types(facts):
 def test_a_script_tag_is_checked(facts, html, script, said):
     found = find_in_pages(facts, {"index.html": html, "main.js": script, "part.html": "<p x-text>"})
     assert [said in note for note in found] == [True] * (said is not None)
+
+
+@pytest.mark.parametrize(
+    "name,html,said",
+    [
+        ("index.html", '<p x-text="len(state._of)">', "Phones never get _of"),
+        ("index.html", '<p :title="state.polls[id]?._key">', "Phones never get _key"),
+        ("index.html", '<p x-text="mine._time">', "Phones never get _time"),
+        ("index.html", '<div x-show="presenter"><p x-text="state._key">', None),
+        ("index.html", """<p title="state._of" x-text="'state._of' + own._a + state.a_b">""", None),
+        ("presenter.html", '<p x-text="len(state._of)">', None),
+        ("board.html", '<p x-text="len(state._of)">', None),
+        ("presenter.html", '<link rel="stylesheet" href="/pol.css">', "no pages/pol.css"),
+        ("index.html", '<link rel="stylesheet" href="./poll.css?v=2">', None),
+        ("index.html", '<link rel="stylesheet" href="/ftweb/kit.css">', None),
+        ("index.html", '<link rel="stylesheet" :href="theme"><link rel="next" href="a">', None),
+        ("index.html", '<link rel="stylesheet" href="/built/all.css">', None),
+        ("index.html", "<p>{{ state.question }}</p>", 'x-text="state.question"'),
+        ("index.html", "<code>{{ state.a }}</code><!-- {{ state.a }} -->{{ name }}", None),
+        ("index.html", f"{MAIN}<p>{{{{ state.question }}}}</p>", None),
+    ],
+)
+def test_what_a_page_cannot_show_is_named(facts, tmp_path, name, html, said):
+    files = {"index.html": "", "presenter.html": "", "poll.css": "", name: f"{ALPINE}\n{html}"}
+    (tmp_path / "app.py").write_text(APP, "utf-8")
+    (tmp_path / "pages").mkdir()
+    for one, text in files.items():
+        (tmp_path / "pages" / one).write_text(text, "utf-8")
+    found = list(_find_idle_code(facts, make_bundle(tmp_path)))
+    assert len(found) == (said is not None)
+    assert all(note.startswith(f"pages/{name}:2: ") and said in note for note in found)
+
+
+def test_an_only_page_is_the_presenters_too_and_a_route_may_serve_a_stylesheet(facts, tmp_path):
+    (tmp_path / "app.py").write_text(APP, "utf-8")
+    (tmp_path / "pages").mkdir()
+    page = f'{ALPINE}<link rel="stylesheet" href="/made.css"><p x-text="state._key">'
+    (tmp_path / "pages" / "index.html").write_text(page, "utf-8")
+    with_routes = dataclasses.replace(facts, serves_http=True)
+    assert list(_find_idle_code(with_routes, make_bundle(tmp_path))) == []
 
 
 def test_these_notes_push_no_others_off_the_list(tmp_path):
