@@ -20,6 +20,12 @@ NOT_ADDED = ["moderate"]
 """What a remote hid or approved is not added."""
 
 
+@pytest.fixture(autouse=True)
+def skip_trials(monkeypatch):
+    """Other tests show that the handlers are repeatable, and each class here opens three rooms."""
+    monkeypatch.setattr("ftweb.testing.repeats.is_check_wanted", lambda: False)
+
+
 def list_students(roll, keys):
     """Return the names of the students who have these seats, and of those merged with them."""
     students, seats = roll.get("_students", {}), roll.get("_seats", {})

@@ -135,13 +135,13 @@ def test_names_are_compared_alike(compare, server):
         [name] = draw_name(draw)
         return pick_some(draw, {make_id(name): {}, make_id(name) + "x": {}}), name
 
-    def list_words(name):
-        words = " ".join(split_name(name)).split(" ")
-        return sorted(words, key=lambda one: one.encode("utf-16-be"))  # JavaScript's order
+    def fold_name(name):
+        """Each language compares only its own folds, so each may sort in its own way."""
+        return " ".join(sorted(split_name(name), key=lambda one: one.encode("utf-16-be")))
 
     compare("normalizeName", server("people.roll.normalize_name"), draw_name)
     compare("findFreeId", lambda taken, name: make_id(name, taken), draw_list)
-    compare("foldName", list_words, draw_name)
+    compare("foldName", fold_name, draw_name)
 
 
 def test_the_same_choices_are_taken(compare, server, check_choice):

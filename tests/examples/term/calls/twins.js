@@ -20,7 +20,7 @@ const TWINS = {
   credit,
   findFreeId,
   fold,
-  foldName: (name) => foldName(name).split(" "),
+  foldName,
   hasAnsweredEarlier,
   isAnyMoved,
   isOneRow: (poll, one, other) => findRow(poll, one) === findRow(poll, other),
