@@ -57,7 +57,13 @@ def test_a_changed_limit_reaches_both_pages(copy):
     assert "OPTIONS = 26;" in (copy / "web/rules/generated.ts").read_text("utf-8")
     phone = (copy / "pages/lib/generated.js").read_text("utf-8")
     assert "CLOUD_WORDS = 4;" in phone
-    assert "OPTIONS" not in phone
+    assert "ARCHIVED_RUNS" not in phone
+
+
+def test_no_translated_refusal_has_a_limit_of_its_own():
+    for path in (VOTING / "pages" / "words").rglob("*.js"):
+        refusals = re.findall(r"(?m)^  [a-z]+_[a-z_]+: (.*)", path.read_text("utf-8"))
+        assert not [text for text in refusals if re.search(r"\b\d\d+\b", text)], path
 
 
 @pytest.mark.parametrize(

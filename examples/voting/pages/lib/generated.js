@@ -1,5 +1,6 @@
 // Written by web/generate.py from rules/limits.py, kinds.py and settings.py: do not edit.
 
+export const OPTIONS = 20;
 export const LEAST_SECONDS = 5;
 export const MOST_SECONDS = 3600;
 export const MOST_WEIGHT = 10;

@@ -1,4 +1,4 @@
-import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT } from "../../lib/generated.js";
+import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT, OPTIONS } from "../../lib/generated.js";
 
 export default {
   advice: "أبقوا كل الصفحات مفتوحة. لينضم آخرون، شغّل ftweb على الحاسوب مجددًا.",
@@ -87,7 +87,7 @@ export default {
   csvStudents: "لكل طالب (CSV)",
   line: "السطر {}: {}",
   badPicture: "تعذّرت قراءة الصورة.",
-  bad_options: "اكتب من 2 إلى 20 خيارًا قصيرًا دون تكرار.",
+  bad_options: `اكتب من 2 إلى ${OPTIONS} خيارًا قصيرًا دون تكرار.`,
   presenters_only: "تحتاج هذه الصفحة إلى رابط المعلم الذي يظهر عند تشغيل ftweb.",
 
   // Preparing

@@ -1,4 +1,4 @@
-import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT } from "../../lib/generated.js";
+import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT, OPTIONS } from "../../lib/generated.js";
 
 export default {
   advice: "Lasst alle Seiten offen. Damit andere beitreten können, starte ftweb auf dem Laptop neu.",
@@ -88,7 +88,7 @@ export default {
   csvStudents: "Pro Person (CSV)",
   line: "Zeile {}: {}",
   badPicture: "Das Bild ist nicht lesbar.",
-  bad_options: "Gib 2 bis 20 kurze, verschiedene Optionen ein.",
+  bad_options: `Gib 2 bis ${OPTIONS} kurze, verschiedene Optionen ein.`,
   presenters_only: "Diese Seite braucht den Link für die Lehrkraft, den ftweb beim Start zeigt.",
 
   // Preparing

@@ -1,4 +1,4 @@
-import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT } from "../../lib/generated.js";
+import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT, OPTIONS } from "../../lib/generated.js";
 
 export default {
   advice: "Hay que dejar todas las páginas abiertas. Para que entre más gente, reinicia ftweb en el portátil.",
@@ -88,7 +88,7 @@ export default {
   csvStudents: "Por estudiante (CSV)",
   line: "Línea {}: {}",
   badPicture: "No se puede leer la imagen.",
-  bad_options: "Escribe de 2 a 20 opciones cortas y distintas.",
+  bad_options: `Escribe de 2 a ${OPTIONS} opciones cortas y distintas.`,
   presenters_only: "Esta página necesita el enlace del docente, que ftweb muestra al iniciar.",
 
   // Preparing

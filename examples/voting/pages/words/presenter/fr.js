@@ -1,4 +1,4 @@
-import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT } from "../../lib/generated.js";
+import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT, OPTIONS } from "../../lib/generated.js";
 
 export default {
   advice: "Gardez toutes les pages ouvertes. Pour accueillir d’autres élèves, relancez ftweb sur l’ordinateur.",
@@ -87,7 +87,7 @@ export default {
   csvStudents: "Par élève (CSV)",
   line: "Ligne {} : {}",
   badPicture: "L’image est illisible.",
-  bad_options: "Écrivez 2 à 20 options courtes et différentes.",
+  bad_options: `Écrivez 2 à ${OPTIONS} options courtes et différentes.`,
   presenters_only: "Cette page demande le lien de l’enseignant, affiché au lancement de ftweb.",
 
   // Preparing
