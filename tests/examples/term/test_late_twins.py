@@ -1,8 +1,8 @@
 """The page adds late requests as the server would have taken them in time.
 
 A random class loses its laptop, and its server goes on. The same requests are then added to the
-laptop's state: to the finished run, and to the one in progress or paused. ``FTWEB_INPUTS=1000``
-tries that many classes.
+laptop's state: to the finished run, and to the one in progress or paused. Handed in again, they
+offer nothing. ``FTWEB_INPUTS=1000`` tries that many classes.
 
 ``is_comparable``, ``is_handed_in`` and ``NOT_ADDED`` have what differs on purpose, by
 "Votes that only phones have" in ``docs/finding.md``.
@@ -84,11 +84,15 @@ def is_handed_in(request, how):
     )
 
 
-def frees_phone(request):
-    """Whether a phone changes hands. After that, adding the same requests again may offer more."""
-    before, after = request["names"]
-    is_asked = request["message"]["type"] in ("not_me", "remove_name")
-    return is_asked or not before.items() <= after.items()
+def check_nothing_is_offered_again(school, requests, draw, how):
+    """Hand in the added requests again: all, and parts of them beside the list that had them."""
+    # No phone has this refused vote, and without its list it would pass for the next student's.
+    confirmed = [one for one in requests if one["refusal"] != "answered_earlier"]
+    assert school.page("listLatePhones", {"again": confirmed}) == [], how
+    cut = draw.randrange(len(requests) + 1)
+    scattered = [one for one in requests if draw.random() < 0.5]
+    for part in (requests, requests[:cut], requests[cut:], scattered):
+        assert school.page("listLatePhones", {"again": part, "list": requests}) == [], how
 
 
 def end_class(school):
@@ -140,8 +144,7 @@ def test_late_requests_count_as_those_in_time(school, seed):
             school.do("create_lesson", tag="anothers")
             school.do("select_lesson", lesson_id="lanothers")
         school.page("addLateVotes", {"list": requests})
-        if not any(map(frees_phone, requests)):
-            assert school.page("listLatePhones", {"again": requests}) == [], how
+        check_nothing_is_offered_again(school, requests, group.draw, how)
         if how != "ended":
             end_class(school)
         assert summarize(school, stored) == in_time, how

@@ -1,6 +1,7 @@
 """Votes that phones hand in too late count in their lesson, as if they had come in time."""
 
 import json
+from itertools import combinations
 
 import pytest
 
@@ -49,8 +50,8 @@ class Outage:
             self.school.do("create_lesson", tag="anothers")
             self.school.do("select_lesson", lesson_id="lanothers")
 
-    def offer(self):
-        phones = self.school.page("listLatePhones", {"list": self.requests})
+    def offer(self, **lists):
+        phones = self.school.page("listLatePhones", lists or {"list": self.requests})
         return [(one["name"], one["added"], one["changed"], one["isUnproven"]) for one in phones]
 
     def add(self, *unticked):
@@ -330,6 +331,84 @@ def test_a_tablet_that_its_student_has_left_counts_for_the_next(outage, school, 
     outage.vote(outage.one, ada=RIGHT)
     finish(outage, how)
     assert outage.read_answers() == {"Ada": "a", "Ben": "-", "Cem": "b"}
+
+
+def share_tablet(outage):
+    """Dua answers on a tablet and goes on with her own phone. Then Cem answers on the tablet."""
+    outage.note("tablet", "set_name", name="Dua", code="BCD234")
+    outage.vote(outage.one, tablet=WRONG)
+    outage.note("own", "enter_code", {"accepted": True}, code="BCD234")
+    outage.note("tablet", "set_name", name="Cem")
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, tablet=RIGHT)
+
+
+@everywhere
+def test_no_part_of_a_shared_tablets_requests_is_offered_again(outage, how):
+    share_tablet(outage)
+    outage.leave(how)
+    outage.add()
+    for size in range(1, len(outage.requests) + 1):
+        for part in combinations(outage.requests, size):
+            assert outage.offer(again=part, list=outage.requests) == [], part
+    assert outage.read_answers() == {"Ada": "a", "Ben": "-", "Cem": "-", "Dua": "a"}
+
+
+@everywhere
+def test_its_next_student_gets_no_added_answer_once_the_first_list_is_deleted(outage, how):
+    share_tablet(outage)
+    outage.leave(how)
+    outage.add()
+    assert outage.offer(again=outage.requests) == []
+    assert outage.offer(again=outage.requests[1:]) == []
+
+
+@everywhere
+def test_added_answers_stay_nameless_or_with_the_student_who_left_the_tablet(outage, school, how):
+    outage.note("tablet", "set_name", name="Dua", code="BCD234")
+    outage.vote(outage.one, tablet=WRONG)
+    outage.note("own", "enter_code", {"accepted": True}, code="BCD234")
+    outage.vote(outage.one, own=RIGHT)
+    outage.note("tablet", "set_name", name="Eve")
+    outage.note("spare", "set_name", name="Cem")
+    outage.note("cem", "enter_code", {"accepted": True}, code=school.code_of("9a", "Cem"))
+    outage.vote(outage.one, spare=RIGHT)
+    outage.leave(how)
+    outage.add()
+    assert outage.offer(again=outage.requests) == []
+
+
+@everywhere
+def test_an_added_removal_does_not_take_the_name_that_came_after_it(outage, how):
+    outage.note("tablet", "set_name", name="Rude")
+    outage.note("remote", "remove_name", device_id=outage.device("tablet"))
+    outage.note("tablet", "set_name", name="Cem")
+    outage.vote(outage.one, tablet=RIGHT)
+    outage.leave(how)
+    outage.add()
+    assert outage.offer(again=outage.requests) == []
+
+
+@everywhere
+@pytest.mark.parametrize("repeated", [0, 3])
+def test_a_later_list_adds_only_its_news_for_whoever_had_the_tablet(outage, school, how, repeated):
+    outage.note("ben", "not_me")
+    outage.note("ben", "set_name", name="Cem")
+    outage.vote(outage.one, ben=RIGHT)
+    first = outage.requests.copy()
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ben=RIGHT)
+    outage.leave(how)
+    school.page("addLateVotes", {"first": first})
+    second = outage.requests[len(first) - repeated :]
+    assert outage.offer(first=first, second=second) == [("Cem", 1, 0, False)]
+
+
+def test_what_she_has_left_out_is_not_offered_from_another_list(outage):
+    outage.note("prank", "set_name", name="Cem")
+    outage.vote(outage.one, prank=RIGHT, ben=RIGHT)
+    outage.add("prank")
+    assert outage.offer(list=outage.requests, again=outage.requests) == []
 
 
 @everywhere

@@ -4,6 +4,8 @@
 //    part of an unfinished text is public. Whether the poll is still open does not matter.
 // 2. One replaces a stored ballot only if it is later than every vote that the poll has had.
 // 3. A stored ballot of a student's other phone stands. Of her late phones, the last one counts.
+// 4. Where an earlier addition has parked a ballot of a phone, only its later votes go in. The others
+//    may be that ballot again, without the requests that said whose it was.
 
 import { same } from "/lib/polls.js";
 import { copyJson } from "../model/copy";
@@ -13,9 +15,9 @@ import { withdrawBallot } from "../rules/casting";
 import { isFreeText, isListed } from "../rules/generated";
 import { PARKED } from "../rules/roll";
 import { groupBy } from "../merge/ids";
+import type { DatedPoll } from "./late-requests";
+import { PARKED_LATE } from "./late-seats";
 import type { Stay } from "./late-seats";
-
-export type DatedPoll = SavedPoll & { _voted_at?: number; _closed_at?: number };
 
 interface Vote {
   /** Null takes the ballot back. */
@@ -77,6 +79,12 @@ export function castLateBallots(poll: DatedPoll, ballots: LateBallot[]): LateBal
   return cast;
 }
 
+/** Returns the devices of which an earlier addition has parked a ballot. */
+function listParkedDevices({ _of = {} }: SavedPoll): Set<string> {
+  const keys = Object.keys(_of).filter((key) => key.startsWith(PARKED_LATE));
+  return new Set(keys.map((key) => key.replaceAll(PARKED_LATE, "")));
+}
+
 const readBallot = ({ _of, _left, _held, _upvoted }: SavedPoll, key: string): unknown[] =>
   _of?.[key] ? [_of, _left, _held, _upvoted].map((member) => member?.[key]) : [];
 
@@ -89,7 +97,10 @@ export function planLateBallots(
   votes: LateVote[],
   places: StayKeys,
 ): { ballots: LateBallot[]; changes: [key: string, stay: Stay][] } {
-  const placed = votes.filter(({ stay }) => places.has(stay));
+  const added = listParkedDevices(poll);
+  const placed = votes.filter(
+    ({ stay, at }) => places.has(stay) && (!added.has(stay.device) || at > (poll._voted_at ?? 0)),
+  );
   const wanted = new Map<LateVote, LateBallot[]>();
   const written: { keys: string[]; stay: Stay }[] = [];
   for (const hers of groupBy(placed, ({ stay }) => places.get(stay)?.all[0] ?? "").values()) {

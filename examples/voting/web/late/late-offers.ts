@@ -14,7 +14,7 @@ import type { Collection, RunDocument } from "../formats/collection";
 import { compareCollection } from "../merge/compare";
 import { getRunKey, getStem, groupBy } from "../merge/ids";
 import type { LateBallot } from "./late-ballots";
-import { readText } from "./late-requests";
+import { getRunId, readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { applyLateAddition, planLateAddition } from "./late-votes";
 import type { LateAddition, LatePhone } from "./late-votes";
@@ -30,8 +30,6 @@ export interface LateOffer {
 /** This many of the longest ballots fit into one message. */
 const BALLOTS_PER_MESSAGE = 5;
 const SEATS_PER_MESSAGE = 50;
-
-const getRunId = ({ message }: LateRequest): string => readText(message.run);
 
 /** Returns a run that only the phones have had. Its class is known if a remote has started it. */
 function createRun(id: string, requests: LateRequest[], now: VotingState): ArchivedRun {

@@ -21,8 +21,8 @@ import { matchName } from "../rules/matching";
 import { cleanText } from "../rules/questions";
 import { PARKED, findFreeId, hashName, normalizeName, resolveMergedId } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
-import { readText } from "./late-requests";
-import type { LateRequest } from "./late-requests";
+import { isVote, readText } from "./late-requests";
+import type { DatedPoll, LateRequest } from "./late-requests";
 
 /** The time for which one person has held a phone. */
 export interface Stay {
@@ -57,15 +57,21 @@ export class SeatFinder {
   readonly #heard = new Set<string>();
   readonly #enrolled = new Set<string>();
   readonly #isModerated: boolean;
+  /** The votes that an earlier addition may have stored, being no later than their poll's last. */
+  readonly #maybeAdded: LateRequest[];
 
   /** `list` is the class's, which may be newer than the run's. */
-  constructor(run: ArchivedRun, list: StudentList, isModerated: boolean) {
+  constructor(run: ArchivedRun, list: StudentList, requests: LateRequest[], isModerated: boolean) {
     const { _students, _seats = {}, _removed = [] } = run.names;
     this.#run = run;
     this.#list = { ..._students, ...list };
     this.#isModerated = isModerated;
     this.#removed = new Set(_removed.map(normalizeName));
     this.#hints = listHints(run.names);
+    const polls: Record<string, DatedPoll> = run.polls;
+    const getLastTime = ({ message }: LateRequest): number =>
+      polls[readText(message.poll_id)]?._voted_at ?? 0;
+    this.#maybeAdded = requests.filter((one) => isVote(one) && one.at <= getLastTime(one));
     for (const [device, seat] of Object.entries(_seats))
       Object.assign(this.#getStay(device), { seat: { ...seat }, isStored: true });
   }
@@ -125,19 +131,26 @@ export class SeatFinder {
   #hasBallots(stay: Stay): boolean {
     const { device, votes } = stay;
     const isFirst = this.#stays.find((one) => one.device === device) === stay;
-    const isLeft = ([id, { _of }]: [string, Poll]): boolean => !votes.has(id) && !!_of?.[device];
+    const isLeft = ([id, { _of }]: [string, Poll]): boolean =>
+      !votes.has(id) &&
+      !!_of?.[device] &&
+      !this.#maybeAdded.some((one) => one.device === device && one.message.poll_id === id);
     return (
       [...votes.values()].includes(true) ||
       (isFirst && Object.entries(this.#run.polls).some(isLeft))
     );
   }
 
+  /** Returns the other phones that have a student's name. */
+  #listPhones(id: string, device: string): Stay[] {
+    return [...this.#current.values()].filter(
+      (one) => one.device !== device && one.seat?.student === id && !one.seat.left,
+    );
+  }
+
   /** Returns the other phones that a student is on. */
   #listHolders(id: string, device: string): Stay[] {
-    return [...this.#current.values()].filter(
-      (one) =>
-        one.device !== device && one.seat?.student === id && !one.seat.left && !one.isIntruder,
-    );
+    return this.#listPhones(id, device).filter(({ isIntruder }) => !isIntruder);
   }
 
   /** Whether somebody has typed this student's name on another phone, or answered under it. */
@@ -161,6 +174,10 @@ export class SeatFinder {
     const isHers = !isIntruder && (canSeat || stay.seat?.student === student);
     if (isHers && by !== "device" && this.#run.names._listed)
       addHint(this.#hints, device, { student, by });
+    // An earlier addition may have stored this seat, which made her earlier phones look like intruders.
+    if (stay.isStored && stay.seat?.student === student && by === "code")
+      for (const other of this.#listPhones(student, device))
+        if (!other.isStored) this.#leave(other);
     if (!canSeat) return;
     for (const holder of isIntruder ? [] : this.#listHolders(student, device)) this.#leave(holder);
     if (stay.seat?.student !== student) this.#dropSeat(stay);
@@ -172,7 +189,7 @@ export class SeatFinder {
   /** Frees a phone. What was answered on it stays with its student. */
   #leave(stay: Stay): void {
     if (!stay.seat?.answered) {
-      Object.assign(stay, { seat: undefined, isStored: false });
+      Object.assign(stay, { seat: undefined, isStored: false, isIntruder: false });
       return;
     }
     stay.isOver = true;
@@ -194,7 +211,8 @@ export class SeatFinder {
 
   #removeName(stay: Stay): void {
     if (!stay.seat) return;
-    this.#removed.add(normalizeName(this.#list[stay.seat.student]?.name ?? ""));
+    // An earlier addition may have stored the name that this phone took after the removal.
+    if (!stay.isStored) this.#removed.add(normalizeName(this.#list[stay.seat.student]?.name ?? ""));
     this.#withdrawName(stay);
   }
 

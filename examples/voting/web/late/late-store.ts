@@ -8,7 +8,7 @@ import { explain } from "/lib/words.js";
 import { connection, send, state, status } from "../model/server";
 import { addLateVotes, listLateOffers } from "./late-offers";
 import type { LateOffer } from "./late-offers";
-import { readLateRequests } from "./late-requests";
+import { listUndecidedRequests } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { isLaptopsOwnPage } from "../merge/set-aside";
 import { loadBackups } from "../merge/sources";
@@ -32,15 +32,12 @@ export interface LateVotes {
 
 export const lateVotes = signal<LateVotes | undefined>(undefined);
 
-/** Returns what is new in the lists, and the presenters' earlier requests, which may explain it. */
+/** Returns what is new in the lists, and what it would add. */
 export async function findLateVotes(
   lists: Record<string, readonly Backups.SetAsideRequest[]>,
 ): Promise<LateVotes> {
   const seen = state.peek()._late_seen ?? {};
-  const found = Object.entries(lists).flatMap(([id, list]) =>
-    list.filter(({ presenter }, at) => presenter || at >= (seen[id] ?? 0)),
-  );
-  const requests = readLateRequests(found, connection.time());
+  const requests = listUndecidedRequests(lists, seen, connection.time());
   const longer = Object.entries(lists).filter(([id, { length }]) => length > (seen[id] ?? 0));
   const counts = Object.fromEntries(longer.map(([id, { length }]) => [id, length]));
   try {

@@ -12,13 +12,13 @@ import type { Attendee, StudentList } from "../rules/roll";
 import { createPoll } from "../rules/serving";
 import { groupBy } from "../merge/ids";
 import { castLateBallots, planLateBallots } from "./late-ballots";
-import type { DatedPoll, LateBallot, LateVote, StayKeys } from "./late-ballots";
+import type { LateBallot, LateVote, StayKeys } from "./late-ballots";
 import { listPlaces } from "./late-places";
 import type { LatePlace } from "./late-places";
 import { QuestionFinder } from "./late-questions";
 import type { AskedQuestion } from "./late-questions";
-import { readText } from "./late-requests";
-import type { LateRequest } from "./late-requests";
+import { isVote, readText } from "./late-requests";
+import type { DatedPoll, LateRequest } from "./late-requests";
 import { SeatFinder } from "./late-seats";
 import type { Stay } from "./late-seats";
 
@@ -69,11 +69,11 @@ function followRequests(
 ): Map<string, LateVote[]> {
   const found = new Map<string, LateVote[]>();
   for (const request of requests) {
-    const { type, device, presenter, message } = request;
+    const { device, presenter, message } = request;
     if (presenter) questions.follow(request);
     seats.follow(request);
     const id = readText(message.poll_id);
-    const question = type === "vote" || type === "withdraw_vote" ? questions.find(id) : undefined;
+    const question = isVote(request) ? questions.find(id) : undefined;
     const vote = question && readVote(request, question);
     if (!vote) continue;
     const student = seats.findStudent(device) ?? "";
@@ -161,7 +161,7 @@ export function planLateAddition(
   now: VotingState,
 ): LateAddition {
   const questions = new QuestionFinder(run, now);
-  const seats = new SeatFinder(run, list, now.settings.moderated);
+  const seats = new SeatFinder(run, list, requests, now.settings.moderated);
   const votes = followRequests(run, requests, questions, seats);
   const places = listPlaces(run, seats);
   const { owners, keys } = findOwners(run, seats.list, places);
