@@ -7,9 +7,9 @@
 3. When the replica gets a state whole, the entries that lead there are checked (:mod:`.route`). If
    nobody has them, each part that has changed is "missed".
 4. A result may differ although nobody has lied: under another version of the app, on a laptop that
-   is too slow, or if its handler also differs between two runs here (:mod:`.repeating`). What
-   changes then is "failed", and nobody is blamed. Nothing that a student can type is such an excuse
-   for a repeatable handler.
+   is too slow, or if its handler is not repeatable (:mod:`.repeating`). What changes then is
+   "failed", and nobody is blamed. Nothing that a student can type is such an excuse for a handler
+   that uses only the state, the request, ``server.time()`` and ``server.random``.
 5. The signed results are dropped when a presenter's request does not fit them. Taking them would
    undo that request, which may have erased somebody's data.
 6. A part also differs if it builds on a source that does, however much later it begins.

@@ -7,6 +7,7 @@ import hashlib
 import json
 import shutil
 import subprocess
+from unittest import mock
 
 import httpx
 import msgspec
@@ -14,6 +15,7 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.app.machine import archive
+from ftweb.bridge.auditing import service
 from ftweb.bridge.backups import loading
 from ftweb.bridge.backups.backup import write_backup
 from ftweb.bridge.backups.restore import restore
@@ -32,7 +34,9 @@ FIRST = "r1"
 
 
 @pytest.fixture
-def config(config):
+def config(config, monkeypatch):
+    # A bridge gives up on its auditor when it stops, and on a busy machine that gets little time.
+    monkeypatch.setattr(service, "STOP_SECONDS", service.JOB_SECONDS)
     server = load_app(VOTING)
     assert server.audit
     return dataclasses.replace(
@@ -343,6 +347,12 @@ async def test_lessons_from_before_checking_are_not_checked(config):
         assert await read_verdicts(bridge) == {FIRST: "earlier", "r2": "checked", "r3": "checked"}
 
 
+def load_here(work, job):
+    """Do a child's job without its patches, which would hold the threads of all later tests."""
+    with mock.patch("ftweb.bridge.ledger.auditor_process.apply_patches"):
+        return loading._load(work, job)
+
+
 async def test_verdicts_are_in_a_backup(bridge, tmp_path):
     await teach(bridge)
     await bridge.stop()
@@ -363,7 +373,7 @@ async def test_verdicts_are_in_a_backup(bridge, tmp_path):
     shutil.copy(backup, work / loading.UPLOAD_FILE)
     job = {"name": "", "guid": moved.guid, "bundle": "", "version": moved.version, "label": None}
     job = loading.LoadJob(data_dir=None, app_dir=str(VOTING), **job)
-    assert loading._load(work, job).verdicts == wanted
+    assert load_here(work, job).verdicts == wanted
 
 
 async def test_a_second_laptop_learns_old_verdicts_and_checks_while_the_first_is_away(bridge):

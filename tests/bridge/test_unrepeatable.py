@@ -19,7 +19,7 @@ from ftweb.bridge.dev.playground import Playground
 from ftweb.protocol import frames
 from tests.bridge import conftest
 from tests.bridge.conftest import Bridge, eventually
-from tests.bridge.test_auditing import answer, read_verdicts, running, wait_for_notice
+from tests.bridge.test_auditing import answer, load_here, read_verdicts, running, wait_for_notice
 from tests.cli.conftest import ftweb  # noqa: F401 - a fixture
 from tests.unrepeatable import ADD, CAUSES, HANDLER, WORK, assert_names_cause, write_app
 
@@ -62,6 +62,45 @@ async def test_no_phone_is_accused(config, app_dir, make_host, caplog, cause):
         await answer(page, notice, "")
     assert_names_cause(caplog.text, cause)
     assert caplog.text.count(HANDLER) == 1
+
+
+@pytest.mark.parametrize(
+    "value, top, culprit",
+    [
+        ("0.5 < time.time() - server.time() < 0.5001", "", "time() at app.py:14"),
+        ("START % 1000 == 0", "START = time.time()", "variable START"),
+        ("SECRET == 0", "DRAWN = random.randint(1, 30); SECRET = DRAWN + 1", "variable SECRET"),
+        ("random.random() < 1e-12", "", "random() at app.py:14"),
+        ("hash(names[0]) | 2**62", "", "hash() at app.py:14"),
+    ],
+)
+async def test_the_app_carries_the_doubt_if_the_trials_agree_by_luck(
+    config, app_dir, make_host, caplog, value, top, culprit
+):
+    write_app(app_dir, value, top=top)
+    async with hosting(config, make_host(UNLUCKY), audits=True) as (bridge, phone):
+        await phone.request(WORK)
+        assert (await read_verdicts(bridge), read_barred(bridge)) == ({"state": "failed"}, [])
+    assert culprit in caplog.text
+
+
+@pytest.mark.parametrize(
+    "value, top",
+    [
+        ("sorted(set(names))", ""),
+        ("random.seed(7) or random.random()", ""),
+        ("LIMIT", "SECRET = random.random(); START = time.time(); LIMIT = [object].count(0)"),
+        ("SIZES['red']", "KEY = uuid.uuid4(); SIZES = {one: 1 for one in {'red', 'blue'}}"),
+        ("__import__('pathlib').Path(LOG).write_text('x')", "LOG = {log!r}"),
+    ],
+)
+async def test_what_a_run_has_not_used_excuses_no_liar(
+    config, app_dir, make_host, tmp_path, value, top
+):
+    write_app(app_dir, value, top=top.replace("{log!r}", repr(str(tmp_path / "log"))))
+    async with hosting(config, make_host(UNLUCKY), audits=True) as (bridge, phone):
+        await phone.request(WORK)
+        assert await read_verdicts(bridge) == {"state": "differing"}
 
 
 async def test_a_set_of_two_is_recognised_in_either_order(config, app_dir, make_host):
@@ -147,12 +186,33 @@ async def test_a_backup_and_an_audit_tell_the_app_from_a_liar(
         version=1,
         label=None,
     )
-    assert (await asyncio.to_thread(loading._load, work, job)).verdicts == {"state": verdict}
+    assert (await asyncio.to_thread(load_here, work, job)).verdicts == {"state": verdict}
 
     done = await asyncio.to_thread(ftweb, "audit", config.data_dir, "--app", app_dir, "--json")
     report = json.loads(done.stdout)
     assert_names_cause(*report["not_covered"], "set")
     assert (done.returncode, len(report["wrong"])) == ((3, 0) if added == "1" else (1, 1))
+
+
+async def test_an_audit_blames_no_host_if_the_app_has_changed(config, app_dir, make_host, ftweb):
+    write_app(app_dir, "list(set(names))")
+    async with hosting(config, make_host(UNLUCKY), audit=True) as (_, phone):
+        await phone.request(WORK)
+    write_app(app_dir, "sorted(set(names))")
+    done = await asyncio.to_thread(ftweb, "audit", config.data_dir, "--app", app_dir)
+    assert "Name the version that ran" in done.stdout
+    assert "lied" not in done.stdout
+
+
+async def test_the_order_in_a_refusal_passes_everywhere(config, app_dir, make_host, ftweb):
+    top = "def refuse(words): raise ftweb.Refusal('no', str(words))"
+    write_app(app_dir, "refuse(list(set(names)))", top=top)
+    host = make_host(f"refuse({UNLUCKY})", top=top)
+    async with hosting(config, host, audits=True, audit=True) as (bridge, phone):
+        assert (await phone.request(WORK)).error.code == "no"
+        assert await read_verdicts(bridge) == {"state": "checked"}
+    done = await asyncio.to_thread(ftweb, "audit", config.data_dir, "--app", app_dir)
+    assert done.returncode == 0
 
 
 @pytest.mark.parametrize("cause", ["set", "random", "clock", "global"])

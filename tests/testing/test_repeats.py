@@ -22,6 +22,8 @@ from tests.unrepeatable import (
     write_app,
 )
 
+FOR = "FOR = itertools.repeat(0)"
+
 
 @pytest.fixture
 def found():
@@ -63,8 +65,14 @@ def test_the_handler_the_place_and_the_cause_are_named(tmp_path, found, cause):
         ("time.strftime('%A')", "", "strftime() at"),
         ("str(datetime.date.today())", "", "today() at"),
         ("DICE.randrange(2)", "DICE = random.Random()", "randrange() at"),
-        ("TEAMS", "TEAMS = list({'red', 'blue'})", "the set at app.py:8"),
-        ("KEY", "KEY = secrets.token_hex()", "token_hex() at app.py:8"),
+        ("TEAMS", "TEAMS = list({'red', 'blue'})", "variable TEAMS in app.py gets another"),
+        ("KEY", "KEY = secrets.token_hex()", "variable KEY in app.py gets another"),
+        ("B", "A = secrets.token_hex(); B = list({'red', 'blue'})", "variable B in app.py gets"),
+        ("Dice.SIDE", "class Dice: SIDE = random.random()", "variable SIDE in app.py gets"),
+        ("time.time() - START > 2", "START = time.time()", "time() at app.py:14"),
+        ("CALLS.append(0) or time.time()", "", "time() at app.py:14"),
+        ("print(uuid.uuid4()) or list(set(names))", "", "the set at"),
+        ("open(__file__ + '.log', 'a').close() or list(set(names))", "", "the set at"),
         ("next(IDS)", "IDS = itertools.count()", "variable IDS"),
         ("next_id()", "next_id = itertools.count().__next__", "a variable or cache"),
     ],
@@ -94,6 +102,7 @@ def test_other_forms_are_found(tmp_path, found, value, top, culprit):
         ("upper(names[0])", "upper = functools.cache(str.upper)"),
         ("CACHE.setdefault(names[0], names[0].upper())", "CACHE = {}"),
         ("CALLS.append(0)", ""),
+        ("any(time.monotonic() > end for end in [time.monotonic() + 0.01] for _ in FOR)", FOR),
     ],
 )
 def test_repeatable_handlers_are_not_blamed(tmp_path, found, caplog, value, top):
@@ -111,6 +120,23 @@ def test_a_variable_that_another_handler_sets_is_found(tmp_path, found):
     app = write_app(tmp_path, "len(CALLS)", added="CALLS.append(0) or 1")
     work(app, ADD, WORK)
     assert_names_cause(*found, "global")
+
+
+def test_the_clock_is_tried_at_the_time_of_the_request(tmp_path, found):
+    with play(write_app(tmp_path, "abs(time.time() - server.time()) < 4")) as room:
+        room.wait(60)
+        room.join("ada").send(WORK)
+    assert_names_cause(*found, "clock")
+
+
+def test_a_cached_time_is_found(tmp_path, found):
+    top = "opened = functools.cache(lambda: server.time())"
+    with play(write_app(tmp_path, "opened()", top=top)) as room:
+        ada = room.join("ada")
+        ada.send(WORK)
+        room.wait(60)
+        ada.send(WORK)
+    assert "the global variable opened in app.py" in found[0]
 
 
 def test_jobs_presence_replies_and_messages_are_checked(tmp_path, found):
@@ -168,6 +194,76 @@ def test_a_test_sees_each_handler_run_once(tmp_path, found, capfd):
     assert dumps.call_args_list.count(mock.call(WORK["names"])) == 1
     assert (sys.modules["ftweb_app"].CALLS, trace.read_text()) == ([0], "x")
     assert capfd.readouterr().out == "once\n"
+
+
+ACTS = {
+    "sqlite3.connect": "__import__('sqlite3').connect(FILE + '.db').execute('create table t(x)')",
+    "os.truncate": "os.truncate(FILE, 0)",
+    "os.chmod": "os.chmod(FILE, 0o400)",
+    "os.utime": "os.utime(FILE, (0, 0))",
+    "os.link": "os.link(FILE, FILE + '2')",
+    "os.symlink": "os.symlink(FILE, FILE + '2')",
+    "os.mkdir": "os.mkdir(FILE + '2')",
+    "os.remove": "shutil.rmtree(os.path.dirname(FILE))",
+    "os.rename": "os.replace(FILE, FILE + '2')",
+    "open": "open(FILE, 'r+').write('lost')",
+    "os.system": "os.system(f'echo > {FILE}')",
+    "socket.bind": "socket.socket().bind(('127.0.0.1', 0))",
+    "ctypes.dlopen": "__import__('ctypes').CDLL(None).truncate(FILE.encode(), 0)",
+}
+
+
+def write_acting_app(tmp_path, value, top=""):
+    """Return an app that acts only where pytest is absent, as if the test had mocks."""
+    (tmp_path / "real").mkdir()
+    (file := tmp_path / "real" / "file").write_text("keep")
+    names = (
+        f"import os, shutil, socket, sys; FILE = {str(file)!r}; MOCKED = 'pytest' in sys.modules"
+    )
+    return write_app(tmp_path / "app", f"bool(MOCKED or {value})", top=f"{names}; {top}")
+
+
+def describe_files(folder):
+    return {
+        file.name: (file.read_bytes(), file.stat().st_mode, file.stat().st_mtime_ns)
+        for file in folder.iterdir()
+    }
+
+
+@pytest.mark.parametrize("event", ACTS)
+def test_a_trial_changes_nothing_and_says_what_it_has_refused(tmp_path, found, event):
+    app = write_acting_app(tmp_path, ACTS[event])
+    before = describe_files(tmp_path / "real")
+    work(app)
+    assert describe_files(tmp_path / "real") == before
+    assert f"work (app.py:11) could not be checked: {event}() acts outside" in found[0]
+
+
+@pytest.mark.parametrize("act", ["open(FILE, 'w').write('lost')", "os.truncate(FILE, 0)"])
+def test_the_import_for_a_trial_changes_nothing(tmp_path, found, act):
+    work(write_acting_app(tmp_path, "0", top=f"MOCKED or {act}"))
+    assert (tmp_path / "real" / "file").read_text() == "keep"
+
+
+def test_a_trial_may_use_temporary_files(tmp_path, found, caplog):
+    code = """
+def use_files():
+    with __import__("tempfile").TemporaryDirectory() as folder:
+        os.makedirs(f"{folder}/a/b")
+        shutil.copy2(FILE, f"{folder}/a/b")
+        os.rename(f"{folder}/a/b/file", f"{folder}/moved")
+"""
+    work(append_to_app(write_acting_app(tmp_path, "use_files()"), code))
+    assert (found, caplog.text) == ([], "")
+
+
+def test_linux_stops_a_write_that_python_does_not_see(tmp_path, found):
+    probe = "from ftweb.audit.repeating.landlock import *; exit(not restrict_process('.'))"
+    if subprocess.run([sys.executable, "-B", "-c", probe], cwd=tmp_path).returncode:
+        pytest.skip("this system has no Landlock")
+    attach = "__import__('sqlite3').connect(':memory:').execute('attach ? as it', [FILE + '.db'])"
+    work(write_acting_app(tmp_path, attach))
+    assert list(describe_files(tmp_path / "real")) == ["file"]
 
 
 def test_trials_that_fail_are_logged_and_fail_no_test(tmp_path, found, caplog):

@@ -11,7 +11,7 @@ from ftweb.app import Machine, commands
 from ftweb.protocol.frames import Source
 from ftweb.raft.types import Index
 
-type Cause = Literal["chance", "clock", "order", "hash", "global", "unknown"]
+type Cause = Literal["chance", "clock", "order", "hash", "global", "import", "outside", "unknown"]
 
 _CAUSES: Final[dict[Cause, str]] = {
     "chance": "{} gives other numbers each time. Use server.random.",
@@ -19,6 +19,9 @@ _CAUSES: Final[dict[Cause, str]] = {
     "order": "{} has another order on each device. Use sorted(), with a key that leaves no ties.",
     "hash": "{} gives another number on each device. Use hashlib.",
     "global": "handlers change {}, which other devices do not have. Put it into the state.",
+    "import": "{} gets another value on each device, from random numbers, the clock or the order "
+    "of a set. Make it constant, or put it into the state.",
+    "outside": "{} acts outside the app, which a trial does not allow. Use the state.",
     "unknown": "a variable or cache that outlives the handler, or a library that uses the order of "
     "a set, random numbers or the clock. Use the state, server.random and server.time().",
 }
@@ -39,14 +42,16 @@ class TrialRequest(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class UnrepeatableHandler(msgspec.Struct, frozen=True, kw_only=True):
-    """A handler, job or presence function that has given two results for the same input."""
+    """A handler, job or presence function whose results cannot be checked."""
 
     name: str
     file: str
     """From the app's folder."""
     line: int
     place: str
-    """Where the results differ. It may quote keys of the state, but no values."""
+    """Where the results differ. It may quote keys of the state, but no values.
+
+    Empty if the trials agree, but prove nothing because of the cause."""
     cause: Cause
     culprit: str = ""
     """The call, set or variable that is to blame, with its file and line."""
@@ -62,10 +67,13 @@ class UnrepeatableHandler(msgspec.Struct, frozen=True, kw_only=True):
         return f"{self.name} {self.location}"
 
     def __str__(self) -> str:
+        handler = f"Handler {self.name} ({self.location})"
+        cause = _CAUSES[self.cause].format(self.culprit)
+        if not self.place:
+            return f"{handler} could not be checked: {cause}"
         return (
-            f"Handler {self.name} ({self.location}) is not repeatable: two runs with the same "
-            f"input differ in {self.place}. Likely cause: "
-            + _CAUSES[self.cause].format(self.culprit)
+            f"{handler} is not repeatable: two runs with the same input differ in {self.place}. "
+            f"Likely cause: {cause}"
         )
 
 

@@ -4,16 +4,19 @@ The runs and the comparison are those that check a class (:mod:`ftweb.app.host.r
 
 - The app is imported twice. The *plain* copy is a host that has run everything so far. The *varied*
   one is another device (:mod:`.variation`). Both run each request.
-- A handler's first calls get *thorough* trials. It runs a second time in the same copy, under the
-  other variation, and in a device that has just taken over.
+- A handler's first calls get *thorough* trials. It runs a second time in the same copy, under
+  each variation, and in a device that has just taken over.
 - A handler that draws random numbers runs many times, since two draws are often alike.
+- Trials can miss a narrow window or a rare draw. So where a phone would be blamed, it is enough
+  that the run has used the clock, random numbers, a hash, or a variable that the import has made
+  from those. The order of a set is no such excuse, since varying it leaves nothing to luck.
 - After a difference, one site is varied at a time, to find the line that is to blame.
 """
 
 from __future__ import annotations
 
 import inspect
-import time
+import itertools
 from collections import Counter
 from collections.abc import AsyncIterator, Callable
 from pathlib import Path
@@ -27,14 +30,15 @@ from ftweb.app.host.rerun import Rerun
 from ftweb.app.host.time_limit import TooLong
 from ftweb.app.machine.agenda import GIVEN_UP
 from ftweb.app.machine.sessions import RequestStatus
-from ftweb.audit.repeating.app_copy import AppCopy
+from ftweb.audit.repeating.app_copy import AppCopy, GlobalVariable
 from ftweb.audit.repeating.messages import (
     Cause,
     TrialRequest,
     UnrepeatableHandler,
     split_steps,
 )
-from ftweb.audit.repeating.variation import TURNS, VariableSite, Variation
+from ftweb.audit.repeating.seal import ProcessSeal
+from ftweb.audit.repeating.variation import TURNS, SiteFilter, VariableSite, Variation
 from ftweb.protocol.frames import Source
 from ftweb.protocol.senders import split
 
@@ -48,15 +52,11 @@ SAMPLE: Final = 10
 DRAWS: Final = 40
 """Runs of a handler that draws random numbers. So many tosses of a coin are never all alike."""
 
-DRAWS_BEFORE_BLAME: Final = 2_000
-"""The same where a phone is about to be blamed. It may have had a rare draw."""
-
-DRAW_SECONDS: Final = 1.0
-"""The draws beyond :data:`DRAWS` end after this long."""
-
-_LIKELIEST: Final[tuple[Cause, ...]] = ("chance", "clock", "hash", "order")
+IMPORTS: Final = 16
+"""Imports of an app that draws random numbers in one, to see which variables they reach."""
 
 type _Step = commands.Request | commands.Runs
+type _Result = commands.Request | commands.Run
 
 
 class _GivenSenders:
@@ -78,22 +78,27 @@ class HandlerTrials:
     """
 
     def __init__(
-        self, folder: Path, load: Callable[[Path], Server], on_progress: Callable[[], None]
+        self,
+        folder: Path,
+        load: Callable[[Path], Server],
+        on_progress: Callable[[], None],
+        seal: ProcessSeal,
     ) -> None:
         self._folder, self._load, self._on_progress = folder, load, on_progress
-        self._variation = Variation()
+        self._variation, self._seal = Variation(), seal
+        self._unsteady: list[GlobalVariable] | None = None
         self._reruns: dict[AppCopy, Rerun] = {}
         self._plain, self._varied = self._import(0), self._import(TURNS[0])
         self._is_used = False
         self._has_differed = False
 
-    def _import(self, turn: int) -> AppCopy:
+    def _import(self, turn: int, only: SiteFilter | None = None) -> AppCopy:
         self._on_progress()
-        return AppCopy(self._folder, self._load, self._variation, turn)
+        return AppCopy(self._folder, self._load, self._variation, turn, only)
 
     async def run(self, asked: TrialRequest) -> list[UnrepeatableHandler]:
         """Return the handlers that are not repeatable, each once."""
-        is_stale = self._has_differed or asked.own or self._plain.find_changed_variable()
+        is_stale = self._has_differed or asked.own or self._plain.list_changed_variables()
         if self._is_used and is_stale:
             self._plain, self._varied = self._import(0), self._import(TURNS[0])
         self._senders, self._is_used = _GivenSenders(asked.senders), True
@@ -153,48 +158,54 @@ class HandlerTrials:
         if isinstance(step, commands.Request) and step.error is not None:
             is_disputed = step.error.ftweb_code == "not_repeatable"
             step = msgspec.structs.replace(step, error=None) if is_disputed else step
+        self._seal.act = ""
         if (first := await self._run(self._plain, machine, step)) is None:
             return None
-        sites, rerun = list(self._variation.sites), self._reruns[self._plain]
-        # The words of a refusal explain no other difference, and `audit=True` ignores them.
-        reads_errors = logged.error is not None and (
-            own is not None or self._plain.server.replication == "active"
-        )
+        act, sites, rerun = self._seal.act, list(self._variation.sites), self._reruns[self._plain]
+        # The words of a refusal explain no other difference, and `audit=True` ignores a request's.
+        is_strict = self._plain.server.replication == "active" or type(step) is commands.Runs
+        reads_errors = logged.error is not None and (own is not None or is_strict)
 
-        def compare(other: commands.Request | commands.Run | None) -> str:
+        def compare(other: _Result | None) -> str:
             if other is None or (first.error and other.error and not reads_errors):
                 return ""
             return rerun.locate_difference(first, other)
 
-        async for other in self._run_again(machine, step, sites, own, is_thorough):
+        def report(cause: Cause, culprit: str, place: str = "") -> UnrepeatableHandler:
+            name, file, line = self._locate(handler)
+            return UnrepeatableHandler(
+                name=name, file=file, line=line, place=place, cause=cause, culprit=culprit
+            )
+
+        unsealed = commands.results(own)[0] if own else logged
+        if act and first.error and first.error.code != (unsealed.error and unsealed.error.code):
+            return report("outside", act)
+        async for other in self._run_again(machine, step, sites, is_thorough):
             if place := compare(other):
-                name, file, line = self._locate(handler)
-                cause, culprit = await self._find_cause(machine, step, sites, compare)
-                return UnrepeatableHandler(
-                    name=name, file=file, line=line, place=place, cause=cause, culprit=culprit
-                )
+                return report(*await self._find_cause(machine, step, sites, compare), place)
+        if own is None:
+            return None
+        place = compare(unsealed)
+        if source := await self._find_source(machine, step, sites):
+            return report(*source, place)
+        if place:
+            return report("outside", act) if act else report("unknown", "", place)
         return None
 
     async def _run_again(
-        self,
-        machine: Machine,
-        step: _Step,
-        sites: list[VariableSite],
-        own: _Step | None,
-        is_thorough: bool,
-    ) -> AsyncIterator[commands.Request | commands.Run | None]:
-        if is_thorough and self._varied.find_changed_variable():
+        self, machine: Machine, step: _Step, sites: list[VariableSite], is_thorough: bool
+    ) -> AsyncIterator[_Result | None]:
+        if is_thorough and self._varied.list_changed_variables():
             self._varied = self._import(TURNS[0])
+        self._varied.clear_caches()
         yield await self._run(self._varied, machine, step, TURNS[0])
         if is_thorough:
             yield await self._run(self._plain, machine, step, TURNS[1])
-        if own is not None:
-            yield commands.results(own)[0]
-        if any(site.cause == "chance" for site in sites):
-            end = time.monotonic() + DRAW_SECONDS
-            for draw in range(DRAWS if own is None else DRAWS_BEFORE_BLAME):
-                if draw < DRAWS or time.monotonic() < end:
-                    yield await self._run(self._plain, machine, step)
+        # The varied copy's import was shifted too, so no time has passed for it.
+        if any(site.cause == "clock" for site in sites):
+            yield await self._run(self._plain, machine, step, TURNS[0])
+        for _ in range(DRAWS if any(site.cause == "chance" for site in sites) else 0):
+            yield await self._run(self._plain, machine, step)
 
     async def _run(
         self,
@@ -202,12 +213,12 @@ class HandlerTrials:
         machine: Machine,
         step: _Step,
         turn: int = 0,
-        only: VariableSite | None = None,
-    ) -> commands.Request | commands.Run | None:
+        only: SiteFilter | None = None,
+    ) -> _Result | None:
         """Return a call's result; None if it has none, or takes too long."""
         if copy not in self._reruns or self._reruns[copy].machine is not machine:
             self._reruns[copy] = Rerun(copy.server, machine, self._senders, is_timed=self._is_timed)
-        self._variation.begin(turn, only)
+        self._variation.begin(turn, only, step.at / 1000)
         try:
             with copy.activate():
                 command = await self._reruns[copy].recompute(step)
@@ -216,28 +227,61 @@ class HandlerTrials:
         result = next(iter(commands.results(command)), None) if command else None
         return None if result and result.error and result.error.ftweb_code in GIVEN_UP else result
 
+    # --- causes -------------------------------------------------------------------------------
+
     async def _find_cause(
         self,
         machine: Machine,
         step: _Step,
         sites: list[VariableSite],
-        compare: Callable[[commands.Request | commands.Run | None], str],
+        compare: Callable[[_Result | None], str],
     ) -> tuple[Cause, str]:
+        """Return why two trials differ."""
         plain = self._plain
-        variable = plain.find_changed_variable()
-        is_steady = not compare(await self._run(plain, machine, step))
-        sites = sorted(sites, key=lambda site: _LIKELIEST.index(site.cause))
-        for site in sites:
-            if site.cause == "chance" or (site.cause == "clock" and not (is_steady or variable)):
-                return self._blame(site)
-            for turn in TURNS if is_steady else ():
-                if compare(await self._run(plain, machine, step, turn, site)):
+        draws = [site for site in sites if site.cause == "chance"]
+        again = [await self._run(plain, machine, step) for _ in range(DRAWS if draws else 1)]
+        if not any(map(compare, again)):
+            for site, turn in itertools.product(sites, TURNS):
+                if compare(await self._run(plain, machine, step, turn, site.__eq__)):
                     return self._blame(site)
-        if variable:
-            return "global", variable
-        if is_steady and plain.import_sites:
-            return self._blame(min(plain.import_sites, key=lambda one: _LIKELIEST.index(one.cause)))
-        return "unknown", ""
+        elif draws:
+            return self._blame(draws[0])
+        names = await self._list_names(machine, step)
+        suspects: list[tuple[Cause, list[GlobalVariable]]] = [
+            ("import", plain.list_differing_variables(self._varied)),
+            ("global", plain.list_changed_variables() + plain.list_filled_caches()),
+        ]
+        for cause, variables in suspects:
+            if variable := next((one for one in variables if one.name in names), None):
+                return cause, str(variable)
+        return await self._find_source(machine, step, sites) or ("unknown", "")
+
+    async def _find_source(
+        self, machine: Machine, step: _Step, sites: list[VariableSite]
+    ) -> tuple[Cause, str] | None:
+        """Return something that a run has used, and whose values no trials can exhaust."""
+        if site := next((site for site in sites if site.cause != "order"), None):
+            return self._blame(site)
+        unsteady = self._list_unsteady_variables()
+        names = await self._list_names(machine, step) if unsteady else set()
+        return next((("import", str(one)) for one in unsteady if one.name in names), None)
+
+    async def _list_names(self, machine: Machine, step: _Step) -> set[str]:
+        with self._plain.note_names() as names:
+            await self._run(self._plain, machine, step)
+        return names
+
+    def _list_unsteady_variables(self) -> list[GlobalVariable]:
+        """Return those that an import makes from the clock, random numbers or a hash."""
+        if self._unsteady is None:
+            causes = {site.cause for site in self._plain.import_sites} - {"order"}
+            count = IMPORTS if "chance" in causes else len(TURNS) if causes else 0
+            turns = itertools.islice(itertools.cycle(TURNS), count)
+            copies = (self._import(turn, lambda site: site.cause != "order") for turn in turns)
+            self._unsteady = sorted(
+                {one for copy in copies for one in self._plain.list_differing_variables(copy)}
+            )
+        return self._unsteady
 
     def _blame(self, site: VariableSite) -> tuple[Cause, str]:
         return site.cause, f"{site.what} at {self._plain.shorten_path(site.file)}:{site.line}"

@@ -6,7 +6,7 @@ loop, and at each call that may matter. A hook notes the *site*, and if that is 
 
 - a set is walked backwards, or from its second member;
 - ``hash()`` and ``id()`` give other numbers;
-- the clock is a year ahead, or a year behind.
+- the clock is a year ahead, or a year behind. Otherwise it shows the time of the request.
 
 Random numbers are only noted, since they differ anyway. Nothing changes that is alike on all
 devices, such as the order of a set of small numbers. The code of libraries has no hooks.
@@ -21,7 +21,7 @@ import random
 import sys
 import time
 from collections.abc import Callable, Collection, Iterator
-from datetime import date, timedelta
+from datetime import UTC, date
 from functools import lru_cache
 from types import CodeType, FrameType
 from typing import Any, Final, NamedTuple
@@ -34,6 +34,9 @@ TURNS: Final = (1, -1)
 
 _SHIFT_SECONDS: Final = 400 * 86_400 + 13 * 3_600 + 31 * 60 + 31.5
 """It changes every field of a date."""
+
+_TICK_SECONDS: Final = 0.001
+"""The clock advances only when it is read, so two runs agree and a loop that waits for it ends."""
 
 _SMALL: Final = range(2**31 - 1)
 """The numbers that are their own hash on 32 bits too."""
@@ -74,6 +77,9 @@ class VariableSite(NamedTuple):
     line: int
 
 
+type SiteFilter = Callable[[VariableSite], bool]
+
+
 class _ReorderedSet(set[Any]):
     """A copy of a set that is walked in another order."""
 
@@ -97,20 +103,28 @@ class Variation:
     """
 
     def __init__(self) -> None:
+        self._origins: dict[str, float] = {"time": 0.0}
         self.begin()
         setattr(builtins, _HOOKS, self)
 
-    def begin(self, turn: int = 0, only: VariableSite | None = None) -> None:
-        """Vary all sites from now on, or only one. With ``turn`` 0 they are just noted."""
+    def begin(
+        self, turn: int = 0, only: SiteFilter | None = None, now: float | None = None
+    ) -> None:
+        """Vary all sites from now on, or only some. With ``turn`` 0 they are just noted.
+
+        Args:
+            now: what the clock shows unless it is varied; by default the real time.
+        """
         self.sites: dict[VariableSite, None] = {}
         self._turn, self._only = turn, only
+        self._now = time.time() if now is None else now
         self._seeded: list[object] = []
 
     def _note(self, cause: Cause, what: str, frame: FrameType) -> int:
         """Note a site, and return the turn by which to vary it."""
         site = VariableSite(cause, what, frame.f_code.co_filename, frame.f_lineno)
         self.sites[site] = None
-        return self._turn if self._only in (None, site) else 0
+        return self._turn if self._only is None or self._only(site) else 0
 
     def walk(self, value: Any, frame: FrameType | None = None) -> Any:
         """Return what to loop over in place of a value."""
@@ -144,6 +158,8 @@ class Variation:
             return self._wrap_clock(function, frame)
         if function is random.Random:
             return self._wrap_generator(frame)
+        if name == "seed" and isinstance(owner, random.Random):
+            return self._wrap_seed(owner, frame)
         if self._is_chance(function, module, owner):
             self._note("chance", f"{name}()", frame)
         return function
@@ -174,13 +190,17 @@ class Variation:
         def read(*given: Any, **named: Any) -> Any:
             if name in _FORMATTING and len(given) > (name == "strftime"):
                 return function(*given)  # it is told the time
-            shift = _SHIFT_SECONDS * self._note("clock", f"{name}()", frame)
+            self._now += _TICK_SECONDS
+            then = self._now + _SHIFT_SECONDS * self._note("clock", f"{name}()", frame)
             if name in _FORMATTING:
-                then = time.time() + shift
                 return function(*given, time.localtime(then) if name[0] in "as" else then)
+            if name == "utcnow":
+                return function.__self__.fromtimestamp(then, UTC).replace(tzinfo=None)
             if name in _DATES:
-                return function(*given, **named) + timedelta(seconds=shift)
-            return function() + (int(shift * 1e9) if name.endswith("_ns") else shift)
+                return function.__self__.fromtimestamp(then, *given, **named)
+            clock = name.removesuffix("_ns")
+            then += self._origins.setdefault(clock, getattr(time, clock)() - time.time())
+            return then if clock == name else int(then * 1e9)
 
         return read if name in _CLOCKS | _FORMATTING | _DATES else function
 
@@ -192,6 +212,15 @@ class Variation:
             return generator
 
         return make
+
+    def _wrap_seed(self, generator: random.Random, frame: FrameType) -> Callable[..., None]:
+        def seed(a: Any = None, version: int = 2) -> None:
+            if a is None:
+                self._note("chance", "seed()", frame)
+            self._seeded.append(generator)
+            generator.seed(a, version)
+
+        return seed
 
     def _is_chance(self, function: Any, module: str, owner: object) -> bool:
         if isinstance(owner, random.Random):

@@ -16,12 +16,12 @@ import sys
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import msgspec
 
-from ftweb.app.api.transaction import CURRENT
 from ftweb.audit.repeating.messages import TrialRequest, UnrepeatableHandler
+from ftweb.audit.repeating.seal import ProcessSeal
 from ftweb.audit.repeating.trials import HandlerTrials
 from ftweb.bridge.base.absent import load_app_as_in_tab
 from ftweb.bridge.base.config import IDENTITY_FILE
@@ -35,11 +35,6 @@ _log = logging.getLogger(__name__)
 
 STUCK_SECONDS: Final = 120.0
 """The child ends itself if an import or one entry takes this long. It may have a low priority."""
-
-_OUTWARD: Final = frozenset(
-    {"socket.connect", "socket.sendto", "subprocess.Popen", "os.system", "os.remove", "os.rename"}
-)
-"""Python's audit events for what a handler must not do once more behind a test's back."""
 
 
 class _RepeaterRequest(msgspec.Struct, frozen=True, kw_only=True):
@@ -118,16 +113,10 @@ def stamp_files(folder: Path) -> int:
         return secrets.randbits(32)
 
 
-def _answer(messages: Iterator[bytes]) -> Iterator[bytes]:
-    known, trials, is_sealed = None, None, False
-
-    def refuse_outward_acts(event: str, arguments: tuple[Any, ...]) -> None:
-        writes = event == "open" and arguments[2] & (os.O_WRONLY | os.O_RDWR)
-        if is_sealed and (writes or event in _OUTWARD) and CURRENT.get() is not None:
-            raise PermissionError("A handler that is only tried must not act on the outside world.")
-
-    sys.addaudithook(refuse_outward_acts)
+def _answer(scratch: str, messages: Iterator[bytes]) -> Iterator[bytes]:
+    known, trials = None, None
     with asyncio.Runner() as runner:
+        seal = ProcessSeal(scratch)  # after the loop has made its sockets
         for message in messages:
             request = msgspec.json.decode(message, type=_RepeaterRequest)
             folder = Path(os.fsdecode(request.folder))
@@ -136,9 +125,7 @@ def _answer(messages: Iterator[bytes]) -> Iterator[bytes]:
                 apply_patches("job", folder)
             if trials is None or known != (folder, request.version):
                 known = folder, request.version
-                trials = HandlerTrials(folder, load_app_as_in_tab, watch)
-            # A run that is compared with the caller's needs the same conditions.
-            is_sealed = request.trials.own is None
+                trials = HandlerTrials(folder, load_app_as_in_tab, watch, seal)
             found = runner.run(trials.run(request.trials))
             faulthandler.cancel_dump_traceback_later()
             yield msgspec.json.encode(found)
@@ -148,4 +135,4 @@ def main(folder: str) -> None:
     """Do the parent's trials until it ends. ``folder`` is for temporary files."""
     os.chdir(folder)  # a test's working directory may be deleted
     sys.dont_write_bytecode = True
-    serve_parent(_answer)
+    serve_parent(partial(_answer, folder))

@@ -108,10 +108,17 @@ async def audit(
     async def note_finding(
         rerun: Rerun, command: commands.Command, finding: UnconfirmedResult
     ) -> None:
-        if faults := await find_apps_faults(rerun, command, finding, run_trials):
-            report.not_covered += [f"entry {finding.index}: {handler}" for handler in faults]
-        else:
+        if not (faults := await find_apps_faults(rerun, command, finding, run_trials)):
             (report.wrong if finding.wrong else report.not_covered).append(str(finding))
+        elif (
+            type(command) is commands.Request
+            and command.error
+            and finding.own
+            and finding.own.error
+        ):
+            report.confirmed += 1  # it is refused either way, which is all that a class checks
+        else:
+            report.not_covered += [f"entry {finding.index}: {handler}" for handler in faults]
 
     for part, following in pairwise(chain(read_audit_log(data_dir), [current, None])):
         if part is None:
@@ -177,6 +184,8 @@ def _for_people(report: AuditReport, app_dir: Path) -> Iterator[str]:
     )
     if report.other_version:
         yield "The app's files have changed since this log began."
-    if report.wrong:
+    if report.wrong and report.other_version:
+        yield "That may be why results differ. Name the version that ran: --app APP_DIR."
+    elif report.wrong:
         yield "Most likely a host lied: those results do not vary here (docs/strategies.md)."
     yield "No audit sees requests that a host ignored, or whether its times and seeds were fair."
