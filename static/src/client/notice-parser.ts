@@ -16,12 +16,45 @@ export interface Day {
 type FillGap = (gap: string, value: string) => string;
 
 interface PhrasePattern {
-  readonly pattern: RegExp;
+  readonly key: string;
   readonly translation: string;
+  /** Matches the phrase at a text's start. */
+  readonly start: RegExp;
+  /** Matches a text that is only this phrase. */
+  readonly whole: RegExp;
 }
 
-/** `{}` is any text, `{n}` a number, and `{d}` a date. A translation has them in the same order. */
+interface PhraseMatch {
+  readonly key: string;
+  readonly length: number;
+  readonly translated: string;
+}
+
+export interface NoticeParser {
+  /** Translate a whole notice, in which nothing marks where a name ends. */
+  readonly translateNotice: (english: string) => string;
+  /** Translate one of an app's plain strings, which is most often a single phrase. */
+  readonly translateString: (english: string) => string;
+}
+
+/** `{}` is any text, `{n}` a number, and `{d}` a date. */
 export const GAP = /\{[nd]?\}/g;
+
+export const listGaps = (words: string): string[] => [...(words.match(GAP) ?? [])];
+
+/** Return a key's values in its translation's order. Those of one type keep their order. */
+export function orderValues<T>(
+  key: string,
+  translation: string,
+  values: readonly T[],
+): (T | undefined)[] {
+  const unused = listGaps(key);
+  return listGaps(translation).map((gap) => {
+    const at = unused.indexOf(gap);
+    unused[at] = "";
+    return values[at];
+  });
+}
 
 const MONTHS =
   "January February March April May June July August September October November December".split(
@@ -41,11 +74,11 @@ const GAP_PATTERNS: Readonly<Record<string, string>> = {
 /** Up to where the next phrase may begin. */
 const UNKNOWN = /^.*?(?:[.,;:] | \(|$)/s;
 
-/** Return a function that translates English. `format` writes what was found in a gap. */
+/** Return functions that translate English. `format` writes what was found in a gap. */
 export function createNoticeParser(
   translations: readonly (readonly [string, string])[],
   format: (value: string | number | Day) => string,
-): (english: string) => string {
+): NoticeParser {
   const phrases = [...translations]
     // "sent on {d} or earlier" must come before "sent on {d}".
     .sort(([one], [other]) => other.length - one.length)
@@ -55,48 +88,64 @@ export function createNoticeParser(
     if (gap === "{n}") return format(Number(value.replaceAll(",", "")));
     return format(gap === "{d}" ? parseDay(value) : value);
   };
-  return (english) => translateText(english, phrases, fill);
+  return {
+    translateNotice: (english) => translateText(english, phrases, fill).translated,
+    translateString(english) {
+      const inParts = translateText(english, phrases, fill);
+      const whole = findMatch(english, phrases, "whole", fill);
+      // "It is {}." also matches two sentences. But only the string's end can close a last gap.
+      return (whole && (whole.key.endsWith("{}") || inParts.found < 2) ? whole : inParts)
+        .translated;
+    },
+  };
 }
 
-function compilePhrase([english, translation]: readonly [string, string]): PhrasePattern {
-  const source = english.replace(
+function compilePhrase([key, translation]: readonly [string, string]): PhrasePattern {
+  const source = key.replace(
     /[.*+?^$()|[\]\\]|\{[nd]?\}|[{}]/g,
     (found) => GAP_PATTERNS[found] ?? `\\${found}`,
   );
-  return { pattern: new RegExp(`^${source}(?=[.,;:)]*(?: |$))`), translation };
+  const start = new RegExp(`^${source}(?=[.,;:)]*(?: |$))`);
+  return { key, translation, start, whole: new RegExp(`^${source}$`) };
 }
 
-function translateText(english: string, phrases: readonly PhrasePattern[], fill: FillGap): string {
-  let [done, rest] = ["", english];
-  while (rest !== "") {
-    const [length, text] = translateStart(rest, phrases, fill);
-    const [punctuation = ""] = /^[.,;:() ]*/.exec(rest.slice(length)) ?? [];
-    done += text + punctuation;
-    rest = rest.slice(length + punctuation.length);
-  }
-  return done;
-}
-
-/** Return the length of a text's first phrase, and its translation. */
-function translateStart(
+/** Translate phrase by phrase, and count those that were found. */
+function translateText(
   english: string,
   phrases: readonly PhrasePattern[],
   fill: FillGap,
-): [number, string] {
-  const matches = phrases.flatMap(({ pattern, translation }) => {
-    const [found, ...values] = pattern.exec(english) ?? [];
-    return found ? [{ found, values, translation }] : [];
+): { translated: string; found: number } {
+  let [translated, rest, found] = ["", english, 0];
+  while (rest !== "") {
+    const match = findMatch(rest, phrases, "start", fill);
+    const length = match?.length ?? (UNKNOWN.exec(rest)?.[0] ?? rest).length;
+    const [punctuation = ""] = /^[.,;:() ]*/.exec(rest.slice(length)) ?? [];
+    translated += (match?.translated ?? rest.slice(0, length)) + punctuation;
+    rest = rest.slice(length + punctuation.length);
+    if (match) found += 1;
+  }
+  return { translated, found };
+}
+
+function findMatch(
+  english: string,
+  phrases: readonly PhrasePattern[],
+  extent: "start" | "whole",
+  fill: FillGap,
+): PhraseMatch | undefined {
+  const matches = phrases.flatMap((phrase) => {
+    const [found, ...values] = phrase[extent].exec(english) ?? [];
+    return found ? [{ ...phrase, found, values }] : [];
   });
   // A gap can run on into later phrases, so the match with the least in its gaps is the right one.
   const [best] = matches.sort(
     (one, other) => one.values.join("").length - other.values.join("").length,
   );
-  if (!best) {
-    const [unknown = english] = UNKNOWN.exec(english) ?? [];
-    return [unknown.length, unknown];
-  }
-  const { found, values, translation } = best;
-  return [found.length, translation.replace(GAP, (gap) => fill(gap, values.shift() ?? ""))];
+  if (!best) return undefined;
+  const { key, translation, found } = best;
+  const values = orderValues(key, translation, best.values);
+  const translated = translation.replace(GAP, (gap) => fill(gap, values.shift() ?? ""));
+  return { key, length: found.length, translated };
 }
 
 function parseDay(english: string): Day {

@@ -196,12 +196,17 @@ function createCard(
 
 /** Change the element only if its text differs, so that a selection in it stays. */
 function showPieces(element: Element, pieces: readonly Piece[]): void {
-  const texts = pieces.map((piece) => (typeof piece === "string" ? piece : piece.isolated));
+  const nodes = pieces.map(drawPiece);
+  const texts = nodes.map((node) => (typeof node === "string" ? node : node.textContent));
   if (element.textContent === texts.join("")) return;
   element.textContent = "";
-  element.append(
-    ...pieces.map((one) => (typeof one === "string" ? one : h("bdi", {}, one.isolated))),
-  );
+  element.append(...nodes);
+}
+
+function drawPiece(piece: Piece): string | HTMLElement {
+  if (typeof piece === "string") return piece;
+  if ("isolated" in piece) return h("bdi", {}, piece.isolated);
+  return h("bdi", { lang: piece.language, dir: piece.direction }, ...piece.pieces.map(drawPiece));
 }
 
 function createChoice(

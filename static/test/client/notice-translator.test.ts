@@ -3,15 +3,19 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { createNoticeTranslator } from "../../src/client/notice-translator";
+import { createNoticeTranslator, type Piece } from "../../src/client/notice-translator";
 
-/** Return a function that translates to one string, with what is isolated in ‹›. */
+/** Put what is isolated in ‹›, and a passage in [] after its language and direction. */
+function writePiece(piece: Piece): string {
+  if (typeof piece === "string") return piece;
+  if ("isolated" in piece) return `‹${piece.isolated}›`;
+  return `[${piece.language} ${piece.direction}: ${piece.pieces.map(writePiece).join("")}]`;
+}
+
+/** Return a function that translates to one string. */
 function createWriter(language: string, own?: object): (text: string, phrase?: unknown) => string {
   const { translate } = createNoticeTranslator(language, own);
-  return (text, phrase) =>
-    translate({ text, phrase })
-      .map((piece) => (typeof piece === "string" ? piece : `‹${piece.isolated}›`))
-      .join("");
+  return (text, phrase) => translate({ text, phrase }).map(writePiece).join("");
 }
 
 const say = (key: string, ...values: unknown[]): unknown => ({ key, values });
@@ -33,14 +37,74 @@ test("a phrase is looked up, and its values are written by their types", () => {
 test("an app's phrase may be one word, and stays English without a translation", () => {
   const phrase = say("{}, {}, {}", say("untitled"), say("the soup {}", "A"), say("constructor"));
   const write = createWriter("de", { untitled: "ohne Titel" });
-  assert.equal(write("", phrase), "ohne Titel, the soup ‹A›, constructor");
+  assert.equal(write("", phrase), "ohne Titel, [en ltr: the soup ‹A›], [en ltr: constructor]");
 });
 
 test("only an app's plain string is searched for phrases, and a match ends with it", () => {
   const write = createWriter("de", { "the soup {} is cold": "die Suppe {} ist kalt" });
   const plain = say("{}; {}", { english: "the soup A is cold" }, "4 March");
   assert.equal(write("", plain), "die Suppe A ist kalt; ‹4 March›");
-  assert.equal(write("", say("{} is cold", { english: "the soup A" })), "the soup A is cold");
+  assert.equal(
+    write("", say("{} {}", { english: "the soup A" }, "is cold")),
+    "the soup A ‹is cold›",
+  );
+});
+
+test("a key that matches a whole plain string takes the whole name", () => {
+  const write = createWriter("de", {
+    "the recipe {}": "das Rezept „{}“",
+    "the recipe {} is cold": "„{}“ ist kalt",
+    "It is by {}.": "Es ist von „{}“.",
+  });
+  for (const [english, german] of [
+    ["the recipe Tomato Soup", "das Rezept „Tomato Soup“"],
+    ["the recipe Eggs, 4 March (old)", "das Rezept „Eggs, 4 March (old)“"],
+    ["the recipe Tomato Soup is cold", "„Tomato Soup“ ist kalt"],
+    ["It is by Dr. Who.", "Es ist von „Dr. Who“."],
+    ["It is by Ada. It is by Bo.", "Es ist von „Ada“. Es ist von „Bo“."],
+  ])
+    assert.equal(write("", say("{}", { english })), german);
+});
+
+const MARCH = { text: "4 March 2025", day: 4, month: 3, year: 2025 };
+
+test("a phrase without a translation is English throughout, and runs from the left", () => {
+  const eggs = say("{n} eggs on {}", 1_234_567, say("{d}, {n}", MARCH, 1000));
+  for (const language of ["de", "ar"])
+    assert.equal(
+      createWriter(language)("", eggs),
+      "[en ltr: 1,234,567 eggs on ‹4 March 2025›, 1,000]",
+    );
+  const write = createWriter("ar", { "the recipe {}": "الوصفة {}" });
+  assert.equal(
+    write("", say("eggs for {}", say("the recipe {}", "A"))),
+    "[en ltr: eggs for [ar rtl: الوصفة ‹A›]]",
+  );
+});
+
+test("gaps are filled by their type, in phrases and in plain strings", () => {
+  const key = "{} has {n} eggs for {} on {d}";
+  const write = createWriter("de", { [key]: "Am {d}: {n} Eier von {} für {}" });
+  assert.equal(
+    write("", say(key, "A", 1200, "B", MARCH)),
+    "Am ‹4. März 2025›: 1.200 Eier von ‹A› für ‹B›",
+  );
+  assert.equal(
+    write("", say("{}", { english: "A has 1,200 eggs for B on 4 March 2025" })),
+    "Am 4. März 2025: 1.200 Eier von A für B",
+  );
+});
+
+test("a translation with other gaps than its key is not used", () => {
+  for (const wrong of ["la recette", "la recette {n}", "la recette {} {}"]) {
+    const write = createWriter("fr", { "the recipe {}": wrong });
+    assert.equal(write("", say("the recipe {}", "A")), "[en ltr: the recipe ‹A›]");
+    assert.equal(write("", say("{}", { english: "the recipe A" })), "the recipe A");
+  }
+});
+
+test("a year below 100 stays as it is", () => {
+  assert.equal(createWriter("de")("", say("{d}", { ...MARCH, year: 50 })), "‹4. März 50›");
 });
 
 test("a day that no calendar has is a question mark, and an unreadable phrase is its English", () => {

@@ -146,3 +146,13 @@ test("a name stands in an element of its own, which an unchanged notice leaves i
   show([{ ...LIST, phrase }]);
   assert.equal(body.all("bdi")[0], name);
 });
+
+test("English in an Arabic panel has its own language and direction", () => {
+  const body = fakeDocument();
+  document.documentElement.lang = "ar";
+  const phrase = { key: "{n} eggs.", values: [1200] };
+  createNotices(() => assert.fail("nothing was pressed"))([{ ...LIST, phrase }]);
+  const [english] = body.all("bdi");
+  assert.equal(english?.textContent, "1,200 eggs.");
+  assert.deepEqual([english.getAttribute("lang"), english.getAttribute("dir")], ["en", "ltr"]);
+});

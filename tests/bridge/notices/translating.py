@@ -40,12 +40,17 @@ def ask_page(wordings, languages):
         return json.loads(subprocess.run(["node", script], input=asked, **OPTIONS).stdout)
 
 
+def write_piece(piece):
+    if isinstance(piece, str):
+        return piece
+    if "pieces" in piece:
+        return "".join(map(write_piece, piece["pieces"]))
+    return f"⟦{piece['isolated']}⟧"
+
+
 def translate(wordings, languages=LANGUAGES):
     """Return by language the texts of notices or choices, with what is isolated in ⟦⟧."""
     return {
-        language: [
-            "".join(one if isinstance(one, str) else f"⟦{one['isolated']}⟧" for one in pieces)
-            for pieces in answer["pieces"]
-        ]
+        language: ["".join(map(write_piece, pieces)) for pieces in answer["pieces"]]
         for language, answer in ask_page(wordings, languages).items()
     }
