@@ -71,6 +71,26 @@ async def test_setting_results_aside_shows_one_notice(laptops):
         await expect(panel).to_be_hidden()
 
 
+@pytest.mark.parametrize(
+    "calls", ["connect('Physics', {words})", "connect({words})", "connect(); connect({words})"]
+)
+async def test_an_apps_words_reach_the_panel(laptops, calls):
+    html = f"""<!doctype html><html lang="de"><body><script type="module">
+        import {{ connect }} from "/ftweb/client.js";
+        const words = {{ "Choose which results to keep": "Welche bleiben?" }};
+        {calls};
+    </script>"""
+    url = laptops.first.started.presenter_url
+    async with chromium() as browser:
+        page = await browser.new_page()
+        own = f"{laptops.first.origin}/own.html"
+        await page.route(own, lambda route: route.fulfill(body=html, content_type="text/html"))
+        await page.goto(f"{own}#{url.partition('#')[2]}")
+        await expect(page.locator("ftweb-notices summary")).to_have_text(
+            "Welche bleiben?", timeout=30_000
+        )
+
+
 async def choose(page):
     panel = page.locator("ftweb-notices details")
     await expect(panel).to_contain_text("2 students", timeout=30_000)

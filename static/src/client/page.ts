@@ -87,14 +87,21 @@ function watchStatus(watcher: (status: FtwebStatus) => void): Unsubscribe {
  * A page joins once, however often this is called. Each call returns its own connection, and the
  * page leaves when all of them are closed.
  *
- * @param _name the server's name, as documentation only: the page's address selects the server.
+ * @param name the server's name, as documentation only: the page's address selects the server.
+ *   `{ words }` may stand in its place.
  * @throws ConnectError - the token was refused, the door keeps it out, or page and bridge are of different versions.
  */
 export function connect<State = Json, Requests = unknown, Message = Json>(
-  _name?: string,
+  name?: string | Pick<ConnectOptions, "words">,
   options: ConnectOptions = {},
 ): Promise<Connection<State, Requests, Message>> {
+  const first: ConnectOptions = typeof name === "object" ? { ...name } : {};
+  // Using it could lock out a page that has always joined with the token in its address.
+  if (first.token ?? first.presenterToken)
+    console.warn("ftweb ignores this token. Write connect(name, { token }).");
   pageClient ??= new PageClient(options);
+  // The kit may have connected first, without words.
+  pageClient.words ??= options.words ?? first.words;
   return pageClient.connect() as Promise<Connection<State, Requests, Message>>;
 }
 
@@ -103,6 +110,7 @@ export function connect<State = Json, Requests = unknown, Message = Json>(
  * mark and the channels to other tabs. They end together, and the next `connect` starts over.
  */
 class PageClient {
+  words: ConnectOptions["words"];
   /** Aborting it removes the listeners. */
   readonly #lifetime = new AbortController();
   readonly #place: TokenSources = {
@@ -129,7 +137,7 @@ class PageClient {
   /** Aborted by the first welcome, or by the end. */
   readonly #joining = new AbortController();
 
-  constructor(private readonly options: ConnectOptions) {
+  constructor(options: ConnectOptions) {
     const given = { join: options.token, presenter: options.presenterToken };
     this.#tokens = findTokens(this.#place, given);
     this.#connector = createConnector(
@@ -180,7 +188,7 @@ class PageClient {
     if (ticket !== undefined) browserStorage.setItem(TICKET, ticket);
     const called = door?.called ?? 0;
     if (called > this.#called && !presenter) {
-      withDialogs(({ showNumber }) => showNumber(device_id, this.options.words));
+      withDialogs(({ showNumber }) => showNumber(device_id, this.words));
     }
     this.#called = called;
     this.#joining.abort();
@@ -198,8 +206,7 @@ class PageClient {
     const post = (message: PageToNet): void => this.#post(message);
     if (this.#joined !== undefined) return;
     this.#joined = loadModule<typeof Joined>("joined.js", RUNTIME).then(
-      ({ accompany }) =>
-        accompany(post, watchStatus, connect, this.#lifetime.signal, this.options.words),
+      ({ accompany }) => accompany(post, watchStatus, connect, this.#lifetime.signal, this.words),
       () => (this.#joined = undefined),
     );
   }
@@ -208,7 +215,7 @@ class PageClient {
     const { signal } = this.#joining;
     const help = (): void =>
       void loadModule<typeof Code>("code.js", RUNTIME).then(
-        ({ explainIfBlocked }) => explainIfBlocked(signal, this.options.words),
+        ({ explainIfBlocked }) => explainIfBlocked(signal, this.words),
         () => signal.aborted || this.#helpIfBlocked(),
       );
     const timer = setTimeout(help, BLOCKED_MS);
@@ -262,9 +269,7 @@ class PageClient {
         const token = this.#tokens.presenter ?? this.#tokens.join ?? "";
         if (code === "bad_token") forgetToken(this.#place, token);
         if (code !== "version_mismatch" && code !== "connect_failed") {
-          withDialogs(({ explainRefusal }) =>
-            explainRefusal(code, token !== "", this.options.words),
-          );
+          withDialogs(({ explainRefusal }) => explainRefusal(code, token !== "", this.words));
         }
         break;
       }

@@ -146,3 +146,14 @@ test("a script that failed to load is retried at a new URL", async (t) => {
   assert.equal(new Set(addresses).size, 3, addresses.join(" "));
   assert.match(addresses[0] ?? "", /qr\.js$/);
 });
+
+test("a token in the name's place is not used, and the console says how to pass it", async (t) => {
+  const { connect } = await client(t);
+  const warn = t.mock.method(console, "warn", () => undefined);
+  const options = { words: {}, token: "misplaced" };
+  const connecting = connect(options);
+  workers[0]?.say(joined);
+  (await connecting).close();
+  assert.doesNotMatch(JSON.stringify(workers[0]?.heard), /misplaced/);
+  assert.match(String(warn.mock.calls[0]?.arguments[0]), /connect\(name, \{ token \}\)/);
+});
