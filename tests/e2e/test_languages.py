@@ -89,3 +89,13 @@ async def test_the_runtime_follows_the_page_and_needs_no_bridge_for_its_words(ha
         panel = page.get_by_test_id("keep-page-open")
         await expect(panel).to_contain_text(text)
         assert await read_language(panel) == language
+
+
+async def test_a_name_in_a_menu_keeps_its_own_direction(hall):
+    for title in ("4 March", "الأمواج"):
+        await hall.do("create_lesson", title=title)
+    page = await hall.open(presenter=True, locale="ar")
+    menu = page.get_by_test_id("today-lesson")
+    await expect(menu).to_have_css("direction", "rtl")
+    await expect(menu.locator("option", has_text="4 March")).to_have_css("direction", "ltr")
+    await expect(menu.locator("option", has_text="الأمواج")).to_have_css("direction", "rtl")

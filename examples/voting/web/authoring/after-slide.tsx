@@ -37,7 +37,9 @@ export async function offerQuestionAfter(slide: string, lesson: string): Promise
       <select class="field" name="question" data-testid="question-after">
         <option value="">{t("aNewQuestion")}</option>
         {questions.map(([id, { question }]) => (
-          <option value={id}>{abbreviateQuestion(question)}</option>
+          <option value={id} dir="auto">
+            {abbreviateQuestion(question)}
+          </option>
         ))}
       </select>
     </label>

@@ -118,7 +118,9 @@ function ColumnChoice({ intake }: Props): VNode {
             onChange={(event) => intake.selectSheet(event.currentTarget.selectedIndex)}
           >
             {sheets.map(({ name }, at) => (
-              <option value={at}>{name}</option>
+              <option value={at} dir="auto">
+                {name}
+              </option>
             ))}
           </select>
         </label>
@@ -136,7 +138,9 @@ function ColumnChoice({ intake }: Props): VNode {
             >
               {part > 0 && <option value={-1}>–</option>}
               {all.map((at) => (
-                <option value={at}>{label(at)}</option>
+                <option value={at} dir="auto">
+                  {label(at)}
+                </option>
               ))}
             </select>
           ))}
@@ -170,7 +174,9 @@ function IdChoice({ intake, all }: Props & { all: number[] }): VNode {
           >
             <option value="">–</option>
             {all.map((at) => (
-              <option value={at}>{labelColumn(intake, at)}</option>
+              <option value={at} dir="auto">
+                {labelColumn(intake, at)}
+              </option>
             ))}
           </select>
         </label>

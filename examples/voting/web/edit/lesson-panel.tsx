@@ -62,7 +62,7 @@ export const LessonPanel = (): VNode => (
       onChange={(event) => chooseLesson(event.currentTarget.value)}
     >
       {Object.entries(titles.value).map(([id, title]) => (
-        <option key={id} value={id}>
+        <option key={id} value={id} dir="auto">
           {title}
         </option>
       ))}

@@ -83,7 +83,7 @@ function PartnerSelect({
   return (
     <select class="field" name="partner" aria-label={`${t("rightAnswer")}: ${letter(at)}`}>
       {(targets ?? options.map((_, place) => place + 1)).map((text, id) => (
-        <option value={id} selected={id === chosen}>
+        <option value={id} dir="auto" selected={id === chosen}>
           {text}
         </option>
       ))}

@@ -87,7 +87,9 @@ function GiveFields({ run, from }: { run: MarkedRun; from: AnswerSource }): VNod
           {groups.map(({ label, students }) => (
             <optgroup label={label}>
               {students.map((one) => (
-                <option value={one.id}>{one.name}</option>
+                <option value={one.id} dir="auto">
+                  {one.name}
+                </option>
               ))}
             </optgroup>
           ))}

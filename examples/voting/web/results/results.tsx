@@ -131,7 +131,9 @@ function ClassPane(): VNode {
           onChange={(event) => (chosenClass.value = event.currentTarget.value)}
         >
           {[...new Set([...known, name])].map((one) => (
-            <option value={one}>{one || t("classWithoutName")}</option>
+            <option value={one} dir="auto">
+              {one || t("classWithoutName")}
+            </option>
           ))}
         </select>
         {tab.value === "students" && (

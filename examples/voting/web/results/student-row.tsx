@@ -182,7 +182,9 @@ function askToMerge(group: LoadedClass, { id, name }: StudentWithId): Promise<bo
       <select class="field" name="into" data-testid="merge-into" required>
         <option value="" />
         {others.map((other) => (
-          <option value={other.id}>{other.name}</option>
+          <option value={other.id} dir="auto">
+            {other.name}
+          </option>
         ))}
       </select>
       <span class="soft small">{t("mergeWhy")}</span>

@@ -80,6 +80,7 @@ export const LessonField = (): VNode => (
           <option
             key={id}
             value={id}
+            dir="auto"
             hidden={id !== viewedLessonId.value && isBlankLesson(state.peek(), id)}
           >
             {getLessonTitle(lesson)}
