@@ -7,8 +7,8 @@ behind it. Each change is made in the state at once, and the
 1. **Assigning copies.** ``state["a"] = value`` checks ``value`` and stores a copy. Changing
    ``value`` afterwards changes nothing; take ``state["a"]`` and change that.
    Assigning one part of a draft to another place copies too: the state is a tree.
-2. **Extracted values are plain.** ``pop``, ``popitem``, ``copy`` and ``+`` return plain copies that
-   belong to the caller.
+2. **Extracted values are plain.** ``pop``, ``popitem``, ``copy`` and ``+`` return deep copies that
+   belong to the caller. The items of a slice are drafts.
 3. **A part that was removed or replaced is detached.** A draft of it can still be read, but writing
    to it raises an error, since the change would be lost.
 4. **Drafts expire.** They can be written until the ``with`` block ends and read until the handler

@@ -7,12 +7,22 @@ these are warnings, and a value that is handed on, as in ``return copy``, is lef
 from __future__ import annotations
 
 import ast
+import re
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
+from functools import partial
 from itertools import pairwise
 from typing import Final
 
 from ftweb.app.api.hints import USE_BRACKETS
+from ftweb.cli.checks.derived_values import (
+    TO_PARTS,
+    is_new_container,
+    list_inner_names,
+    list_operands,
+    unpack_value,
+    walk_operands,
+)
 from ftweb.cli.checks.python_source import Function, PythonSource, parse_python
 
 _COPIES: Final = frozenset({"get_state", "public_state", "initial_state"})
@@ -23,8 +33,6 @@ _ADDING: Final = frozenset({"append", "extend", "insert", "update", "add", "setd
 _REMOVING: Final = frozenset({"clear", "pop", "popitem", "popleft", "remove", "discard"})
 _CHANGING: Final = _ADDING | _REMOVING | {"reverse", "sort", "appendleft", "subtract", "rotate"}
 _STORING: Final = frozenset({"append", "insert", "setdefault"})
-_TO_PARTS: Final = frozenset({"get", "setdefault", "values", "items"})
-"""The methods whose results are parts of the container, and not new values."""
 
 _METHODS: Final = frozenset({*dir(dict), *dir(list), *dir(str)})
 _BUILT: Final = ast.Dict | ast.List | ast.DictComp | ast.ListComp
@@ -34,8 +42,15 @@ _CONTAINERS: Final = frozenset(
 )
 
 _USE_CHANGE: Final = "To change the state, do it inside `with server.change() as state:`."
+_ONLY_A_COPY: Final = f"This changes only a copy of the state. {_USE_CHANGE}"
+_DEEP_COPY: Final = (
+    "This changes only a copy: on the state, .copy(), + and | copy the items too. "
+    "To change the items, use list(…) or dict(…) of that part instead."
+)
+_MEMBER_TYPES: Final = frozenset({"str", "int", "float", "bool", "list", "dict", "Literal"})
 
 type _Mistakes = Iterator[tuple[int, str]]
+type _IsOrigin = Callable[[ast.expr | None], bool]
 type _Bindings = dict[str, list[ast.expr | None]]
 """What each name is given, or iterates over. None stands for anything else, such as an argument."""
 
@@ -50,8 +65,10 @@ class _HandlerSource(PythonSource):
     def __init__(self, tree: ast.Module) -> None:
         super().__init__(tree)
         self._scopes: dict[Function | None, list[ast.AST]] = defaultdict(list)
+        self._inner = {name for node in self._nodes for name in list_inner_names(node)}
         for node in self._nodes:
-            self._scopes[self._function(node)].append(node)
+            if node not in self._inner:
+                self._scopes[self._function(node)].append(node)
         self._globals = self._list_bindings(None)
         self._servers = {
             name
@@ -74,9 +91,10 @@ class _HandlerSource(PythonSource):
                     yield getattr(node, "lineno", 1), text
             yield from self._find_dotted_members(nodes, bindings)
             if function is not None:
-                yield from self._find_changed_copies(function, bindings)
+                drafts = _trace_names(bindings, self._is_draft, lambda one: [_find_root(one)])
+                yield from self._find_lost_changes(function, bindings, drafts)
                 yield from self._find_rebound_drafts(function, bindings)
-                drafts = _trace_names(bindings, self._is_draft)
+                yield from self._find_member_called_source(function)
                 yield from self._find_changes_after_storing(function, drafts)
                 yield from self._find_changed_defaults(function, drafts)
                 if self._is_handler(function):
@@ -95,6 +113,11 @@ class _HandlerSource(PythonSource):
                 return f"{name}() is async, and does not run without await. Write: await {name}(…)"
             case ast.Expr(ast.Compare(ast.Subscript(), [ast.Eq()])):
                 return "This only compares. To assign, write = instead of ==."
+            case ast.Expr(ast.Call(ast.Name("sorted" | "reversed" as name))):
+                method = "sort" if name == "sorted" else "reverse"
+                return f"{name}() leaves its list as it is. Assign the result, or use .{method}()."
+            case ast.Expr(ast.Attribute(attr=method)) if method in _CHANGING:
+                return f"This does nothing without parentheses. Write {ast.unparse(node)}(…)."
             case ast.With(items) if any(
                 self._is_draft(one.context_expr) and not one.optional_vars for one in items
             ):
@@ -113,33 +136,63 @@ class _HandlerSource(PythonSource):
         for node in nodes:
             if isinstance(node, ast.Attribute) and node.attr not in _METHODS:
                 owner = node.value
-                if self._is_copy(owner) or (isinstance(owner, ast.Name) and owner.id in states):
+                if self._is_copy(owner) or (_is_among(owner, states) and owner not in self._inner):
                     yield (
                         node.lineno,
                         f"{ast.unparse(node)} fails. {USE_BRACKETS.format(node.attr)}",
                     )
 
-    def _find_changed_copies(self, function: Function, bindings: _Bindings) -> _Mistakes:
-        """Find ``server.get_state()["count"] += 1``, also by way of names."""
-        names = _trace_names(bindings, self._is_copy)
+    def _find_member_called_source(self, function: Function) -> _Mistakes:
+        """Find ``def recipe(source: str)``, which gets the sender and not a member."""
+        if not self._is_handler(function, {"on"}):
+            return
+        for one in [*function.args.args, *function.args.kwonlyargs]:
+            if one.arg == "source" and one.annotation:
+                words = set(re.findall(r"\w+", ast.unparse(one.annotation)))
+                if words & _MEMBER_TYPES and "Source" not in words:
+                    text = "`source` is always the sender, an ftweb.Source."
+                    yield one.lineno, f"{text} Give a member of the message another name."
+
+    def _find_lost_changes(
+        self, function: Function, bindings: _Bindings, drafts: set[str]
+    ) -> _Mistakes:
+        """Find changes to what comes from ``server.get_state()``, or from a draft's ``.copy()``."""
+        only_reads = self._is_handler(function) and not self._calls_any(function, _COMMITS)
+        for line in self._find_changed_copies(function, bindings, self._is_copy, only_reads):
+            yield line, _ONLY_A_COPY
+        is_deep_copy = partial(_is_deep_copy, drafts=drafts)
+        for line in self._find_changed_copies(function, bindings, is_deep_copy, True):
+            yield line, _DEEP_COPY
+
+    def _find_changed_copies(
+        self, function: Function, bindings: _Bindings, is_copy: _IsOrigin, may_be_misled: bool
+    ) -> Iterator[int]:
+        """Yield the lines that change a copy, or a value derived from one, in vain.
+
+        Args:
+            may_be_misled: whether what is added to a copy was probably meant for the state.
+        """
+        names = _trace_names(bindings, is_copy, walk_operands)
         changes = [
             (node, root)
             for node in self._scopes[function]
             if (root := self._find_changed_root(node)) is not None
-            and (self._is_copy(root) or _is_among(root, names))
+            and any(is_copy(one) or _is_among(one, names) for one in walk_operands(root))
         ]
         roots = {root for _, root in changes}
-        reads = [one for one in _list_reads(function, names) if one not in roots]
-        only_reads = self._is_handler(function) and not self._calls_any(function, _COMMITS)
+        reads = [one for one in self._list_reads(function, names) if one not in roots]
         for node, root in changes:
+            if _is_change_of_new_container(node, bindings):
+                continue
             is_handed_on = any(self._hands_on(one, node, names) for one in reads)
-            is_unused = self._is_copy(root) or not (
-                is_handed_on or any(self._can_follow(one, node) for one in reads)
+            is_unused = not isinstance(root, ast.Name) or not (
+                is_handed_on
+                or any(self._can_follow(one, node, self._list_own_loops(one)) for one in reads)
             )
             # Such as `state["count"] += 1`, and then `return state["count"]`.
-            is_meant_to_last = only_reads and not is_handed_on and _is_adding(node)
+            is_meant_to_last = may_be_misled and not is_handed_on and _is_adding(node)
             if is_unused or is_meant_to_last:
-                yield root.lineno, f"This changes only a copy of the state. {_USE_CHANGE}"
+                yield root.lineno
 
     def _find_rebound_drafts(self, function: Function, bindings: _Bindings) -> _Mistakes:
         """Find ``state = {}`` in a block, and ``count += 1`` after ``count = state["count"]``."""
@@ -168,7 +221,7 @@ class _HandlerSource(PythonSource):
                     continue
             if name not in places or ast.unparse(value) == "None":
                 continue
-            is_read = any(self._can_follow(one, node) for one in _list_reads(function, {name}))
+            is_read = any(self._can_follow(one, node) for one in self._list_reads(function, {name}))
             if not is_read or (name == state and isinstance(value, _BUILT) and not is_written):
                 remedy = f"Assign to {places[name]} instead."
                 if name == state:
@@ -178,7 +231,7 @@ class _HandlerSource(PythonSource):
     def _find_changes_after_storing(self, function: Function, drafts: set[str]) -> _Mistakes:
         """Find ``row["a"] = 9`` after ``state["rows"].append(row)``, which stored a copy."""
         for name, binding, value in self._list_assignments(function):
-            if not self._is_plain(value):
+            if not self._is_plain(value, drafts):
                 continue
             uses = self._list_uses(function, name)
             for store in [binding, *self._list_later(binding, name)]:
@@ -259,18 +312,20 @@ class _HandlerSource(PythonSource):
             return self._name(node.func) in _CONTAINERS
         return isinstance(node, _BUILT | ast.Set | ast.SetComp)
 
-    def _is_plain(self, node: ast.expr) -> bool:
+    def _is_plain(self, node: ast.expr, drafts: set[str]) -> bool:
         """Return whether a value is surely no draft. A capital letter suggests a TypedDict."""
         match node:
             case ast.Call(ast.Name(name)) if name[0].isupper():
                 return True
             case ast.Call(ast.Attribute(attr="copy" | "deepcopy")):
                 return True
-        return self._is_container(node)
+            case ast.Call(ast.Attribute(owner, "pop")):
+                return _is_among(_find_root(owner), drafts)
+        return self._is_container(node) or _is_deep_copy(node, drafts)
 
-    def _is_handler(self, function: Function) -> bool:
+    def _is_handler(self, function: Function, kinds: Collection[str] = _HANDLERS) -> bool:
         marks = (getattr(one, "func", one) for one in function.decorator_list)
-        return any(self._get_member(mark) in _HANDLERS for mark in marks)
+        return any(self._get_member(mark) in kinds for mark in marks)
 
     def _calls_any(self, function: Function, members: frozenset[str]) -> bool:
         return any(self._get_member(node) in members for node in ast.walk(function))
@@ -297,8 +352,10 @@ class _HandlerSource(PythonSource):
                         bindings[name].append(None)
         return dict(bindings)
 
-    def _find_bound_value(self, name: ast.Name) -> ast.expr | None:
-        match self._parents[name]:
+    def _find_bound_value(self, target: ast.expr) -> ast.expr | None:
+        match self._parents[target]:
+            case ast.Tuple(targets) as outer:
+                return unpack_value(self._find_bound_value(outer), targets.index(target))
             case ast.Assign([_], value) | ast.AnnAssign(value=ast.expr() as value):
                 return value
             case ast.withitem(value):
@@ -345,10 +402,20 @@ class _HandlerSource(PythonSource):
         later = self._list_later(statement, name)
         return [node for node in later if _is_among(self._find_changed_root(node), {name})]
 
+    def _list_reads(self, function: Function, names: set[str]) -> list[ast.Name]:
+        found = (node for node in ast.walk(function) if isinstance(node, ast.Name))
+        reads = (node for node in found if node.id in names and isinstance(node.ctx, ast.Load))
+        return [node for node in reads if node not in self._inner]
+
+    def _list_own_loops(self, read: ast.Name) -> list[ast.AST]:
+        """Return the loops around a name that give it a new value in each round."""
+        loops = (one for one in self._around(read) if isinstance(one, ast.For))
+        return [one for one in loops if any(_is_among(n, {read.id}) for n in ast.walk(one.target))]
+
     def _list_uses(self, function: Function, name: str) -> list[ast.Name]:
         """Return where a name is read for something else than to change its value."""
         roots = set(map(self._find_changed_root, self._scopes[function]))
-        return [read for read in _list_reads(function, {name}) if read not in roots]
+        return [read for read in self._list_reads(function, {name}) if read not in roots]
 
     def _may_see(self, use: ast.Name, change: ast.AST, binding: ast.AST, stored: ast.AST) -> bool:
         """Return whether a use may see a change to the value that ``binding`` made."""
@@ -381,8 +448,14 @@ class _HandlerSource(PythonSource):
         path: ast.expr = read
         while isinstance(outer := self._parents[path], ast.expr) and _find_root(outer) is read:
             path = outer
-        match outer:
-            case ast.For() | ast.Attribute(attr="get") | ast.Call(ast.Name("len")):
+        derived: ast.AST = read
+        for around in self._around(read):
+            if derived in list_operands(around):
+                derived = around
+        match self._parents[derived]:
+            case ast.For() | ast.If() | ast.UnaryOp() | ast.Compare(ops=[ast.Is() | ast.IsNot()]):
+                return False
+            case ast.Call(ast.Name("len") | ast.Attribute(attr="remove" | "index")):
                 return False
             case ast.Assign([target]) if _is_among(target, names):
                 return False
@@ -412,7 +485,7 @@ def _find_root(node: ast.expr | None) -> ast.expr | None:
         match node:
             case ast.Subscript(owner, index) if not isinstance(index, ast.Slice):
                 node = owner
-            case ast.Call(ast.Attribute(owner, method)) if method in _TO_PARTS:
+            case ast.Call(ast.Attribute(owner, method)) if method in TO_PARTS:
                 node = owner
             case _:
                 return node
@@ -451,14 +524,21 @@ def _find_stored_name(node: ast.AST, name: str, drafts: set[str]) -> ast.expr | 
     return next((one for one in values if _is_among(one, {name})), None)
 
 
-def _trace_names(bindings: _Bindings, is_origin: Callable[[ast.expr | None], bool]) -> set[str]:
-    """Return the names that only ever hold such a value, or a part of it."""
+def _trace_names(
+    bindings: _Bindings,
+    is_origin: _IsOrigin,
+    list_roots: Callable[[ast.expr | None], Iterable[ast.expr | None]],
+) -> set[str]:
+    """Return the names that only ever hold values with such an origin among their roots."""
     names: set[str] = set()
     while more := {
         name
         for name, values in bindings.items()
         if name not in names
-        and all(is_origin(root) or _is_among(root, names) for root in map(_find_root, values))
+        and all(
+            any(is_origin(one) or _is_among(one, names) for one in list_roots(value))
+            for value in values
+        )
     }:
         names |= more
     return names
@@ -476,9 +556,22 @@ def _is_adding(change: ast.AST) -> bool:
     return isinstance(getattr(change, "ctx", None), ast.Store)
 
 
-def _list_reads(function: Function, names: set[str]) -> list[ast.Name]:
-    found = (node for node in ast.walk(function) if isinstance(node, ast.Name))
-    return [node for node in found if node.id in names and isinstance(node.ctx, ast.Load)]
+def _is_deep_copy(node: ast.expr | None, drafts: set[str]) -> bool:
+    """Return whether a value is a draft's ``.copy()``, ``+`` or ``|``."""
+    match node:
+        case ast.Call(ast.Attribute(attr="copy")) | ast.BinOp():
+            return any(_is_among(_find_root(one), drafts) for one in list_operands(node))
+    return False
+
+
+def _is_change_of_new_container(change: ast.AST, bindings: _Bindings) -> bool:
+    """Return whether a change is like ``rows.pop()`` after ``rows = sorted(…)``, and so meant."""
+    match change:
+        case ast.Subscript(ast.Name(name)) | ast.Expr(ast.Call(ast.Attribute(ast.Name(name)))):
+            return any(map(is_new_container, bindings[name]))
+        case ast.Subscript(owner) | ast.Expr(ast.Call(ast.Attribute(owner))):
+            return is_new_container(owner)
+    return False
 
 
 def _get_position(node: ast.AST) -> tuple[int, int]:

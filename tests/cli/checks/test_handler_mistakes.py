@@ -26,6 +26,10 @@ STORED = BLOCK + "row = {'a': 1}\n state['rows'].append(row)\n "
 NEW = BLOCK + "me = state['_of'].get(id)\n if me is None:\n  me = state['_of'][id] = {}\n"
 GOT = BLOCK + "hands = state.get('hands', [])\n "
 COPY = "state = server.get_state()\n"
+ROWS = "server.get_state()['rows']"
+NEXT = COPY + "row = next((row for row in state['rows'] if row['id'] == 1), None)\n"
+DEEP = BLOCK + "for row in state['rows'].copy():\n  "
+POPPED = BLOCK + "row = state['rows'].pop(0)\n "
 
 
 def find_in_handler(body):
@@ -48,6 +52,26 @@ def find_in_handler(body):
         (COPY + "for hand in state['hands']:\n ", "hand['up'] = False", "", "only a copy"),
         (COPY + "poll = state['polls'].get('a')\n", "poll.update(n=1)", "", "only a copy"),
         (COPY, "state['hands'].append(1)", "return len(state['hands'])", "only a copy"),
+        (NEXT, "row['a'] = 0", "", "only a copy"),
+        (NEXT + "if row is None:\n return\n", "row['a'] += 1", "return row['a']", "only a copy"),
+        (f"row = max({ROWS}, key=lambda row: row['a'])\n", "row['a'] = 0", "", "only a copy"),
+        (COPY, "min(state['rows'], key=len)['a'] = 0", "", "only a copy"),
+        (f"for n, row in enumerate({ROWS}):\n ", "row['a'] = n", "", "only a copy"),
+        (f"for row in reversed(sorted({ROWS})[:3]):\n ", "row['a'] = 0", "", "only a copy"),
+        (f"for name, row in zip(names, {ROWS}):\n ", "row['a'] = name", "", "only a copy"),
+        (COPY + "for id, me in state['_of'].items():\n ", "me['a'] = 0", "", "only a copy"),
+        (f"rows = [one for one in {ROWS} if one]\n", "rows[0]['a'] = 0", "", "only a copy"),
+        (f"by = {{one['id']: one for one in {ROWS}}}\n", "by[1]['a'] = 0", "", "only a copy"),
+        (f"for row in {ROWS}:\n if row['a']:\n  ", "row['b'].clear()", "", "only a copy"),
+        (DEEP, "row['a'] -= 1", "", "list(…) or dict(…)"),
+        (DEEP, "row['a'] -= 1", "  if row['a'] < 1: state['rows'].remove(row)", "items too"),
+        (BLOCK + "for row in state['rows'] + []:\n  ", "row['a'] = 0", "", "items too"),
+        (BLOCK + "for id, me in state['_of'].copy().items():\n  ", "me['a'] += 1", "", "dict(…)"),
+        (POPPED + "state['rows'].append(row)\n ", "row['a'] = 0", "", "holds a copy of row"),
+        (BLOCK, "sorted(state['rows'], key=len)", "", "use .sort()"),
+        (BLOCK, "state['rows'].clear", "", "without parentheses"),
+        ("@server.on('recipe')\n", "def recipe(source: str): pass", "", "always the sender"),
+        ("@server.on('a')\n", "def a(*, source: list[str] | None): pass", "", "another name"),
         (BLOCK, "state = {'n': 0}", "", "state.clear() and state.update("),
         (BLOCK, "state = {**state, 'n': 0}", "return state", "only the name state"),
         (BLOCK, "state = START", "", "only the name state"),
@@ -104,6 +128,23 @@ def test_what_has_no_effect_is_named(before, line, after, said):
         COPY + "for hand in state['hands']:\n hand['up'] = False\nreturn state['hands']",
         COPY + BLOCK + "state['n'] = 1",
         "return server.get_state()['hands'].pop()",
+        NEXT + "row['a'] = 0\nreturn row",
+        NEXT + "row['a'] = 0\nserver.commit_state(state)",
+        NEXT + "row['a'] = 0\nreturn sorted(state['rows'])",
+        f"rows = {ROWS}\nfor r in rows:\n r['a'] *= 2\nreturn sum(r['a'] for r in rows)",
+        f"rows = sorted({ROWS})\nrows.append(1)\nreturn len(rows)",
+        f"by = {{row['id']: [] for row in {ROWS}}}\nby[1].append(1)\nreturn len(by[1])",
+        f"for mine, row in zip(source.rows, {ROWS}):\n mine['a'] = row['a']",
+        DEEP + "state['rows'].remove(row)",
+        DEEP + "row['a'] = 0\n  state['old'].append(row)",
+        BLOCK + "rows = state['rows'].copy()\n rows[0]['a'] = 0\n state['rows'] = rows",
+        BLOCK + "rows = state['rows'].copy()\n rows.append(1)\nreturn len(rows)",
+        BLOCK + "for row in state['rows'][:] + list(state['old']):\n  row['a'] = 0",
+        BLOCK + "for row in list(state['rows']).copy():\n  row['a'] = 0",
+        BLOCK + "for me in dict(state['_of']).values():\n  me['a'] = 0",
+        POPPED + "row['a'] = 0\n state['rows'].append(row)",
+        "@server.on('a')\ndef a(source: ftweb.Source, name: str): pass",
+        "def parse(source: str): pass",
         "other.get_state()['n'] = 1",
         BLOCK + "state = state['polls']\n state['a'] = 1",
         BLOCK + "state = cast(State, state)\n state['n'] = 1",
