@@ -193,6 +193,8 @@ class _Run:
                     continue  # the file is not in the bundle, such as a page's build source
                 latest = bundle.sha256
                 if unchecked or check_again:
+                    # Trials import the saved files, so they wait until these are the ones that run.
+                    self._playground.repeats.switch(on=False)
                     facts, bundle = await read_app(self._app_dir)
                     latest, checked = bundle.sha256, server_part(bundle)
                 if _list_restart_settings(facts, bundle) == fixed:

@@ -6,12 +6,15 @@ import asyncio
 import contextlib
 from collections.abc import Callable
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import httpx
 
 from ftweb.bridge.backups.restore import clear_data
+from ftweb.cli.serve import dev
 from ftweb.cli.serve.saves import saves, source_stamps
+from tests.bridge.conftest import eventually
 from tests.cli.conftest import GOOD_APP, SECONDS
 
 
@@ -102,3 +105,24 @@ def test_the_page_of_an_app_without_pages_reports_to_the_playground(ftweb, app):
         "/ftweb/dev-page.js"
         in httpx.get(f"http://127.0.0.1:{port}/ftweb/host", trust_env=False).text
     )
+
+
+async def test_handlers_are_not_tried_while_the_saved_app_does_not_load(make_app, caplog):
+    code = GOOD_APP.replace("state=", "audit=True, state=")
+    app = make_app(code)
+    run = dev._Run(dev.DevOptions(app_dir=app, port=0, data=None, open_browser=False, as_json=True))
+    playground, stamps = run._playground, source_stamps(app)
+    facts, bundle = await dev.read_app(app)
+    playground.repeats.switch(on=True)
+    tasks = [run._watch(facts, bundle, stamps), playground.repeats.run()]
+    tasks = list(map(asyncio.create_task, tasks))
+    try:
+        (app / "app.py").write_text(f"{code}\nif True", encoding="utf-8")
+        await eventually(lambda: playground._error, patience=SECONDS)
+        playground.repeats.on_applied(SimpleNamespace(index=1, data=""))
+        assert await playground.repeats.list_findings() == []
+    finally:
+        for task in tasks:
+            task.cancel()
+        await asyncio.wait(tasks)
+    assert "could not be checked" not in caplog.text
