@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 import pytest
 
-from ftweb.testing.reporting import REPORTERS, report_unrepeatable
+from ftweb.testing.reporting import REPORTERS, SUMMARIES, report_unrepeatable
 
 if TYPE_CHECKING:  # every pytest run loads this module, so keep its imports light
     from ftweb.testing.classroom import Classroom
@@ -38,9 +38,11 @@ class _UnrepeatableReporter:
         __tracebackhide__ = True
         if self._fails:
             pytest.fail(text)
+        self.warn(f"{text}\nTo make this an error, set {SETTING} = error in pytest.ini.")
+
+    def warn(self, text: str) -> None:
         kind = UnrepeatableHandlerWarning
-        advice = f"To make this an error, set {SETTING} = error in pytest.ini."
-        message = warnings.WarningMessage(kind(f"{text}\n{advice}"), kind, "ftweb", 0)
+        message = warnings.WarningMessage(kind(text), kind, "ftweb", 0)
         self._config.hook.pytest_warning_recorded.call_historic(
             kwargs={
                 "warning_message": message,
@@ -61,11 +63,13 @@ def pytest_configure(config: pytest.Config) -> None:
     reporter = _UnrepeatableReporter(config, fails=choice == "error")
     config.pluginmanager.register(reporter, SETTING)
     REPORTERS.append(None if choice == "ignore" else reporter.report)
+    SUMMARIES.append(reporter.warn)
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
     if config.pluginmanager.has_plugin(SETTING):
         REPORTERS.pop()
+        SUMMARIES.pop()
 
 
 @pytest.fixture

@@ -21,7 +21,7 @@ from ftweb.app.host.rerun import is_rerun_in_class
 from ftweb.audit.repeating.messages import TrialRequest
 from ftweb.bridge.base.repeater import Repeater
 from ftweb.protocol.frames import Source
-from ftweb.testing.reporting import is_check_wanted, report_unrepeatable
+from ftweb.testing.reporting import is_check_wanted, report_unchecked, report_unrepeatable
 
 
 class PlayedLog:
@@ -64,7 +64,7 @@ class PlayedLog:
 
 @cache
 def _get_repeater() -> tuple[Repeater, threading.Lock]:
-    atexit.register((repeater := Repeater()).close)
+    atexit.register((repeater := Repeater(warn=report_unchecked)).close)
     return repeater, threading.Lock()
 
 

@@ -10,8 +10,13 @@ import logging
 from collections.abc import Callable
 from typing import Final
 
-REPORTERS: Final[list[Callable[[str], None] | None]] = [logging.getLogger("ftweb.testing").warning]
+_log = logging.getLogger("ftweb.testing")
+
+REPORTERS: Final[list[Callable[[str], None] | None]] = [_log.warning]
 """The last one gets the findings; None wants none. pytest may run inside a test of pytest."""
+
+SUMMARIES: Final[list[Callable[[str], None]]] = []
+"""The last one adds a warning to pytest's summary, which leaves out the log of a passed test."""
 
 
 def is_check_wanted() -> bool:
@@ -24,3 +29,10 @@ def report_unrepeatable(findings: list[str]) -> None:
     __tracebackhide__ = True
     if findings and (report := REPORTERS[-1]):
         report("\n".join(findings))
+
+
+def report_unchecked(text: str) -> None:
+    """Report why a room's handlers could not be tried. It fails no test."""
+    _log.warning(text)
+    if SUMMARIES:
+        SUMMARIES[-1](text)

@@ -1,8 +1,10 @@
 """``play`` names the handlers that would differ in class."""
 
 import os
+import sqlite3
 import subprocess
 import sys
+from contextlib import closing
 from unittest import mock
 
 import pytest
@@ -27,7 +29,7 @@ FOR = "FOR = itertools.repeat(0)"
 
 @pytest.fixture
 def found():
-    with collect_findings() as reports:
+    with collect_findings() as reports, mock.patch("ftweb.testing.reporting.SUMMARIES", []):
         yield reports
 
 
@@ -64,6 +66,7 @@ def test_the_handler_the_place_and_the_cause_are_named(tmp_path, found, cause):
         ("read_clock() > 0 and int(read_clock()) // 86400", "", "time() at"),
         ("time.strftime('%A')", "", "strftime() at"),
         ("str(datetime.date.today())", "", "today() at"),
+        ("__import__('os').urandom(1)[0] % 2", "", "urandom() at"),
         ("DICE.randrange(2)", "DICE = random.Random()", "randrange() at"),
         ("TEAMS", "TEAMS = list({'red', 'blue'})", "variable TEAMS in app.py gets another"),
         ("KEY", "KEY = secrets.token_hex()", "variable KEY in app.py gets another"),
@@ -102,6 +105,10 @@ def test_other_forms_are_found(tmp_path, found, value, top, culprit):
         ("upper(names[0])", "upper = functools.cache(str.upper)"),
         ("CACHE.setdefault(names[0], names[0].upper())", "CACHE = {}"),
         ("CALLS.append(0)", ""),
+        ("len(KEY)", "KEY = secrets.token_hex()"),
+        ("SIDE", "random.seed(7); SIDE = random.random()"),
+        ("SIDE", "SIDE = random.Random(7).random()"),
+        ("len(CODES)", "CODES = set()\nwhile len(CODES) < 5: CODES.add(random.randrange(9))"),
         ("any(time.monotonic() > end for end in [time.monotonic() + 0.01] for _ in FOR)", FOR),
     ],
 )
@@ -322,3 +329,70 @@ def test_a_new_app_fails_and_an_older_one_is_warned(tmp_path):
 def test_every_template_makes_it_an_error(tmp_path, template):
     create_app(tmp_path / "mine", template)
     assert "ftweb_unrepeatable = error" in (tmp_path / "mine" / "pytest.ini").read_text()
+
+
+@pytest.mark.parametrize(
+    "top",
+    [
+        "SIDE = random.choice(['red', 'blue'])",
+        "SIDE = ['a', 'b']; random.shuffle(SIDE)",
+        "SIDE = random.randrange(10) % 3 == 0",
+        "SIDE = random.Random().random() < 0.5",
+        "random.seed(); SIDE = random.getrandbits(1)",
+        "SIDE = secrets.choice('ab')",
+        "SIDE = uuid.uuid4().int % 2",
+    ],
+)
+def test_a_toss_at_import_is_found_each_time(tmp_path, found, top):
+    for attempt in range(6):
+        work(write_app(tmp_path / str(attempt), "SIDE", top=top))
+    assert len(found) == 6
+    assert all("variable SIDE in app.py gets another value" in text for text in found)
+
+
+def test_a_rare_draw_at_import_has_one_outcome(tmp_path, found):
+    top = "RARE = [random.random() < 0.02, secrets.randbelow(50) < 1]"
+    for attempt in range(8):
+        work(write_app(tmp_path / str(attempt), "RARE", top=top))
+    assert len(found) in (0, 8)
+
+
+def test_an_import_that_is_refused_is_in_the_summary(tmp_path):
+    write_app(tmp_path, "0", top="__import__('sqlite3').connect(__file__ + '.db').close()")
+    (tmp_path / "test_it.py").write_text(
+        "from ftweb.testing import play\n"
+        f"def test_it():\n    with play('.') as room: room.join('ada').send({WORK})\n"
+    )
+    done = run_pytest(tmp_path, "-o", "ftweb_unrepeatable=error")
+    assert "1 passed, 1 warning" in done.stdout
+    assert "could not be checked" in done.stdout
+    assert "must not use sqlite3.connect()" in done.stdout
+
+
+@pytest.mark.parametrize(
+    "query, is_allowed",
+    [("mode=ro", True), ("cache=private&mode=ro", True), ("mode=rwc", False), ("x=mode=ro", False)],
+)
+def test_a_trial_may_only_read_a_database(tmp_path, found, caplog, query, is_allowed):
+    with closing(sqlite3.connect(file := tmp_path / "words.db")) as database:
+        database.execute("create table words as select 'one'")
+    top = f"""import contextlib, sqlite3
+def read():
+    with contextlib.closing(sqlite3.connect("{file.as_uri()}?{query}", uri=True)) as database:
+        return database.execute("select * from words").fetchone()[0]"""
+    assert work(write_app(tmp_path / "app", "read()", top=top))["seen"] == ["one"]
+    assert ["sqlite3.connect() acts outside" in text for text in found] == [True] * (not is_allowed)
+    assert not caplog.text
+
+
+@pytest.mark.parametrize(
+    "factory, culprit",
+    [("time.time", "time()"), ("datetime.date.today", "today()"), ("uuid.uuid4", "uuid4()")],
+)
+def test_the_factory_of_a_default_is_named(tmp_path, found, factory, culprit):
+    top = f"""import dataclasses
+@dataclasses.dataclass
+class Note:
+    at: object = dataclasses.field(default_factory={factory})"""
+    work(write_app(tmp_path, "str(Note().at)", top=top))
+    assert f"Likely cause: {culprit} at app.py:11" in found[0]

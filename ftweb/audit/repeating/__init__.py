@@ -6,9 +6,10 @@ a repeatable handler look otherwise, and neither can a test's mocks.
 - :mod:`.trials` runs the handlers of a log, and names the cause of a difference. Start here.
 - :mod:`.variation` changes what may differ between two devices, such as the order of a set.
 - :mod:`.app_copy` is one import of the app, with its global variables.
+- :mod:`.entropy` seeds the random numbers of an import.
 - :mod:`.seal` keeps the app from writing files or connecting once more.
 - :mod:`.messages` has the request for trials, and the finding with its wording.
 - :mod:`.blame` asks for trials before a host is blamed for a result.
 
-The first four change their whole process. They run in a child (:mod:`ftweb.bridge.base.repeater`).
+The first five change their whole process. They run in a child (:mod:`ftweb.bridge.base.repeater`).
 """

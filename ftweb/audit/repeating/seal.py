@@ -16,6 +16,7 @@ import os
 import sys
 from pathlib import Path
 from typing import Any, Final
+from urllib.parse import parse_qs, urlsplit
 
 from ftweb.audit.repeating.landlock import restrict_process
 
@@ -88,7 +89,7 @@ class ProcessSeal:
             return
         if event == "open" and not arguments[2] & _WRITING:
             return
-        if event == "sqlite3.connect" and arguments[0] == ":memory:":
+        if event == "sqlite3.connect" and _is_harmless_database(arguments[0]):
             return
         # A descriptor that is open only for reading still lets its file's mode and times change.
         is_unknown = event in ("os.chmod", "os.utime", "os.setxattr") and type(arguments[0]) is int
@@ -117,3 +118,11 @@ class ProcessSeal:
                 return False
             folder, below = folder / "..", status
         return True
+
+
+def _is_harmless_database(database: Any) -> bool:
+    """Return whether SQLite opens a database in memory, or only for reading."""
+    name = os.fsdecode(database)
+    if name.startswith("file:"):
+        return parse_qs(urlsplit(name).query).get("mode") in (["ro"], ["memory"])
+    return name == ":memory:"

@@ -7,6 +7,7 @@ The runs and the comparison are those that check a class (:mod:`ftweb.app.host.r
 - A handler's first calls get *thorough* trials. It runs a second time in the same copy, under
   each variation, and in a device that has just taken over.
 - A handler that draws random numbers runs many times, since two draws are often alike.
+- Each import has a fixed seed. If the app draws there, thorough trials use many more imports.
 - Trials can miss a narrow window or a rare draw. So where a phone would be blamed, it is enough
   that the run has used the clock, random numbers, a hash, or a variable that the import has made
   from those. The order of a set is no such excuse, since varying it leaves nothing to luck.
@@ -18,7 +19,7 @@ from __future__ import annotations
 import inspect
 import itertools
 from collections import Counter
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Iterator
 from pathlib import Path
 from typing import Any, Final
 
@@ -31,6 +32,7 @@ from ftweb.app.host.time_limit import TooLong
 from ftweb.app.machine.agenda import GIVEN_UP
 from ftweb.app.machine.sessions import RequestStatus
 from ftweb.audit.repeating.app_copy import AppCopy, GlobalVariable
+from ftweb.audit.repeating.entropy import TrialEntropy
 from ftweb.audit.repeating.messages import (
     Cause,
     TrialRequest,
@@ -53,7 +55,7 @@ DRAWS: Final = 40
 """Runs of a handler that draws random numbers. So many tosses of a coin are never all alike."""
 
 IMPORTS: Final = 16
-"""Imports of an app that draws random numbers in one, to see which variables they reach."""
+"""Imports of an app that draws random numbers in one, each with another seed."""
 
 type _Step = commands.Request | commands.Runs
 type _Result = commands.Request | commands.Run
@@ -83,24 +85,31 @@ class HandlerTrials:
         load: Callable[[Path], Server],
         on_progress: Callable[[], None],
         seal: ProcessSeal,
+        entropy: TrialEntropy,
     ) -> None:
         self._folder, self._load, self._on_progress = folder, load, on_progress
-        self._variation, self._seal = Variation(), seal
+        self._variation, self._seal, self._entropy = Variation(), seal, entropy
+        self._redrawn: dict[int, AppCopy] = {}
         self._unsteady: list[GlobalVariable] | None = None
         self._reruns: dict[AppCopy, Rerun] = {}
-        self._plain, self._varied = self._import(0), self._import(TURNS[0])
+        self._plain, self._varied = self._import(0), self._import_varied()
         self._is_used = False
         self._has_differed = False
 
-    def _import(self, turn: int, only: SiteFilter | None = None) -> AppCopy:
+    def _import(self, turn: int, only: SiteFilter | None = None, seed: int = 0) -> AppCopy:
         self._on_progress()
-        return AppCopy(self._folder, self._load, self._variation, turn, only)
+        with self._entropy.seed_block(seed):
+            return AppCopy(self._folder, self._load, self._variation, turn, only)
+
+    def _import_varied(self) -> AppCopy:
+        return self._import(TURNS[0], seed=1)
 
     async def run(self, asked: TrialRequest) -> list[UnrepeatableHandler]:
         """Return the handlers that are not repeatable, each once."""
         is_stale = self._has_differed or asked.own or self._plain.list_changed_variables()
         if self._is_used and is_stale:
-            self._plain, self._varied = self._import(0), self._import(TURNS[0])
+            self._plain, self._varied = self._import(0), self._import_varied()
+            self._redrawn.clear()
         self._senders, self._is_used = _GivenSenders(asked.senders), True
         self._is_timed = asked.own is not None  # the others have ended in time before
         self._reruns.clear()
@@ -183,7 +192,10 @@ class HandlerTrials:
         async for other in self._run_again(machine, step, sites, is_thorough):
             if place := compare(other):
                 return report(*await self._find_cause(machine, step, sites, compare), place)
-        if own is None:
+        if own is None:  # otherwise it is enough that the run has used such a variable
+            for copy in self._import_with_other_seeds() if is_thorough else ():
+                if place := compare(await self._run(copy, machine, step)):
+                    return report(*await self._find_cause(machine, step, sites, compare), place)
             return None
         place = compare(unsealed)
         if source := await self._find_source(machine, step, sites):
@@ -196,7 +208,7 @@ class HandlerTrials:
         self, machine: Machine, step: _Step, sites: list[VariableSite], is_thorough: bool
     ) -> AsyncIterator[_Result | None]:
         if is_thorough and self._varied.list_changed_variables():
-            self._varied = self._import(TURNS[0])
+            self._varied = self._import_varied()
         self._varied.clear_caches()
         yield await self._run(self._varied, machine, step, TURNS[0])
         if is_thorough:
@@ -206,6 +218,15 @@ class HandlerTrials:
             yield await self._run(self._plain, machine, step, TURNS[0])
         for _ in range(DRAWS if any(site.cause == "chance" for site in sites) else 0):
             yield await self._run(self._plain, machine, step)
+
+    def _import_with_other_seeds(self) -> Iterator[AppCopy]:
+        """Yield more copies if the import draws random numbers, since two are often alike."""
+        if any(site.cause == "chance" for site in self._plain.import_sites):
+            for seed in range(1, IMPORTS + 1):
+                if seed not in self._redrawn:
+                    self._redrawn[seed] = self._import(0, seed=seed)
+                self._redrawn[seed].clear_caches()
+                yield self._redrawn[seed]
 
     async def _run(
         self,
@@ -277,7 +298,10 @@ class HandlerTrials:
             causes = {site.cause for site in self._plain.import_sites} - {"order"}
             count = IMPORTS if "chance" in causes else len(TURNS) if causes else 0
             turns = itertools.islice(itertools.cycle(TURNS), count)
-            copies = (self._import(turn, lambda site: site.cause != "order") for turn in turns)
+            copies = (
+                self._import(turn, lambda site: site.cause != "order", seed)
+                for seed, turn in enumerate(turns, 1)
+            )
             self._unsteady = sorted(
                 {one for copy in copies for one in self._plain.list_differing_variables(copy)}
             )

@@ -8,8 +8,8 @@ loop, and at each call that may matter. A hook notes the *site*, and if that is 
 - ``hash()`` and ``id()`` give other numbers;
 - the clock is a year ahead, or a year behind. Otherwise it shows the time of the request.
 
-Random numbers are only noted, since they differ anyway. Nothing changes that is alike on all
-devices, such as the order of a set of small numbers. The code of libraries has no hooks.
+Random numbers are only noted, since they differ anyway (:mod:`.entropy`). Nothing changes that is
+alike on all devices, such as the order of a set of small numbers. Libraries have no hooks.
 """
 
 from __future__ import annotations
@@ -208,7 +208,7 @@ class Variation:
         def make(x: Any = None) -> random.Random:
             if x is None:
                 self._note("chance", "Random()", frame)
-            self._seeded.append(generator := random.Random(x))
+            self._seeded.append(generator := random.Random(os.urandom(16) if x is None else x))
             return generator
 
         return make
@@ -218,7 +218,7 @@ class Variation:
             if a is None:
                 self._note("chance", "seed()", frame)
             self._seeded.append(generator)
-            generator.seed(a, version)
+            generator.seed(os.urandom(16) if a is None else a, version)
 
         return seed
 
@@ -242,6 +242,11 @@ class _HookInserter(ast.NodeTransformer):
         match node:
             case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name)) if name in self._names:
                 node.func = _insert_hook("call", node.func)
+            case ast.keyword(
+                arg="default_factory" | "factory",
+                value=ast.Name(id=name) | ast.Attribute(attr=name),
+            ) if name in self._names - _WALKING:
+                node.value = _defer_call(node.value)
             case ast.For() | ast.comprehension():
                 node.iter = _insert_hook("walk", node.iter)
             case (
@@ -258,6 +263,15 @@ class _HookInserter(ast.NodeTransformer):
 def _insert_hook(hook: str, node: ast.expr) -> ast.expr:
     function = ast.Attribute(ast.Name(_HOOKS, ast.Load()), hook, ast.Load())
     return ast.fix_missing_locations(ast.copy_location(ast.Call(function, [node], []), node))
+
+
+def _defer_call(node: ast.expr) -> ast.expr:
+    """Return a function that calls a factory with the hook, since a library would use none."""
+    # A default is evaluated in place, so it sees the names of a class too.
+    given = ast.arguments([], [], None, [ast.arg("factory")], [node], None, [])
+    hooked = _insert_hook("call", ast.copy_location(ast.Name("factory", ast.Load()), node))
+    function = ast.Lambda(given, ast.Call(hooked, [], []))
+    return ast.fix_missing_locations(ast.copy_location(function, node))
 
 
 @lru_cache(maxsize=1024)

@@ -13,13 +13,14 @@ import logging
 import os
 import secrets
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import Final
 
 import msgspec
 
+from ftweb.audit.repeating.entropy import TrialEntropy
 from ftweb.audit.repeating.messages import TrialRequest, UnrepeatableHandler
 from ftweb.audit.repeating.seal import ProcessSeal
 from ftweb.audit.repeating.trials import HandlerTrials
@@ -49,10 +50,13 @@ class Repeater:
 
     Args:
         seconds: see :data:`STUCK_SECONDS`.
+        warn: is told why trials have failed.
     """
 
-    def __init__(self, seconds: float = STUCK_SECONDS) -> None:
-        self._seconds = seconds
+    def __init__(
+        self, seconds: float = STUCK_SECONDS, warn: Callable[[str], None] = _log.warning
+    ) -> None:
+        self._seconds, self._warn = seconds, warn
         self._child: PipedChild | None = None
         self._is_killed = False
 
@@ -84,7 +88,7 @@ class Repeater:
             if not isinstance(error, FtwebError | OSError):
                 raise
             if not self._is_killed:
-                _log.warning("Whether the handlers are repeatable could not be checked. %s", error)
+                self._warn(f"Whether the handlers are repeatable could not be checked. {error}")
             return []
 
     def kill(self) -> None:
@@ -114,7 +118,7 @@ def stamp_files(folder: Path) -> int:
 
 
 def _answer(scratch: str, messages: Iterator[bytes]) -> Iterator[bytes]:
-    known, trials = None, None
+    known, trials, entropy = None, None, TrialEntropy()
     with asyncio.Runner() as runner:
         seal = ProcessSeal(scratch)  # after the loop has made its sockets
         for message in messages:
@@ -125,7 +129,7 @@ def _answer(scratch: str, messages: Iterator[bytes]) -> Iterator[bytes]:
                 apply_patches("job", folder)
             if trials is None or known != (folder, request.version):
                 known = folder, request.version
-                trials = HandlerTrials(folder, load_app_as_in_tab, watch, seal)
+                trials = HandlerTrials(folder, load_app_as_in_tab, watch, seal, entropy)
             found = runner.run(trials.run(request.trials))
             faulthandler.cancel_dump_traceback_later()
             yield msgspec.json.encode(found)
