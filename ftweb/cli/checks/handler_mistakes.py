@@ -42,10 +42,13 @@ _CONTAINERS: Final = frozenset(
 )
 
 _USE_CHANGE: Final = "To change the state, do it inside `with server.change() as state:`."
-_ONLY_A_COPY: Final = f"This changes only a copy of the state. {_USE_CHANGE}"
+_ONLY_A_COPY: Final = (
+    "This changes only a copy of the state. "
+    "Change the `state` that `with server.change() as state:` gives."
+)
 _DEEP_COPY: Final = (
     "This changes only a copy: on the state, .copy(), + and | copy the items too. "
-    "To change the items, use list(…) or dict(…) of that part instead."
+    "To change the items, use list(…) or dict(…) for .copy(), [*a, *b] for + and {**a, **b} for |."
 )
 _MEMBER_TYPES: Final = frozenset({"str", "int", "float", "bool", "list", "dict", "Literal"})
 
@@ -115,7 +118,7 @@ class _HandlerSource(PythonSource):
                 return "This only compares. To assign, write = instead of ==."
             case ast.Expr(ast.Call(ast.Name("sorted" | "reversed" as name))):
                 method = "sort" if name == "sorted" else "reverse"
-                return f"{name}() leaves its list as it is. Assign the result, or use .{method}()."
+                return f"{name}() changes nothing. Assign its result, or use .{method}() on a list."
             case ast.Expr(ast.Attribute(attr=method)) if method in _CHANGING:
                 return f"This does nothing without parentheses. Write {ast.unparse(node)}(…)."
             case ast.With(items) if any(
@@ -274,7 +277,8 @@ class _HandlerSource(PythonSource):
             )
             if _is_among(_find_root(found[0]), drafts) and not is_there:
                 text = f"If {key} is missing, this changes only the default, not the state."
-                yield _get_position(change)[0], f"{text} Use {owner}.setdefault({key}, {default})."
+                remedy = f"{owner}.get({key}, {default})".replace(".get(", ".setdefault(")
+                yield _get_position(change)[0], f"{text} Use {remedy}."
 
     def _find_changed_globals(self, function: Function, bindings: _Bindings) -> _Mistakes:
         """Find ``votes[name] = choice`` and ``count += 1`` for a variable of the module."""

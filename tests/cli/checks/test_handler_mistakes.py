@@ -113,6 +113,11 @@ def test_what_has_no_effect_is_named(before, line, after, said):
     assert said in text
 
 
+def test_the_remedy_for_two_defaults_stores_both():
+    found = find_in_handler(BLOCK + "state.get('teams', {}).get('red', []).append(1)")
+    assert any("state.setdefault('teams', {}).setdefault('red', [])" in text for _, text in found)
+
+
 @pytest.mark.parametrize(
     "body",
     [
