@@ -23,7 +23,7 @@ import scores
 from asking import ahead, collecting, digest, paced  # noqa: F401
 from asking.casting import begin_vote, withdraw_ballot
 from ballots import Choice
-from editing import preparing, slides  # noqa: F401
+from editing import corrections, preparing, slides  # noqa: F401
 from lessons import find_poll, lesson_of
 from msgspec import Meta
 from people import attending, classes, erasing  # noqa: F401
@@ -60,6 +60,8 @@ def vote(
     """
     with server.change() as state:
         poll = begin_vote(state, source, poll_id, run)
+        if source.replayed and run and server.accepted_at() < server.time():  # scripts name no run
+            corrections.check_unmoved(state, poll_id, server.accepted_at())
         ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice), unfinished)
         rounds.note_vote(poll, server.accepted_at())
         tell_soon(poll_id, poll)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import math
 from itertools import zip_longest
 from typing import Any, Final
 
 import lessons
 import scores
 from rules.kinds import ARRANGED, ORDERED
+from rules.rounds import NOTED_SECONDS
 from rules.settings import list_settings
 
 from editing import versions
@@ -39,6 +41,26 @@ def _stay(old: list[str], new: list[str]) -> bool:
     changed = [(was, now) for was, now in zip_longest(old, new) if was != now]
     is_moved = any(was == now for was, _ in changed for _, now in changed)
     return not is_moved and len(new) >= len(old)
+
+
+def check_unmoved(state: Any, poll_id: str, since: float) -> None:
+    """Refuse a vote from an earlier time, if an edit may have moved the poll's options since.
+
+    It is set aside then, and the presenter's page looks closer (``web/late/late-edits.ts``).
+    """
+    poll = state["polls"][poll_id]
+    stem = versions.get_stem(poll.get("first", poll_id))
+    parts = {f"{stem} {one}" for one in ("kind", "options", "targets")}
+    last_vote = poll.get("_voted_at", math.inf) + (0 if "commitment" in poll else NOTED_SECONDS)
+    for edit in state["lessons"][state["lesson"]].get("_edits", {}).values():
+        if edit["at"] <= since or parts.isdisjoint(edit["parts"]):
+            continue
+        if known := edit.get("correction"):
+            is_harmless = fits({**known["before"].copy(), "voters": 1}, known["after"].copy())
+        else:  # an edit had to fit the ballots that were there
+            is_harmless = poll["voters"] > 0 and last_vote < edit["at"]
+        if not is_harmless:
+            raise Refusal("bad_choice", "The options have changed since this vote was cast.")
 
 
 def note_change(

@@ -65,6 +65,9 @@ def set_name(
             raise Refusal("too_many_names", "This lesson has no room for more names.")
         view = _copy_for_matching(roll)
         student_id = _match_name(view, typed)
+        if source.replayed and ask and student_id is None and _find_alike(view, typed):
+            # Nobody is there to answer an offer. The presenter's page takes up what is refused.
+            raise Refusal("name_taken", "That name is taken.")
         is_in_doubt = ask and (student_id is None or _may_mean_another(view, student_id))
         if is_in_doubt and _offer_names(roll, view, device_id, typed):
             return
@@ -182,12 +185,21 @@ def _match_name(roll: Roll, typed: str) -> str | None:
     removed = set(map(normalize_name, roll.get("_removed", ())))
     if normalize_name(typed) in removed or (exact and not _is_free(roll, students, exact)):
         raise Refusal("name_taken", "That name is taken.")
-    if exact or "_listed" not in roll:
+    if exact:
         return exact
+    alike = _find_alike(roll, typed)
+    return alike if alike and _is_free(roll, students, alike) else None
+
+
+def _find_alike(roll: Roll, typed: str) -> str | None:
+    """Return the one listed student whose name this is in another spelling, taken or not."""
+    if "_listed" not in roll:
+        return None
+    students, removed = roll["_students"], set(map(normalize_name, roll.get("_removed", ())))
     alike = [key for key, one in students.items() if fold_name(one["name"]) == fold_name(typed)]
     is_clear = len({follow_merges(students, key) for key in alike}) == 1
     if is_clear and normalize_name(students[alike[0]]["name"]) not in removed:
-        return alike[0] if _is_free(roll, students, alike[0]) else None
+        return alike[0]
     return None
 
 

@@ -478,3 +478,110 @@ def test_a_changed_answer_counts_after_a_student_was_deleted_for_good(outage, sc
     school.page("erase", "9a", "Ben")
     outage.add()
     assert outage.read_answers() == {"Ada": "b"}
+
+
+def edit(outage, poll_id, options, **more):
+    """Give a question other options on the laptop."""
+    outage.school.room.wait(5)
+    key = outage.school.page("makeKey", [True, False, False])["key"]
+    members = {"kind": "single", "question": "Edited", "options": [*options], "key": key}
+    outage.school.do("edit_poll", poll_id=poll_id, **members, **more)
+
+
+def replay(outage):
+    """Run the requests again as a merge does. Only those that are refused stay in the list."""
+    school, refused = outage.school, []
+    phones = {outage.device(one): school.phone(one) for one in ("ada", "ben", "eve")}
+    for one in outage.requests:
+        page = school.teacher if one["presenter"] else phones[one["device_id"]]
+        try:
+            page.send(one["message"], replayed=True, accepted_at=one["at"])
+        except RequestError:
+            refused.append(one | {"reason": "changed"})
+    outage.requests = refused
+
+
+def list_uncounted(outage):
+    return outage.school.page("listUncounted", {"list": outage.requests})
+
+
+def list_chosen(run, poll_id):
+    poll = run["polls"].get(poll_id, {"_of": {}})
+    return [poll["options"][int(choice)] for choice in poll["_of"].values()]
+
+
+@pytest.mark.parametrize("how", ["ended", "paused", "in progress", "replayed"])
+@pytest.mark.parametrize("is_known", [False, True])
+def test_no_vote_counts_for_an_option_that_has_taken_its_place(outage, how, is_known):
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ada="1", ben="1")
+    edit(outage, outage.two, "bac", is_correction=is_known)
+    if how == "replayed":
+        replay(outage)
+    edited = {} if is_known else {outage.two: "Edited"}
+    assert list_uncounted(outage) == [{"edited": edited, "hasDeleted": False}]
+    assert list_chosen(finish(outage, how), outage.two) == (["b", "b"] if is_known else [])
+
+
+@pytest.mark.parametrize("how", ["ended", "replayed"])
+def test_a_vote_outlasts_an_edit_that_had_to_fit_other_ballots(outage, how):
+    outage.vote(outage.one, ben="1")
+    edit(outage, outage.one, ["a", "bee", "c"])
+    if how == "replayed":
+        replay(outage)
+        assert outage.requests == []
+    assert list_chosen(finish(outage, how), outage.one) == ["a", "bee"]
+
+
+def test_a_vote_outlasts_an_edit_after_its_class_has_ended(outage, school):
+    school.do("open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ben="1")
+    outage.leave("ended")
+    edit(outage, outage.two, "bac")
+    assert list_chosen(finish(outage, "in progress"), outage.two) == ["b"]
+
+
+def test_a_vote_for_options_that_the_remote_has_moved_keeps_its_text(outage):
+    outage.note("remote", "edit_poll", poll_id=outage.two, kind="single", options=[*"bac"])
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ben="0")
+    assert list_chosen(finish(outage, "ended"), outage.two) == ["b"]
+
+
+def test_a_scripts_vote_is_replayed_whatever_was_edited(outage):
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ben="1")
+    del outage.requests[-1]["message"]["run"]
+    edit(outage, outage.two, "bac")
+    replay(outage)
+    assert outage.requests == []
+
+
+@everywhere
+def test_answers_to_a_deleted_question_are_mentioned(outage, school, how):
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ben=RIGHT)
+    school.do("delete_poll", poll_id=outage.two)
+    outage.leave(how)
+    assert list_uncounted(outage) == [{"edited": {}, "hasDeleted": True}]
+    outage.add()
+    assert list_uncounted(outage) == []
+
+
+@pytest.mark.parametrize("how", ["ended", "paused", "in progress", "replayed"])
+def test_a_name_that_the_laptop_got_in_another_spelling_is_one_student(outage, school, how):
+    outage.note("eve", "set_name", name="Zoé", ask=True)
+    outage.vote(outage.one, eve=RIGHT)
+    school.tap("second", "set_name", name="zoe", ask=True)
+    if how == "replayed":
+        replay(outage)
+    finish(outage, how)
+    assert outage.read_answers() == {"Ada": "a", "Ben": "-", "zoe": "b"}
+
+
+def test_a_namesake_who_has_declined_the_offer_stays_apart(outage):
+    outage.note("eve", "set_name", name="Adá", ask=True)
+    outage.note("eve", "set_name", name="Adá")
+    outage.vote(outage.one, eve=RIGHT)
+    finish(outage, "ended")
+    assert outage.read_answers() == {"Ada": "a", "Adá": "b", "Ben": "-"}

@@ -4,6 +4,7 @@ import type { VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { describeRun } from "../classes/runs";
+import { abbreviateQuestion } from "../model/lessons";
 import { place, stageOnly } from "../model/place";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
@@ -23,6 +24,13 @@ const describePhone = ({ added, changed, isUnproven, isAfterClose }: LatePhone):
   ]
     .filter(Boolean)
     .join(" · ");
+
+const describeUncounted = ({ uncounted }: LateOffer): string[] => [
+  ...new Set(
+    Object.values(uncounted.edited).map((one) => t("lateEdited", abbreviateQuestion(one))),
+  ),
+  ...(uncounted.hasDeleted ? [t("lateDeleted")] : []),
+];
 
 function Offers({ votes }: { votes: LateVotes }): VNode {
   const [chosen, setChosen] = useState<Record<string, boolean>>({});
@@ -57,6 +65,11 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
                 <small class="soft">{describePhone(phone)}</small>
               </span>
             </label>
+          ))}
+          {describeUncounted(offer).map((text) => (
+            <p key={text} class="small">
+              {text}
+            </p>
           ))}
         </fieldset>
       ))}

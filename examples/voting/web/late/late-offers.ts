@@ -17,7 +17,7 @@ import type { LateBallot } from "./late-ballots";
 import { getRunId, readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { applyLateAddition, planLateAddition } from "./late-votes";
-import type { LateAddition, LatePhone } from "./late-votes";
+import type { LateAddition, LatePhone, UncountedQuestions } from "./late-votes";
 
 /** What late requests would add to one run. */
 export interface LateOffer {
@@ -25,6 +25,7 @@ export interface LateOffer {
   id: string;
   label: RunLabel;
   phones: LatePhone[];
+  uncounted: UncountedQuestions;
 }
 
 /** This many of the longest ballots fit into one message. */
@@ -90,7 +91,9 @@ export async function listLateOffers(requests: LateRequest[]): Promise<LateOffer
     if (!/^r\w{1,60}$/.test(id)) continue;
     const both = [...ofPresenters, ...own].sort((a, b) => a.at - b.at);
     const { run, addition } = await planRun(id, both);
-    if (addition.phones.length) offers.push({ id, label: run, phones: addition.phones });
+    const { phones, uncounted } = addition;
+    if (phones.length || uncounted.hasDeleted || Object.keys(uncounted.edited).length)
+      offers.push({ id, label: run, phones, uncounted });
   }
   return offers;
 }

@@ -243,12 +243,17 @@ export class SeatFinder {
     return find(this.#run.names._students ?? {}) ?? find(this.#list) ?? erased;
   }
 
-  /** Returns the listed student whose name this is in another spelling, if she is not taken. */
-  #findAlike(name: string, device: string): string | undefined {
+  /**
+   * Returns the listed student whose name this is in another spelling, if she is not taken. The
+   * phones may not have known of a seat that the run has. If they did, a phone that `asks` was
+   * offered that name, and a namesake has then sent her own again without asking.
+   */
+  #findAlike(name: string, device: string, asks: boolean): string | undefined {
     const { _listed, _students = {} } = this.#run.names;
     const id = _listed && (matchName(this.#list, name) ?? matchName(_students, name));
     if (!id || this.#removed.has(normalizeName(this.#list[id]?.name ?? ""))) return undefined;
-    return this.#isConfirmed(id, device) ? undefined : id;
+    const mayBeUnknown = asks && this.#listHolders(id, device).some(({ isStored }) => isStored);
+    return this.#isConfirmed(id, device) && !mayBeUnknown ? undefined : id;
   }
 
   /** Returns the run's roll with the students and seats that it would have by now. */
@@ -269,11 +274,11 @@ export class SeatFinder {
     return id;
   }
 
-  #takeName(device: string, { name: typed, code = null }: LateRequest["message"]): void {
+  #takeName(device: string, { name: typed, code = null, ask }: LateRequest["message"]): void {
     const name = cleanText(readText(typed), NAME_CHARS);
     if (!name || (code !== null && !isCode(code))) return;
     if (this.#run.names.codes_required || this.#removed.has(normalizeName(name))) return;
-    const id = this.#findExactly(name) ?? this.#findAlike(name, device);
+    const id = this.#findExactly(name) ?? this.#findAlike(name, device, ask === true);
     if (id) this.#seat(device, id, "name", this.#isConfirmed(id, device));
     else if (this.#canSeat(this.#getStay(device), undefined)) {
       const wish = { name, code: code ?? undefined };

@@ -13,6 +13,7 @@ import { createPoll } from "../rules/serving";
 import { groupBy } from "../merge/ids";
 import { castLateBallots, planLateBallots } from "./late-ballots";
 import type { LateBallot, LateVote, StayKeys } from "./late-ballots";
+import { EditFinder } from "./late-edits";
 import { listPlaces } from "./late-places";
 import type { LatePlace } from "./late-places";
 import { QuestionFinder } from "./late-questions";
@@ -43,6 +44,14 @@ export interface LateAddition {
   questions: Record<string, AskedQuestion>;
   ballots: Record<string, LateBallot[]>;
   phones: LatePhone[];
+  uncounted: UncountedQuestions;
+}
+
+/** The questions whose votes cannot count. */
+export interface UncountedQuestions {
+  /** By id, the texts of those whose options have changed, in a way that is not known. */
+  edited: Record<string, string>;
+  hasDeleted: boolean;
 }
 
 /** What the votes of one stay come to. */
@@ -52,29 +61,36 @@ type Gain = Pick<LatePhone, "added" | "changed" | "isAfterClose">;
 function readVote(
   { type, message, at }: LateRequest,
   question: AskedQuestion,
+  chosen: unknown,
 ): Omit<LateBallot, "key"> | undefined {
   if (type === "withdraw_vote") return { choice: null, at };
-  const [choice, left] = [checkChoice(question, message.choice), measureTimeLeft(question, at)];
+  const [choice, left] = [checkChoice(question, chosen), measureTimeLeft(question, at)];
   if (choice === undefined) return undefined;
   const unfinished = message.unfinished === true;
   return { choice, at, ...(left !== undefined && { left }), ...(unfinished && { unfinished }) };
 }
 
-/** Returns the votes by poll, in order. */
+/** Returns the votes by poll, in order, and the questions whose votes are missing there. */
 function followRequests(
   { names }: ArchivedRun,
   requests: LateRequest[],
   questions: QuestionFinder,
   seats: SeatFinder,
-): Map<string, LateVote[]> {
+  edits: EditFinder,
+): [Map<string, LateVote[]>, UncountedQuestions] {
   const found = new Map<string, LateVote[]>();
+  const uncounted: UncountedQuestions = { edited: {}, hasDeleted: false };
   for (const request of requests) {
     const { device, presenter, message } = request;
-    if (presenter) questions.follow(request);
+    if (presenter) for (const finder of [questions, edits]) finder.follow(request);
     seats.follow(request);
     const id = readText(message.poll_id);
     const question = isVote(request) ? questions.find(id) : undefined;
-    const vote = question && readVote(request, question);
+    uncounted.hasDeleted ||= request.type === "vote" && !question && edits.isDeleted(id);
+    if (!question) continue;
+    const chosen = request.type === "vote" ? edits.readChoice(request, id, question) : null;
+    if (chosen === undefined) uncounted.edited[question.first ?? id] = question.question;
+    const vote = readVote(request, question, chosen);
     if (!vote) continue;
     const student = seats.findStudent(device) ?? "";
     if (hasAnsweredEarlier(names, student, question.first ?? id)) continue;
@@ -83,7 +99,7 @@ function followRequests(
     if (!found.has(id)) found.set(id, []);
     found.get(id)?.push({ ...vote, stay, student: stay.seat?.student });
   }
-  return found;
+  return [found, uncounted];
 }
 
 /** Returns by key whose ballots it holds, and each stay's keys, once the run has these places. */
@@ -162,10 +178,18 @@ export function planLateAddition(
 ): LateAddition {
   const questions = new QuestionFinder(run, now);
   const seats = new SeatFinder(run, list, requests, now.settings.moderated);
-  const votes = followRequests(run, requests, questions, seats);
+  const edits = new EditFinder(run, now);
+  const [votes, uncounted] = followRequests(run, requests, questions, seats, edits);
   const places = listPlaces(run, seats);
   const { owners, keys } = findOwners(run, seats.list, places);
-  const plan: LateAddition = { students: {}, seats: {}, questions: {}, ballots: {}, phones: [] };
+  const plan: LateAddition = {
+    students: {},
+    seats: {},
+    questions: {},
+    ballots: {},
+    phones: [],
+    uncounted,
+  };
   const gains = planBallots(plan, { run, now, requests }, votes, questions, keys);
   const phones: LatePhone[] = [];
   for (const { stay, key, seat, student } of places) {

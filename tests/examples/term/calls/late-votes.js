@@ -7,6 +7,9 @@ export default {
     const { offers, problem } = await findLateVotes(lists);
     return problem ?? offers.flatMap(({ phones }) => phones);
   },
+  async listUncounted(lists) {
+    return (await findLateVotes(lists)).offers.map(({ uncounted }) => uncounted);
+  },
   async addLateVotes(lists, unticked = []) {
     await decideLateVotes(await findLateVotes(lists), (_, device) => !unticked.includes(device));
   },

@@ -1014,6 +1014,8 @@ kind: rating
   latePresent: "war da",
   lateUnproven: "Name auf neuem Handy getippt",
   lateAfterClose: "kam nach Ende der Abstimmung, vielleicht nach der Auflösung",
+  lateEdited: "Antworten auf „{}“ können nicht zählen, weil die Optionen geändert wurden.",
+  lateDeleted: "Antworten auf eine gelöschte Frage können nicht zählen.",
   lateNameless: "Ein Handy ohne Namen",
   lateAdd: "Diese Antworten zählen",
   lateLeave: "Weglassen",

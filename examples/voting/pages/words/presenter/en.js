@@ -944,6 +944,8 @@ kind: rating
   latePresent: "was there",
   lateUnproven: "name typed on a new phone",
   lateAfterClose: "arrived after voting had closed, perhaps after the reveal",
+  lateEdited: "Answers to “{}” cannot be counted, because its options have changed.",
+  lateDeleted: "Answers to a question that has been deleted cannot be counted.",
   lateNameless: "A phone without a name",
   lateAdd: "Count these answers",
   lateLeave: "Leave them out",

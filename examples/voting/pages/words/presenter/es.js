@@ -1014,6 +1014,8 @@ kind: rating
   latePresent: "estuvo",
   lateUnproven: "nombre escrito en un móvil nuevo",
   lateAfterClose: "llegó con la votación cerrada, quizá tras ver la solución",
+  lateEdited: "Las respuestas a «{}» no se pueden contar, porque sus opciones han cambiado.",
+  lateDeleted: "Las respuestas a una pregunta eliminada no se pueden contar.",
   lateNameless: "Un móvil sin nombre",
   lateAdd: "Contar estas respuestas",
   lateLeave: "Dejarlas fuera",

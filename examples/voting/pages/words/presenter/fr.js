@@ -1016,6 +1016,8 @@ kind: rating
   latePresent: "était là",
   lateUnproven: "nom saisi sur un nouveau téléphone",
   lateAfterClose: "arrivée après la fin du vote, peut-être après la correction",
+  lateEdited: "Les réponses à « {} » ne peuvent pas être comptées, car ses options ont changé.",
+  lateDeleted: "Les réponses à une question supprimée ne peuvent pas être comptées.",
   lateNameless: "Un téléphone sans nom",
   lateAdd: "Compter ces réponses",
   lateLeave: "Les écarter",
