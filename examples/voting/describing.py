@@ -13,6 +13,7 @@ from typing import Any, Final, NotRequired, TypedDict
 
 import ballots
 import lessons
+from people.matching import fold_name
 from people.roll import Roll, SchoolClass, get_roll, list_attendees
 from rules.kinds import WITH_OPTIONS
 
@@ -345,13 +346,15 @@ def describe_requests(
     """
     open_runs = _list_open_runs(state)
     known: dict[str, Run] = {**archive, **{run["id"]: run for run in open_runs}}
-    typed = {
-        (_get_text(one, "run"), one.source.device_id): _get_text(one, "name")
-        for one in requests
-        if _get_text(one, "type") == "set_name"
-    }
+    namings: dict[tuple[str, str], list[tuple[int, str]]] = {}
+    for at, one in enumerate(requests):
+        if (kind := _get_text(one, "type")) in ("set_name", "not_me"):
+            typed = _get_text(one, "name") if kind == "set_name" else ""
+            namings.setdefault((_get_text(one, "run"), one.source.device_id), []).append(
+                (at, typed)
+            )
     names: dict[str, dict[str, str]] = {}
-    for request in requests:
+    for at, request in enumerate(requests):
         kind, run_id, poll_id = (_get_text(request, name) for name in ("type", "run", "poll_id"))
         run, device_id = known.get(run_id), request.source.device_id
         if run is None and not run_id:  # scripts leave it out
@@ -366,12 +369,29 @@ def describe_requests(
             if run is not None and poll.get("named"):
                 if run["id"] not in names:
                     names[run["id"]] = _list_names(run["names"])
-                name = names[run["id"]].get(device_id) or typed.get((run_id, device_id))
+                stored = names[run["id"]].get(device_id, "")
+                name = _find_voter(namings.get((run_id, device_id), []), at, stored)
             answer = _name_answer(poll, request.message.get("choice"))
             question = _add_place(f'"{poll["question"]}"', run)
             yield f'{name or "A student"} answered "{answer}" to {question}.'
         else:
             yield None
+
+
+def _find_voter(namings: Sequence[tuple[int, str]], place: int, stored: str) -> str:
+    """Return who had a phone at a place in the list of requests, or "" if that is not known.
+
+    Args:
+        namings: the names typed on it, each with its place. "Not me" is an empty one.
+        place: that of the vote.
+        stored: the name that the run has for the phone.
+    """
+    before = [name for at, name in namings if at < place][-1:]
+    after = [name for at, name in namings if at > place]
+    # A name that was typed later may have been added to the run since.
+    is_later = fold_name(stored) in map(fold_name, after[1:])
+    known = before[0] if before else "" if is_later else stored
+    return known or next(iter(after), "")
 
 
 def _get_text(request: PastRequest, member: str) -> str:

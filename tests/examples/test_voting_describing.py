@@ -119,6 +119,22 @@ def test_a_vote_names_its_student_unless_the_poll_is_anonymous(voting, caplog, n
     assert (texts[4:], caplog.text) == (["", ""], "")
 
 
+@pytest.mark.parametrize("stored, first", [("Finn", "Finn"), ("Gus", "A student")])
+def test_a_vote_on_a_shared_tablet_names_whoever_had_it(voting, stored, first):
+    teacher(voting).send({"type": "settings", "names": True})
+    lesson, poll = prepare(voting, "Fractions")
+    teach(voting, "9a", lesson, poll, stored)
+    machine = save(voting)
+    (device,) = machine.state["polls"][poll["poll_id"]]["_of"]
+    vote, not_me = {"type": "vote", "choice": "1", **poll}, {"type": "not_me"}
+    sent = [vote, not_me, {"type": "set_name", "name": "Gus"}, vote, not_me, vote]
+    source, run = ftweb.Source(client_id="c", device_id=device), machine.state["run"]["id"]
+    requests = [ftweb.PastRequest(message=one | {"run": run}, source=source) for one in sent]
+    texts = describe_requests(VOTING, machine, requests, {})
+    voters = [one.partition(" answered")[0] for one in texts if " answered" in one]
+    assert voters == [first, "Gus", "A student"]
+
+
 def test_a_laptop_whose_ftweb_has_no_phrases_still_finds_the_parts(voting, monkeypatch):
     monkeypatch.delitem(ftweb._HOMES, "Phrase")
     monkeypatch.delitem(vars(ftweb), "Phrase", raising=False)
