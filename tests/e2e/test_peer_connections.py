@@ -11,14 +11,18 @@ PREPARE_AND_END = """async ([source, count]) => {
     const { PeerConnections } = await import(url);
     let report;
     const connections = new PeerConnections(({ kind }) => kind !== "channel" && report(kind));
-    for (let made = 0; made < count; made++) {
+    // A collection runs beside the page, and this loop may outrun it. Unprompted, none comes.
+    let patience = 300;
+    for (let made = 0; made < count; ) {
         const link = `-${made}`;
         const kind = await new Promise(resolve => {
             report = resolve;
             connections.execute({ kind: "rtc", order: "prepare", link });
         });
-        if (kind !== "described") return made;
         connections.execute({ kind: "rtc", order: "hangup", link });
+        if (kind === "described") made++;
+        else if (patience-- === 0) return made;
+        else await new Promise(resolve => setTimeout(resolve, 10));
     }
     return count;
 }"""

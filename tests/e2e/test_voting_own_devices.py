@@ -143,12 +143,16 @@ async def test_a_student_gets_nothing_of_a_classmate_through_takeovers(classroom
     await let_in(remote, "Bob")
     await expect(remote.get("own-survives")).to_contain_text("closing or the laptop failing")
     await ada.until("s.channels > 0")
+    # As a member he has joined anew. A way back comes only over a channel to the remote.
+    await bob.until("s.standby === 'ready' && s.waysBack > 0")
     classroom.bridge.kill()
     await ada.until("s.state === 'no-bridge'")
     await ask(remote, "Baghdad", (bob, "bobsthird"), (ada, "adasthird"))
 
     roll = await remote.evaluate("connection.state.lessons[connection.state.lesson].names")
     codes = {one["name"]: one["code"].lower() for one in roll["_students"].values()}
+    await ada.evaluate(CONNECT)  # a reply may overtake its change
+    await ada.until("JSON.stringify(connection.state).includes('adasthird')")
     received = await recorder.read(ada)
     for own in ("adasfirst", "adassecond", codes["Ada"]):
         assert own in received["socket"]
