@@ -95,9 +95,10 @@ def prepare_for_native_host(app_dir: Path) -> tuple[Packages, NativeLock]:
     app_dir, saved = app_dir.absolute(), load_native_lock(app_dir)
     try:
         pins = _prepare_project(app_dir, listing.absolute(), saved.pins)
-    except UvError as error:
-        message = f"Cannot install the packages in {listing}: {error.reason}"
-        if has_current_lock(app_dir, listing):  # so a site of 1.3 starts without the index
+    except (UvError, AppLoadError) as error:
+        reason = error.reason if isinstance(error, UvError) else error.message
+        message = f"Cannot install the packages in {listing}: {reason}"
+        if has_current_lock(app_dir, listing):  # so a site of 1.3 starts without the index or uv
             click.echo(f"Note: {message}\nThe host takes the versions that tabs have.", err=True)
             return prepare(app_dir), NativeLock()
         raise AppLoadError(message, code="packages_failed") from None
