@@ -579,6 +579,29 @@ def test_a_name_that_the_laptop_got_in_another_spelling_is_one_student(outage, s
     assert outage.read_answers() == {"Ada": "a", "Ben": "-", "zoe": "b"}
 
 
+@pytest.mark.parametrize("how", ["ended", "paused", "in progress"])
+@pytest.mark.parametrize("name", ["Zoé", "zoe"])
+def test_a_replayed_ballot_of_her_other_phone_leaves_the_totals(outage, school, name, how):
+    outage.note("eve", "set_name", name="Zoé", ask=True)
+    outage.vote(outage.one, eve=RIGHT)
+    school.tap("second", "set_name", name=name, ask=True)
+    school.tap("second", "vote", poll_id=outage.one, choice=WRONG)
+    replay(outage)
+    run = finish(outage, how)
+    assert outage.read_answers() == {"Ada": "a", "Ben": "-", name: "a"}
+    assert list_chosen(run, outage.one) == ["a", "a"]
+    assert run["polls"][outage.one]["voters"] == 2
+
+
+def test_two_further_phones_of_hers_do_not_cancel_each_other(outage, school):
+    school.tap("second", "set_name", name="Zoé", ask=True)
+    for phone in ("eve", "third"):
+        outage.note(phone, "set_name", name="Zoé", ask=True)
+        school.tap(phone, "vote", poll_id=outage.one, choice=RIGHT)
+    finish(outage, "in progress")
+    assert outage.read_answers()["Zoé"] == "b"
+
+
 def test_a_namesake_who_has_declined_the_offer_stays_apart(outage):
     outage.note("eve", "set_name", name="Adá", ask=True)
     outage.note("eve", "set_name", name="Adá")

@@ -7,6 +7,7 @@ import { numberQuestions } from "../model/rounds";
 import { checkChoice } from "../rules/ballots";
 import { measureTimeLeft } from "../rules/casting";
 import { hasAnsweredEarlier } from "../rules/earlier";
+import { wantsAnswer } from "../rules/generated";
 import { attendees, resolveMergedId } from "../rules/roll";
 import type { Attendee, StudentList } from "../rules/roll";
 import { createPoll } from "../rules/serving";
@@ -155,6 +156,31 @@ function planBallots(
   return gains;
 }
 
+/**
+ * Plans to take a phone's ballots out of those polls that its student has answered on another phone,
+ * whose answer stands. The totals would count her twice. Returns how many there are.
+ */
+function planWithdrawals(
+  plan: LateAddition,
+  run: ArchivedRun,
+  pollIds: string[],
+  key: string,
+  devices: string[],
+): number {
+  // Two phones that are both seated only now must not take out each other's ballots.
+  const seated = devices.filter((one) => one !== key && run.names._seats?.[one]);
+  const doubled = pollIds.filter((id) => {
+    const poll = run.polls[id] as Poll;
+    return wantsAnswer(poll) && seated.some((one) => poll._of?.[one]);
+  });
+  for (const id of doubled) {
+    const at = (run.polls[id] as DatedPoll)._voted_at ?? 0;
+    const others = (plan.ballots[id] ?? []).filter((one) => one.key !== key);
+    plan.ballots[id] = [...others, { key, choice: null, at }];
+  }
+  return doubled.length;
+}
+
 /** Returns one line for a phone that several have held in turn. */
 const joinPhones = (stays: LatePhone[]): LatePhone =>
   stays.reduce((one, other) => ({
@@ -196,9 +222,11 @@ export function planLateAddition(
     const { name = "", devices = [] } = owners.get(key) ?? {};
     const { added = 0, changed = 0, isAfterClose = false } = gains.get(stay) ?? {};
     // A name also brings her the ballots that the phone had cast without one.
-    const brought = seat ? run.order.filter((id) => run.polls[id]?._of?.[key]).length : 0;
+    const nameless = seat ? run.order.filter((id) => run.polls[id]?._of?.[key]) : [];
+    const doubled = stay.isIntruder ? planWithdrawals(plan, run, nameless, key, devices) : 0;
+    const brought = nameless.length - doubled;
     const isKnown = stay.isIntruder || devices.some((one) => run.names._seats?.[one]);
-    if (!added && !changed && !brought && (!seat || isKnown)) continue;
+    if (!added && !changed && !nameless.length && (!seat || isKnown)) continue;
     if (seat) plan.seats[key] = seat;
     if (seat && student) plan.students[seat.student] ??= student;
     const isUnproven = seat?.by === "name" || seat?.by === "new";
