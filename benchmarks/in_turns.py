@@ -9,6 +9,11 @@ Python and its packages.
 - ``bridge``: ms from a killed bridge until the next line is acknowledged (the same script).
 - ``campus``: waits and processor times of ``campus.py``, without its killed servers.
 - ``takeover``, ``throughput``: the figures of these scripts.
+- ``class``: the waits of ``whole_class.py``, by default for 30 pages.
+- ``load``: the figures of ``load.py``. Here both sides run today's script, since earlier ones
+  measured something else.
+
+ftweb 1.3 and earlier need ``pip install zopfli`` to build.
 
 Options after ``--`` go to the measure. The first two take numbers of tabs:
 
@@ -79,6 +84,21 @@ def read_throughput(result: Result) -> Values:
     }
 
 
+def read_class(result: Result) -> Values:
+    classes = {name: one for name, one in result.items() if name.startswith("pages_")}
+    return {
+        f"{name}, {fault}, {figure}": [value if figure == "ratio" else value["median"]]
+        for name, faults in classes.items()
+        for fault in faults.keys() - {"problems"}
+        for figure, value in faults[fault].items()
+        if figure in ("usual_ms", "lost_ms", "elections", "ratio")
+    }
+
+
+def read_load(result: Result) -> Values:
+    return {name: [value] for name, value in result["ftweb"].items()}
+
+
 @dataclass(frozen=True)
 class Measure:
     arguments: tuple[str, ...]
@@ -92,6 +112,10 @@ MEASURES = {
     "campus": Measure(("campus.py", "--kills", "0"), read_figures),
     "takeover": Measure(("takeover.py", "--runs", "5"), read_takeover),
     "throughput": Measure(("throughput.py", "--runs", "2"), read_throughput),
+    "class": Measure(("whole_class.py", "--pages", "30", "--lessons", "0"), read_class),
+    "load": Measure(
+        (str(ROOT / "benchmarks" / "load.py"), "--app", "../examples/voting"), read_load
+    ),
 }
 
 

@@ -1,13 +1,19 @@
-"""Load: a lecture hall votes within one second; the host is a tab in Chromium.
+"""Load: a lecture hall answers quiz questions of the voting app, each within one second.
 
-N Python clients on another host of the LAN (one process) join, wait until told who hosts, and cast
-one vote each at a random moment of the same second. Every vote must be acknowledged, and the tally
-must hold every voter once. The bridge's memory is read while all are connected. With ``--tabs``
-that many tabs join too, a dozen with Pyodide. They show every change and vote in the same second.
-All share this machine, whereas a real class has a processor for each tab.
+The laptop hosts in its presenter's page, which shows the question, and checks each result. A phone
+stands by. The students are light clients (``shared/light_client.py``) that compress as Chromium
+does. They give their names, and answer each question at a random moment of the same second. A wait
+counts from that moment, so it includes any delay of this script. Afterwards each question must have
+exactly the ballots that were cast, and the lesson the verdict "checked".
 
-Baseline: as many bare WebSockets send a text of a vote's size to a Starlette echo route, on the
-same hosts, spread in the same way.
+A vote's processor time is what a part uses from the first vote until all are checked, divided by
+the votes. Each figure is the median over the questions. The bridge's memory is its peak.
+
+With ``--tabs`` that many pages join too, a dozen with Pyodide. They show every change and vote in
+the same second. All share this machine, whereas a real class has a processor for each.
+
+Baseline: as many clients vote in the same way at a plain Starlette app, which saves each vote in
+SQLite and sends everybody the counts.
 """
 
 from __future__ import annotations
@@ -15,180 +21,250 @@ from __future__ import annotations
 import argparse
 import asyncio
 import contextlib
+import gc
+import hashlib
 import json
 import os
 import random
-import sys
+import socket
+import statistics
 import time
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from pathlib import Path
 from typing import Any
 
 import psutil  # type: ignore[import-untyped]  # it ships no types
-from shared import PROGRAMS
 from shared.baselines import serving
-from shared.cpu import Cpu
+from shared.cpu import Cpu, seconds_of
+from shared.light_client import Voter
 from shared.results import count, finish, machine, say, summary
+from shared.voting_year import CONNECT, send
+from websockets.asyncio.client import ClientConnection, connect
 
+from ftweb.bridge.base.capacity import raise_client_capacity
+from ftweb.client.sealing import KeyPair, seal
+from ftweb.limits import CONNECTIONS_PER_ADDRESS
 from tests.e2e.classroom import VOTING, Classroom, Tab, classroom, until
-from tests.e2e.rooms import Room, close, fill, memory
+from tests.e2e.rooms import Room, close, fill
 from tests.lan.browsers import Device
-from tests.lan.lan import Host
 
-VOTE_BYTES = 170
-"""A ``request`` frame with a vote in it."""
+type Ask = Callable[[dict[str, Any]], Awaitable[Any]]
+"""Sends a student's request, and returns the reply."""
+type Figures = dict[str, float]
 
-POLL = {"type": "create_poll", "kind": "single", "question": "Load?", "options": ["A", "B", "C"]}
+KEY = "0100:salt"
+OPTIONS = ["Iron", "Tin", "Lead", "Zinc"]
+LETTERS = "bdfgklmnprstvz", "aeiou"
+WORKERS = "DedicatedWorker"
+NAMES = 1_000
+"""A lesson takes no more names. Further students vote without one."""
 
-
-async def run_clients(host: Host, **options: Any) -> dict[str, Any]:
-    script = PROGRAMS / "load_clients.py"
-    said = await asyncio.to_thread(
-        host.run, sys.executable, script, json.dumps(options), timeout=180.0
-    )
-    got: dict[str, Any] = json.loads(said)
-    return got
-
-
-async def watch_memory(pid: int, peak: list[float]) -> None:
-    """Track the bridge's peak memory in MB, sampling every 50 ms."""
-    process = psutil.Process(pid)
-    while True:
-        peak[0] = max(peak[0], process.memory_info().rss / 1e6)
-        await asyncio.sleep(0.05)
-
-
-VOTE = """async ([pollId, choice, wait]) => {
-    const { connect } = await import("/ftweb/client.js");
-    const connection = await connect();
-    await new Promise((resolve) => setTimeout(resolve, wait));
-    const started = performance.now();
-    const reply = await connection.send({ type: "vote", poll_id: pollId, choice });
-    return reply.accepted ? performance.now() - started : null;
+ASK_VERDICTS = """async () => {
+    const { getVerdicts } = await import("/ftweb/verdicts.js");
+    return Object.values(await getVerdicts(connection));
 }"""
-"""Votes over the page's own connection after ``wait`` milliseconds."""
 
 
-async def tabs_vote(tabs: list[Tab], poll_id: str, chooser: random.Random) -> list[float]:
-    """Each tab votes at a random moment within a second. Return the latencies in ms."""
-    took = await asyncio.gather(
-        *(
-            tab.evaluate(VOTE, [poll_id, str(number % 3), chooser.random() * 1000])
-            for number, tab in enumerate(tabs)
-        )
-    )
-    return [value for value in took if value is not None]
-
-
-async def baseline(made: Classroom, clients: int) -> dict[str, Any]:
-    async with serving(made, "echo_server.py") as (_, address):
-        crowd, url = made.lan.host("crowd"), f"ws://{address}/"
-        return await run_clients(
-            crowd, kind="echo", url=url, count=clients, text="v" * VOTE_BYTES, seed=1
-        )
+def open_socket(made: Classroom, number: int, port: int) -> socket.socket:
+    """Connect a student. A bridge takes only so many from one address."""
+    crowd = made.lan.host(f"crowd{number // CONNECTIONS_PER_ADDRESS or ''}")
+    opened = crowd.connect(made.bridge.host.address, port)
+    opened.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return opened
 
 
 @contextlib.asynccontextmanager
-async def filled(made: Classroom, tabs: int) -> AsyncIterator[list[Room]]:
-    """Rooms with this many tabs in total."""
+async def join_students(made: Classroom, students: int) -> AsyncIterator[list[Ask]]:
+    bridge, tasks, asks = made.bridge, [], []
+    try:
+        for number in range(students):
+            voter, opened = Voter(bridge.info["join_token"]), open_socket(made, number, bridge.port)
+            await voter.join(opened, f"{bridge.host.address}:{bridge.port}", compressed=True)
+            tasks += map(asyncio.create_task, (voter.listen(), voter.ping()))
+            asks.append(voter.ask)
+        yield asks
+    finally:
+        await asyncio.sleep(0)  # a task that has not begun would leave its socket open
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
+
+
+@contextlib.asynccontextmanager
+async def join_pages(made: Classroom, tabs: int) -> AsyncIterator[list[Tab]]:
     rooms = [Room(made, f"room{number}") for number in range(2)] if tabs else []
     try:
         await asyncio.gather(*(room.start() for room in rooms))
         if rooms:
-            started = time.perf_counter()
             await fill(rooms, (tabs // 2, tabs - tabs // 2), random.Random(1), count)
-            seconds = time.perf_counter() - started
-            say(f"{tabs} tabs after {seconds:.0f} s, {memory(rooms):.0f} MB")
-        yield rooms
+        pages = [tab for room in rooms for tab in room.tabs]
+        for page in pages:
+            await page.evaluate(CONNECT)
+        yield pages
+        assert not (problems := [one for room in rooms for one in room.device.problems]), problems
     finally:
         await close(rooms)
 
 
-async def all_vote(
-    made: Classroom, rooms: list[Room], clients: int, poll_id: str
-) -> tuple[dict[str, Any], list[float], Cpu]:
-    """Everybody votes. Return the clients' results, the tabs' latencies and the processor time."""
-    say(f"{clients} clients join")
-    gate = made.lan.directory / "gate"
-    started = time.perf_counter()
-    running = asyncio.create_task(
-        run_clients(
-            made.lan.host("crowd"),
-            kind="ftweb",
-            url=made.bridge.join_url,
-            count=clients,
-            poll_id=poll_id,
-            seed=1,
-            gate=str(gate),
-        )
-    )
-
-    async def joined() -> bool:
-        return gate.exists() or running.done()
-
-    await until(joined, 120, 0.02)
-    voters = [tab for room in rooms for tab in room.tabs]
-    for tab in voters:
-        await tab.until("s.state === 'connected'")
-    groups = {"bridge and host": made.bridge.host.pids()}
-    groups["tabs"] = [pid for room in rooms for pid in room.device.host.pids()]
-    groups["this script"] = [os.getpid()]
-    with Cpu(groups) as cpu:
-        gate.unlink(missing_ok=True)
-        of_tabs = await tabs_vote(voters, poll_id, random.Random(2))
-        voted = await running
-    say(f"voted, {time.perf_counter() - started:.1f} s in all; CPU: {cpu.used}")
-    return voted, of_tabs, cpu
+def invent_name(chooser: random.Random) -> str:
+    words = ("".join(chooser.choice(LETTERS[at % 2]) for at in range(size)) for size in (6, 8))
+    return " ".join(words).title()
 
 
-async def measure(clients: int, tabs: int) -> tuple[dict[str, Any], bool]:
-    before = machine()
-    # One phone beside the laptop, so that a vote is committed by three voters, one over the LAN.
-    async with classroom(VOTING, phones=1) as made, filled(made, tabs) as rooms:
-        assert made.bridge.process is not None
-        pid = made.bridge.process.pid
-        idle = psutil.Process(pid).memory_info().rss / 1e6
-        peak = [idle]
-        watcher = asyncio.create_task(watch_memory(pid, peak))
-        created = await made.script(POLL, presenter=True)
-        poll_id = created["replies"][0]["poll_id"]
-        voted, of_tabs, cpu = await all_vote(made, rooms, clients, poll_id)
-        late = await made.script({"type": "tally", "poll_id": poll_id})
-        watcher.cancel()
-        problems = made.problems() + [p for room in rooms for p in room.device.problems]
-        hosting = (await made.presenter.status())["hosting"]
-        say("baseline")
-        echoed = await baseline(made, clients)
-    tally = late["replies"][0]
-    of_clients = voted["latencies"]
-    votes, echo = summary(of_clients + of_tabs), summary(echoed["latencies"])
-    result = {
-        "benchmark": "load",
-        "clients": clients,
-        "tabs": tabs,
-        "vote_ms": votes,
-        "acknowledged": len(of_clients) + len(of_tabs),
-        "failed": voted["failed"],
-        "voters_in_tally": tally["voters"],
-        "votes_in_tally": sum(tally["counts"].values()),
-        "joined_seconds": voted["connected_seconds"],
-        "bridge_idle_mb": round(idle, 1),
-        "bridge_peak_mb": round(peak[0], 1),
-        "cpu_seconds_while_voting": cpu.used,
-        "baseline_echo_ms": echo,
-        "ratio": round(votes["median"] / echo["median"], 1),
-        "host_unchanged": hosting,
-        "page_problems": problems,
-        "machine": before,
-    }
-    if of_tabs:
-        result["clients_vote_ms"], result["tabs_vote_ms"] = summary(of_clients), summary(of_tabs)
-    complete = (
-        len(of_clients) + len(of_tabs)
-        == tally["voters"]
-        == sum(tally["counts"].values())
-        == clients + tabs
-    )
-    return result, complete and not problems
+async def cast_votes(asks: Sequence[Ask], poll_id: str, chooser: random.Random) -> list[float]:
+    """Have everybody vote within a second. Return the waits in milliseconds."""
+
+    async def vote(number: int, due: float) -> float:
+        choice = str(number % len(OPTIONS))
+        reply = await asks[number]({"type": "vote", "poll_id": poll_id, "choice": choice})
+        assert reply == {"accepted": True}, reply
+        return (time.monotonic() - due) * 1000
+
+    started, votes = time.monotonic(), []
+    for moment, number in sorted((chooser.random(), number) for number in range(len(asks))):
+        if (pause := started + moment - time.monotonic()) > 0:
+            await asyncio.sleep(pause)
+        votes.append(asyncio.create_task(vote(number, started + moment)))
+    return await asyncio.gather(*votes)
+
+
+def describe_round(waits: list[float], seconds: dict[str, float]) -> Figures:
+    used = {f"{part}_cpu_ms": 1000 * all_ / len(waits) for part, all_ in seconds.items()}
+    wait = summary(waits)
+    figures = {"vote_ms": wait["median"], "vote_p95_ms": wait["p95"], **used}
+    say(", ".join(f"{name} {value:.3g}" for name, value in figures.items()))
+    return figures
+
+
+def take_medians(rounds: list[Figures]) -> Figures:
+    return {name: round(statistics.median(one[name] for one in rounds), 3) for name in rounds[0]}
+
+
+# --- ftweb ----------------------------------------------------------------------------------
+
+
+def list_parts(made: Classroom) -> dict[str, list[int]]:
+    assert made.bridge.process is not None
+    bridge = psutil.Process(made.bridge.process.pid)
+    children = [child.pid for child in bridge.children(recursive=True)]
+    browser = [pid for pid in made.bridge.host.pids() if pid not in (bridge.pid, *children)]
+    parts = {"bridge": [bridge.pid], "auditor": children, "browser": browser}
+    return parts | {"standby": made.phones[0].host.pids(), "clients": [os.getpid()]}
+
+
+async def wait_for_rest(made: Classroom) -> None:
+    """Wait until the laptop uses less than a fifth of a core. Browsers compile after a start."""
+
+    async def is_resting() -> bool:
+        pids = made.bridge.host.pids()
+        before = sum(seconds_of(pids).values())
+        await asyncio.sleep(0.5)
+        return sum(seconds_of(pids).values()) - before < 0.1
+
+    await until(is_resting, 120, 0)
+
+
+async def run_question(made: Classroom, asks: Sequence[Ask], number: int) -> Figures:
+    teacher, keys = made.presenter, KeyPair("presenter", made.bridge.info["presenter_token"])
+    key = {"sealed": seal(json.dumps(KEY).encode(), keys.public)}
+    key["commitment"] = hashlib.sha256(KEY.encode()).hexdigest()
+    question = {"kind": "single", "question": f"{number}. Which melts first?", "options": OPTIONS}
+    poll_id = (await send(teacher, "create_poll", **question, key=key))["poll_id"]
+    await teacher.evaluate(ASK_VERDICTS)
+    await wait_for_rest(made)
+    with Cpu(list_parts(made)) as cpu:
+        waits = await cast_votes(asks, poll_id, random.Random(number))
+        verdicts = await teacher.evaluate(ASK_VERDICTS)
+    assert verdicts == ["checked"], verdicts
+    ballots = await teacher.evaluate("id => connection.state.polls[id]._of", poll_id)
+    cast = sorted(str(at % len(OPTIONS)) for at in range(len(asks)))
+    assert sorted(ballots.values()) == cast, "votes are lost or doubled"
+    await send(teacher, "reveal", poll_id=poll_id, key=KEY)
+    used = {part: cpu.used[part]["all"] for part in cpu.used if part != "wall"}
+    laptop = used["bridge"] + used["auditor"] + used["browser"]
+    host = cpu.used["browser"].get(WORKERS, 0.0)
+    used |= {"laptop": laptop, "host": host, "page": used.pop("browser") - host}
+    return describe_round(waits, used)
+
+
+def read_peak_memory(made: Classroom) -> float:
+    """Return the bridge's largest resident size so far, in MB."""
+    assert made.bridge.process is not None
+    status = Path(f"/proc/{made.bridge.process.pid}/status").read_text()
+    return round(int(status.partition("VmHWM:")[2].split()[0]) * 1024 / 1e6, 1)
+
+
+async def run_lesson(made: Classroom, options: argparse.Namespace) -> Figures:
+    await made.can_lose(1)
+    await made.presenter.evaluate(CONNECT)
+    await send(made.presenter, "settings", names=True)
+    idle = read_peak_memory(made)
+    async with (
+        join_pages(made, options.tabs) as pages,
+        join_students(made, options.clients) as students,
+    ):
+        asks, chooser = [*students, *(page.send for page in pages)], random.Random(1)
+        for ask in asks[:NAMES]:
+            await ask({"type": "set_name", "name": invent_name(chooser)})
+        say(f"{len(asks)} students have joined")
+        rounds = [await run_question(made, asks, at) for at in range(1, options.questions + 1)]
+    return take_medians(rounds) | {"bridge_idle_mb": idle, "bridge_mb": read_peak_memory(made)}
+
+
+# --- the baseline ---------------------------------------------------------------------------
+
+
+class PlainClient:
+    """A student of the plain server. It reads the counts, and ignores them."""
+
+    def __init__(self, opened: ClientConnection) -> None:
+        self._socket = opened
+        self._replies: asyncio.Queue[Any] = asyncio.Queue()
+        self.reader = asyncio.create_task(self._read())
+
+    async def _read(self) -> None:
+        try:
+            while data := await self._socket.recv(decode=False):
+                if data.startswith(b'{"type":"reply"'):
+                    self._replies.put_nowait(json.loads(data)["payload"])
+        finally:
+            self._socket.transport.abort()
+
+    async def ask(self, message: dict[str, Any]) -> Any:
+        await self._socket.send(json.dumps(message))
+        return await self._replies.get()
+
+
+async def run_baseline(made: Classroom, options: argparse.Namespace) -> Figures:
+    database, rounds = made.bridge.directory / "plain.sqlite3", []
+    async with serving(made, "counting_server.py", str(database)) as (pid, address):
+        port, clients = int(address.rpartition(":")[2]), []
+        for number in range(options.clients):
+            opened = open_socket(made, number, port)
+            joined = await connect(f"ws://{address}/", sock=opened, ping_interval=None)
+            clients.append(PlainClient(joined))
+        for number in range(1, options.questions + 1):
+            with Cpu({"server": [pid]}) as cpu:
+                asks = [client.ask for client in clients]
+                waits = await cast_votes(asks, f"p{number}", random.Random(number))
+                await asyncio.sleep(0.5)  # for the last counts
+            rounds.append(describe_round(waits, {"server": cpu.used["server"]["all"]}))
+        for client in clients:
+            client.reader.cancel()
+        await asyncio.gather(*(client.reader for client in clients), return_exceptions=True)
+    return take_medians(rounds)
+
+
+async def measure(options: argparse.Namespace) -> dict[str, Any]:
+    result = {"benchmark": "load", "clients": options.clients, "tabs": options.tabs}
+    result["machine"] = machine()
+    # With one phone, a vote is committed by three voters, one of them over the LAN.
+    async with classroom(options.app.resolve(), phones=1) as made:
+        result["ftweb"] = await run_lesson(made, options)
+        result["host_unchanged"] = (await made.presenter.status())["hosting"]
+        await wait_for_rest(made)
+        result["baseline"] = await run_baseline(made, options)
+        return result | {"page_problems": made.problems()}
 
 
 if __name__ == "__main__":
@@ -196,8 +272,11 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )
-    parser.add_argument("--clients", type=int, default=200)
-    parser.add_argument("--tabs", type=int, default=0, help="tabs that vote as well")
-    arguments = parser.parse_args()
-    result, ok = asyncio.run(measure(arguments.clients, arguments.tabs))
-    finish(result, ok=ok)
+    parser.add_argument("--clients", type=int, default=500)
+    parser.add_argument("--tabs", type=int, default=0, help="pages that vote as well")
+    parser.add_argument("--questions", type=int, default=5)
+    parser.add_argument("--app", type=Path, default=VOTING, help="another release's voting app")
+    raise_client_capacity()
+    gc.disable()  # collecting among thousands of clients would be timed as their wait
+    found = asyncio.run(measure(parser.parse_args()))
+    finish(found, ok=not found["page_problems"])

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
 import time
 from collections.abc import Sequence
 from pathlib import Path
@@ -32,8 +31,8 @@ class Cpu:
             before = self._before[name]
             used = {thread: now - before.get(thread, 0.0) for thread, now in after.items()}
             most = dict(sorted(used.items(), key=lambda one: -one[1])[:THREADS])
-            most = {thread: round(seconds, 2) for thread, seconds in most.items()}
-            self.used[name] = {"all": round(sum(used.values()), 2), **most}
+            most = {thread: round(seconds, 3) for thread, seconds in most.items()}
+            self.used[name] = {"all": round(sum(used.values()), 3), **most}
         self.used["wall"] = round(time.perf_counter() - self._began, 2)
 
 
@@ -44,13 +43,12 @@ THREADS = 6
 def seconds_of(pids: list[int]) -> dict[str, float]:
     """Processor seconds by thread name. A tab's workers are called DedicatedWorker."""
     found: dict[str, float] = {}
-    ticks = os.sysconf("SC_CLK_TCK")
     for pid in pids:
-        for task in Path(f"/proc/{pid}/task").glob("*/stat"):
+        for task in Path(f"/proc/{pid}/task").glob("*"):
             with contextlib.suppress(OSError):
-                name, _, rest = task.read_text().partition("(")[2].rpartition(")")
-                user, system = rest.split()[11:13]
-                found[name] = found.get(name, 0.0) + (int(user) + int(system)) / ticks
+                name = (task / "comm").read_text().strip()
+                nanoseconds = int((task / "schedstat").read_text().split()[0])
+                found[name] = found.get(name, 0.0) + nanoseconds / 1e9
     return found
 
 

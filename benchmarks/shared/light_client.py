@@ -37,10 +37,14 @@ class Voter:
         self.state_bytes = 0
         """The size of the first state."""
 
-    async def join(self, opened: socket.socket, address: str) -> None:
-        """Join over a connected socket."""
+    async def join(self, opened: socket.socket, address: str, *, compressed: bool = False) -> None:
+        """Join over a connected socket. ``compressed`` makes the offer that Chromium makes."""
         self._socket = await connect(
-            f"ws://{address}/ftweb/socket", sock=opened, compression=None, ping_interval=None
+            f"ws://{address}/ftweb/socket",
+            sock=opened,
+            compression="deflate" if compressed else None,
+            ping_interval=None,
+            max_size=None,
         )
         challenge = codec.decode(await self._socket.recv())
         assert isinstance(challenge, frames.Challenge)
@@ -71,6 +75,12 @@ class Voter:
         self.votes += 1
         replied = await self.request(payload)
         assert replied.payload == replied.serial, replied
+
+    async def ask(self, payload: Any) -> Any:
+        """Send a request that must be accepted, and return its reply."""
+        replied = await self.request(payload)
+        assert replied.error is None, replied
+        return replied.payload
 
     async def request(self, payload: Any) -> ReplyReceived:
         serial = self._session.request(payload, time.monotonic())

@@ -18,7 +18,6 @@ from collections import deque
 from pathlib import Path
 from typing import Any
 
-from load_clients import pass_through
 from websockets.asyncio.client import ClientConnection, connect
 
 from ftweb.protocol import codec, frames
@@ -78,6 +77,13 @@ async def vote(socket: ClientConnection, requests: list[str], depth: int) -> lis
             assert b'"accepted":true' in frame, frame
             latencies.append((time.perf_counter() - sent_at.popleft()) * 1000)
     return latencies
+
+
+def pass_through(gate: Path) -> None:
+    """Create the gate file and wait until it is removed."""
+    gate.touch()
+    while gate.exists():
+        time.sleep(0.005)
 
 
 async def main(
