@@ -6,8 +6,8 @@ does. They give their names, and answer each question at a random moment of the 
 counts from that moment, so it includes any delay of this script. Afterwards each question must have
 exactly the ballots that were cast, and the lesson the verdict "checked".
 
-A vote's processor time is what a part uses from the first vote until all are checked, divided by
-the votes. Each figure is the median over the questions. The bridge's memory is its peak.
+A vote's processor time is what a part uses from the first vote until all are shown and checked, divided
+by the votes. Each figure is the median over the questions. The bridge's memory is its peak.
 
 With ``--tabs`` that many pages join too, a dozen with Pyodide. They show every change and vote in
 the same second. All share this machine, whereas a real class has a processor for each.
@@ -59,6 +59,7 @@ WORKERS = "DedicatedWorker"
 NAMES = 1_000
 """A lesson takes no more names. Further students vote without one."""
 
+SHOWS_ALL = "connection.state.polls[x[0]].voters >= x[1]"
 ASK_VERDICTS = """async () => {
     const { getVerdicts } = await import("/ftweb/verdicts.js");
     return Object.values(await getVerdicts(connection));
@@ -174,6 +175,7 @@ async def run_question(made: Classroom, asks: Sequence[Ask], number: int) -> Fig
     await wait_for_rest(made)
     with Cpu(list_parts(made)) as cpu:
         waits = await cast_votes(asks, poll_id, random.Random(number))
+        await teacher.until(SHOWS_ALL, argument=[poll_id, len(asks)])
         verdicts = await teacher.evaluate(ASK_VERDICTS)
     assert verdicts == ["checked"], verdicts
     ballots = await teacher.evaluate("id => connection.state.polls[id]._of", poll_id)
