@@ -43,7 +43,7 @@ from websockets.asyncio.client import ClientConnection, connect
 
 from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.client.sealing import KeyPair, seal
-from ftweb.limits import CONNECTIONS_PER_ADDRESS
+from ftweb.limits import CONNECTIONS_PER_ADDRESS, PING_SECONDS
 from tests.e2e.classroom import VOTING, Classroom, Tab, classroom, until
 from tests.e2e.rooms import Room, close, fill
 from tests.lan.browsers import Device
@@ -81,7 +81,8 @@ async def join_students(made: Classroom, students: int) -> AsyncIterator[list[As
         for number in range(students):
             voter, opened = Voter(bridge.info["join_token"]), open_socket(made, number, bridge.port)
             await voter.join(opened, f"{bridge.host.address}:{bridge.port}", compressed=True)
-            tasks += map(asyncio.create_task, (voter.listen(), voter.ping()))
+            pings = voter.ping(first=PING_SECONDS * number / students)  # phones join one by one
+            tasks += map(asyncio.create_task, (voter.listen(), pings))
             asks.append(voter.ask)
         yield asks
     finally:

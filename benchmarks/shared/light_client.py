@@ -63,8 +63,9 @@ class Voter:
         finally:
             self._socket.transport.abort()
 
-    async def ping(self) -> None:
-        """Ping and resend unanswered requests until cancelled."""
+    async def ping(self, first: float = 0.0) -> None:
+        """Ping and resend unanswered requests until cancelled, after waiting ``first`` seconds."""
+        await asyncio.sleep(first)
         while True:
             await asyncio.sleep(PING_SECONDS)
             self._session.tick(time.monotonic())
