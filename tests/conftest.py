@@ -84,7 +84,8 @@ def _apps_are_compiled_and_compressed_once() -> Generator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(SourceFileLoader, "source_to_code", source_to_code)
         compress = functools.lru_cache(200)(gzip.compress)
-        patch.setattr(assets, "gzip", SimpleNamespace(compress=compress))
+        cached = SimpleNamespace(compress=compress, decompress=gzip.decompress)
+        patch.setattr(assets, "gzip", cached)
         yield
 
 

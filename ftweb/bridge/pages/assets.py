@@ -14,7 +14,8 @@ pages of the app                   the same
 - A request path is looked up in a table and never becomes a path of the file system. Paths below
   ``/ftweb/`` belong to the runtime, all others to the app.
 - Bodies are compressed with gzip where that helps, either at build time (``.gz`` files) or once
-  here. Brotli is never used: Chromium does not accept it over plain HTTP.
+  here, and only that form stays in memory. Brotli is never used: Chromium does not accept it over
+  plain HTTP.
 - A body is sent in pieces, one at a time, so that a slow phone takes up one piece of memory and
   not a whole runtime.
 - Pages get a Content-Security-Policy that forbids foreign and inline scripts. Worker scripts
@@ -27,7 +28,8 @@ import gzip
 import hashlib
 import json
 from collections.abc import Iterator, MutableMapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import cached_property
 from pathlib import Path, PurePosixPath
 from typing import Any
 
@@ -112,12 +114,14 @@ _PACKED = frozenset(
 )
 
 
-@dataclass(frozen=True, kw_only=True, slots=True)
+@dataclass(frozen=True, kw_only=True)
 class Asset:
     """One file as it is served."""
 
-    body: bytes
-    gzipped: bytes | None
+    stored: bytes
+    is_gzipped: bool
+    size: int
+    """Of the plain body."""
     media_type: str
     cache: bytes
     etag: bytes
@@ -134,12 +138,18 @@ class Asset:
         if gzipped is not None and len(gzipped) >= len(body):
             gzipped = None
         return cls(
-            body=body,
-            gzipped=gzipped,
+            stored=gzipped or body,
+            is_gzipped=gzipped is not None,
+            size=len(body),
             media_type=_TYPES.get(suffix, "application/octet-stream"),
             cache=cache,
             etag=b'"' + hashlib.sha256(body).hexdigest()[:32].encode() + b'"',
         )
+
+    @cached_property
+    def body(self) -> bytes:
+        """The plain content, inflated on first use. Browsers take gzip, so that is rare."""
+        return gzip.decompress(self.stored) if self.is_gzipped else self.stored
 
 
 _ICON = Asset.of(
@@ -178,9 +188,7 @@ class Assets:
             )
             self._table[self.runtime_url + name] = asset
             if name in PUBLIC:
-                self._table[f"/ftweb/{name}"] = Asset.of(
-                    name, body, cache=REVALIDATE, gzipped=asset.gzipped
-                )
+                self._table[f"/ftweb/{name}"] = replace(asset, cache=REVALIDATE)
         for name, text in host_page.FILES.items():
             address = host_page.PATH if name == "host.html" else f"/ftweb/{name}"
             self._table[address] = Asset.of(name, text.encode(), cache=REVALIDATE)
@@ -227,8 +235,8 @@ class Assets:
                 accepted = value
             elif name == b"if-none-match":
                 if_none_match = value
-        use_gzip = asset.gzipped is not None and accepts_gzip(accepted)
-        body = asset.gzipped if use_gzip and asset.gzipped is not None else asset.body
+        use_gzip = asset.is_gzipped and accepts_gzip(accepted)
+        body = asset.stored if use_gzip else asset.body
         etag = asset.etag[:-1] + b'-gzip"' if use_gzip else asset.etag
         headers = [
             (b"cache-control", asset.cache),
@@ -245,7 +253,7 @@ class Assets:
             (b"content-length", str(len(body)).encode()),
         ]
         if scope["path"].startswith(BUNDLE_PATH):  # for a tab's progress, which gzip would hide
-            headers.append((b"ftweb-bytes", str(len(asset.body)).encode()))
+            headers.append((b"ftweb-bytes", str(asset.size).encode()))
         if use_gzip:
             headers.append((b"content-encoding", b"gzip"))
         await send({"type": "http.response.start", "status": 200, "headers": headers})

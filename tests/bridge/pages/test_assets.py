@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import json
+import tracemalloc
 from collections.abc import MutableMapping
 from pathlib import Path
 from typing import Any
@@ -176,6 +177,20 @@ async def test_the_gz_file_beside_the_built_one_is_used(assets: Assets, runtime:
     packed = await get(assets, path, accept_encoding="gzip")
     assert packed.body == (runtime / "pyodide" / "pyodide.asm.wasm.gz").read_bytes()
     assert packed.headers["content-type"] == "application/wasm"
+
+
+async def test_a_compressed_file_is_not_also_kept_plain(runtime: Path, app: Path) -> None:
+    wasm, plain = runtime / "pyodide" / "pyodide.asm.wasm", bytes(range(256)) * 40_000
+    wasm.write_bytes(plain)
+    wasm.with_name(wasm.name + ".gz").write_bytes(gzip.compress(plain))
+    tracemalloc.start()
+    try:
+        assets = Assets(runtime_dir=runtime, bundle=make_bundle(app))
+        kept, _ = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert kept < len(plain) / 2
+    assert (await get(assets, "/ftweb/runtime/abc123/pyodide/pyodide.asm.wasm")).body == plain
 
 
 async def test_only_gzip_is_used_and_only_if_accepted(assets: Assets) -> None:
