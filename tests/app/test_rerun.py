@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import subprocess
 import sys
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -220,15 +222,38 @@ async def reason_for_a_forged(kind: str) -> str:
     return found.reason
 
 
+HANGING = ["hang", "litter", "search", "retry", "shrug", "tidy", "delegate", "persist"]
+
+WITH_A_WATCHER = """
+import asyncio, sys
+from ftweb.app.host import rerun, time_limit
+from tests.app.test_rerun import findings, log_of, reason_for_a_forged
+
+async def main():
+    time_limit.start_watcher()
+    assert await findings(await log_of("draw", "count")) == []
+    assert not any(map(sys.monitoring.get_tool, range(3, 6))), "an honest handler was slowed"
+    rerun.RERUN_SECONDS = 0.3
+    for kind in sys.argv[1:]:
+        assert "does not return" in await reason_for_a_forged(kind), kind
+        assert sys.monitoring.get_events(time_limit._tool()) == 0
+
+asyncio.run(main())
+"""
+
+
+def test_with_a_watcher_only_handlers_that_hang_are_monitored() -> None:
+    command = [sys.executable, "-c", WITH_A_WATCHER, *HANGING]
+    subprocess.run(command, cwd=Path(__file__).parents[2], check=True, timeout=120)
+
+
 @pytest.fixture
 def short_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(rerun, "RERUN_SECONDS", 0.5)
 
 
 @pytest.mark.usefixtures("short_limit")
-@pytest.mark.parametrize(
-    "kind", ["hang", "litter", "search", "retry", "shrug", "tidy", "delegate", "persist"]
-)
+@pytest.mark.parametrize("kind", HANGING)
 async def test_a_handler_that_hangs_is_ended_and_undone(kind: str) -> None:
     assert "does not return" in await reason_for_a_forged(kind)
     (tool,) = (one for one in range(6) if sys.monitoring.get_tool(one) == "ftweb time limit")

@@ -5,13 +5,15 @@ call and each turn of a loop, through ``sys.monitoring``. A trace function would
 removes it once it raises, and a bare ``except`` or a finalizer may swallow what it raised.
 
 A caller with a better clock, in another thread, says itself when the time is up. Until then the
-handler runs at full speed (:mod:`ftweb.testing.stopwatch`).
+handler runs at full speed (:mod:`ftweb.testing.stopwatch`). :func:`start_watcher` does the same for
+all limits of a process.
 """
 
 from __future__ import annotations
 
 import math
 import sys
+import threading
 import time
 from contextvars import ContextVar
 from functools import cache
@@ -29,10 +31,19 @@ _GRACE_SECONDS: Final = 0.5
 """Such a call gets this much more time. So does what follows an interruption: clean-up, and the
 event loop's callbacks."""
 
+_WATCH_SECONDS: Final = 0.1
+
 _LIMIT: Final[ContextVar[TimeLimit | None]] = ContextVar("ftweb_time_limit", default=None)
 
 _running: Final[set[TimeLimit]] = set()
 """Asynchronous handlers may overlap, and monitoring has one switch for the whole process."""
+
+_watched: Final[set[TimeLimit]] = set()
+"""The limits whose runs have begun, and which the watcher arms at their last moment."""
+
+_watching: Final = threading.Event()
+_lock: Final = threading.Lock()
+"""Keeps the watcher from arming a limit whose run has just ended."""
 
 
 class TooLong(BaseException):
@@ -58,7 +69,10 @@ class TimeLimit:
         self._blamed.clear()
         self.place = ""
         _LIMIT.set(self)
-        if self._seconds < math.inf:
+        if _watching.is_set():
+            with _lock:
+                _watched.add(self)
+        elif self._seconds < math.inf:
             self._arm()
 
     def expire(self) -> None:
@@ -74,6 +88,8 @@ class TimeLimit:
     def end(self) -> None:
         """Stop timing. Raise TooLong if the run was interrupted, even if that was caught."""
         _LIMIT.set(None)
+        with _lock:
+            _watched.discard(self)
         if _running == {self}:
             sys.monitoring.set_events(_tool(), 0)
         _running.discard(self)
@@ -93,6 +109,25 @@ class TimeLimit:
             self._blamed.update(caller.f_code for caller, _ in walk_stack(frame))
             self._grace_ends = now + _GRACE_SECONDS
             raise TooLong
+
+
+def start_watcher() -> None:
+    """Let all handlers of this process run at full speed until their time is nearly up.
+
+    Reading the clock at each call makes a handler twice as slow. This starts a thread that never
+    ends, so it is for a process of ftweb's own that does not fork.
+    """
+    threading.Thread(target=_watch, name="time limit", daemon=True).start()
+    _watching.set()
+
+
+def _watch() -> None:
+    while True:
+        time.sleep(_WATCH_SECONDS)
+        with _lock:
+            for limit in _watched:
+                if time.monotonic() >= limit._last_moment - _WATCH_SECONDS:
+                    limit._arm()
 
 
 def place_of(top: FrameType) -> str:

@@ -23,6 +23,7 @@ from typing import Final
 
 import msgspec
 
+from ftweb.app.host.time_limit import start_watcher
 from ftweb.audit.auditor import Auditor
 from ftweb.audit.jobs import Applied, AuditRound, Report, Resume
 from ftweb.audit.ledger import Ledger, SignedResults
@@ -117,6 +118,7 @@ def check_saved_log(orders: AuditorOrders, saved: Saved, folder: Path) -> Ledger
 
 def _answer(folder: Path, messages: Iterator[bytes]) -> Iterator[bytes]:
     orders = msgspec.json.decode(next(messages, b""), type=AuditorOrders)
+    start_watcher()  # first, since the app's threads are held back
     with closing(Repeater()) as repeater, asyncio.Runner() as runner:
         auditor, saved = _make_auditor(orders, folder, repeater), b""
         if sys.platform != "win32":
