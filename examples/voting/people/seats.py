@@ -132,7 +132,10 @@ def free_deleted_seats(state: State) -> None:
 
 def fetch_parked_ballot(state: State, student_id: str, device_id: str, poll_id: str) -> None:
     """Move a student's parked ballot in one poll to the device that is about to replace it."""
-    roll, poll = get_roll(state), state["polls"][poll_id]
+    poll = state["polls"][poll_id]
+    if PARKED not in "".join(poll["_of"]):  # every vote comes here, and a loop would slow a hall
+        return
+    roll = get_roll(state)
     for key in [one for one in poll["_of"] if one[0] == PARKED]:
         owners, seat = copy_owners(roll, parked=True), roll["_seats"].get(key)
         if owners.get(key, seat and seat["student"]) == owners.get(device_id, student_id):
