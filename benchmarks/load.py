@@ -6,8 +6,8 @@ does. They give their names, and answer each question at a random moment of the 
 counts from that moment, so it includes any delay of this script. Afterwards each question must have
 exactly the ballots that were cast, and the lesson the verdict "checked".
 
-A vote's processor time is what a part uses from the first vote until all are shown and checked, divided
-by the votes. Each figure is the median over the questions. The bridge's memory is its peak.
+A vote's processor time is what a part uses from the first vote until all are shown and checked,
+divided by the votes. Each figure is the median over the questions. The bridge's memory is its peak.
 
 With ``--tabs`` that many pages join too, a dozen with Pyodide. They show every change and vote in
 the same second. All share this machine, whereas a real class has a processor for each.

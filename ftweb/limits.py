@@ -384,6 +384,10 @@ CHANGES_KEPT_BYTES: Final = 128 * 1024
 """State changes kept for lagging clients; a client further behind gets the whole state. A longer
 patch would be as large as most states, and slower for a phone to apply."""
 
+BURST_BYTES_PER_CLIENT: Final = 1024
+"""Further changes kept for each client until the next are sent. A vote takes about half of it, so a
+hall that votes at once needs no whole states."""
+
 EARLIER_CHANGES: Final = 500
 """State changes that a standby keeps for the guests that it would have as host. Its log holds as
 many anyway."""
@@ -415,6 +419,14 @@ REQUESTS_TRACKED: Final = 16 * CONNECTIONS
 """Unanswered requests that a bridge tracks to find those that kill hosts: 16 for each of a thousand
 clients. The oldest is forgotten first."""
 
+CROWD: Final = 100
+"""With more clients than this, a relay does for many at once what it would do for each: it sends
+requests in rounds, and a linked bridge counts heads only ``STATUS_PER_SECOND`` times a second."""
+
+ROUND_SECONDS: Final = 0.02
+"""How far apart those rounds are. That is less than a Wi-Fi adds, and gives a hall of 500 one batch
+for ten votes."""
+
 CHANGES_PER_SECOND: Final = 20
 """State frames a second to one client. More cannot be seen; replies never wait for it."""
 
@@ -427,6 +439,13 @@ CHANGES_IN_ALL_PER_SECOND: Final = 2_000
 thousand small frames a second, and the votes share the air with them. Up to 100 clients get
 ``CHANGES_PER_SECOND`` each; a lecture hall of 500 sees four changes a second, each with all votes
 since the last."""
+
+CHANGES_SHARE: Final = 0.025
+"""How much of its time a relay spends on a crowd's changes, counting how late their turn came. On a
+slow or busy machine they come less often, and votes do not queue behind them."""
+
+CHANGES_LATE_SECONDS: Final = 1.0
+"""The longest pause that this may cause."""
 
 RESYNC_SECONDS: Final = 1.0
 """Minimum interval between whole states sent at a client's request. Honest clients rarely ask."""

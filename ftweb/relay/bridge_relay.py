@@ -19,7 +19,6 @@ import asyncio
 import dataclasses
 import logging
 from collections.abc import Callable, Mapping, Sequence
-from typing import Final
 
 import msgspec
 
@@ -29,7 +28,7 @@ from ftweb.app.api.server import HTTP_VIEW
 from ftweb.app.host.provenance import ProofVerifier
 from ftweb.epochs import Summary
 from ftweb.errors import FrameError
-from ftweb.limits import DEVICE_CHARS, ID_CHARS, LINK_DEVICES, STATUS_PER_SECOND
+from ftweb.limits import CROWD, DEVICE_CHARS, ID_CHARS, LINK_DEVICES, STATUS_PER_SECOND
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import Startup
@@ -56,10 +55,6 @@ from ftweb.replica.checker import OBJECTION
 from ftweb.replica.replica import Replica
 
 _log = logging.getLogger(__name__)
-
-CROWD: Final = 100
-"""Counting heads takes time in proportion to all clients. So above this many at a linked bridge,
-and always with many bridges, it is done STATUS_PER_SECOND times a second. Losses do not wait."""
 
 
 class BridgeRelay(Relay, LinkListener):
@@ -222,6 +217,7 @@ class BridgeRelay(Relay, LinkListener):
     def _came_or_went(self, connection: RelayConnection) -> None:
         if (connection.leaving or connection.out) and not connection.presenter:
             self.goodbyes += connection.device_id not in self._registry.devices
+        # Counting heads takes time in proportion to all clients. Losses do not wait for it.
         crowd = self.links.many or (self.links.routes.size > 1 and len(self._registry) > CROWD)
         if crowd and connection.node is None:
             self._count_alarm.set_if_idle(1 / STATUS_PER_SECOND)

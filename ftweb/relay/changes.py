@@ -1,6 +1,7 @@
 """Keeps a state's recent changes, so that a client that is behind needs no whole state.
 
-- A relay keeps up to CHANGES_KEPT_BYTES of them, encoded as clients see them.
+- A relay keeps up to CHANGES_KEPT_BYTES of them, encoded as clients see them, and a crowd's burst
+  until it is sent.
 - A tab has no relay until its first guest comes. Until then it only keeps references to the changes
   (:class:`EarlierChanges`), and the relay encodes as many as its guests lack. Aliases would need
   the state of that time, so a presenter who lacks a change from before the first one came gets the
@@ -47,17 +48,21 @@ class Changes:
 
     def __init__(self, entries: list[_Entry]) -> None:
         self._entries = entries
-        self._seen = _latest(entries)
+        self._seen = {place: seen for place, seen in enumerate(_latest(entries)) if seen}
         self._hiding = [place for place, entry in enumerate(entries) if entry.patch is not None]
         self._of: defaultdict[str, list[int]] = defaultdict(list)
         for place in self._hiding:
             for device_id in entries[place].owners:
                 self._of[device_id].append(place)
-        self.regrouped = {device_id for entry in entries for device_id in entry.regrouped}
-        self.seen = _patch(self._seen)
+        self._regrouped = {device_id for entry in entries for device_id in entry.regrouped}
+        self.seen = _patch(self._seen.values())
         """The public patch."""
         self.frames: dict[int, Prepared] = {}
         """Frames with the public patch, by the index that a client holds."""
+
+    def can_update(self, device_id: str) -> bool:
+        """Whether a device is to get these changes, rather than the whole state."""
+        return device_id not in self._regrouped and len(self.seen) <= CHANGES_KEPT_BYTES
 
     def own(self, device_id: str, groups: view.Names, *, presenter: bool) -> bytes | None:
         """The patch for a presenter or a device; None if it is the public one.
@@ -74,7 +79,7 @@ class Changes:
             patch = entry.expanded if presenter and entry.expanded is not None else entry.patch
             patch = patch or []
             seen[place] = _encode(view.see_patch(patch, device_id, groups, presenter=presenter))
-        return _patch(seen)
+        return _patch(seen[place] for place in sorted(seen))
 
 
 def _latest(entries: list[_Entry]) -> list[bytes]:
@@ -145,8 +150,12 @@ class ChangeLog:
         """Follow the aliases from now on. Finding them takes a walk through the whole state."""
         self._aliases = self._aliases or aliases.Tracker(self._machine.state)
 
-    def add(self, change: Changed) -> int:
-        """Add the change that the machine has just applied, and return its size in bytes."""
+    def add(self, change: Changed, *, burst_bytes: int = 0) -> int:
+        """Add the change that the machine has just applied, and return its size in bytes.
+
+        Args:
+            burst_bytes: how much more than usual may be kept, until the next :meth:`trim`.
+        """
         patch = _simplify(change.patch)
         whole, expanded = _is_whole(patch), patch
         if self._aliases is None:
@@ -159,12 +168,19 @@ class ChangeLog:
         self._entries.append(entry)
         self._bytes += entry.size
         # A patch that replaces everything is no smaller than the shared state frame.
-        while self._entries and (whole or self._bytes > CHANGES_KEPT_BYTES):
+        self._trim_to(-1 if whole else CHANGES_KEPT_BYTES + burst_bytes)
+        self.head = change.index
+        return entry.size
+
+    def trim(self) -> None:
+        """Drop what was kept only for a burst."""
+        self._trim_to(CHANGES_KEPT_BYTES)
+
+    def _trim_to(self, size: int) -> None:
+        while self._entries and self._bytes > size:
             oldest = self._entries.popleft()
             self._bytes -= oldest.size
             self.base, self._earlier = oldest.index, []
-        self.head = change.index
-        return entry.size
 
     def reach_back(self, index: int, *, presenter: bool) -> bool:
         """Encode the earlier changes after an index. Return whether all from there on are kept."""

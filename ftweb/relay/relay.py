@@ -48,6 +48,7 @@ from ftweb.relay.notices import Board
 from ftweb.relay.presence import PresenceWatch
 from ftweb.relay.reach import Reach
 from ftweb.relay.requests import Requests
+from ftweb.relay.rounds import Rounds
 from ftweb.relay.stream import Stream
 from ftweb.replica.interface import Listener, NodeStatus
 from ftweb.replica.replica import Replica
@@ -96,7 +97,10 @@ class Relay(Listener):
             frames_per_second=frames_per_second,
         )
         self.reach = Reach(replica=replica, registry=registry, links=links)
-        self._requests = Requests(stream=self._stream, replica=replica, reach=self.reach)
+        self._rounds = Rounds(self.reach, registry, loop)
+        self._requests = Requests(
+            stream=self._stream, replica=replica, reach=self.reach, rounds=self._rounds
+        )
         self.inflight = self._requests.inflight
         self._directory = NodeDirectory(
             info=info, replica=replica, registry=registry, routes=self.reach.routes, loop=loop
@@ -144,6 +148,7 @@ class Relay(Listener):
         self._directory_alarm.cancel()
         self._deadline_alarm.cancel()
         self._stream.close()
+        self._rounds.close()
         self._presence.close()
         self._live.close()
         self._nodes.losses.close()

@@ -1,8 +1,8 @@
 """Passes requests from clients to the host.
 
 1. A request goes to the host that the relay's replica knows, with its sender's proof. A bridge
-   checks that; a tab cannot, and passes it on. Nothing is queued: without a host the request is
-   dropped, and clients repeat whatever gets no answer.
+   checks that; a tab cannot, and passes it on. A crowd's go in rounds (:mod:`ftweb.relay.rounds`).
+   Without a host the request is dropped, and clients repeat whatever gets no answer.
 2. If the replica already has the reply, it is sent at once.
 3. While a client's requests from another epoch are replayed (:mod:`ftweb.rejoin.replay`), its
    newer ones wait.
@@ -27,6 +27,7 @@ from ftweb.protocol import codec, frames
 from ftweb.relay.connection import RelayConnection
 from ftweb.relay.inflight import InFlight, Key
 from ftweb.relay.reach import Reach
+from ftweb.relay.rounds import Rounds
 from ftweb.relay.stream import Stream
 from ftweb.replica.replica import Replica
 
@@ -59,7 +60,8 @@ class HeldRequests:
 class Requests:
     """Forwards requests to the host, or answers them from the replica."""
 
-    def __init__(self, *, stream: Stream, replica: Replica, reach: Reach) -> None:
+    def __init__(self, *, stream: Stream, replica: Replica, reach: Reach, rounds: Rounds) -> None:
+        self._rounds = rounds
         self._stream = stream
         self._replica = replica
         self._reach = reach
@@ -155,8 +157,7 @@ class Requests:
     def on_replied(self, replied: Replied) -> None:
         """Stop tracking a request whose reply was applied."""
         released = self.inflight.on_replied((replied.client_id, replied.session, replied.serial))
-        host = self._reach.host()
-        if released is not None and host is not None:
+        if released is not None and (host := self._reach.host()) is not None:
             self._send(host, released)
 
     def answered_in_snapshot(self) -> list[Replied]:
@@ -165,7 +166,7 @@ class Requests:
         return [replied for replied in replies if replied is not None]
 
     def _send(self, host: str, forward: frames.Forward) -> None:
-        self._reach.send(host, codec.encode(forward))
+        self._rounds.send(host, codec.encode(forward), is_alone=len(self.inflight) <= 1)
 
     def _frame(
         self, connection: RelayConnection, request: frames.Request | None = None

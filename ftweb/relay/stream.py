@@ -4,8 +4,8 @@
   exception (:mod:`ftweb.relay.early`).
 - Replies and messages are sent at once. The first change is too, and later ones are combined, at
   most CHANGES_PER_SECOND times a second. With many clients they come less often, so that all frames
-  together stay below CHANGES_IN_ALL_PER_SECOND. A count that a hundred votes have raised is sent
-  once. A tab sends fewer (GUEST_FRAMES_PER_SECOND).
+  together stay below CHANGES_IN_ALL_PER_SECOND, and take only CHANGES_SHARE of the time. A count
+  that a hundred votes have raised is sent once. A tab sends fewer (GUEST_FRAMES_PER_SECOND).
 - A change is encoded once for all clients with the same state, which usually means the whole class:
   500 clients cost one encoding and 500 writes. Only presenters, and devices whose own part has
   changed, get frames of their own: no client is sent what is hidden from it
@@ -47,9 +47,13 @@ from ftweb.alarm import Alarm
 from ftweb.app import Changed, ChangedReply, Effect, Machine, Replied, Sent, SessionOpened
 from ftweb.app.state import view
 from ftweb.limits import (
+    BURST_BYTES_PER_CLIENT,
     CHANGES_IN_ALL_PER_SECOND,
     CHANGES_KEPT_BYTES,
+    CHANGES_LATE_SECONDS,
     CHANGES_PER_SECOND,
+    CHANGES_SHARE,
+    CROWD,
     FEW_BRIDGES,
     HEAD_COUNT_SECONDS,
     HEAD_COUNTS_PER_SECOND,
@@ -116,8 +120,10 @@ class Stream:
         self._messages: deque[_Message] = deque()
         self._message_bytes = 0
         self._first_seen: OrderedDict[str, int] = OrderedDict()
-        self._flush_alarm = Alarm(loop, self._flush)
+        self._flush_alarm = Alarm(loop, self._flush_when_due)
         self._flushed_at = float("-inf")
+        self._flush_seconds = 0.0
+        """How long after it was due the last flush ended."""
         self._hidden_alarm = Alarm(loop, lambda: self._flush(hidden_too=True))
         self._held_bytes = 0
         """The size of the patches since hidden pages were last sent theirs."""
@@ -164,7 +170,8 @@ class Stream:
         for effect in effects:
             match effect:
                 case Changed():
-                    self._held_bytes += self._changes.add(effect)
+                    burst = len(self._registry) * BURST_BYTES_PER_CLIENT
+                    self._held_bytes += self._changes.add(effect, burst_bytes=burst)
                     self._state_frame = None
                     self._want_flush()
                 case Sent():
@@ -312,7 +319,14 @@ class Stream:
         if not self._flush_alarm.is_set:
             in_all = min(CHANGES_IN_ALL_PER_SECOND, self._frames_per_second)
             pause = max(1 / CHANGES_PER_SECOND, len(self._registry) / in_all)
+            if len(self._registry) > CROWD:
+                pause = max(pause, min(self._flush_seconds / CHANGES_SHARE, CHANGES_LATE_SECONDS))
             self._flush_alarm.set(self._flushed_at + pause - self._loop.time())
+
+    def _flush_when_due(self) -> None:
+        due = self._flush_alarm.due
+        self._flush()
+        self._flush_seconds = self._loop.time() - due
 
     def _flush(self, *, hidden_too: bool = False) -> None:
         self._flush_alarm.cancel()
@@ -330,6 +344,7 @@ class Stream:
                 self._hidden_alarm.set_if_idle(HIDDEN_SECONDS)
             elif not self._catch_up(connection, news):
                 behind = True
+        self._changes.trim()
         if behind:
             self._want_flush()
 
@@ -346,7 +361,7 @@ class Stream:
         frame: Prepared | None
         if base <= seen < head and seen not in news:
             news[seen] = self._changes.list_after(seen)
-        if seen in news and connection.device_id not in news[seen].regrouped:
+        if seen in news and news[seen].can_update(connection.device_id):
             frame = self._change(connection, news[seen])
         elif self._withheld:
             return True

@@ -24,10 +24,11 @@ class Rig:
             replica=cast(
                 Any, SimpleNamespace(machine=self.machine, status=SimpleNamespace(epoch=3, term=5))
             ),
-            reach=cast(Any, SimpleNamespace(host=lambda: self.hosts, send=self.send)),
+            reach=cast(Any, SimpleNamespace(host=lambda: self.hosts)),
+            rounds=cast(Any, SimpleNamespace(send=self.send)),
         )
 
-    def send(self, to: str, text: str) -> None:
+    def send(self, to: str, text: str, *, is_alone: bool) -> None:
         self.sent.append((to, cast(frames.Forward, codec.decode(text))))
 
 

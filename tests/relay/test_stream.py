@@ -37,7 +37,7 @@ class Loop:
 
     def call_later(self, wait: float, ring: Callable[[], None], *args: object) -> mock.Mock:
         assert self.ring is None
-        self.ring = ring
+        self.ring, self.wait = ring, wait
         return mock.Mock()
 
 

@@ -35,6 +35,14 @@ def test_no_schedule_shows_a_violation(schedules: int) -> None:
     assert rare == set(), "each is to happen 1,000 times in 100,000 schedules"
 
 
+def test_no_schedule_shows_a_violation_if_every_class_counts_as_a_crowd(monkeypatch) -> None:
+    monkeypatch.setattr("ftweb.relay.rounds.CROWD", 0)
+    monkeypatch.setattr("ftweb.relay.stream.CROWD", 0)
+    summary = run_many(range(301, 321))
+    assert [str(found.violation) for found in summary.violations] == []
+    assert summary.with_host_change > 0
+
+
 def test_requests_are_linearizable_while_hosts_change() -> None:
     """A sample for ``make test``. Each schedule ends with a check of its history."""
     summary = run_many(range(201, 205))
