@@ -28,9 +28,9 @@ from tests.lan.lan import Lan
 OPTIONS = ["Iron", "Tin", "Lead", "Zinc"]
 
 COUNT_CASTS = """
-def cast_and_count(poll, device_id, choice, cast=ballots.cast):
+def cast_and_count(poll, *ballot, cast=ballots.cast):
     poll["_casts"] = poll.get("_casts", 0) + 1
-    cast(poll, device_id, choice)
+    cast(poll, *ballot)
 
 ballots.cast = cast_and_count
 """
