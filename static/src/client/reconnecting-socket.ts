@@ -159,10 +159,10 @@ export class ReconnectingSocket {
     this.#dial("start");
   }
 
-  /** Dial again because there is a new target. The current socket stays until another opens. */
+  /** Dial again because a tab hosts. The current socket stays until another opens. */
   redial(): void {
     const joining = this.#socket !== undefined && !this.connected;
-    if (this.#running && !joining && !this.#busy) this.#dial("lost");
+    if (this.#running && !joining && !this.#busy) this.#dial("hosted");
   }
 
   /** Switch to a socket that is already open. */

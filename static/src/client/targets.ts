@@ -18,7 +18,8 @@
  * - A page keeps to its own scheme. Browsers allow no plain socket from an HTTPS page, and a page on
  *   the LAN may have no internet.
  * - Extra targets are a fallback, so they come after all bridges. They are left
- *   out as long as the bridge may only be silent because this phone roams.
+ *   out as long as the bridge may only be silent because this phone roams. They come first once
+ *   the only bridge has failed and a tab hosts. That tab refuses guests if it still has the bridge.
  */
 
 import type { Clock } from "../clock";
@@ -57,6 +58,8 @@ export type DialReason =
   | "silent"
   /** It has been silent for longer than a phone takes to roam. */
   | "gone"
+  /** A tab hosts, and the relay is lost or does not answer. */
+  | "hosted"
   /** The bridge asked us to go elsewhere. */
   | "move"
   /** A whole round has failed. */
@@ -183,9 +186,10 @@ export class BridgeTargets implements Targets {
     const bridges = [...new Set(origins)].map(
       (origin) => new Origin(origin, this.open, (name) => this.#attempt(name)),
     );
-    return elsewhere && (reason === "lost" || reason === "gone")
-      ? [...fallbacks, ...bridges]
-      : [...bridges, ...fallbacks];
+    const tabsFirst = elsewhere
+      ? ["lost", "gone", "hosted"].includes(reason)
+      : reason === "hosted" && !this.severalBridges;
+    return tabsFirst ? [...fallbacks, ...bridges] : [...bridges, ...fallbacks];
   }
 
   #attempt(origin: string): number {

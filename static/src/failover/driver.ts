@@ -144,6 +144,7 @@ export class Failover {
       status: this.status,
       silentFor: socket.silentFor,
       overdueFor: rest.silentFor,
+      unansweredFor: socket.unansweredFor,
       host: relayChannels.host,
       epoch: node.epoch,
       term: status.facts.node?.term ?? 0,

@@ -25,6 +25,7 @@ import {
   LATE_MS,
   MEETING_MS,
   PROBE_MS,
+  SUSPECT_MS,
   TICK_MS,
   YIELD_MS,
 } from "../timing";
@@ -43,6 +44,8 @@ export interface View {
   /** Milliseconds since its last frame, and how many of them a frame was due. */
   readonly silentFor: number;
   readonly overdueFor: number;
+  /** For how many of them a ping has been unanswered. */
+  readonly unansweredFor: number;
   /** The best tab that hosts, which may be this one. */
   readonly host: (Host & { readonly own: boolean }) | undefined;
   /** The epoch of this tab's node; 0 if it has none. */
@@ -57,7 +60,7 @@ export interface View {
 }
 
 export type Action =
-  /** Try all relays, the bridges first. */
+  /** Try all relays, since a tab hosts. */
   | "redial"
   | "dial host"
   | "dial bridges"
@@ -164,6 +167,9 @@ const unknownHost: Reason = ({ host, status }) =>
   host !== undefined &&
   (host.epoch !== status?.epoch || host.term > status.term) &&
   `${host.epoch} ${host.term}`;
+/** A page that waits for a reply has pinged long before the members have elected a host. */
+const unknownHostAndNoPong: Reason = (view, memory) =>
+  view.unansweredFor >= SUSPECT_MS && unknownHost(view, memory);
 const recentlyLost: Reason = ({ now }, { since }) => now - since < KNOCKING_MS;
 const always: Reason = () => true;
 const severalBridges: Reason = (view) => view.severalBridges;
@@ -200,6 +206,7 @@ const SEARCH: Rule = { action: "search", reason: always, after: TICK_MS, every: 
 const AT_BRIDGE: readonly Rule[] = [
   { action: "ping",                  reason: unknownHost },
   { action: "redial",                reason: unknownHost,    after: PROBE_MS },
+  { action: "redial",                reason: unknownHostAndNoPong },
 ];
 
 // prettier-ignore

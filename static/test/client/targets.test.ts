@@ -168,8 +168,11 @@ test("tabs are tried after all bridges, unless a tab was just lost", () => {
   assert.deepEqual(names("lost", home), [HOME, B.urls[0], "tab n7"]);
   assert.deepEqual(names("silent", home), [B.urls[0], HOME], "this phone may only roam");
   assert.deepEqual(names("gone", home), [B.urls[0], HOME, "tab n7"]);
+  assert.deepEqual(names("hosted", home), [HOME, B.urls[0], "tab n7"]);
   bridges.setList([A]);
   assert.deepEqual([bridges.several, bridges.severalBridges], [true, false]);
+  assert.deepEqual(names("lost", home), [HOME, "tab n7"]);
+  assert.deepEqual(names("hosted", home), ["tab n7", HOME], "the only bridge has had its turn");
   bridges.setList([A, B]);
   bridges.welcomedAt(way, "n7");
   assert.equal(names("lost", way)[0], "tab n7");

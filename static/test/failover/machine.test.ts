@@ -18,6 +18,7 @@ import {
   KNOCKING_MS,
   MEETING_MS,
   PROBE_MS,
+  SUSPECT_MS,
   TICK_MS,
   YIELD_MS,
 } from "../../src/timing";
@@ -54,6 +55,7 @@ class Page {
     via: undefined,
     silentFor: 0,
     overdueFor: 0,
+    unansweredFor: 0,
     host: undefined,
     epoch: 5,
     term: 1,
@@ -149,6 +151,13 @@ test("a tab's claim to host takes a page only from a bridge that does not answer
     const silentFor = answers ? now - 2 : now + 50;
     assert.deepEqual(page.see({ now, silentFor }), answers ? [] : ["redial"]);
   }
+});
+
+test("a page whose ping is long unanswered goes to a new host without a further wait", () => {
+  const page = new Page(BRIDGE);
+  const silent = { silentFor: SUSPECT_MS, unansweredFor: SUSPECT_MS };
+  assert.deepEqual(page.see({ ...silent, host: host("a", 5, STATUS.term) }), []);
+  assert.deepEqual(page.see({ host: host("b", 5, STATUS.term + 1) }), ["ping", "redial"]);
 });
 
 // --- without one ---------------------------------------------------------------------------------
