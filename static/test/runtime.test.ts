@@ -359,6 +359,29 @@ test("a node that rests is woken by a request that meets with silence", async (t
   await until(() => kinds.includes("wake"), "the call");
 });
 
+test("the loss of the bridge is told only to a node that has an epoch", async (t) => {
+  for (const epoch of [0, 1]) {
+    const kinds: unknown[] = [];
+    const say = (message: object): void =>
+      worker.onmessage?.({ data: JSON.stringify(message) } as never);
+    const worker: NodeWorker = {
+      onmessage: null,
+      onerror: null,
+      postMessage: (text) => kinds.push((JSON.parse(text) as { kind: unknown }).kind),
+      terminate: () => undefined,
+    };
+    const { bridge, page, runtime } = await joined(t, { spawnNode: () => worker });
+    runtime.handlePageMessage({ kind: "painted" });
+    await until(() => kinds.includes("start"), "the worker");
+    say({ kind: "up", nodeId: "n" });
+    say({ kind: "status", role: "observer", epoch, term: 0, hosting: false, quorum: false });
+    await bridge.stop();
+    await until(() => page.status?.bridge === null, "the loss");
+    const told = kinds.filter((kind) => kind === "linked" || kind === "frame");
+    assert.deepEqual(told, epoch === 0 ? [] : ["linked", "frame"]);
+  }
+});
+
 test("a node that ended while the bridge was down is reported later", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
   runtime.handlePageMessage({ kind: "painted" });
@@ -626,5 +649,6 @@ test("the server's clock reaches the page before the welcome, and a node that st
   assert.deepEqual(first, { kind: "clock", ahead: 60_000 });
   runtime.handlePageMessage({ kind: "painted" });
   await peer.expect("node_up");
-  assert.ok(heard.includes('{"kind":"clock","ahead":60000}'));
+  peer.say({ type: "enter", epoch: 1 });
+  await until(() => heard.includes('{"kind":"clock","ahead":60000}'), "the node's clock");
 });

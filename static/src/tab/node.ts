@@ -16,6 +16,8 @@
  * - If a reconnect leads to another bundle or another server, the worker is replaced.
  * - It never starts where the presenter has not let this device in. One that is up when the
  *   presenter removes the device keeps running until the bridge says that it has been replaced.
+ * - A node without an epoch gets its settings only with its next other message. So the Python of a
+ *   standby that was never a member stays asleep while its page loses the bridge.
  * - A member can *resign*: its `node_down` goes out at once, without waiting for Python, and none
  *   of its later frames does. The worker keeps its log, and comes up again as a new node.
  */
@@ -102,6 +104,9 @@ const BUNDLE_NONCE = "bundle";
 /** As in ftweb/protocol/frames.py. */
 const ERROR_CHARS = 2000;
 
+/** Messages of which only the last counts, and on which a node without an epoch does not act. */
+const SETTINGS: ReadonlySet<NetToNode["kind"]> = new Set(["bridge", "clock", "linked"]);
+
 const UNSUPPORTED =
   "This browser is too old or too locked down to host. It takes part without hosting.";
 
@@ -148,6 +153,7 @@ export class NodeSupervisor {
   private position: FinalPosition | undefined;
   /** The last {@link NodeSupervisor.claim} sent to the bridge, as JSON. */
   private claimed = "";
+  private readonly unsentSettings = new Map<NetToNode["kind"], NetToNode>();
   private copied: (text: string) => void = nothing;
   private readonly guests = new GuestQueue((text) => this.worker?.postMessage(text));
   private readonly watchdog: Watchdog;
@@ -431,7 +437,17 @@ export class NodeSupervisor {
   }
 
   private post(message: NetToNode): void {
+    if (this.epoch === 0 && SETTINGS.has(message.kind)) {
+      this.unsentSettings.set(message.kind, message);
+      return;
+    }
+    this.postSettings();
     this.worker?.postMessage(JSON.stringify(message));
+  }
+
+  private postSettings(): void {
+    for (const one of this.unsentSettings.values()) this.worker?.postMessage(JSON.stringify(one));
+    this.unsentSettings.clear();
   }
 
   private handleWorkerMessage(text: string): void {
@@ -502,17 +518,21 @@ export class NodeSupervisor {
         if (!this.resigned) this.positionChanged(message.left);
         break;
       case "status":
-        if (this.resigned) break;
-        this.status = message;
-        if (message.role !== "leader") this.heartbeats.forgetFrames();
-        this.events.changed({ nodeId: this.nodeId, node: message });
-        this.announceIfChanged();
+        if (!this.resigned) this.handleStatus(message);
         break;
       case "failed":
         if (message.stage === "browser") this.giveUpForGood(message.message);
         else this.workerFailed(`${message.stage}: ${message.message}`, message.stage === "app");
         break;
     }
+  }
+
+  private handleStatus(status: NodeStatus): void {
+    this.status = status;
+    if (this.epoch > 0) this.postSettings();
+    if (status.role !== "leader") this.heartbeats.forgetFrames();
+    this.events.changed({ nodeId: this.nodeId, node: status });
+    this.announceIfChanged();
   }
 
   private positionChanged(position: FinalPosition): void {
@@ -600,6 +620,7 @@ export class NodeSupervisor {
     this.position = undefined;
     this.handingIn = this.resigned = false;
     this.recalled = [];
+    this.unsentSettings.clear();
     this.guests.clear();
     if (worker === undefined) return;
     worker.onmessage = worker.onerror = null;

@@ -446,6 +446,7 @@ export class Standby {
   /** Report a lost node, unless a bridge is there: it reports losses sooner. */
   private reportLostNode(nodeId: string): void {
     if (!this.failover.paths.withoutBridge) return;
+    if (this.supervisor.epoch === 0) return; // its Python knows no node, and need not be woken
     this.supervisor.deliverFrame(JSON.stringify({ type: "lost", node_id: nodeId }));
   }
 }

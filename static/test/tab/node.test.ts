@@ -159,11 +159,11 @@ test("the worker gets absolute URLs", () => {
   last().say({ kind: "up", nodeId: "n1" });
   supervisor.disconnect();
   supervisor.connect(WELCOME, "http://192.0.2.8:9000");
-  const elsewhere = { kind: "bridge", httpUrl: "ws://192.0.2.8:9000/ftweb/http" };
-  assert.deepEqual(last().heard.at(-1), elsewhere);
   last().say({ kind: "challenged", nonce: "n" });
-  const proven = { kind: "access", ...access("http://192.0.2.8:9000", "n") };
-  assert.deepEqual(last().heard.at(-1), proven);
+  assert.deepEqual(last().heard.slice(-2), [
+    { kind: "bridge", httpUrl: "ws://192.0.2.8:9000/ftweb/http" },
+    { kind: "access", ...access("http://192.0.2.8:9000", "n") },
+  ]);
 });
 
 test("it is announced when it is up, and again on every new socket", () => {
@@ -755,9 +755,30 @@ test("a node is told the server's clock when it is up, and each change", () => {
   supervisor.setClock(5000);
   assert.deepEqual(told(), []);
   last().say({ kind: "up", nodeId: "n1" });
+  const rest = { leaderId: "n2", successors: [], hosting: false, quorum: true, left: [] };
+  last().say({ kind: "status", role: "learner", epoch: 3, term: 4, ...rest });
   supervisor.setClock(0);
   assert.deepEqual(told(), [
     { kind: "clock", ahead: 5000 },
     { kind: "clock", ahead: 0 },
+  ]);
+});
+
+test("a node without an epoch hears nothing of a lost bridge, until a frame comes for it", () => {
+  const { supervisor, last } = up();
+  supervisor.postIfUp({ kind: "linked", bridge: true });
+  supervisor.disconnect();
+  supervisor.postIfUp({ kind: "linked", bridge: false });
+  supervisor.connect(WELCOME, "tab c2");
+  supervisor.setClock(7);
+  assert.deepEqual(last().heard.slice(1), []);
+  supervisor.deliverFrame("first");
+  supervisor.deliverFrame("second");
+  assert.deepEqual(last().heard.slice(1), [
+    { kind: "linked", bridge: false },
+    { kind: "bridge", httpUrl: "ws://192.0.2.7:8765/ftweb/http" },
+    { kind: "clock", ahead: 7 },
+    { kind: "frame", text: "first" },
+    { kind: "frame", text: "second" },
   ]);
 });
