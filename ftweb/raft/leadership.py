@@ -11,12 +11,15 @@
 - A change of voters makes the group depend on those that remain. If one of them had died
   unnoticed, neither this change nor any other might be committed. So the leader calls the roll
   first, and relies only on nodes that answer.
+- A leader that no bridge answers takes no new tab in its first ``settle``, as long as it has
+  ENOUGH_TABS. A whole class is moving to it, and a newcomer's copy of the state would hold that up.
 - Shunned nodes that are still listed are probed once per election timeout.
 """
 
 from __future__ import annotations
 
 from collections import deque
+from typing import Final
 
 import msgspec
 
@@ -29,14 +32,27 @@ from ftweb.raft.rest import Rest
 from ftweb.raft.speed import Speed
 from ftweb.raft.state import RaftState
 from ftweb.raft.transfer import LeadershipTransfer, better_host
-from ftweb.raft.types import Configuration, EntryKind, Index, Milliseconds, NodeId
+from ftweb.raft.types import (
+    Configuration,
+    EntryKind,
+    Index,
+    Milliseconds,
+    NodeId,
+    NodeKind,
+    PeerInfo,
+)
 from ftweb.raft.upkeep import Situation, next_configuration
+
+ENOUGH_TABS: Final = 4
+"""Three voters, and one that can replace any of them at once."""
 
 
 class Leadership:
     """The duties of a leader, for as long as this node leads in this term."""
 
     __slots__ = (
+        "_began",
+        "_first_members",
         "_presence",
         "_present",
         "_probe_at",
@@ -54,6 +70,9 @@ class Leadership:
     def __init__(self, state: RaftState, presence: PeerPresence) -> None:
         self._state = state
         self._presence = presence
+        self._began = state.now
+        self._first_members = state.configuration.members
+        """They have the log, so one that was dropped meanwhile costs little to take back."""
         self.replication = Replication(state)
         self.rest = Rest(state, presence, self.replication)
         self._speed = Speed(state, presence)
@@ -200,7 +219,7 @@ class Leadership:
         situation = Situation(
             configuration=old,
             leader=state.node_id,
-            infos=presence.infos,
+            infos=self._list_eligible(dead),
             dead=frozenset(dead),
             shunned=frozenset(presence.shunned),
             caught_up=frozenset(caught_up | {state.node_id}),
@@ -214,6 +233,17 @@ class Leadership:
             self.change(new)
         else:
             self._change_voters(situation)
+
+    def _list_eligible(self, dead: set[NodeId]) -> dict[NodeId, PeerInfo]:
+        """Return the nodes of the directory that may be members now."""
+        state, infos = self._state, self._presence.infos
+        if state.now - self._began >= state.settings.settle:
+            return infos
+        bridges = {node for node, info in infos.items() if info.kind is NodeKind.BRIDGE}
+        tabs = (infos.keys() & {*state.configuration.members, *self._first_members}) - bridges
+        if len(tabs - dead) < ENOUGH_TABS or any(map(self.replication.is_answering, bridges)):
+            return infos
+        return {node: info for node, info in infos.items() if node in tabs or node in bridges}
 
     def _next_configuration(self, situation: Situation) -> Configuration | None:
         """A cached :func:`next_configuration`."""

@@ -70,6 +70,39 @@ def test_a_lost_member_keeps_its_place_for_the_grace_period(classroom: Cluster) 
     assert len(voters(classroom)) == 3
 
 
+def _lose_with_observer(classroom: Cluster, *lost: str) -> None:
+    """Add a fifth tab s and an observer o, and lose these nodes. Wait until they are dropped."""
+    for node in ("s", "o"):
+        classroom.add(node)
+        classroom.info(node, node)
+        classroom.directory()
+        classroom.advance(400.0)
+    assert members(classroom) == {"b", "t", "p", "q", "r", "s"}
+    for node in lost:
+        classroom.crash(node)
+    for node in lost:
+        classroom.lost(node)
+    classroom.advance(2 * SETTINGS.lost_grace)
+
+
+def test_a_new_leader_without_a_bridge_takes_a_new_tab_only_later(classroom: Cluster) -> None:
+    _lose_with_observer(classroom, "b", "t")
+    assert members(classroom) == {"p", "q", "r", "s"}
+    assert classroom.node("o").last_index == 0
+    classroom.advance(SETTINGS.settle)
+    assert voters(classroom) == {"p", "q", "r", "s", "o"}
+
+
+def test_a_new_leader_with_a_bridge_takes_a_new_tab_at_once(classroom: Cluster) -> None:
+    _lose_with_observer(classroom, "t")
+    assert "o" in members(classroom)
+
+
+def test_a_new_leader_without_a_spare_takes_a_new_tab_at_once(classroom: Cluster) -> None:
+    _lose_with_observer(classroom, "b", "t", "s")
+    assert "o" in members(classroom)
+
+
 def test_a_member_that_returns_within_the_grace_period_stays(classroom: Cluster) -> None:
     classroom.lost("q")
     classroom.advance(300.0)
