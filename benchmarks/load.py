@@ -278,8 +278,12 @@ if __name__ == "__main__":
     parser.add_argument("--clients", type=int, default=500)
     parser.add_argument("--tabs", type=int, default=0, help="pages that vote as well")
     parser.add_argument("--questions", type=int, default=5)
+    parser.add_argument("--one-core", action="store_true", help="imitate a slow laptop")
     parser.add_argument("--app", type=Path, default=VOTING, help="another release's voting app")
+    asked = parser.parse_args()
+    if asked.one_core:
+        os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])  # children inherit it
     raise_client_capacity()
     gc.disable()  # collecting among thousands of clients would be timed as their wait
-    found = asyncio.run(measure(parser.parse_args()))
+    found = asyncio.run(measure(asked))
     finish(found, ok=not found["page_problems"])
