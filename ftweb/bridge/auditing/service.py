@@ -38,7 +38,7 @@ from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.data.checked import LEDGER_SECONDS
 from ftweb.bridge.data.settled import mark_as_settled_work
-from ftweb.bridge.ledger.auditor_process import AuditorOrders, AuditorProcess
+from ftweb.bridge.ledger.auditor_process import JOB_SECONDS, AuditorOrders, AuditorProcess
 from ftweb.bridge.ledger.storage import load_ledger, save_ledger
 from ftweb.bridge.maintenance.upgrade import save_upgrade_copy
 from ftweb.bridge.member import Member
@@ -64,9 +64,6 @@ BUSY_RATE: Final = 50
 """Rounds wait while more entries than this come in a second, but at most for BUSY_SECONDS."""
 
 BUSY_SECONDS: Final = 10.0
-
-JOB_SECONDS: Final = 600.0
-"""A job may be a whole lesson's entries, on a laptop that has no time to spare."""
 
 VERDICT_SECONDS: Final = 10.0
 """How long a page waits for the auditor."""

@@ -3,12 +3,13 @@
 There the app's code can neither hold up a vote nor harm the bridge, and it gets only the processor
 time that the class leaves. The child reads :class:`AuditorOrders` and then jobs from its standard
 input, and answers each on its standard output, after it has saved the ledger. It ends with its
-input.
+input, or when a job is overdue: stuck in the app's code, it would outlive a bridge that was killed.
 """
 
 from __future__ import annotations
 
 import asyncio
+import faulthandler
 import io
 import os
 import subprocess
@@ -37,6 +38,9 @@ from ftweb.raft import EntryKind
 from ftweb.replica.storage import Saved
 from ftweb.tab.patches import apply_patches
 
+JOB_SECONDS: Final = 600.0
+"""A job may be a whole lesson's entries, on a laptop that has no time to spare."""
+
 _NICENESS: Final = 15
 """It gets 3 % of a core that others want."""
 
@@ -53,6 +57,7 @@ class AuditorOrders(msgspec.Struct, frozen=True, kw_only=True):
     presenter_token: str
     ledger: Ledger
     """What to begin with if none is saved."""
+    job_seconds: float = JOB_SECONDS
 
 
 class _AuditorRequest(msgspec.Struct, frozen=True):
@@ -119,11 +124,15 @@ def check_saved_log(orders: AuditorOrders, saved: Saved, folder: Path) -> Ledger
 def _answer(folder: Path, messages: Iterator[bytes]) -> Iterator[bytes]:
     orders = msgspec.json.decode(next(messages, b""), type=AuditorOrders)
     start_watcher()  # first, since the app's threads are held back
+    # Unlike a thread, this timer also runs while compiled code hangs.
+    set_deadline = partial(faulthandler.dump_traceback_later, orders.job_seconds, exit=True)
+    set_deadline()
     with closing(Repeater()) as repeater, asyncio.Runner() as runner:
         auditor, saved = _make_auditor(orders, folder, repeater), b""
         if sys.platform != "win32":
             os.nice(_NICENESS)
         for message in messages:
+            set_deadline()
             request = msgspec.json.decode(message, type=_AuditorRequest)
             report = runner.run(auditor.run(request.job))
             if (encoded := msgspec.json.encode(report.ledger)) != saved:
@@ -131,6 +140,7 @@ def _answer(folder: Path, messages: Iterator[bytes]) -> Iterator[bytes]:
             difference = report.ledger.difference
             if difference and difference.signed and not request.with_signed:
                 difference.signed = SignedResults(state=None, agenda=None)
+            faulthandler.cancel_dump_traceback_later()
             yield msgspec.json.encode(report)
 
 
