@@ -9,8 +9,8 @@ does so in two cases:
   some bridge has started since.
 
 A tab may lie, so it never makes the bridge give up more than REMNANT_CHANGES changes of its own. A
-copy that is not taken is set aside instead (:mod:`.saver`), unless a journal has its work. A page
-that may have such a copy joins only after it has offered it.
+copy that is not taken is set aside instead (:mod:`.saver`), unless its work will be replayed. A
+page that may have such a copy joins only after it has offered it.
 
 The bridge does not collect if it has just been restarted amid its own class, which it rejoins. Nor
 does it once another bridge has linked, which is a better source than a tab, or with active
@@ -65,6 +65,7 @@ class CatchUp(ReplicaCollector):
         self._is_old = (
             self._is_restored or 0 < self._work_at_start.at / 1000 < time.time() - SETTLE_SECONDS
         )
+        self._is_plain_restart = noted is None and not self._is_old
         is_amid_class = type(member.relay.life.phase) is Listening and noted is None
         self._may_lack_class = self._is_old or (self._work_at_start.at > 0 and not is_amid_class)
         self._offer_deadlines: dict[str, float] = {}
@@ -118,8 +119,25 @@ class CatchUp(ReplicaCollector):
 
     def on_unused(self, offer: ReplicaOffer) -> None:
         mine, theirs = self._member.relay.life.summary(), offer.copy.summary
-        if mine.epoch != theirs.epoch and stake(theirs, mine) > Stake.JOURNAL:
+        if mine.epoch == theirs.epoch or self._will_be_recalled(offer.copy):
+            return
+        if stake(theirs, mine) > Stake.JOURNAL:
             self.saver.add(offer, own_work(theirs, mine))
+
+    def _will_be_recalled(self, copy: TabCopy) -> bool:
+        """Return whether a copy only continues the log at which this bridge has just stopped.
+
+        The log of a host that was the only voter does so. Its tab hands in the further requests
+        when it joins (:mod:`ftweb.rejoin.recall`), but nothing that it has archived or trimmed.
+        """
+        saved = copy.saved
+        fork = self._member.relay.life.summary().fork_from(saved.epoch)
+        if fork is None or fork.work != self._work_at_start or not self._is_plain_restart:
+            return False
+        is_trimmed = saved.snapshot is not None and saved.snapshot.last_index > fork.index
+        has_archived = copy.machine.lineage.work.finished.position > fork.work.position
+        is_ignored = saved.epoch in read_ignored_epochs(self._config.data_dir)
+        return not (is_trimmed or has_archived or is_ignored)
 
     def must_wait(self, device_id: str, hello: frames.Hello) -> bool:
         """Return whether a client must be turned away for now, and try again later.

@@ -170,6 +170,21 @@ async def test_the_class_is_saved_before_a_phone_joins_a_laptop_with_much_work(
         assert count_in(home) == 4001
 
 
+@pytest.mark.parametrize("later, set_aside", [(0, []), (1, [21])])
+async def test_a_log_that_continues_where_the_laptop_was_killed_is_no_other_class(
+    config, tmp_path, later, set_aside
+):
+    killed = tmp_path / "killed"
+    async with running(config, config.data_dir) as bridge:
+        tab = await lesson(bridge, 1)
+        shutil.copytree(config.data_dir, killed)
+        await tab.request({"add": 20})
+    await prepare(config, killed, later)
+    async with running(config, killed) as bridge:
+        assert await offer(tab, bridge.origin) == 204
+        assert counts_set_aside(killed) == set_aside
+
+
 async def test_work_from_before_the_start_is_not_replayed_in_part(
     config, tab_of_today, home, caplog
 ):
