@@ -110,8 +110,8 @@ def test_rows_name_their_releases_if_these_differ(evaluation: ModuleType, tmp_pa
         evaluation.save_run(part, run, tmp_path)
         return evaluation.measures_table("costs", tmp_path).splitlines()
 
-    assert save_and_draw("load", "1.0")[2:] == ["| a |", "| b |"]
-    head, rule, *rows = save_and_draw("idle", "1.2")
+    assert save_and_draw("idle", "1.0")[2:] == ["| a |", "| b |"]
+    head, rule, *rows = save_and_draw("term", "1.2")
     assert head.endswith("| command | release |")
     assert rule.count("|") == head.count("|")
     assert rows == ["| a | 1.0 |", "| b | 1.0 |", "| a | 1.2 |", "| b | 1.2 |"]

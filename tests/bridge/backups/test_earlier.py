@@ -1,7 +1,7 @@
 """A presenter's page reads what its laptop has set aside."""
 
 import json
-import time
+from datetime import UTC, datetime
 
 import msgspec
 
@@ -37,7 +37,8 @@ async def test_set_aside_and_replaced_data_are_read_and_stay_as_they_are(
     async with running(install("school")) as bridge, BackupReader(bridge) as reader:
         replaced, aside = listed = await reader.ask("list")
         assert [school.data_dir / one["id"] for one in listed] == folders
-        assert 0 <= time.time() - replaced["made"] < 600
+        # The folder is named by the real clock, which the test's clock may lag behind.
+        assert 0 <= datetime.now(UTC).timestamp() - replaced["made"] < 600
         assert (aside["made"], "notice" in replaced) == (1_700_000_000, False)
         for one in listed:
             backup = await reader.open_set_aside(one["id"])
