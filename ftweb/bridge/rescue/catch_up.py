@@ -33,7 +33,7 @@ from ftweb.bridge.finding.collector import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.member import Member
 from ftweb.bridge.rescue.histories import ignore_epochs, read_ignored_epochs
 from ftweb.bridge.rescue.saver import ClassSaver
-from ftweb.epochs import Work, WorkMark
+from ftweb.epochs import Work, WorkMark, common_ancestor
 from ftweb.limits import REMNANT_CHANGES, SETTLE_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.genesis import apply_log
@@ -128,16 +128,19 @@ class CatchUp(ReplicaCollector):
         """Return whether a copy only continues the log at which this bridge has just stopped.
 
         The log of a host that was the only voter does so. Its tab hands in the further requests
-        when it joins (:mod:`ftweb.rejoin.recall`), but nothing that it has archived or trimmed.
+        when it joins (:mod:`ftweb.rejoin.recall`): from its log, or from its journal if the tabs
+        have begun an epoch since. It does not hand in what it has archived.
         """
-        saved = copy.saved
-        fork = self._member.relay.life.summary().fork_from(saved.epoch)
+        mine, saved, lineage = self._member.relay.life.summary(), copy.saved, copy.machine.lineage
+        fork = mine.fork_from(common_ancestor(mine, copy.summary))
         if fork is None or fork.work != self._work_at_start or not self._is_plain_restart:
             return False
-        is_trimmed = saved.snapshot is not None and saved.snapshot.last_index > fork.index
-        has_archived = copy.machine.lineage.work.finished.position > fork.work.position
-        is_ignored = saved.epoch in read_ignored_epochs(self._config.data_dir)
-        return not (is_trimmed or has_archived or is_ignored)
+        has_archived = lineage.work.finished.position > fork.work.position
+        if has_archived or saved.epoch in read_ignored_epochs(self._config.data_dir):
+            return False
+        if saved.epoch == fork.epoch:
+            return saved.snapshot is None or saved.snapshot.last_index <= fork.index
+        return any(0 < request.at <= fork.work.at for request in lineage.journal[:1])
 
     def must_wait(self, device_id: str, hello: frames.Hello) -> bool:
         """Return whether a client must be turned away for now, and try again later.

@@ -13,10 +13,13 @@ from ftweb.bridge.backups.set_aside import read_set_aside_records
 from ftweb.bridge.base.config import load_identity, new_identity
 from ftweb.bridge.rescue import catch_up, saver
 from ftweb.bridge.rescue.histories import read_history
+from ftweb.epochs import next_epoch
 from ftweb.errors import StorageError
 from ftweb.protocol import frames
 from ftweb.protocol.whereabouts import PROOF_PATH, AddressProver
+from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from ftweb.rejoin.set_aside import OwnWork
+from ftweb.rejoin.tab_copy import write_copy
 from tests.bridge import test_archivist as voting
 from tests.bridge.conftest import PATIENCE, eventually
 from tests.bridge.finding.phones import copy_of, http, offer
@@ -170,9 +173,18 @@ async def test_the_class_is_saved_before_a_phone_joins_a_laptop_with_much_work(
         assert count_in(home) == 4001
 
 
+def copy_of_next_epoch(tab):
+    """Return what a tab has once it has begun an epoch without the bridge."""
+    replica, machine = tab.replica, tab.replica.machine
+    app = AppIdentity(guid=machine.guid, name=machine.name, bundle="", initial_state=None)
+    saved, epoch = replica._storage.load(), next_epoch(replica.epoch, 0)
+    return write_copy(build_epoch(saved, app, epoch=epoch, node_id=tab.node_id, at=None))
+
+
+@pytest.mark.parametrize("make_copy", [copy_of, copy_of_next_epoch])
 @pytest.mark.parametrize("later, set_aside", [(0, []), (1, [21])])
 async def test_a_log_that_continues_where_the_laptop_was_killed_is_no_other_class(
-    config, tmp_path, later, set_aside
+    config, tmp_path, make_copy, later, set_aside
 ):
     killed = tmp_path / "killed"
     async with running(config, config.data_dir) as bridge:
@@ -181,7 +193,7 @@ async def test_a_log_that_continues_where_the_laptop_was_killed_is_no_other_clas
         await tab.request({"add": 20})
     await prepare(config, killed, later)
     async with running(config, killed) as bridge:
-        assert await offer(tab, bridge.origin) == 204
+        assert await offer(tab, bridge.origin, copy=make_copy(tab)) == 204
         assert counts_set_aside(killed) == set_aside
 
 
