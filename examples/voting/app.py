@@ -62,8 +62,8 @@ def vote(
         poll = begin_vote(state, source, poll_id, run)
         if source.replayed and run and server.accepted_at() < server.time():  # scripts name no run
             corrections.check_unmoved(state, poll_id, server.accepted_at())
+        rounds.note_vote(poll, server.accepted_at(), is_change=source.device_id in poll["_of"])
         ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice), unfinished)
-        rounds.note_vote(poll, server.accepted_at())
         tell_soon(poll_id, poll)
         if "first" in poll and poll["voters"] == 1:
             scores.publish(state)  # the question's points wait for this round's reveal

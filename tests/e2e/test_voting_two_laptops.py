@@ -279,7 +279,7 @@ async def add_after_restore(home, backup, path):
     await expect(home.get("archive")).to_have_text("Archive (1)")
 
     notice = home.get("set-aside-notice")
-    await expect(notice).to_contain_text("own work was set aside")
+    await expect(notice).to_contain_text("Work was set aside")
     await check_page(home.teacher, "set-aside", PROJECTOR)
     await home.press("to-present")
     await expect(notice).to_have_count(0)

@@ -98,9 +98,9 @@ def prepare_opening(rounds: Rounds, poll_id: str) -> None:
             poll["practice"] = True
 
 
-def note_vote(poll: Round, at: float) -> None:
-    """Remember when the latest vote was cast, so that no late one replaces a newer ballot."""
-    step = 0 if "commitment" in poll else NOTED_SECONDS
+def note_vote(poll: Round, at: float, *, is_change: bool = False) -> None:
+    """Remember when the latest vote was cast, so that no older ballot replaces a newer one."""
+    step = 0 if is_change or "commitment" in poll else NOTED_SECONDS
     if "_voted_at" not in poll or at > poll["_voted_at"] + step:
         poll["_voted_at"] = at
     if "_opened_after_reveal" in poll:

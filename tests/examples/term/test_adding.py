@@ -233,6 +233,23 @@ def test_last_years_class_of_the_same_name_stays_apart(home, other):
     assert home.list_offers(other) == []
 
 
+@pytest.mark.parametrize("first, second", [(0, 1), (1, 0)])
+@pytest.mark.parametrize("is_quiz", [True, False])
+def test_an_answer_that_was_changed_after_the_copy_counts(home, restore, first, second, is_quiz):
+    lesson_id = home.prepare("Cells", questions=[])
+    asked = home.add_question(lesson_id, "One", **({} if is_quiz else {"key": None}))
+    run = home.begin("9a", lesson_id, ["Ada"])
+    home.ask(asked, {"Ada": first})
+    older = restore(home)
+    older.end()
+    home.room.wait(5)
+    home.tap(home.desks["Ada"], "vote", poll_id=asked, choice=str(second))
+    assert older.add(home) is None
+    home.end()
+    assert home.list_offers(older) == []
+    assert list(older.read(run)["polls"][asked]["_of"].values()) == [str(second)]
+
+
 def test_a_class_that_went_on_on_both_laptops_has_the_answers_of_both(home, restore):
     lesson_id = home.prepare("Cells", questions=["One", "Two", "Three"])
     one, two, three = get_order(home, lesson_id)

@@ -942,7 +942,7 @@ kind: rating
   addOpenAgain: "Öffne es unter „Ergebnisse“ noch einmal, um fortzufahren. Nichts kommt doppelt hinzu.",
   addInterrupted: "Das Hinzufügen wurde unterbrochen: {}.",
   setAsideOn: "Beiseitegelegt am {}",
-  setAsideNotice: "Die eigene Arbeit dieses Laptops wurde am {} beiseitegelegt.",
+  setAsideNotice: "Auf diesem Laptop wurde am {} Arbeit beiseitegelegt.",
   setAsideSee: "Ansehen, was sich hinzufügen lässt",
   setAsideStays: "Es bleibt unter „Ergebnisse“ zu finden.",
   backup_not_local: "Eine Sicherung enthält deine Schlüssel und geht deshalb nicht durchs WLAN. Füge sie am Laptop selbst hinzu, auf der Seite, die ftweb dort öffnet.",

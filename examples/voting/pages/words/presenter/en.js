@@ -872,7 +872,7 @@ kind: rating
   addOpenAgain: "Open it again under Results to go on. Nothing is added twice.",
   addInterrupted: "Adding was interrupted: {}.",
   setAsideOn: "Work set aside on {}",
-  setAsideNotice: "This laptop’s own work was set aside on {}.",
+  setAsideNotice: "Work was set aside on this laptop on {}.",
   setAsideSee: "See what can be added",
   setAsideStays: "It stays listed under Results.",
   backup_not_local: "A backup holds your keys, so it does not cross the Wi-Fi. Add it on the laptop itself, on the page that ftweb opens there.",

@@ -942,7 +942,7 @@ kind: rating
   addOpenAgain: "Ábrelo de nuevo en Resultados para continuar. Nada se añade dos veces.",
   addInterrupted: "Se interrumpió al añadir: {}.",
   setAsideOn: "Trabajo apartado el {}",
-  setAsideNotice: "El trabajo propio de este portátil se apartó el {}.",
+  setAsideNotice: "En este portátil se apartó trabajo el {}.",
   setAsideSee: "Ver qué se puede añadir",
   setAsideStays: "Seguirá en Resultados.",
   backup_not_local: "La copia contiene tus claves, así que no pasa por el wifi. Añádela en el propio portátil, en la página que ftweb abre allí.",

@@ -943,7 +943,7 @@ kind: rating
   addOpenAgain: "Rouvrez-le sous Résultats pour continuer. Rien n’est ajouté deux fois.",
   addInterrupted: "L’ajout a été interrompu : {}.",
   setAsideOn: "Travail mis de côté le {}",
-  setAsideNotice: "Le travail propre à cet ordinateur a été mis de côté le {}.",
+  setAsideNotice: "Du travail a été mis de côté sur cet ordinateur le {}.",
   setAsideSee: "Voir ce qui peut être ajouté",
   setAsideStays: "Il reste accessible sous Résultats.",
   backup_not_local: "Une sauvegarde contient vos clés et ne passe donc pas par le Wi-Fi. Ajoutez-la sur l’ordinateur même, dans la page que ftweb y ouvre.",
