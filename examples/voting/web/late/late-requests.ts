@@ -5,7 +5,7 @@ import type { SetAsideRequest } from "/ftweb/backups.js";
 import type { SavedPoll } from "../rules/ballots";
 
 /** A poll with the times that those of requests are compared with. */
-export type DatedPoll = SavedPoll & { _voted_at?: number; _closed_at?: number };
+export type DatedPoll = SavedPoll & { _closed_at?: number };
 
 /** A request that was confirmed to its sender, but that the laptop's data lacks. */
 export interface LateRequest {

@@ -8,11 +8,10 @@ import { AMENDMENT_KINDS } from "../model/amendments";
 import { copyJson } from "../model/copy";
 import { normalizeName } from "../rules/roll";
 import { canShareBallots } from "../classes/column-sharing";
-import { addBallot } from "../rules/ballots";
+import { type SavedPoll, addBallot } from "../rules/ballots";
 import { MARKING_SETTINGS } from "../rules/generated";
 import { pickSettings } from "../rules/settings";
 import type { RunDocument } from "../formats/collection";
-import type { DatedPoll } from "../late/late-requests";
 import { toCanonicalJson } from "./ids";
 import { translateStudents } from "./translate-run";
 
@@ -38,7 +37,7 @@ function measureProgress(run: ArchivedRun): (number | string)[] {
     polls.length,
     polls.reduce((all, { _of = {} }) => all + Object.keys(_of).length, 0),
     // Ballots have no times, so only this tells in which copy an answer was changed.
-    Math.max(0, ...polls.map(({ _voted_at = 0 }: DatedPoll) => _voted_at)),
+    Math.max(0, ...polls.map(({ _voted_at = 0 }: SavedPoll) => _voted_at)),
     polls.filter(({ right }) => right).length,
     Number(!roll._partial),
     toCanonicalJson(listBallots(run)),

@@ -20,6 +20,7 @@ import { cleanText } from "./questions";
 const UNFINISHED = "unfinished";
 
 export type SavedPoll = Poll & {
+  _voted_at?: number;
   _approved?: string[];
   _held?: Record<string, true | typeof UNFINISHED>;
 };
