@@ -82,7 +82,7 @@ def withdraw_vote(source: Source, poll_id: str, run: str | None = None) -> None:
         poll = begin_vote(state, source, poll_id, run)
         if source.device_id in poll["_of"]:
             withdraw_ballot(poll, source.device_id)
-            rounds.note_vote(poll, server.accepted_at())
+            rounds.note_vote(poll, server.accepted_at(), is_change=True)
             tell_soon(poll_id, poll)
             if "first" in poll or "_opened_after_reveal" in poll:
                 scores.publish(state)

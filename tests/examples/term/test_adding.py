@@ -250,6 +250,20 @@ def test_an_answer_that_was_changed_after_the_copy_counts(home, restore, first, 
     assert list(older.read(run)["polls"][asked]["_of"].values()) == [str(second)]
 
 
+def test_an_older_backup_with_more_answers_undoes_no_change(home):
+    lesson_id = home.prepare("Cells")
+    (asked,) = get_order(home, lesson_id)
+    home.begin("9a", lesson_id, ["Ada", "Ben"])
+    home.ask(asked, {"Ada": 1, "Ben": 1})
+    older = home.back_up()
+    home.room.wait(5)
+    home.tap(home.desks["Ada"], "vote", poll_id=asked, choice="0")
+    home.tap(home.desks["Ben"], "withdraw_vote", poll_id=asked)
+    home.end()
+    assert home.add(older) is None
+    assert home.list_marks("9a")["Ada"] == [1]
+
+
 def test_a_class_that_went_on_on_both_laptops_has_the_answers_of_both(home, restore):
     lesson_id = home.prepare("Cells", questions=["One", "Two", "Three"])
     one, two, three = get_order(home, lesson_id)

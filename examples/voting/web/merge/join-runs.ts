@@ -35,9 +35,9 @@ function measureProgress(run: ArchivedRun): (number | string)[] {
   return [
     roll._sitting ?? 0,
     polls.length,
-    polls.reduce((all, { _of = {} }) => all + Object.keys(_of).length, 0),
     // Ballots have no times, so only this tells in which copy an answer was changed.
     Math.max(0, ...polls.map(({ _voted_at = 0 }: SavedPoll) => _voted_at)),
+    polls.reduce((all, { _of = {} }) => all + Object.keys(_of).length, 0),
     polls.filter(({ right }) => right).length,
     Number(!roll._partial),
     toCanonicalJson(listBallots(run)),
