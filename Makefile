@@ -59,11 +59,11 @@ release: ## Run test-release, then put both of these, the source archive, licenc
 	@sh scripts/setup standalone
 	@sh scripts/release
 
-bench: ## Run our own measures and redraw docs/evaluation.md (PARTS="…": only these)
+bench: ## Run our own measures and redraw docs/reference/evaluation.md (PARTS="…": only these)
 	@sh scripts/setup more
 	@sh scripts/bench $(PARTS)
 
-evaluation: ## Repeat the papers' experiments and redraw docs/evaluation.md (PARTS="…": only these)
+evaluation: ## Repeat the papers' experiments and redraw docs/reference/evaluation.md (PARTS="…": only these)
 	@sh scripts/setup more
 	@.venv/bin/python benchmarks/evaluation.py $(PARTS)
 

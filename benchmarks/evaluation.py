@@ -1,6 +1,6 @@
-"""Runs the experiments whose figures docs/evaluation.md shows, and draws them into that page.
+"""Runs the experiments whose figures docs/reference/evaluation.md shows, and draws them into that page.
 
-Each part is a benchmark of its own, whose results are saved in docs/evaluation/data/. The page
+Each part is a benchmark of its own, whose results are saved in docs/reference/evaluation/data/. The page
 shows the latest good run, names its release, and says so if the latest run failed. If an experiment
 has two good runs on the same commit, the page shows a range where they differ by a fifth or more.
 """
@@ -33,8 +33,8 @@ BENCH = tuple(part for part in MEASURES if part not in LONG_PARTS)
 ALL_PARTS = (*MEASURES, *EXPERIMENTS)
 
 CHANGELOG = ROOT / "CHANGELOG.md"
-PAGE = ROOT / "docs" / "evaluation.md"
-PLOTS = ROOT / "docs" / "evaluation"
+PAGE = ROOT / "docs" / "reference/evaluation.md"
+PLOTS = PAGE.with_suffix("")
 DATA = PLOTS / "data"
 PLACE = re.compile(r"(<!-- figure: (\w+)\.(\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
 

@@ -13,7 +13,7 @@
     ├── AppLoadError              the app cannot be imported or is not an app
     └── ConnectError              a client could not reach or join a server
 
-Codes are part of the protocol: ``docs/errors.md`` lists them all and a test compares the two. An
+Codes are part of the protocol: ``docs/reference/errors.md`` lists them all and a test compares the two. An
 app may use any code in a :class:`Refusal`, also one of these; it is passed on unchanged.
 """
 

@@ -1,4 +1,4 @@
-"""Write docs/cli.md from the commands and their options; ``--check`` only compares."""
+"""Write docs/reference/cli.md from the commands and their options; ``--check`` only compares."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import click
 
 from ftweb.cli.commands import cli
 
-PAGE = Path(__file__).parent.parent / "docs" / "cli.md"
+PAGE = Path(__file__).parent.parent / "docs" / "reference/cli.md"
 
 HEAD = """# Command line
 

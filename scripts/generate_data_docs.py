@@ -1,4 +1,4 @@
-"""Writes the table of a data directory's files into docs/data.md.
+"""Writes the table of a data directory's files into docs/reference/data-directory.md.
 
 python scripts/generate_data_docs.py
 """
@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ftweb.bridge.base.layout import LAYOUT, InBackup, OnRestore, Row
 
-PAGE = Path(__file__).parents[1] / "docs" / "data.md"
+PAGE = Path(__file__).parents[1] / "docs" / "reference/data-directory.md"
 
 HEAD = """\
 | file | what it holds | in a backup | at a restore | set aside | deleted |

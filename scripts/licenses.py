@@ -1,4 +1,4 @@
-"""Collects the licences of what a build contains (docs/versions.md).
+"""Collects the licences of what a build contains (docs/reference/versions.md).
 
 The lists come from the builds themselves, so a new dependency needs no entry here. A package
 without a licence file stops the build. Texts that packages lack are kept in static/licenses:

@@ -11,7 +11,7 @@ import pytest
 from ftweb import errors
 from ftweb.errors import CODES, FtwebError, Refusal
 
-DOCS = Path(__file__).parent.parent / "docs" / "errors.md"
+DOCS = Path(__file__).parent.parent / "docs" / "reference/errors.md"
 CLASSES = [
     cls
     for _, cls in inspect.getmembers(errors, inspect.isclass)

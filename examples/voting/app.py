@@ -8,7 +8,7 @@
 5. Polls and names belong to one *run* of a lesson. Finished runs leave the state (``runs.py``).
 6. No input is trusted. A bad request is refused with a code and a sentence, and changes nothing.
 
-ftweb's docs/voting-api.md lists the messages.
+ftweb's docs/reference/voting-api.md lists the messages.
 """
 
 from __future__ import annotations

@@ -17,7 +17,7 @@ import msgspec
 type Verdict = Literal["checked", "pending", "earlier", "missed", "failed", "mended", "differing"]
 
 VERDICTS: Final[tuple[Verdict, ...]] = get_args(Verdict.__value__)
-"""From best to worst. ``docs/checking.md`` explains them."""
+"""From best to worst. ``docs/reference/checking.md`` explains them."""
 
 OPEN_TO_OTHERS: Final = frozenset({"missed", "failed", "differing"})
 """The verdicts that another bridge may know better."""

@@ -3,7 +3,7 @@
 Raft stops without a majority of the voters. ftweb then goes on in a new *epoch*, which starts from
 one replica (:mod:`ftweb.epochs`). If the old group went on too, there are two *branches*. When they
 meet, one survives, and the other's requests are *replayed*: they run through the app's handlers
-again. ``docs/epochs.md`` tells the story. Read ``life`` first, which drives the rest.
+again. ``docs/internals/epochs.md`` tells the story. Read ``life`` first, which drives the rest.
 
 Beginning an epoch::
 

@@ -106,7 +106,7 @@ class Disputes(Arbiter):
             if key in self._disputed and not error.is_apps_fault:
                 _log.error(
                     "That request is refused: its handler seems not to be repeatable. Use "
-                    "server.time() and server.random, and sort sets (docs/strategies.md)."
+                    "server.time() and server.random, and sort sets (docs/reference/strategies.md)."
                 )
             if key in self._disputed or error.is_apps_fault:
                 if isinstance(command, commands.Run):

@@ -1,4 +1,4 @@
-/** The tables in docs/javascript-api.md must match the code. */
+/** The tables in docs/reference/javascript-api.md must match the code. */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { NOTHING_KNOWN, toStatus } from "../src/client/status";
 
 declare const FTWEB_ROOT: string;
 
-const docs = readFileSync(`${FTWEB_ROOT}/docs/javascript-api.md`, "utf8");
+const docs = readFileSync(`${FTWEB_ROOT}/docs/reference/javascript-api.md`, "utf8");
 
 /** The first column of the table that begins with this heading. */
 function table(heading: string): string[] {
@@ -76,7 +76,7 @@ test("every export of kit.js is documented", () => {
 
 test("every export of files.js is documented", () => {
   const names = exportsOf("files");
-  const text = readFileSync(`${FTWEB_ROOT}/docs/files.md`, "utf8");
+  const text = readFileSync(`${FTWEB_ROOT}/docs/apps/files.md`, "utf8");
   assert.ok(names.length >= 7);
   for (const name of names) assert.match(text, new RegExp(`^\\| \`${name}\\b`, "m"), name);
   const messages = readFileSync(`${FTWEB_ROOT}/static/src/files/messages.ts`, "utf8");

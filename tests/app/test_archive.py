@@ -162,7 +162,7 @@ def test_what_waits_in_an_earlier_snapshot_is_archived_only_if_1_1_saved_it(rele
 
 
 def test_the_example_in_the_docs(tmp_path):
-    (tmp_path / "app.py").write_text(blocks("docs/archive.md", "python")[0])
+    (tmp_path / "app.py").write_text(blocks("docs/apps/archive.md", "python")[0])
     with play(tmp_path) as room:
         ada = room.join("ada")
         ada.send({"type": "answer", "text": "Paris"})

@@ -16,8 +16,8 @@ from ftweb.errors import RequestError
 from ftweb.testing import play
 
 ROOT = Path(__file__).parent.parent.parent
-GUIDE = (ROOT / "docs" / "writing-apps.md").read_text(encoding="utf-8")
-TESTING = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
+GUIDE = (ROOT / "docs" / "apps/handlers.md").read_text(encoding="utf-8")
+TESTING = (ROOT / "docs" / "apps/testing.md").read_text(encoding="utf-8")
 BLOCKS = re.findall(r"^```python\n(.*?)^```$", GUIDE + TESTING, re.MULTILINE | re.DOTALL)
 
 

@@ -422,7 +422,7 @@ async def test_each_kind_of_lie_about_jobs_is_found(kind, lie, reason):
 
 
 def test_the_guides_apps_do_what_it_says():
-    guide = (Path(__file__).parents[2] / "docs" / "jobs.md").read_text(encoding="utf-8")
+    guide = (Path(__file__).parents[2] / "docs" / "apps/jobs.md").read_text(encoding="utf-8")
     modules = [{} for _ in range(3)]
     for code, module in zip(
         re.findall(r"```python\n(.*?)```", guide, re.DOTALL), modules, strict=True

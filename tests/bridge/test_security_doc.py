@@ -1,4 +1,4 @@
-"""docs/security.md matches the code."""
+"""docs/reference/security.md matches the code."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ftweb.limits import (
 )
 
 ROOT = Path(__file__).parents[2]
-TEXT = (ROOT / "docs" / "security.md").read_text(encoding="utf-8")
+TEXT = (ROOT / "docs" / "reference/security.md").read_text(encoding="utf-8")
 
 
 def test_every_test_that_it_names_exists() -> None:

@@ -29,7 +29,7 @@ from ftweb.testing import play
 from tests.bridge.conftest import PATIENCE, Bridge
 
 ROOT = Path(__file__).parents[2]
-PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/*.md"))]
+PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md"))]
 PAGES += sorted(ROOT.glob("examples/*/README.md"))
 BLOCK = re.compile(r"^```(\w*)[^\n`]*\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 
@@ -105,9 +105,9 @@ def write(folder: Path, **files: str) -> Path:
 @pytest.fixture
 def guide_app(tmp_path: Path) -> Path:
     """The guide's app, with its HTTP route and its simulation."""
-    python = blocks("docs/writing-apps.md", "python")
+    python = blocks("docs/apps/handlers.md", "python")
     (http,) = [code for code in python if "server.mount(" in code]
-    (simulation,) = [c for c in blocks("docs/testing.md", "python") if "@invariant" in c]
+    (simulation,) = [c for c in blocks("docs/apps/testing.md", "python") if "@invariant" in c]
     return write(tmp_path / "my-app", app=f"{python[0]}\n{http}", simulation=simulation)
 
 
@@ -138,7 +138,7 @@ async def hosted(app: Path, data: Path, use: Callable[[Bridge], Any]) -> None:
 
 
 def test_the_guides_app_answers_scripts_and_curl(guide_app: Path, tmp_path: Path) -> None:
-    (script,) = [c for c in blocks("docs/writing-apps.md", "python") if "ftweb.connect(" in c]
+    (script,) = [c for c in blocks("docs/apps/handlers.md", "python") if "ftweb.connect(" in c]
     table = []
 
     async def use(bridge: Bridge) -> None:
@@ -163,7 +163,7 @@ def test_the_guides_app_answers_scripts_and_curl(guide_app: Path, tmp_path: Path
     assert re.fullmatch(r"[0-9a-f]{32},A\r\n", text)
 
 
-@pytest.mark.parametrize("page", ["docs/testing.md", "docs/simulation.md"])
+@pytest.mark.parametrize("page", ["docs/apps/testing.md", "docs/internals/simulation.md"])
 def test_the_guides_app_can_be_simulated(page: str, guide_app: Path) -> None:
     (simulation,) = [code for code in blocks(page, "python") if "@invariant" in code]
     write(guide_app, simulation=simulation)
@@ -214,7 +214,7 @@ def test_the_readmes_app_is_the_core_of_the_poll() -> None:
 
 
 def test_the_http_apps(tmp_path: Path) -> None:
-    published, mounted = blocks("docs/flyweb.md", "python")
+    published, mounted = blocks("docs/apps/http.md", "python")
     board = (ROOT / "examples" / "asgi" / "board.py").read_text(encoding="utf-8")
     facts = check_app(write(tmp_path / "board", app=published, board=board))
     assert (facts.name, facts.messages, facts.serves_http) == ("notice-board", None, True)
@@ -237,7 +237,7 @@ def test_the_http_apps(tmp_path: Path) -> None:
 def test_the_files_app_takes_a_file_that_the_script_downloads(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    app, script = blocks("docs/files.md", "python")
+    app, script = blocks("docs/apps/files.md", "python")
     content = b"Read chapter 3."
     manifest = describe("homework.txt", "text/plain", [content], chunk_bytes=2**20)
     monkeypatch.chdir(tmp_path)
@@ -260,7 +260,9 @@ def test_the_files_app_takes_a_file_that_the_script_downloads(
 # --- the apps, without a bridge ---------------------------------------------------------------
 
 
-@pytest.mark.parametrize("name", ["database.md", "groups.md", "jobs.md", "live.md"])
+@pytest.mark.parametrize(
+    "name", ["reference/databases.md", "apps/groups.md", "apps/jobs.md", "apps/live.md"]
+)
 def test_the_tests_on_a_page_pass(
     name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -284,7 +286,7 @@ def make_guide_server(state: dict[str, Any], *texts: str) -> ftweb.Server:
     """Return a server with the handlers of the guide's blocks that contain these texts."""
     server = ftweb.init_server("guide", state=state)
     for text in texts:
-        exec(find_block("writing-apps.md", text), {"ftweb": ftweb, "server": server})
+        exec(find_block("apps/handlers.md", text), {"ftweb": ftweb, "server": server})
     return server
 
 
@@ -297,13 +299,13 @@ def test_the_guides_ways_to_change_the_state() -> None:
 
     with play(server) as room:
         ada = room.join("ada")
-        ada.send({"type": "run", "code": find_block("writing-apps.md", 'del state["notice"]')})
+        ada.send({"type": "run", "code": find_block("apps/handlers.md", 'del state["notice"]')})
         assert ada.state == {
             "ballots": {ada.device_id: "B"},
             "count": 1,
             "queue": [{"name": "Ada"}],
         }
-        ada.send({"type": "run", "code": find_block("writing-apps.md", "commit_change(")})
+        ada.send({"type": "run", "code": find_block("apps/handlers.md", "commit_change(")})
         assert ada.state == {"ballots": {}}
 
 
@@ -334,7 +336,7 @@ def test_a_merge_does_not_make_the_guides_answer_late() -> None:
 
 
 def test_the_archives_app_hides_and_forgets(tmp_path: Path) -> None:
-    with play(write(tmp_path, app="\n".join(blocks("docs/archive.md", "python")))) as room:
+    with play(write(tmp_path, app="\n".join(blocks("docs/apps/archive.md", "python")))) as room:
         ada, teacher = room.join("ada"), room.join("laptop", presenter=True)
         teacher.send({"type": "finish", "day": "Monday"})
         new = describe("archive.sealed", "text/plain", [b"new"], chunk_bytes=65536).to_dict()
@@ -349,7 +351,7 @@ def test_the_archives_app_hides_and_forgets(tmp_path: Path) -> None:
 
 
 def test_the_raffle_is_repeatable(tmp_path: Path) -> None:
-    app = find_block("strategies.md", '"raffle"')
+    app = find_block("reference/strategies.md", '"raffle"')
     checked = app.replace('"raffle"', '"raffle", replication="active"')
     with play(write(tmp_path, app=checked)) as room:
         for _ in range(10):
@@ -360,5 +362,5 @@ def test_the_raffle_is_repeatable(tmp_path: Path) -> None:
 @pytest.mark.parametrize("option, value", [("ack", "leader"), ("replication", "active")])
 def test_the_strategies_can_be_chosen(option: str, value: str) -> None:
     names: dict[str, Any] = {"ftweb": ftweb}
-    exec(find_block("strategies.md", f"{option}="), names)
+    exec(find_block("reference/strategies.md", f"{option}="), names)
     assert getattr(names["server"], option) == value

@@ -7,7 +7,10 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PAGES = {path.name: path.read_text("utf-8") for path in ROOT.glob("docs/*.md")}
+PAGES = {
+    path.relative_to(ROOT / "docs").as_posix(): path.read_text("utf-8")
+    for path in ROOT.glob("docs/**/*.md")
+}
 NAVIGATION = tomllib.loads((ROOT / "zensical.toml").read_text("utf-8"))["project"]["nav"]
 READERS = {
     reader: [name for entry in entries for name in entry.values()]
@@ -29,7 +32,7 @@ def test_a_teachers_page_has_no_jargon(name):
 def test_the_teachers_first_page_has_pictures():
     pictures = re.findall(r"!\[[^]]+\]\(([^)#]+)", PAGES[READERS["For teachers"][0]])
     assert pictures
-    assert [name for name in pictures if not (ROOT / "docs" / name).is_file()] == []
+    assert [name for name in pictures if not (ROOT / "docs" / "teach" / name).is_file()] == []
 
 
 @pytest.mark.parametrize("reader", READERS)

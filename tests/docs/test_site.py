@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 import subprocess
 import sys
@@ -14,7 +15,8 @@ from xml.etree import ElementTree
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PAGES = sorted(ROOT.glob("docs/*.md"))
+DOCS = ROOT / "docs"
+PAGES = [path.relative_to(DOCS).with_suffix("").as_posix() for path in sorted(DOCS.rglob("*.md"))]
 SITE = ROOT / "build" / "site"
 DIAGRAMS = sorted(ROOT.glob("docs/diagrams/*.svg"))
 SVG = "{http://www.w3.org/2000/svg}"
@@ -31,32 +33,38 @@ def site() -> dict[str, str]:
         check=False,
     )
     assert built.returncode == 0, built.stdout + built.stderr
-    return {path.stem: (SITE / f"{path.stem}.html").read_text("utf-8") for path in PAGES}
+    return {name: (SITE / f"{name}.html").read_text("utf-8") for name in PAGES}
 
 
-def links(page: str) -> Iterator[tuple[str, str]]:
+def resolve_link(name: str, target: str) -> str:
+    """Return the path in the site to which a link on the named page leads."""
+    return posixpath.normpath(posixpath.join(posixpath.dirname(name), target))
+
+
+def links(name: str, page: str) -> Iterator[tuple[str, str]]:
     """The target page and anchor of each internal link."""
     for link in re.findall(r'<a [^>]*href="([^"]+)"', page):
         target, part = urldefrag(unescape(link))
         if not re.match(r"\w+:", target):
-            yield Path(target).stem, unquote(part)
+            there = resolve_link(name, target).removesuffix(".html") if target else name
+            yield there, unquote(part)
 
 
 def test_every_link_leads_somewhere(site: dict[str, str]) -> None:
     for name, page in site.items():
-        for target, part in links(page):
-            there = site[target or name]
+        for target, part in links(name, page):
+            there = site[target]
             assert not part or f'id="{part}"' in there, f"{name}: {target}#{part}"
 
 
 def test_every_page_is_in_the_navigation(site: dict[str, str]) -> None:
-    assert site.keys() <= {target for target, _ in links(site["tutorial"])}
+    assert site.keys() <= {target for target, _ in links("apps/tutorial", site["apps/tutorial"])}
 
 
 def test_the_api_is_explained(site: dict[str, str]) -> None:
     for name in ("Server.on", "Server.time", "connect", "testing.play"):
-        assert f'id="ftweb.{name}"' in site["python-api"]
-    assert ":func:" not in site["python-api"]
+        assert f'id="ftweb.{name}"' in site["reference/python-api"]
+    assert ":func:" not in site["reference/python-api"]
 
 
 def test_every_picture_is_part_of_the_site_and_has_a_text(site: dict[str, str]) -> None:
@@ -64,7 +72,7 @@ def test_every_picture_is_part_of_the_site_and_has_a_text(site: dict[str, str]) 
     for name, page in site.items():
         for tag in re.findall(r"<img [^>]*>", page):
             attributes = dict(re.findall(r'(\w+)="([^"]*)"', tag))
-            file = urldefrag(attributes["src"]).url
+            file = resolve_link(name, urldefrag(attributes["src"]).url)
             assert (SITE / file).is_file(), f"{name}: {file}"
             assert attributes.get("alt"), f"{name}: {file}"
             shown.add(ROOT / "docs" / file)
@@ -96,7 +104,7 @@ def test_a_browser_can_draw_a_diagram(path: Path) -> None:
 
 @pytest.mark.parametrize("name", ["architecture.md", "epochs.md", "requests.md"])
 def test_the_files_that_a_contributor_is_sent_to_exist(name: str) -> None:
-    text = (ROOT / "docs" / name).read_text("utf-8")
+    text = (DOCS / "internals" / name).read_text("utf-8")
     paths = re.findall(r"`((?:ftweb|static|examples|pyodide_app|scripts|tests)/[^`]*)`", text)
     assert paths
     assert [path for path in paths if not (ROOT / path).exists()] == []

@@ -19,7 +19,7 @@ GUARANTEES = {
         "app/test_host.py::test_a_handler_that_raises_changes_nothing",
         "e2e/test_misbehaving_app.py::test_a_handler_that_raises_changes_nothing",
     ],
-    "A [database](database.md) is part of the request": [
+    "A [database](databases.md) is part of the request": [
         "disk/test_beside_sqlite.py::test_the_rows_agree"
     ],
     "Jobs run once": [
@@ -81,7 +81,7 @@ GUARANTEES = {
         "bridge/test_returning.py::test_points_and_dates_of_finished_classes_stay",
     ],
 }
-"""The promises and sections of docs/guarantees.md, and how the ids of their tests begin."""
+"""The promises and sections of docs/reference/guarantees.md, and how the ids of their tests begin."""
 
 OF_EACH_RELEASE = [
     "versions/test_data.py::test_the_state_is_whole[{}-voting",
@@ -95,7 +95,7 @@ def found(pattern, path):
 
 
 def test_each_guarantee_names_its_tests():
-    page = "docs/guarantees.md"
+    page = "docs/reference/guarantees.md"
     promised = found(r"^\*\*(.+?)\.\*\*", page) | found(r"^## (.+)", page)
     assert promised - {"In short", "Promises", "Not promised"} == GUARANTEES.keys()
 
@@ -113,7 +113,7 @@ def test_make_test_has_a_test_of_each_guarantee():
 
 
 def test_each_row_of_the_summary_leads_to_a_tested_section():
-    page = (ROOT / "docs/guarantees.md").read_text("utf-8")
+    page = (ROOT / "docs/reference/guarantees.md").read_text("utf-8")
     summary = page.partition("## In short\n")[2].partition("\n## ")[0]
     rows = re.findall(r"^\| .*", summary, re.MULTILINE)[1:]
     assert rows

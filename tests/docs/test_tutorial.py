@@ -7,7 +7,7 @@ ROOT = Path(__file__).parents[2]
 AUCTION = ROOT / "examples" / "auction"
 TITLED = re.findall(
     r'^```(\w+) title="(.*?)"\n(.*?)^```$',
-    (ROOT / "docs" / "tutorial.md").read_text("utf-8"),
+    (ROOT / "docs" / "apps/tutorial.md").read_text("utf-8"),
     re.MULTILINE | re.DOTALL,
 )
 
@@ -43,7 +43,10 @@ def test_the_auction_has_at_most_100_lines_and_no_javascript():
 def test_pages_md_lists_the_names_that_expressions_have():
     source = (ROOT / "static/src/alpine/scope.ts").read_text("utf-8").partition("  return {\n")[2]
     table = (
-        (ROOT / "docs/pages.md").read_text("utf-8").partition("| name |")[2].partition("\n\n")[0]
+        (ROOT / "docs/apps/pages.md")
+        .read_text("utf-8")
+        .partition("| name |")[2]
+        .partition("\n\n")[0]
     )
     assert re.findall(r"^\| `(\w+)", table, re.M) == re.findall(
         r"^    (?:get )?(\w+)", source, re.M

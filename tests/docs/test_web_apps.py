@@ -1,4 +1,4 @@
-"""The commands of docs/web-apps.md run in the page's order, and the site starts afterwards."""
+"""The commands of docs/apps/web-apps.md run in the page's order, and the site starts afterwards."""
 
 import os
 import pty
@@ -31,7 +31,7 @@ TYPED = {"Username": "ada", "Email address": "", "Password": PASSWORD, "Password
 
 
 def list_commands(*, without):
-    lines = "".join(blocks("docs/web-apps.md", "sh")).splitlines()
+    lines = "".join(blocks("docs/apps/web-apps.md", "sh")).splitlines()
     commands = [shlex.split(line, comments=True) for line in lines if not re.search(without, line)]
     assert {words[0] for words in commands} == {"ftweb"}
     return [words[1:] for words in commands]

@@ -2,7 +2,7 @@
 
     python -m tests.e2e.recording
 
-It also takes the pictures of docs/teaching.md and docs/presenting.md.
+It also takes the pictures of docs/teach/first-lesson.md and docs/teach/in-class.md.
 
 Each frame shows the real pages of a class on the namespace LAN after one step. Only the captions
 are added. The pace is set for reading, so the picture says nothing about speed.

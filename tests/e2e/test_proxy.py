@@ -1,4 +1,4 @@
-"""A class behind nginx and Caddy, set up as docs/proxy.md says, and one with its own
+"""A class behind nginx and Caddy, set up as docs/apps/deploy.md says, and one with its own
 certificate."""
 
 import asyncio
@@ -43,7 +43,9 @@ def program(name):
 def start_proxy(name, host, laptop, folder, *, settings=""):
     """Start it with the documented configuration. nginx takes further ``settings``."""
     cert, key = make_certificate(folder, host.address)
-    text = re.search(rf"```{name}\n(.*?)```", (ROOT / "docs/proxy.md").read_text(), re.DOTALL)[1]
+    text = re.search(
+        rf"```{name}\n(.*?)```", (ROOT / "docs/apps/deploy.md").read_text(), re.DOTALL
+    )[1]
     for documented, ours in {
         "/etc/ssl/vote.pem": cert,
         "/etc/ssl/vote.key": key,
@@ -148,7 +150,7 @@ class ClassroomWithPassword(Classroom):
 @pytest.mark.release(part="proxies")
 async def test_a_class_behind_a_proxy_that_asks_for_a_password(tmp_path):
     (tmp_path / "users").write_text("ada:{PLAIN}secret\n")
-    text = (ROOT / "docs/proxy.md").read_text()
+    text = (ROOT / "docs/apps/deploy.md").read_text()
     settings = re.findall(r"```nginx\n(.*?)```", text, re.DOTALL)[1]
     settings = settings.replace("/etc/nginx/vote.htpasswd", str(tmp_path / "users"))
     with Lan() as lan:

@@ -97,7 +97,7 @@ def test_the_fasthtml_example_in_the_docs_stores_its_columns(tmp_path):
     app = shutil.copytree(
         APPS / "fasthtml", tmp_path / "app", ignore=shutil.ignore_patterns("tabs")
     )
-    blocks = (ROOT / "docs" / "database.md").read_text().split("```")
+    blocks = (ROOT / "docs" / "reference/databases.md").read_text().split("```")
     [example] = [block.removeprefix("python") for block in blocks if "fast_app(" in block]
     route = "@route('/add')\ndef add(): return todos.insert(Todo(task='write')).task\n"
     (app / "app.py").write_text(example + route)

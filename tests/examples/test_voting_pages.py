@@ -39,7 +39,7 @@ ESBUILD = PAGES.parents[2] / "node_modules" / ".bin" / "esbuild"
 DIST = PAGES.parents[2] / "static" / "dist"
 KIT = [DIST / name for name in ("kit.css", "kit.js")]
 ANSWERS = PAGES.parents[2] / "static" / "src" / "entry" / "answers.ts"
-REFERENCE = PAGES.parents[2] / "docs" / "voting-api.md"
+REFERENCE = PAGES.parents[2] / "docs" / "reference/voting-api.md"
 
 
 def prepare_script(folder: Path, script: str) -> Path:
@@ -378,8 +378,8 @@ def test_messages_and_refusals_are_documented() -> None:
 def test_the_references_script_prints_what_the_page_says(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    script = blocks("docs/voting-api.md", "python")[0].replace("asyncio.run(main())", "")
-    (printed,) = blocks("docs/voting-api.md", "text")
+    script = blocks("docs/reference/voting-api.md", "python")[0].replace("asyncio.run(main())", "")
+    (printed,) = blocks("docs/reference/voting-api.md", "text")
 
     async def run_script(bridge: Bridge) -> None:
         assert bridge.started is not None

@@ -246,7 +246,7 @@ CASES: Final[list[Case]] = [
 GUARDED: Final = frozenset(
     {"x-content-type-options", "referrer-policy", "cross-origin-resource-policy"}
 )
-"""Headers that every response of a bridge has (docs/security.md)."""
+"""Headers that every response of a bridge has (docs/reference/security.md)."""
 
 DIFFERENT: Final[dict[str, tuple[list[int], list[int], str]]] = {
     "the preface of HTTP/2": ([404], [421], "A bridge answers to its own names only."),
@@ -259,7 +259,7 @@ DIFFERENT: Final[dict[str, tuple[list[int], list[int], str]]] = {
     "raises, kept": ([500], [500], "The connection stays open: the response was complete."),
     "raises in Starlette, kept": ([500], [500], "The same."),
 }
-"""Case → statuses under uvicorn and through the tab, and why. See docs/flyweb.md."""
+"""Case → statuses under uvicorn and through the tab, and why. See docs/apps/http.md."""
 
 
 type Connect = Callable[[], Awaitable[tuple[asyncio.StreamReader, asyncio.StreamWriter]]]

@@ -30,10 +30,11 @@ def copy_sources(checkout, work):
     archive = subprocess.check_output(["git", "archive", "HEAD", "examples"], cwd=checkout)
     subprocess.run(["tar", "x", "-C", work], input=archive, check=True)
     (work / "docs").mkdir()
-    for page in (checkout / "README.md", *checkout.glob("docs/*.md")):
+    for page in (checkout / "README.md", *checkout.glob("docs/**/*.md")):
         blocks = re.findall(r"^```python\n(.*?)^```$", page.read_text("utf-8"), re.M | re.S)
+        name = "-".join(page.relative_to(checkout).with_suffix("").parts).removeprefix("docs-")
         for number, code in enumerate(blocks):
-            (work / "docs" / f"{page.stem}-{number}.py").write_text(code, "utf-8")
+            (work / "docs" / f"{name}-{number}.py").write_text(code, "utf-8")
 
 
 async def record_term(browser: Browser, app: Path, folder: Path) -> None:

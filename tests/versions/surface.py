@@ -26,7 +26,7 @@ try:
 except ImportError:  # a release up to 1.2
     from ftweb.cli import browse
 
-API = Path(__file__).parents[2] / "docs" / "python-api.md"
+API = Path(__file__).parents[2] / "docs" / "reference/python-api.md"
 
 MADE_BY_FTWEB = {"Connection", "Room", "Page", "Classroom", "Device"}
 """Classes whose constructors are not public."""
@@ -125,7 +125,7 @@ def codes():
 
 
 def frames():
-    """Only protocol 2 is promised (docs/versions.md)."""
+    """Only protocol 2 is promised (docs/reference/versions.md)."""
     with contextlib.suppress(ImportError):
         from ftweb.protocol import frames
 
@@ -218,7 +218,9 @@ _IN_PAGE = """async (modules) => {
 async def javascript(page, checkout):
     """What a page finds, as far as the documentation names it."""
     docs = "".join(
-        (checkout / "docs" / name).read_text("utf-8") for name in ("javascript-api.md", "files.md")
+        page.read_text("utf-8")
+        for name in ("javascript-api.md", "files.md")
+        for page in (checkout / "docs").rglob(name)
     )
     found = await page.evaluate(_IN_PAGE, MODULES)
     return [

@@ -1,4 +1,4 @@
-"""For ``pytest``; docs/testing.md says what to install first."""
+"""For ``pytest``; docs/apps/testing.md says what to install first."""
 
 from pathlib import Path
 

@@ -1,7 +1,7 @@
 """Decides whether a typed answer is the right one.
 
 ``isSpellingOf`` and ``foldAnswer`` in ``/ftweb/answers.js`` have the same rules, and ftweb's
-docs/marks.md describes them. Questions that ftweb 1.3 asked are marked by ``fold_answer`` alone, so
+docs/reference/marking.md describes them. Questions that ftweb 1.3 asked are marked by ``fold_answer`` alone, so
 its results never change.
 """
 

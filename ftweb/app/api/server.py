@@ -318,7 +318,7 @@ class Server:
         presenter: bool = False,
         to: Literal["everybody", "presenters"] = "everybody",
     ) -> None:
-        """Declare a topic of live values, which pages pass to each other (``docs/live.md``).
+        """Declare a topic of live values, which pages pass to each other (``docs/apps/live.md``).
 
         Args:
             topic: its name.
@@ -380,7 +380,7 @@ class Server:
         It gets every request that does not match a page file. All routes can read the state
         (:meth:`get_state`). POST, PUT, PATCH and DELETE routes can also change it (:meth:`change`)
         and send messages. Their response is sent after the commit, and a status of 400 or more
-        commits nothing. See ``docs/flyweb.md``.
+        commits nothing. See ``docs/apps/http.md``.
 
         Args:
             app: the application.
@@ -409,7 +409,7 @@ class Server:
 
         What a route, handler or job commits takes effect with its state changes and its reply, or
         not at all. If the file comes with the app, it is the first content. It is never changed.
-        See ``docs/database.md``.
+        See ``docs/reference/databases.md``.
 
         Args:
             path: the file, from the app's directory.
@@ -590,7 +590,7 @@ class Server:
         """The devices that see what ``_in`` holds under this name, as ``ours[name]``.
 
         It has ``add(device_id)``, ``remove(device_id)``, ``members()`` and ``send(message)``. See
-        ``docs/groups.md``.
+        ``docs/apps/groups.md``.
 
         Raises:
             TypeError, ValueError: the name is not a line of 1 to 64 characters.
@@ -738,13 +738,13 @@ def init_server(
         replication: ``"passive"``: the host runs handlers and sends out the changes. ``"active"``:
             the bridge and every voter run each handler too, and accept only the same result.
         ack: ``"quorum"``: a request is acknowledged when a majority has it. ``"leader"``: as soon
-            as the host has run it; it may be lost with the host (``docs/strategies.md``).
+            as the host has run it; it may be lost with the host (``docs/reference/strategies.md``).
         version: raise it when the state gets another shape, and add a :meth:`Server.upgrade`.
         leave_after: how many seconds a device may be away before it has left; 30 if left out.
         state_limit: how many bytes the state may have as JSON: 4 MiB if left out, and up to 12 MiB.
             Ask for more only for hidden parts, since every page loads the public ones.
         audit: the laptop runs every request again, and tells presenters of a result that differs
-            (``docs/checking.md``). The handlers must be repeatable.
+            (``docs/reference/checking.md``). The handlers must be repeatable.
 
     Raises:
         ValueError: a name that cannot be published, or an option that is not supported.

@@ -1,4 +1,4 @@
-"""Answers at ``/ftweb/backups/ACTION``; docs/protocol.md lists the actions.
+"""Answers at ``/ftweb/backups/ACTION``; docs/internals/protocol.md lists the actions.
 
 - Every request must come from this machine. One that begins something must also prove the
   presenter token (:class:`~ftweb.bridge.backups.download.BackupGuard`). It is given a *handle*, a

@@ -5,7 +5,7 @@ Backups, restores, setting aside, expiry, file modes and the fresh start of ``ft
 other files too.
 
 A new file needs a row, or the tests that create it fail (``tests/layout_guard.py``). Then run
-``scripts/generate_data_docs.py``, which writes the table into ``docs/data.md``.
+``scripts/generate_data_docs.py``, which writes the table into ``docs/reference/data-directory.md``.
 """
 
 from __future__ import annotations

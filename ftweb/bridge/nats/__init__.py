@@ -1,1 +1,1 @@
-"""Streams over NATS servers, for rooms that cannot reach one another (docs/campus.md)."""
+"""Streams over NATS servers, for rooms that cannot reach one another (docs/reference/campus.md)."""

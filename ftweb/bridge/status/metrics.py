@@ -1,4 +1,4 @@
-"""``GET /metrics``: this bridge's figures for Prometheus (``docs/campus.md`` lists them).
+"""``GET /metrics``: this bridge's figures for Prometheus (``docs/reference/campus.md`` lists them).
 
 - Anybody who reaches the bridge may read them, like ``/healthz``. They are counts and times, with
   no ids, addresses or state. A token would travel in the clear with every scrape.

@@ -42,7 +42,9 @@ _PLACEHOLDER: Final = re.compile(
 """``{{ state.name }}``, or a part of a page in which that may be meant."""
 
 _TO_CSS: Final = 'Put it in a .css file in pages/, and load that with <link rel="stylesheet">.'
-_TO_LISTENER: Final = "Use Alpine's @{event} (docs/pages.md), or addEventListener in a .js file."
+_TO_LISTENER: Final = (
+    "Use Alpine's @{event} (docs/apps/pages.md), or addEventListener in a .js file."
+)
 
 
 def page_mistakes(name: str, content: bytes) -> list[tuple[int, str]]:

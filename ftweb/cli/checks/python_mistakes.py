@@ -41,7 +41,7 @@ _UNREPEATABLE: Final = {
 """By what replaces them. A name is followed by its number of arguments, since one may be a seed."""
 
 _DIFFERS: Final = (
-    "differs when the laptop runs a handler again (audit=True, docs/checking.md), so its "
+    "differs when the laptop runs a handler again (audit=True, docs/reference/checking.md), so its "
     "results could not be checked."
 )
 

@@ -39,7 +39,7 @@ from ftweb.simulation.world.world import EPOCH_MS, World
 
 REMNANT: Final = 32
 REMNANT_TIME: Final = 5 * MINUTE
-"""As ``docs/epochs.md`` promises them."""
+"""As ``docs/internals/epochs.md`` promises them."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-/** The oldest browsers that can take part (docs/browsers.md). */
+/** The oldest browsers that can take part (docs/reference/browsers.md). */
 export const OLDEST = { chrome: 91, firefox: 114, safari: 15 };
 
 /** The same, as esbuild names them. */

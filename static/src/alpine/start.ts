@@ -1,6 +1,6 @@
 /**
  * `/ftweb/alpine.js`: Alpine's CSP build, bound to the connection, for pages in HTML alone;
- * docs/pages.md describes it.
+ * docs/apps/pages.md describes it.
  *
  * Alpine starts with the first state, so that no expression has to allow for there being none.
  */

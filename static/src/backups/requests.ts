@@ -1,10 +1,10 @@
-/** Asks `/ftweb/backups` of the bridge that served this page. docs/protocol.md has the exchange. */
+/** Asks `/ftweb/backups` of the bridge that served this page. docs/internals/protocol.md has the exchange. */
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import * as v from "valibot";
 
-/** Why a backup could not be read. Codes are those of docs/errors.md. */
+/** Why a backup could not be read. Codes are those of docs/reference/errors.md. */
 export class BackupError extends Error {
   override readonly name = "BackupError";
 

@@ -303,7 +303,7 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
    *   waits; the message is handled exactly once.
    * @param signal - ends the wait. The error is `withdrawn` if the message has not been sent and never
    *   will be, else `aborted`: then it may still be handled.
-   * @throws RequestError - with the handler's code, or one of docs/errors.md.
+   * @throws RequestError - with the handler's code, or one of docs/reference/errors.md.
    */
   send<Type extends keyof Requests>(
     payload: Payload<Requests, Type>,

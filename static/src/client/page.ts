@@ -1,5 +1,5 @@
 /**
- * `/ftweb/client.js`, the module that pages import; docs/javascript-api.md describes it.
+ * `/ftweb/client.js`, the module that pages import; docs/reference/javascript-api.md describes it.
  *
  * Importing it does not connect. It provides `globalThis.ftweb.status()` and `<ftweb-status>`,
  * which show at first that the page has not joined.

@@ -1,6 +1,6 @@
 /**
  * `/ftweb/verdicts.js`: a presenter's page asks its bridge whether the results that phones computed
- * are right (docs/checking.md). A verdict is no part of the state, which any host can write.
+ * are right (docs/reference/checking.md). A verdict is no part of the state, which any host can write.
  */
 
 import { sha256 } from "@noble/hashes/sha2.js";

@@ -1,4 +1,4 @@
-/** `/ftweb/answers.js`: reads and compares typed answers; docs/javascript-api.md describes it. */
+/** `/ftweb/answers.js`: reads and compares typed answers; docs/reference/javascript-api.md describes it. */
 
 export { foldAnswer } from "../answers/fold";
 export { writeNumber } from "../answers/number-forms";

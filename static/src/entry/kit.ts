@@ -1,6 +1,6 @@
 /**
  * `/ftweb/kit.js`: what pages of most apps need besides the connection. With `/ftweb/kit.css` it
- * makes the examples look alike; docs/javascript-api.md describes it.
+ * makes the examples look alike; docs/reference/javascript-api.md describes it.
  */
 
 import { defineJoinElement } from "../kit/join";

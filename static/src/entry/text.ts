@@ -1,4 +1,4 @@
-/** `/ftweb/text.js`: takes and shows text as people type it; docs/javascript-api.md describes it. */
+/** `/ftweb/text.js`: takes and shows text as people type it; docs/reference/javascript-api.md describes it. */
 
 export { drawText, loadMaths } from "../text/draw";
 export { guessEncoding } from "../text/encoding";

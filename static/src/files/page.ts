@@ -1,5 +1,5 @@
 /**
- * `/ftweb/files.js`, with which pages share and download files; docs/files.md describes it. It is
+ * `/ftweb/files.js`, with which pages share and download files; docs/apps/files.md describes it. It is
  * separate from client.js, since most pages need no files.
  *
  * The first call starts a worker, which does all the work.
@@ -34,7 +34,7 @@ const LOOK_MS = 1_000;
  */
 const START_MS = 3_000;
 
-/** Why a file could not be shared or downloaded. Codes are those of docs/errors.md. */
+/** Why a file could not be shared or downloaded. Codes are those of docs/reference/errors.md. */
 export class FileError extends Error {
   override readonly name = "FileError";
 

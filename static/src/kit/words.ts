@@ -5,7 +5,7 @@ import type { RequestError } from "../protocol/errors";
 import type { Condition, FtwebStatus } from "../protocol/page-status";
 import type doorWords from "../words/en/door";
 
-/** An app's replacements for the kit's texts; docs/javascript-api.md lists them. */
+/** An app's replacements for the kit's texts; docs/reference/javascript-api.md lists them. */
 export type OwnWords = Partial<
   Record<
     | Condition

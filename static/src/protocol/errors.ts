@@ -1,6 +1,6 @@
 /**
  * This folder defines the messages between pages, workers and bridges. This file has the errors
- * that promises reject with. Their codes are in docs/errors.md, or are the app's own.
+ * that promises reject with. Their codes are in docs/reference/errors.md, or are the app's own.
  */
 
 /** A request was answered with an error, or could not be sent. */

@@ -1,5 +1,5 @@
 /**
- * The frames of protocol version 2 that a client sends and receives (docs/protocol.md).
+ * The frames of protocol version 2 that a client sends and receives (docs/internals/protocol.md).
  *
  * Nothing from the socket is trusted until `decode` has checked it. Missing fields get their
  * defaults, and unknown fields are ignored. Frames for the node in this tab are passed on unread:

@@ -21,7 +21,7 @@ export interface Helper {
 export interface Choice {
   readonly id: string;
   readonly text: string;
-  /** The text with typed values (docs/protocol.md), unless the laptop has an earlier release. */
+  /** The text with typed values (docs/internals/protocol.md), unless the laptop has an earlier release. */
   readonly phrase?: unknown;
   readonly command: string;
 }
@@ -39,7 +39,7 @@ export interface Notice {
   readonly choices: readonly Choice[];
 }
 
-/** `globalThis.ftweb.status()`; docs/javascript-api.md explains each field. */
+/** `globalThis.ftweb.status()`; docs/reference/javascript-api.md explains each field. */
 export interface FtwebStatus {
   readonly state: Condition;
   /** The same as a sentence. */

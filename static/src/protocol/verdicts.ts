@@ -1,4 +1,4 @@
-/** What a bridge says about the results that it has checked (docs/checking.md). */
+/** What a bridge says about the results that it has checked (docs/reference/checking.md). */
 
 import * as v from "valibot";
 

@@ -1,5 +1,5 @@
 /**
- * `/ftweb/questions.js`: reads and writes the voting app's question files (docs/questions.md).
+ * `/ftweb/questions.js`: reads and writes the voting app's question files (docs/reference/questions.md).
  *
  * The parsers run in a worker, which is loaded for each call. So the page stays responsive, and a file
  * that takes too long can be given up. In the worker, read.ts picks the reader for each file.

@@ -36,6 +36,6 @@ async def test_an_apps_own_metrics_page_takes_precedence(bridge: Bridge, app_dir
 
 
 async def test_the_guide_lists_every_metric(bridge: Bridge) -> None:
-    guide = (Path(__file__).parents[3] / "docs" / "campus.md").read_text(encoding="utf-8")
+    guide = (Path(__file__).parents[3] / "docs" / "reference/campus.md").read_text(encoding="utf-8")
     served = re.findall(r"# TYPE (ftweb_\w+)(?<!_created) ", (await bridge.get("/metrics")).text)
     assert set(re.findall(r"`(ftweb_\w+)`", guide)) == set(served)

@@ -103,7 +103,7 @@ def test_python_that_works_is_left_alone(body: str) -> None:
     [
         ("a.html", "\n<script>go()</script>", ".js file"),
         ("a.html", '\n<SCRIPT type="Module">go()</SCRIPT>', ".js file"),
-        ("a.html", '<button\n onClick="go()">', "@click (docs/pages.md)"),
+        ("a.html", '<button\n onClick="go()">', "@click (docs/apps/pages.md)"),
         ("a.html", '\n<form onsubmit="go()">', "@submit"),
         ("a.html", "\n<style>p {}</style>", ".css file"),
         ("a.html", '<![odd]><p :style="a"\n style="color: red">', ".css file"),

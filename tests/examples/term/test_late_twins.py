@@ -5,7 +5,7 @@ laptop's state: to the finished run, and to the one in progress or paused. Hande
 offer nothing. ``FTWEB_INPUTS=1000`` tries that many classes.
 
 ``is_comparable``, ``is_handed_in`` and ``NOT_ADDED`` have what differs on purpose, by
-"Votes that only phones have" in ``docs/finding.md``.
+"Votes that only phones have" in ``docs/reference/recovery.md``.
 """
 
 from collections import Counter

@@ -28,7 +28,7 @@ def home(script):
 
 
 def read_documented_lesson():
-    text = (VOTING.parents[1] / "docs" / "lesson-files.md").read_text("utf-8")
+    text = (VOTING.parents[1] / "docs" / "reference/lesson-files.md").read_text("utf-8")
     return json.loads(re.search("```json(.*?)```", text, re.DOTALL)[1])
 
 

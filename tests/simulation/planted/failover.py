@@ -94,7 +94,7 @@ def slow_class(plan):
     """Many pages, and all of them slow, but not so slow that the winner's net worker is overloaded.
 
     With more standbys at SLOWEST, heartbeats and beats alone can take all of its time. Pongs then
-    come too late whether or not there is a bug (docs/simulation.md).
+    come too late whether or not there is a bug (docs/internals/simulation.md).
     """
     plan = whole_class.draw_whole_class(plan.seed + 1)
     return replace(plan, tabs=24, standbys=4, slowness=14.0, slow_share=1.0, state_kilobytes=10)

@@ -1,5 +1,5 @@
 // The zip that lesson files and term files share: JSON documents, and the files that they name.
-// docs/lesson-files.md describes it.
+// docs/reference/lesson-files.md describes it.
 
 import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { sha256 } from "@noble/hashes/sha2.js";

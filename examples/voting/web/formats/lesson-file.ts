@@ -1,4 +1,4 @@
-// A lesson as a JSON document. docs/lesson-files.md describes it.
+// A lesson as a JSON document. docs/reference/lesson-files.md describes it.
 
 /* oxlint-disable no-await-in-loop -- only one file at a time is in memory */
 

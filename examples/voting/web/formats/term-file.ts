@@ -1,5 +1,5 @@
 // A term as JSON documents: one with its classes, and one for each lesson and each run.
-// docs/lesson-files.md describes them.
+// docs/reference/lesson-files.md describes them.
 
 /* oxlint-disable no-await-in-loop -- only one file at a time is in memory */
 

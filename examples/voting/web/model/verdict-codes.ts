@@ -1,4 +1,4 @@
-// What the laptop has found when it checked a run (docs/checking.md), and which finding is worse.
+// What the laptop has found when it checked a run (docs/reference/checking.md), and which finding is worse.
 
 import type { Verdict, Verdicts } from "/ftweb/verdicts.js";
 

@@ -1,4 +1,4 @@
-// Downloads a backup from the bridge that served this page. docs/protocol.md describes the
+// Downloads a backup from the bridge that served this page. docs/internals/protocol.md describes the
 // exchange.
 
 import { sha256 } from "/ftweb/client.js";

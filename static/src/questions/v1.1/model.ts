@@ -178,7 +178,7 @@ export interface InputFile {
 
 export const MEGABYTE = 1_000_000;
 
-/** docs/questions.md states these. The first five are the voting app's. */
+/** docs/reference/questions.md states these. The first five are the voting app's. */
 export const LIMITS = {
   questionChars: 2_000,
   optionChars: 300,
