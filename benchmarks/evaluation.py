@@ -1,8 +1,9 @@
-"""Runs the experiments whose figures docs/reference/evaluation.md shows, and draws them into that page.
+"""Runs the experiments of docs/reference/evaluation.md, and draws their figures into that page.
 
-Each part is a benchmark of its own, whose results are saved in docs/reference/evaluation/data/. The page
+Each part is a benchmark of its own, whose results are saved in evaluation/data/ beside the page. It
 shows the latest good run, names its release, and says so if the latest run failed. If an experiment
 has two good runs on the same commit, the page shows a range where they differ by a fifth or more.
+The README gets the headline figures.
 """
 
 from __future__ import annotations
@@ -11,15 +12,17 @@ import argparse
 import importlib
 import json
 import re
+import statistics
 import subprocess
 import sys
 import time
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
 from shared import ROOT
 from shared.figures import Figure, Series
-from shared.measures import HEADS, MEASURES, text_of
+from shared.measures import HEADLINES, HEADS, MEASURES, fill, text_of
 from shared.plots import THEMES, draw, table
 from shared.results import say
 
@@ -33,6 +36,7 @@ BENCH = tuple(part for part in MEASURES if part not in LONG_PARTS)
 ALL_PARTS = (*MEASURES, *EXPERIMENTS)
 
 CHANGELOG = ROOT / "CHANGELOG.md"
+README = ROOT / "README.md"
 PAGE = ROOT / "docs" / "reference/evaluation.md"
 PLOTS = PAGE.with_suffix("")
 DATA = PLOTS / "data"
@@ -75,16 +79,27 @@ def commit(checkout: Path = ROOT) -> str:
     def git(*arguments: str) -> str:
         return subprocess.check_output(["git", *arguments], cwd=checkout, text=True).strip()
 
-    dirty = git("status", "--porcelain", "--", ":!docs")
+    dirty = git("status", "--porcelain", "--", ":!docs", ":!README.md")
     return git("rev-parse", "--short=8", "HEAD") + ("-dirty" if dirty else "")
+
+
+def list_releases(changelog: Path) -> list[str]:
+    """Return the changelog's releases, the newest first. The first may be "Unreleased"."""
+    headings = re.findall(r"^## (\S+)", changelog.read_text("utf-8"), re.MULTILINE)
+    return [heading.removesuffix(".0") for heading in headings]
 
 
 def read_release(changelog: Path = CHANGELOG) -> str:
     """Name the checkout's release: "1.2", or "after 1.2" if it has unreleased changes."""
-    headings = re.findall(r"^## (\S+)", changelog.read_text("utf-8"), re.MULTILINE)
-    if headings[0] == "Unreleased":
-        return f"after {headings[1].removesuffix('.0')}"
-    return str(headings[0].removesuffix(".0"))
+    releases = list_releases(changelog)
+    return f"after {releases[1]}" if releases[0] == "Unreleased" else releases[0]
+
+
+def name_release(run: dict[str, Any], changelog: Path = CHANGELOG) -> str:
+    """Name the release that a run led up to: "after 1.2" becomes "1.3" once that is released."""
+    releases = [release for release in list_releases(changelog) if release != "Unreleased"]
+    following = {f"after {older}": newer for newer, older in pairwise(releases)}
+    return str(following.get(run["release"], run["release"]))
 
 
 def command_of(part: str) -> list[str]:
@@ -110,13 +125,10 @@ def run(part: str, data: Path = DATA) -> bool:
 
 
 def write_caption(parts: list[str], data: Path = DATA) -> str:
-    """Say which releases a figure's parts measured, and which of them failed their latest run."""
-    commits: dict[str, dict[str, None]] = {}
-    for part in parts:
-        for run in shown_runs(part, data):
-            commits.setdefault(run["release"], {})[run["commit"]] = None
-    named = [f"{release} ({', '.join(commits[release])})" for release in sorted(commits)]
-    sentences = [f"*Measured on ftweb {', '.join(named)}.*"] if named else []
+    """Say which release a figure's parts measured, and which of them failed their latest run."""
+    releases = {name_release(run) for part in parts for run in shown_runs(part, data)}
+    where = "the release that each row names" if len(releases) > 1 else f"ftweb {''.join(releases)}"
+    sentences = [f"*Measured on {where}.*"] if releases else []
     sentences += [
         f"**The latest run of `{part}` failed**, on ftweb {run['release']} ({run['commit']})."
         for part in parts
@@ -131,11 +143,32 @@ def parts_at(place: str) -> list[str]:
 
 
 def measures_table(place: str, data: Path = DATA) -> str:
-    """Join the texts of a place's measures. If their releases differ, each row names its own."""
+    """Join the texts of a place's measures."""
     runs = {part: run for part in parts_at(place) for run in shown_runs(part, data)}
-    head = HEADS.get(place, "")
     texts = [text_of(part, run) for part, run in runs.items()]
-    releases = [run["release"] for run in runs.values()]
+    return join_rows(HEADS.get(place, ""), texts, list(runs.values()))
+
+
+def render_headlines() -> str:
+    """Return the table of headline figures, from the latest good run of each of their parts."""
+    runs = {part: shown_runs(part)[0] for part in HEADLINES}
+    texts = [
+        fill(HEADLINES[part], take_medians(run["figures"]) if part in EXPERIMENTS else run)
+        for part, run in runs.items()
+    ]
+    return join_rows(HEADS["headlines"], texts, list(runs.values()))
+
+
+def take_medians(values: dict[str, Any] | list[float]) -> Any:
+    """Replace each list of raw values in an experiment's figures by its median."""
+    if isinstance(values, dict):
+        return {key: take_medians(inner) for key, inner in values.items()}
+    return statistics.median(values)
+
+
+def join_rows(head: str, texts: list[str], runs: list[dict[str, Any]]) -> str:
+    """Put each run's text below a head. If their releases differ, each row names its own."""
+    releases = [name_release(run) for run in runs]
     if head and len(set(releases)) > 1:
         head = head.replace("\n", " release |\n") + "---|"
         texts = [
@@ -168,6 +201,8 @@ def render_figure(part: str, key: str) -> str:
 
 def render_block(part: str, key: str) -> str:
     """Return what stands between the markers of one place: a figure and its caption."""
+    if (part, key) == ("measures", "headlines"):
+        return f"\n{render_headlines()}\n\n{write_caption(list(HEADLINES))}\n\n"
     if part == "measures" and not any(map(runs_of, parts_at(key))):
         return f'\nNot measured yet. Run `make evaluation PARTS="{" ".join(parts_at(key))}"`.\n\n'
     if part == "measures":
@@ -181,7 +216,8 @@ def fill_page(page: str) -> str:
 
 
 def publish() -> None:
-    """Bring the page and its plots up to date."""
+    """Bring the page, its plots and the README up to date."""
+    README.write_text(fill_page(README.read_text("utf-8")), "utf-8")
     page = fill_page(PAGE.read_text("utf-8"))
     PAGE.write_text(page, "utf-8")
     for _, part, key, _ in PLACE.findall(page):

@@ -11,12 +11,14 @@ from shared.plots import number
 
 MEASURES = tomllib.loads((ROOT / "benchmarks" / "measures.toml").read_text("utf-8"))
 HEADS: dict[str, str] = MEASURES.pop("heads")
+HEADLINES: dict[str, str] = MEASURES.pop("headlines")
 FIELD = re.compile(r"\{([^{}/]+)(?:/([\d.e]+))?\}")
 
 
 def values_at(path: str, result: dict[str, Any]) -> list[float]:
     found: list[Any] = [result]
-    for step in path.split("."):
+    for escaped in re.split(r"(?<!\\)\.", path):
+        step = escaped.replace("\\.", ".")
         if step == "*":
             groups = (one.values() if isinstance(one, dict) else one for one in found)
             found = [value for group in groups for value in group]

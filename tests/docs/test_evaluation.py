@@ -19,8 +19,17 @@ def evaluation(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
 
 
 def test_the_tables_match_the_saved_runs(evaluation: ModuleType) -> None:
-    page = evaluation.PAGE.read_text("utf-8")
-    assert evaluation.fill_page(page) == page, "run benchmarks/evaluation.py --draw"
+    for path in (evaluation.PAGE, evaluation.README):
+        page = path.read_text("utf-8")
+        assert evaluation.PLACE.findall(page)[0][1:3] == ("measures", "headlines")
+        assert evaluation.fill_page(page) == page, "run benchmarks/evaluation.py --draw"
+
+
+def test_a_figure_that_is_no_table_has_one_part(evaluation: ModuleType) -> None:
+    """Only a table's rows can each name a release."""
+    places = {measure["place"] for measure in evaluation.MEASURES.values()} - set(evaluation.HEADS)
+    assert places
+    assert [place for place in places if len(evaluation.parts_at(place)) > 1] == []
 
 
 def test_every_figure_is_on_the_page(evaluation: ModuleType) -> None:
@@ -78,14 +87,16 @@ def test_a_failed_run_is_reported_and_stops_no_other_part(
     with pytest.raises(SystemExit, match=r"peers, campus$"):
         evaluation.main()
     assert [evaluation.write_caption([part], tmp_path) for part in programs] == [
-        "*Measured on ftweb 1.1 (old).* **The latest run of `peers` failed**, on ftweb 1.2 (new).",
+        "*Measured on ftweb 1.1.* **The latest run of `peers` failed**, on ftweb 1.2 (new).",
         "**The latest run of `campus` failed**, on ftweb 1.2 (new).",
-        "*Measured on ftweb 1.2 (new).*",
+        "*Measured on ftweb 1.2.*",
     ]
     assert evaluation.runs_of("campus", tmp_path)[0]["problems"] == ["got [1 2]"]
 
     evaluation.save_run("peers", {"release": "1.2", "commit": "mended", "ok": True}, tmp_path)
-    assert evaluation.write_caption(["peers"], tmp_path) == "*Measured on ftweb 1.2 (mended).*"
+    assert evaluation.write_caption(["peers"], tmp_path) == "*Measured on ftweb 1.2.*"
+    mixed = evaluation.write_caption(["peers", "traffic"], tmp_path)
+    assert mixed == "*Measured on the release that each row names.*"
 
 
 def test_every_figure_on_the_page_has_its_caption(
@@ -100,7 +111,7 @@ def test_every_figure_on_the_page_has_its_caption(
     blocks = [place[0] for place in evaluation.PLACE.finditer(page)]
     assert blocks
     for block, is_measured in zip(blocks, has_figures, strict=True):
-        assert ("*Measured on ftweb " in block) == is_measured
+        assert ("*Measured on " in block) == is_measured
         assert "failed**, on ftweb 9.9 (broken)." in block
 
 
@@ -126,6 +137,16 @@ def test_a_run_takes_its_release_from_the_changelog(
     changelog = tmp_path / "CHANGELOG.md"
     changelog.write_text(f"# Changelog\n\n## {heading}\n\n### New\n\n## 1.2.0\n", "utf-8")
     assert evaluation.read_release(changelog) == release
+
+
+def test_a_run_between_releases_is_named_for_the_next_once_that_exists(
+    evaluation: ModuleType, tmp_path: Path
+) -> None:
+    changelog = tmp_path / "CHANGELOG.md"
+    changelog.write_text("## Unreleased\n\n## 1.3.0\n\n## 1.2.0\n", "utf-8")
+    saved = ["1.2", "after 1.2", "1.3", "after 1.3"]
+    named = [evaluation.name_release({"release": release}, changelog) for release in saved]
+    assert named == ["1.2", "1.3", "1.3", "after 1.3"]
 
 
 def test_uncommitted_code_shows_in_the_commit(evaluation: ModuleType, tmp_path: Path) -> None:
