@@ -336,7 +336,7 @@ LAYOUT: Final = (
     # The next three may be the only copy of somebody's work or keys, so they never expire.
     Row(
         names=("set-aside/*/",),
-        holds="what was left out when [a laptop returned](returning.md)",
+        holds="what was left out when [a laptop returned](recovery.md#notices)",
         backup=InBackup.NO,
         restore=OnRestore.UNTOUCHED,
         set_aside=False,
