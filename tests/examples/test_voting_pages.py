@@ -40,6 +40,7 @@ DIST = PAGES.parents[2] / "static" / "dist"
 KIT = [DIST / name for name in ("kit.css", "kit.js")]
 ANSWERS = PAGES.parents[2] / "static" / "src" / "entry" / "answers.ts"
 REFERENCE = PAGES.parents[2] / "docs" / "reference/voting-api.md"
+README = PAGES.parent / "README.md"
 
 
 def prepare_script(folder: Path, script: str) -> Path:
@@ -311,9 +312,9 @@ def test_pages_have_no_inline_code_or_external_urls_and_write_no_html(path: Path
         assert not re.search(forbidden, text)
 
 
-def read_reference_column(heading: str, column: int) -> set[str]:
+def read_column(page: Path, heading: str, column: int) -> set[str]:
     """Return the code spans in one column of the tables under the headings that begin so."""
-    sections = re.split(r"^## ", REFERENCE.read_text("utf-8"), flags=re.MULTILINE)
+    sections = re.split(r"^## ", page.read_text("utf-8"), flags=re.MULTILINE)
     text = "".join(section for section in sections if section.startswith(heading))
     rows = re.findall(r"^\|(?!-)(.*)\|\n(?!\|-)", text, re.MULTILINE)  # without the header rows
     return {name for row in rows for name in re.findall(r"`([\w-]+)`", row.split("|")[column])}
@@ -363,7 +364,7 @@ def find_test_ids(source: str) -> set[str]:
 def test_test_ids_are_documented() -> None:
     """The sets must be equal, so that an id that the patterns stop finding fails too."""
     used = {name for path in FILES for name in find_test_ids(path.read_text("utf-8"))}
-    assert used | FRAMEWORK_TEST_IDS == read_reference_column("Handles", 1)
+    assert used | FRAMEWORK_TEST_IDS == read_column(README, "Handles", 1)
 
 
 def test_messages_and_refusals_are_documented() -> None:
@@ -371,8 +372,8 @@ def test_messages_and_refusals_are_documented() -> None:
     codes = set(re.findall(r'Refusal\(\s*"(\w+)"', app))
     types = set(re.findall(r'@server\.on\("(\w+)"', app))
     assert "poll_closed" in codes
-    assert codes - read_reference_column("Refusals", 0) == set()
-    assert types == read_reference_column("Messages", 0)
+    assert codes - read_column(REFERENCE, "Refusals", 0) == set()
+    assert types == read_column(REFERENCE, "Messages", 0)
 
 
 def test_the_references_script_prints_what_the_page_says(
