@@ -150,8 +150,8 @@ class ClassroomWithPassword(Classroom):
 @pytest.mark.release(part="proxies")
 async def test_a_class_behind_a_proxy_that_asks_for_a_password(tmp_path):
     (tmp_path / "users").write_text("ada:{PLAIN}secret\n")
-    text = (ROOT / "docs/apps/deploy.md").read_text()
-    settings = re.findall(r"```nginx\n(.*?)```", text, re.DOTALL)[1]
+    text = (ROOT / "docs/reference/http.md").read_text()
+    (settings,) = re.findall(r"```nginx\n(.*?)```", text, re.DOTALL)
     settings = settings.replace("/etc/nginx/vote.htpasswd", str(tmp_path / "users"))
     with Lan() as lan:
         laptop, proxy = lan.host("laptop"), lan.host("proxy")

@@ -242,7 +242,7 @@ async def test_the_server_is_withdrawn_when_its_page_is_lost_silently(
 
 async def test_a_phones_page_takes_over_with_the_state(setting: Setting, board: Board) -> None:
     """With the code that the documentation shows."""
-    text = (ROOT / "docs" / "apps/http.md").read_text("utf-8")
+    text = (ROOT / "docs" / "reference/http.md").read_text("utf-8")
     shown = re.findall(r"^```js\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
     (code,) = [each for each in shown if '"Notes"' in each]
     script = f"""async () => {{

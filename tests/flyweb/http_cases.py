@@ -259,7 +259,7 @@ DIFFERENT: Final[dict[str, tuple[list[int], list[int], str]]] = {
     "raises, kept": ([500], [500], "The connection stays open: the response was complete."),
     "raises in Starlette, kept": ([500], [500], "The same."),
 }
-"""Case → statuses under uvicorn and through the tab, and why. See docs/apps/http.md."""
+"""Case → statuses under uvicorn and through the tab, and why. See docs/reference/http.md."""
 
 
 type Connect = Callable[[], Awaitable[tuple[asyncio.StreamReader, asyncio.StreamWriter]]]

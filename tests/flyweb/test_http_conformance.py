@@ -1,6 +1,6 @@
 """The same app under uvicorn and through a tab gives the same answers, over the whole table.
 
-``DIFFERENT`` and docs/apps/http.md list the remaining differences, with reasons.
+``DIFFERENT`` and docs/reference/http.md list the remaining differences, with reasons.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The same app under uvicorn and through a tab has the same WebSocket conversations.
 
-``DIFFERENT`` and docs/apps/http.md list the remaining differences, with reasons.
+``DIFFERENT`` and docs/reference/http.md list the remaining differences, with reasons.
 """
 
 from __future__ import annotations
@@ -46,5 +46,7 @@ def test_the_table_has_as_many_distinct_cases_as_the_docs_say() -> None:
     names = [one.name for one in CONVERSATIONS]
     assert len(set(names)) == len(names) >= 100
     assert set(DIFFERENT) <= set(names)
-    docs = Path(__file__).parents[2].joinpath("docs", "apps/http.md").read_text(encoding="utf-8")
+    docs = (
+        Path(__file__).parents[2].joinpath("docs", "reference/http.md").read_text(encoding="utf-8")
+    )
     assert docs.count(f"{len(names)} WebSocket conversations") == 1

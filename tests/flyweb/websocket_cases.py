@@ -381,7 +381,7 @@ DIFFERENT: Final[dict[str, tuple[Essence, Essence, str]]] = {
     "a page of nowhere": (CLOSED, (403, None), OTHERS),
     "a host that is not ours": (CLOSED, (421, None), "A bridge answers to its own names only."),
 }
-"""Name → the results under uvicorn and through the tab, and why. See docs/apps/http.md."""
+"""Name → the results under uvicorn and through the tab, and why. See docs/reference/http.md."""
 
 
 def differences(

@@ -1,4 +1,4 @@
-"""Bridges on a campus, started with the commands of docs/reference/campus.md."""
+"""Bridges on a campus, started as in docs/apps/deploy.md and docs/reference/campus.md."""
 
 from __future__ import annotations
 
