@@ -76,7 +76,7 @@ test("every export of kit.js is documented", () => {
 
 test("every export of files.js is documented", () => {
   const names = exportsOf("files");
-  const text = readFileSync(`${FTWEB_ROOT}/docs/apps/files.md`, "utf8");
+  const text = readFileSync(`${FTWEB_ROOT}/docs/reference/files.md`, "utf8");
   assert.ok(names.length >= 7);
   for (const name of names) assert.match(text, new RegExp(`^\\| \`${name}\\b`, "m"), name);
   const messages = readFileSync(`${FTWEB_ROOT}/static/src/files/messages.ts`, "utf8");

@@ -10,7 +10,7 @@ from ftweb.limits import CHANGE_BYTES, JSON_DEPTH, MOVES
 from ftweb.protocol.frames import ArchiveFile
 from ftweb.testing import play
 from tests.app.rig import Rig, forward, server_of
-from tests.docs.test_examples import blocks
+from tests.docs.test_examples import find_block
 
 LARGE = {f"device {number}": "x" * 100 for number in range(CHANGE_BYTES // 100)}
 FILE = {"name": "stands for a manifest"}
@@ -162,7 +162,7 @@ def test_what_waits_in_an_earlier_snapshot_is_archived_only_if_1_1_saved_it(rele
 
 
 def test_the_example_in_the_docs(tmp_path):
-    (tmp_path / "app.py").write_text(blocks("docs/apps/archive.md", "python")[0])
+    (tmp_path / "app.py").write_text(find_block("apps/files.md", "server.archive("))
     with play(tmp_path) as room:
         ada = room.join("ada")
         ada.send({"type": "answer", "text": "Paris"})

@@ -17,6 +17,7 @@ from ftweb.testing import play
 
 ROOT = Path(__file__).parent.parent.parent
 GUIDE = (ROOT / "docs" / "apps/handlers.md").read_text(encoding="utf-8")
+REFERENCE = (ROOT / "docs" / "reference/handlers.md").read_text(encoding="utf-8")
 TESTING = (ROOT / "docs" / "apps/testing.md").read_text(encoding="utf-8")
 BLOCKS = re.findall(r"^```python\n(.*?)^```$", GUIDE + TESTING, re.MULTILINE | re.DOTALL)
 
@@ -52,7 +53,7 @@ def test_what_the_guide_hides_is_hidden() -> None:
     source, message = Source(client_id="ada", device_id="phone"), {"answer": "B"}
     transaction = Transaction(server.initial_state, message)
     token = CURRENT.set((server, transaction))
-    exec(block, {"server": server, "source": source, "message": message})
+    exec(block, {"server": server, "source": source, **message})
     seen: Any = [view(server.get_state(), one) for one in ("phone", "another")]
     CURRENT.reset(token)
     assert seen == [{"answered": 2, "mine": {"answer": "B"}}, {"answered": 2}]
@@ -71,13 +72,15 @@ def test_the_app_has_fifteen_lines() -> None:
     assert len([line for line in BLOCKS[0].splitlines() if line]) <= 15
 
 
-def test_the_guide_states_the_real_limits() -> None:
-    text = " ".join(GUIDE.split())
-    for sentence in (
-        f"at most {limits.PAYLOAD_BYTES // 1024} KiB",
-        f"{limits.STATE_BYTES // 2**20} MiB of state, {limits.CHANGE_BYTES // 1024} KiB of change",
-        f"{limits.JSON_DEPTH} levels of nesting, keys of {limits.JSON_KEY_CHARS} characters",
-        f"gets the last {limits.OUTBOX_REPLAY:,} when it is back",
+def test_the_manual_states_the_real_limits() -> None:
+    for row in (
+        f"| a reply | {limits.PAYLOAD_BYTES // 1024} KiB |",
+        f"| the state | {limits.STATE_BYTES // 2**20} MiB |",
+        f"| the change in one request | {limits.CHANGE_BYTES // 1024} KiB |",
+        f"| nesting in the state | {limits.JSON_DEPTH} levels |",
+        f"| a key in the state | {limits.JSON_KEY_CHARS} characters |",
+        f"| messages kept for a page that is away | the last {limits.OUTBOX_REPLAY:,} |",
     ):
-        assert sentence in text
+        assert row in REFERENCE
+    assert f"The state holds {limits.STATE_BYTES // 2**20} MiB" in GUIDE
     assert limits.HANDLER_SECONDS == 1

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import math
-import re
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +23,7 @@ from ftweb.replica.admission import read_entries
 from ftweb.simulation.actors.proofs import ChecksumProver, ChecksumVerifier
 from ftweb.testing import play
 from tests.app.rig import START, Rig, forward
+from tests.docs.test_examples import find_block
 
 
 def make_server(every=None):
@@ -422,13 +422,10 @@ async def test_each_kind_of_lie_about_jobs_is_found(kind, lie, reason):
 
 
 def test_the_guides_apps_do_what_it_says():
-    guide = (Path(__file__).parents[2] / "docs" / "apps/jobs.md").read_text(encoding="utf-8")
-    modules = [{} for _ in range(3)]
-    for code, module in zip(
-        re.findall(r"```python\n(.*?)```", guide, re.DOTALL), modules, strict=True
-    ):
-        exec(code, module)
-    auction, lobby, upgraded = (module["server"] for module in modules)
+    modules = {name: {} for name in ("auction", "lobby", "list")}
+    for name, module in modules.items():
+        exec(find_block("apps/handlers.md", f'init_server("{name}"'), module)
+    auction, lobby, upgraded = (module["server"] for module in modules.values())
     with play(auction) as room:
         for _ in range(2):
             room.join("ada").send({"type": "bid", "lot": "vase"})
@@ -442,7 +439,7 @@ def test_the_guides_apps_do_what_it_says():
         assert ada.state == {"online": 1, "mine": {"coins": 100}}
     with play(upgraded, state={"items": ["tea"]}, version=1) as room:
         assert room.state == {"items": [{"name": "tea", "price": 0}]}
-    text = " ".join(guide.split())
+    text = (Path(__file__).parents[2] / "docs" / "reference/handlers.md").read_text("utf-8")
     stated = [
         f"{JOBS:,} jobs",
         f"{JOBS_CHARS >> 20} MiB",

@@ -106,7 +106,7 @@ def write(folder: Path, **files: str) -> Path:
 def guide_app(tmp_path: Path) -> Path:
     """The guide's app, with its HTTP route and its simulation."""
     python = blocks("docs/apps/handlers.md", "python")
-    (http,) = [code for code in python if "server.mount(" in code]
+    http = find_block("reference/handlers.md", "server.mount(")
     (simulation,) = [c for c in blocks("docs/apps/testing.md", "python") if "@invariant" in c]
     return write(tmp_path / "my-app", app=f"{python[0]}\n{http}", simulation=simulation)
 
@@ -138,7 +138,7 @@ async def hosted(app: Path, data: Path, use: Callable[[Bridge], Any]) -> None:
 
 
 def test_the_guides_app_answers_scripts_and_curl(guide_app: Path, tmp_path: Path) -> None:
-    (script,) = [c for c in blocks("docs/apps/handlers.md", "python") if "ftweb.connect(" in c]
+    script = find_block("reference/handlers.md", "ftweb.connect(")
     table = []
 
     async def use(bridge: Bridge) -> None:
@@ -237,7 +237,8 @@ def test_the_http_apps(tmp_path: Path) -> None:
 def test_the_files_app_takes_a_file_that_the_script_downloads(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    app, script = blocks("docs/apps/files.md", "python")
+    app = find_block("apps/files.md", '"handouts"')
+    script = find_block("reference/files.md", "ftweb.connect(")
     content = b"Read chapter 3."
     manifest = describe("homework.txt", "text/plain", [content], chunk_bytes=2**20)
     monkeypatch.chdir(tmp_path)
@@ -260,16 +261,25 @@ def test_the_files_app_takes_a_file_that_the_script_downloads(
 # --- the apps, without a bridge ---------------------------------------------------------------
 
 
-@pytest.mark.parametrize(
-    "name", ["reference/databases.md", "apps/groups.md", "apps/jobs.md", "apps/live.md"]
-)
+WITH_TESTS = [
+    page.relative_to(ROOT).as_posix()
+    for page in PAGES
+    if '```python title="test_app.py"' in page.read_text("utf-8")
+]
+
+
+def test_some_pages_have_tests() -> None:
+    assert WITH_TESTS
+
+
+@pytest.mark.parametrize("name", WITH_TESTS)
 def test_the_tests_on_a_page_pass(
     name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Each block with the title test_app.py tests the app that was last shown above it."""
     monkeypatch.chdir(tmp_path)
     passed = 0
-    for block in BLOCK.finditer((ROOT / "docs" / name).read_text("utf-8")):
+    for block in BLOCK.finditer((ROOT / name).read_text("utf-8")):
         title, code = re.match(r'```python title="(\w+)\.py"', block[0]), block[2]
         if title and title[1] == "test_app":
             names: dict[str, Any] = {}
@@ -282,11 +292,13 @@ def test_the_tests_on_a_page_pass(
     assert passed
 
 
-def make_guide_server(state: dict[str, Any], *texts: str) -> ftweb.Server:
-    """Return a server with the handlers of the guide's blocks that contain these texts."""
+def make_guide_server(
+    state: dict[str, Any], *texts: str, page: str = "apps/handlers.md"
+) -> ftweb.Server:
+    """Return a server with the handlers of the page's blocks that contain these texts."""
     server = ftweb.init_server("guide", state=state)
     for text in texts:
-        exec(find_block("apps/handlers.md", text), {"ftweb": ftweb, "server": server})
+        exec(find_block(page, text), {"ftweb": ftweb, "server": server})
     return server
 
 
@@ -305,7 +317,7 @@ def test_the_guides_ways_to_change_the_state() -> None:
             "count": 1,
             "queue": [{"name": "Ada"}],
         }
-        ada.send({"type": "run", "code": find_block("apps/handlers.md", "commit_change(")})
+        ada.send({"type": "run", "code": find_block("reference/handlers.md", "commit_change(")})
         assert ada.state == {"ballots": {}}
 
 
@@ -322,21 +334,24 @@ def test_the_guides_messages_reach_whom_it_says() -> None:
     [({"type": "answer", "text": "4"}, "poll_closed"), ({"type": "clear"}, "presenters_only")],
 )
 def test_the_guides_handlers_refuse(message: dict[str, str], code: str) -> None:
-    server = make_guide_server({"open": False}, "poll_closed", "def clear(")
+    server = make_guide_server({"open": False}, "poll_closed", "def rate(")
     with play(server) as room, pytest.raises(RequestError) as caught:
         room.join("ada").send(message)
     assert caught.value.code == code
 
 
 def test_a_merge_does_not_make_the_guides_answer_late() -> None:
-    with play(make_guide_server({"deadline": 1000, "answers": {}}, "accepted_at()")) as room:
+    state = {"deadline": 1000, "answers": {}}
+    with play(make_guide_server(state, "accepted_at()", page="reference/handlers.md")) as room:
         room.join("ada").send({"type": "hand_in", "text": "4"}, accepted_at=999)
         room.join("ben").send({"type": "hand_in", "text": "5"})
         assert [answer["late"] for answer in room.state["answers"].values()] == [False, True]
 
 
 def test_the_archives_app_hides_and_forgets(tmp_path: Path) -> None:
-    with play(write(tmp_path, app="\n".join(blocks("docs/apps/archive.md", "python")))) as room:
+    guide = [find_block("apps/files.md", text) for text in ("server.archive(", "def forget(")]
+    more = [code for code in blocks("docs/reference/files.md", "python") if "@server.on(" in code]
+    with play(write(tmp_path, app="\n".join(guide + more))) as room:
         ada, teacher = room.join("ada"), room.join("laptop", presenter=True)
         teacher.send({"type": "finish", "day": "Monday"})
         new = describe("archive.sealed", "text/plain", [b"new"], chunk_bytes=65536).to_dict()

@@ -43,7 +43,7 @@ def test_the_auction_has_at_most_100_lines_and_no_javascript():
 def test_pages_md_lists_the_names_that_expressions_have():
     source = (ROOT / "static/src/alpine/scope.ts").read_text("utf-8").partition("  return {\n")[2]
     table = (
-        (ROOT / "docs/apps/pages.md")
+        (ROOT / "docs/reference/pages.md")
         .read_text("utf-8")
         .partition("| name |")[2]
         .partition("\n\n")[0]

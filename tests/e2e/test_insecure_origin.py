@@ -1,4 +1,4 @@
-"""docs/apps/on-phones.md is right about what pages at a LAN address lack."""
+"""docs/reference/pages.md is right about what pages at a LAN address lack."""
 
 from __future__ import annotations
 
@@ -10,7 +10,8 @@ from tests.lan.diagnosis import chromium
 
 
 async def test_features_are_missing_as_the_documentation_says() -> None:
-    text = (ROOT / "docs" / "apps/on-phones.md").read_text("utf-8")
+    whole = (ROOT / "docs" / "reference/pages.md").read_text("utf-8")
+    text = whole.partition("## What phones lack\n")[2].partition("\n## ")[0]
     rows = re.findall(r"^\| (`.*?) \|", text, re.MULTILINE)
     missing = re.findall(r"`([\w.]+)`", " ".join(rows))
     there = re.findall(r"`([\w.]+)`", text.partition("These work:")[2].partition("\n\n")[0])

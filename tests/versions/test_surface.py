@@ -42,7 +42,7 @@ def test_all_that_the_api_page_lists_exists(today):
 
 
 def test_the_documentation_imports_only_what_the_api_page_lists():
-    root = surface.API.parents[1]
+    root = surface.API.parents[2]
     pages = [root / "README.md", *root.glob("docs/**/*.md"), *root.glob("examples/*/*.py")]
     listed = {*surface.public_names(), "ftweb.files"}
     for page in pages:
