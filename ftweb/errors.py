@@ -13,8 +13,8 @@
     ├── AppLoadError              the app cannot be imported or is not an app
     └── ConnectError              a client could not reach or join a server
 
-Codes are part of the protocol: ``docs/reference/errors.md`` lists them all and a test compares the two. An
-app may use any code in a :class:`Refusal`, also one of these; it is passed on unchanged.
+Codes are part of the protocol: ``docs/reference/errors.md`` lists them all and a test compares the
+two. An app may use any code in a :class:`Refusal`, also one of these; it is passed on unchanged.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Builds ftweb as one file for this system, with Python inside (docs/teach/standalone.md).
+"""Builds ftweb as one file for this system, with Python inside (CONTRIBUTING.md).
 
     python scripts/build_standalone.py [FOLDER]
 

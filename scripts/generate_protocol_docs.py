@@ -1,4 +1,4 @@
-"""Write the frames of docs/internals/protocol.md from the frame classes; ``--check`` only compares."""
+"""Write the frames of docs/internals/protocol.md from the code; ``--check`` only compares."""
 
 from __future__ import annotations
 

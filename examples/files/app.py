@@ -1,7 +1,7 @@
 """File sharing for a class: slides and handouts stay available from any device with a copy.
 
-1. The state lists the files. Bridges and tabs hold their content in chunks (``docs/apps/files.md``),
-   and a *manifest* in the state describes it.
+1. The state lists the files. Bridges and tabs hold their content in chunks
+   (``docs/reference/files.md``), and a *manifest* in the state describes it.
 2. Everybody sees a new file before its content has reached the bridge. The sharer reports its
    progress until then, and a job waits for each report. An upload without a ``job`` has stopped.
 3. A new version is uploaded first, and then replaces the old one.

@@ -1,8 +1,8 @@
 """Checks every result in the log while the class runs, for an app with ``audit=True``.
 
 A host may be a student's phone. So each bridge runs the signed requests again
-(:mod:`ftweb.app.host.rerun`), after it has released their replies. ``docs/reference/checking.md`` says what
-users see.
+(:mod:`ftweb.app.host.rerun`), after it has released their replies. ``docs/reference/checking.md``
+says what users see.
 
 - :mod:`.trail` collects what the bridge's replica goes through, and fetches from the tabs what it
   has missed. :mod:`.jobs` has the messages in which it passes that on.

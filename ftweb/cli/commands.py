@@ -1,4 +1,4 @@
-"""The commands, their options and their help. ``docs/reference/cli.md`` is generated from these texts."""
+"""The commands, their options and their help. ``docs/reference/cli.md`` is generated from them."""
 
 from __future__ import annotations
 

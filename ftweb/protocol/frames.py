@@ -1,8 +1,9 @@
 """The frames of the wire protocol, version 2. Each is one JSON object.
 
 Four parties exchange them: a *client* (page runtime or Python script), a *bridge*, and the
-*nodes* (in tabs, behind the same socket as their client; in bridges). ``docs/internals/protocol.md`` gives
-each frame's fields; :mod:`ftweb.protocol.codec` encodes, decodes and checks.
+*nodes* (in tabs, behind the same socket as their client; in bridges).
+``docs/internals/protocol.md`` gives each frame's fields; :mod:`ftweb.protocol.codec` encodes,
+decodes and checks.
 
 ====================  =================  ====================================================
 frame                 who → whom         what for

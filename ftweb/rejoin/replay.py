@@ -172,7 +172,7 @@ class Replay:
         except StorageError as error:
             _log.error("%s", error.message)
             return False
-        _log.info("Replaying %d requests that tabs remember.", len(proven))
+        _log.info("Replaying requests that tabs remember: %d.", len(proven))
         backlog.add(proven)
         return True
 

@@ -225,7 +225,7 @@ async def test_the_hosts_http_hello_cannot_be_replayed(bridge: Bridge) -> None:
 async def test_a_joined_device_can_pass_off_its_own_request_as_replayed(
     room: Room, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A limit that docs/reference/security.md states. It takes neither a replica nor a partition."""
+    """A limit in docs/reference/security.md. It takes neither a replica nor a partition."""
     sources: list[Source] = []
     original = Server.call
 

@@ -285,7 +285,7 @@ async def test_a_question_that_differs_is_named_and_counts_against_its_lessons(
 
 
 def read_ledger_without_phrase(bridge):
-    """The notice names the student until it is answered (docs/reference/data-directory.md), and so does its phrase."""
+    """The notice names the student until it is answered, and so does its phrase."""
     ledger = json.loads((bridge.config.data_dir / LEDGER_FILE).read_bytes())
     del ledger["difference"]["phrase"]
     return json.dumps(ledger).encode()

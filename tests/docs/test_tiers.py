@@ -81,7 +81,7 @@ GUARANTEES = {
         "bridge/test_returning.py::test_points_and_dates_of_finished_classes_stay",
     ],
 }
-"""The promises and sections of docs/reference/guarantees.md, and how the ids of their tests begin."""
+"""The promises and sections of docs/reference/guarantees.md, and how their tests' ids begin."""
 
 OF_EACH_RELEASE = [
     "versions/test_data.py::test_the_state_is_whole[{}-voting",

@@ -1,4 +1,4 @@
-"""A phone votes, chats and downloads without what the oldest browsers lack (docs/reference/browsers.md)."""
+"""A phone votes, chats and downloads without what the oldest supported browsers lack."""
 
 from __future__ import annotations
 

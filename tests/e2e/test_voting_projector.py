@@ -29,7 +29,7 @@ pytestmark = pytest.mark.release(part="apps")
 
 OLD_PROJECTOR: ViewportSize = {"width": 1024, "height": 768}
 TEXT, QR_IN_LOBBY, QR_OF_TWO, QR_BESIDE_QUESTION = 0.03, 0.40, 0.30, 0.25
-"""The least sizes that docs/teach/in-class.md promises, as shares of the screen's height."""
+"""The least sizes that docs/reference/classroom.md promises, as shares of the screen's height."""
 
 NAMES = [
     f"{first} {last}"

@@ -1,4 +1,4 @@
-"""Clients, bridges and data of earlier versions work, or get a clear refusal (docs/reference/versions.md).
+"""Clients, bridges and data of earlier versions work, or get a clear refusal.
 
 ``record.py`` made the material with the old code: ``0.1-early`` at commit 0ce230b, the last with
 protocol 1, and ``0.1-late`` at 69efdb5. Later folders are releases. The tokens in it were made for

@@ -38,7 +38,7 @@ _UNFINISHED_QUESTIONS: Final = 2 * (LESSON_QUESTIONS + LESSON_PAGES)
 """While a lesson is being replaced, it has its old questions beside the new."""
 
 _VERDICTS: Final = ("checked", "earlier", "missed", "failed", "mended", "differing")
-"""The verdicts that an archived run can have, from the best to the worst (docs/reference/checking.md)."""
+"""The verdicts of an archived run, from the best to the worst (docs/reference/checking.md)."""
 
 
 class Deck(TypedDict):

@@ -1,8 +1,8 @@
 """Decides whether a typed answer is the right one.
 
 ``isSpellingOf`` and ``foldAnswer`` in ``/ftweb/answers.js`` have the same rules, and ftweb's
-docs/reference/marking.md describes them. Questions that ftweb 1.3 asked are marked by ``fold_answer`` alone, so
-its results never change.
+docs/reference/marking.md describes them. Questions that ftweb 1.3 asked are marked by
+``fold_answer`` alone, so its results never change.
 """
 
 from __future__ import annotations

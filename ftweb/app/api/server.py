@@ -318,7 +318,7 @@ class Server:
         presenter: bool = False,
         to: Literal["everybody", "presenters"] = "everybody",
     ) -> None:
-        """Declare a topic of live values, which pages pass to each other (``docs/apps/live.md``).
+        """Declare a topic of live values, which pages pass to each other (docs/apps/handlers.md).
 
         Args:
             topic: its name.
@@ -590,7 +590,7 @@ class Server:
         """The devices that see what ``_in`` holds under this name, as ``ours[name]``.
 
         It has ``add(device_id)``, ``remove(device_id)``, ``members()`` and ``send(message)``. See
-        ``docs/apps/groups.md``.
+        ``docs/apps/handlers.md``.
 
         Raises:
             TypeError, ValueError: the name is not a line of 1 to 64 characters.

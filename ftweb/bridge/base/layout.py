@@ -354,7 +354,7 @@ LAYOUT: Final = (
     ),
     Row(
         names=("identity.damaged-*", "replica.given-up-*.sqlite3"),
-        holds="damaged keys, and databases that 1.1 or earlier set aside",
+        holds="damaged keys, and set-aside databases of an older layout",
         backup=InBackup.NO,
         restore=OnRestore.UNTOUCHED,
         set_aside=False,
@@ -362,7 +362,7 @@ LAYOUT: Final = (
     ),
     Row(
         names=("journal.json",),
-        holds="requests that 1.1 kept",
+        holds="set-aside requests of an older layout",
         backup=InBackup.NO,
         restore=OnRestore.MOVED,
         set_aside=False,

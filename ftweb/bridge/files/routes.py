@@ -1,4 +1,4 @@
-"""Files over HTTP: ``/ftweb/files/…``. docs/apps/files.md has the table of routes.
+"""Files over HTTP: ``/ftweb/files/…``. docs/reference/files.md has the table of routes.
 
 - Anybody who knows a file's id, the hash of its manifest, can read it; those who have joined see
   manifests in the app's state. Everything else needs the join token (``Authorization: Bearer``).

@@ -187,5 +187,8 @@ def _for_people(report: AuditReport, app_dir: Path) -> Iterator[str]:
     if report.wrong and report.other_version:
         yield "That may be why results differ. Name the version that ran: --app APP_DIR."
     elif report.wrong:
-        yield "Most likely a host lied: those results do not vary here (docs/reference/strategies.md)."
+        yield (
+            "Most likely a host lied: those results do not vary here"
+            " (docs/reference/strategies.md)."
+        )
     yield "No audit sees requests that a host ignored, or whether its times and seeds were fair."

@@ -112,7 +112,8 @@ class AuthorsApp:
             found = f"{len(asks)} functions are" if asks else "no function is"
             raise AppLoadError(
                 f"{directory}: {found} decorated with @requests in simulation.py or tests/*.py, "
-                "where one says what people ask the app for (see docs/internals/simulation.md, Your own app)."
+                "where one says what people ask the app for "
+                "(see docs/internals/simulation.md, Your own app)."
             )
         self._ask: Ask = asks[0]
         self._always: list[Callable[[Any], object]] = []

@@ -1,4 +1,4 @@
-/** `live(topic, group?)` and `share(topic, value, group?)` in expressions; see docs/apps/live.md. */
+/** `live(topic, group?)` and `share(topic, value, group?)` in expressions; see docs/apps/handlers.md. */
 
 import { Alpine } from "@alpinejs/csp";
 

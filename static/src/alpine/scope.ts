@@ -1,4 +1,4 @@
-/** The names that every expression of a page can use; docs/apps/pages.md lists them. */
+/** The names that every expression of a page can use; docs/reference/pages.md lists them. */
 
 import { Alpine } from "@alpinejs/csp";
 

@@ -1,6 +1,6 @@
 /**
  * `/ftweb/backups.js`, with which a presenter's page on the laptop itself reads a backup, or data
- * that was set aside; docs/apps/archive.md describes it.
+ * that was set aside; docs/reference/files.md describes it.
  *
  * The bridge does the work, and the backup's keys stay there. It closes a backup that is idle, or
  * one too many. Such a backup is opened again here, unnoticed.

@@ -1,5 +1,5 @@
 /**
- * `/ftweb/door.js`: a presenter decides who gets in (docs/teach/door.md). Each call sends one order
+ * `/ftweb/door.js`: a presenter decides who gets in (docs/reference/classroom.md). Each call sends one order
  * (ftweb/app/machine/door.py), and resolves once it is saved. Anybody else's is rejected with
  * `presenters_only`.
  */

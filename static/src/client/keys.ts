@@ -11,7 +11,7 @@
  *   only for its own page, so that the voters' page in the same browser has no more rights than
  *   others.
  * - A bridge gives a ticket, with which the device comes back after the join token was replaced, or
- *   the door locked (docs/teach/door.md). It is stored for the origin too.
+ *   the door locked (docs/reference/classroom.md). It is stored for the origin too.
  * - Without storage (storage.ts) the secrets last as long as the page.
  */
 

@@ -1,5 +1,5 @@
 /**
- * `/ftweb/files.js`, with which pages share and download files; docs/apps/files.md describes it. It is
+ * `/ftweb/files.js`, with which pages share and download files; docs/reference/files.md describes it. It is
  * separate from client.js, since most pages need no files.
  *
  * The first call starts a worker, which does all the work.

@@ -1,5 +1,5 @@
 /**
- * `/ftweb/flyweb.js`: FlyWeb's `navigator.publishServer` for pages of a bridge; docs/apps/http.md.
+ * `/ftweb/flyweb.js`: FlyWeb's `navigator.publishServer` for pages of a bridge; docs/reference/http.md.
  *
  * - The page asks the user each time before it publishes.
  * - The promise resolves when the server runs and has been announced.

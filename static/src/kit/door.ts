@@ -1,5 +1,5 @@
 /**
- * The door in a presenter's join panel (docs/teach/door.md). The class looks at that panel, so it shows
+ * The door in a presenter's join panel (docs/reference/classroom.md). The class looks at that panel, so it shows
  * only a quiet button, and a sign while the door is locked. The controls are in a dialog.
  *
  * A button never changes its meaning under a finger: what undoes or confirms a press is elsewhere.

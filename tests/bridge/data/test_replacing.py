@@ -1,4 +1,4 @@
-"""An archived value whose file a presenter replaces, as docs/apps/archive.md describes it."""
+"""An archived value whose file a presenter replaces, as docs/reference/files.md describes it."""
 
 import os
 

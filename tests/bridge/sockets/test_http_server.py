@@ -54,7 +54,7 @@ async def test_this_uvicorn_has_what_the_bridge_needs(caplog: pytest.LogCaptureF
     except Exception as error:
         pytest.fail(
             f"ftweb.bridge.sockets.http_server does not fit uvicorn {uvicorn.__version__}."
-            f" What it uses of uvicorn stands in docs/internals/architecture.md, Decisions.\n{error!r}",
+            f" What it uses of uvicorn is in docs/internals/architecture.md.\n{error!r}",
             pytrace=False,
         )
 

@@ -25,7 +25,7 @@ const missingIds = new Set<string>();
 /** Counts the times that missing files have come. Whatever failed for want of one follows it. */
 export const fileArrivals = signal(0);
 
-/** Returns a file's id at the bridges: see "The manifest" in docs/apps/files.md. */
+/** Returns a file's id at the bridges: see "The manifest" in docs/reference/files.md. */
 function computeId(file: Manifest): Promise<string> {
   const head = ["ftweb file 1", file.name, file.media_type, file.size, file.chunk_bytes];
   return sha256(`${[...head, file.sha256, ...file.chunks].join("\n")}\n`);
