@@ -17,7 +17,7 @@ from ftweb.testing import play
 
 ROOT = Path(__file__).parent.parent.parent
 GUIDE = (ROOT / "docs" / "apps/handlers.md").read_text(encoding="utf-8")
-REFERENCE = (ROOT / "docs" / "reference/handlers.md").read_text(encoding="utf-8")
+LIMITS = (ROOT / "docs" / "reference/limits.md").read_text(encoding="utf-8")
 TESTING = (ROOT / "docs" / "apps/testing.md").read_text(encoding="utf-8")
 BLOCKS = re.findall(r"^```python\n(.*?)^```$", GUIDE + TESTING, re.MULTILINE | re.DOTALL)
 
@@ -74,13 +74,13 @@ def test_the_app_has_fifteen_lines() -> None:
 
 def test_the_manual_states_the_real_limits() -> None:
     for row in (
-        f"| a reply | {limits.PAYLOAD_BYTES // 1024} KiB |",
+        f"a reply, or a message | {limits.PAYLOAD_BYTES // 1024} KiB |",
         f"| the state | {limits.STATE_BYTES // 2**20} MiB |",
         f"| the change in one request | {limits.CHANGE_BYTES // 1024} KiB |",
-        f"| nesting in the state | {limits.JSON_DEPTH} levels |",
-        f"| a key in the state | {limits.JSON_KEY_CHARS} characters |",
-        f"| messages kept for a page that is away | the last {limits.OUTBOX_REPLAY:,} |",
+        f"| levels of nesting in the state or in a payload | {limits.JSON_DEPTH} |",
+        f"| a key in the state or in a payload | {limits.JSON_KEY_CHARS} characters |",
+        f"messages that are kept for a page that is away | {limits.OUTBOX_REPLAY:,} |",
     ):
-        assert row in REFERENCE
+        assert row in LIMITS
     assert f"The state holds {limits.STATE_BYTES // 2**20} MiB" in GUIDE
     assert limits.HANDLER_SECONDS == 1

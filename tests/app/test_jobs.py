@@ -439,11 +439,11 @@ def test_the_guides_apps_do_what_it_says():
         assert ada.state == {"online": 1, "mine": {"coins": 100}}
     with play(upgraded, state={"items": ["tea"]}, version=1) as room:
         assert room.state == {"items": [{"name": "tea", "price": 0}]}
-    text = (Path(__file__).parents[2] / "docs" / "reference/handlers.md").read_text("utf-8")
+    text = (Path(__file__).parents[2] / "docs" / "reference/limits.md").read_text("utf-8")
     stated = [
-        f"{JOBS:,} jobs",
-        f"{JOBS_CHARS >> 20} MiB",
-        f"{TIMERS} functions",
-        f"{PRESENT:,} devices",
+        f"| scheduled jobs | {JOBS:,} |",
+        f"| their arguments together | {JOBS_CHARS >> 20} MiB |",
+        f"| functions under `every` | {TIMERS} |",
+        f"| devices that are present | {PRESENT:,} |",
     ]
     assert all(limit in text for limit in stated)

@@ -1,4 +1,4 @@
-"""docs/reference/security.md matches the code."""
+"""docs/reference/security.md, and the limits that it links to, match the code."""
 
 from __future__ import annotations
 
@@ -32,13 +32,18 @@ def test_every_test_that_it_names_exists() -> None:
 
 
 def test_limits_are_the_real_ones() -> None:
-    text = " ".join(TEXT.split())
-    for limit in (
-        f"once, for {ARRIVE_SECONDS:g} s",
-        f"{JOIN_CODE_FIRST} wrong ones whatever others do, then {JOIN_CODE_GUESSES} at once, "
-        f"then one every {JOIN_CODE_SECONDS:g} s.",
-        f"{CONNECTIONS_PER_ADDRESS} that have joined, of at least {CONNECTIONS:,} in all",
-        f"**New pages**: {NEW_SESSIONS:,} an hour at a bridge, {NEW_SESSIONS_IN_ALL:,} at all",
-        f"{HTTP_STREAMS_PER_ADDRESS} at once, of {HTTP_STREAMS:,} in all",
+    assert f"once, for {ARRIVE_SECONDS:g} s" in " ".join(TEXT.split())
+    assert "(limits.md#for-each-address)" in TEXT
+    limits = (ROOT / "docs" / "reference/limits.md").read_text(encoding="utf-8")
+    for row in (
+        f"| wrong join codes, whatever others do | {JOIN_CODE_FIRST} |",
+        f"| further wrong codes at once | {JOIN_CODE_GUESSES} |",
+        f"| the wait for each code after those | {JOIN_CODE_SECONDS:g} seconds |",
+        f"| connections that have joined | {CONNECTIONS_PER_ADDRESS} |",
+        f"| clients that any bridge takes | {CONNECTIONS:,} |",
+        f"| new pages in an hour, at a bridge | {NEW_SESSIONS:,} |",
+        f"| new pages in an hour, at all bridges together | {NEW_SESSIONS_IN_ALL:,} |",
+        f"to the app at once | {HTTP_STREAMS_PER_ADDRESS} |",
+        f"to the app at once, at a bridge | {HTTP_STREAMS:,} |",
     ):
-        assert limit in text, limit
+        assert row in limits, row

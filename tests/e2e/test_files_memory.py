@@ -21,7 +21,7 @@ pytestmark = pytest.mark.release(part="files")
 
 @scene(FILES, phones=2, fresh=True, spoils=True)
 async def test_a_large_file_is_not_held_in_memory(classroom: Classroom, tmp_path: Path) -> None:
-    """The file is larger than a tab's memory bound in docs/reference/files.md."""
+    """The file is larger than a tab's memory bound in docs/reference/limits.md."""
     size = 450_000_000
     path = await asyncio.to_thread(large_content, tmp_path, "lecture.mp4", size)
     one, two = classroom.phone_tabs
