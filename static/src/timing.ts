@@ -113,8 +113,11 @@ export const CRASHES_MS = 60_000;
 /** If more bytes than this wait in the socket, consensus frames are dropped: Raft repeats them. */
 export const NODE_BACKLOG_BYTES = 4 * 1024 * 1024;
 
-/** How many messages of guests a node takes at once. A slow phone needs a heartbeat's time for them. */
-export const GUEST_BATCH = 16;
+/**
+ * How many messages of guests a node takes at once. Three batches can pass before a host counts the
+ * answers to a heartbeat, and a slow phone must get through them within an election timeout.
+ */
+export const GUEST_BATCH = 12;
 
 /** Data channels open this long after the first paint, since voting comes first. */
 export const PEERS_AFTER_MS = 1_500;

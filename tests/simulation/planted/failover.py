@@ -106,7 +106,7 @@ def large_class(plan):
 
 
 def admitting_is_slow(patch):
-    """Two batches of guests take less than an election timeout, and the whole class more.
+    """Three batches of guests take less than an election timeout, and the whole class more.
 
     Slow phones would not do. Their net workers are slow too, and pass the guests on nearly as
     slowly as the node admits them, so that hardly any wait there.
