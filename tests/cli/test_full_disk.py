@@ -9,6 +9,7 @@ import subprocess
 import httpx
 import pytest
 
+from ftweb.bridge.base.disk import NEARLY_FULL_BYTES
 from tests.cli.test_native import KEPT, Site, project, until
 from tests.lan.lan import check_possible
 
@@ -52,7 +53,8 @@ def start_three(ftweb, *data):
 @pytest.mark.release(part="variants")
 def test_a_worker_that_a_full_disk_has_ended_goes_on(disk, ftweb):
     site = Site(ftweb, "run", "website:with_grower()", *KEPT, "--data", disk / "data")
-    fill(disk)
+    # On a disk without any room, a save that is under way fails, and the worker waits instead.
+    (disk / "filler").write_bytes(bytes(shutil.disk_usage(disk).free - NEARLY_FULL_BYTES * 3 // 4))
     ftweb.until_it_says(site.process, "Exception in thread")
     (disk / "filler").unlink()
     count = len(until(lambda: site.request("rows").is_success and site("rows")))
