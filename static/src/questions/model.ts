@@ -378,7 +378,7 @@ export const APP_LIMITS = {
 };
 export type AppLimits = Partial<typeof APP_LIMITS>;
 
-/** The limits of an import, which docs/reference/questions.md states. worker.ts puts in the app's. */
+/** The limits of an import, which docs/reference/limits.md states. worker.ts puts in the app's. */
 export const LIMITS = {
   ...APP_LIMITS,
   /** Those of 200 full lessons. */
