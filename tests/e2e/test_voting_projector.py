@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 from playwright.async_api import Page, ViewportSize, expect
-from playwright.async_api import TimeoutError as PlaywrightTimeoutError
 
 from tests.e2e.accessibility import PROJECTOR, check_page
+from tests.e2e.classroom import until
 from tests.e2e.test_voting_stage import (
     SEAL,
     SOLUTION,
@@ -143,12 +143,15 @@ PROBLEMS = """async ([text, code]) => {
 
 async def check_screen(stage: Page, name: str, qr: float = 0, text: float = TEXT) -> None:
     """Fail if the text or the QR code is below its share of the height, or anything is cut off."""
+
+    async def is_fitted() -> bool:
+        return not await stage.evaluate(PROBLEMS, [text, qr])
+
     for size in (PROJECTOR, OLD_PROJECTOR):
         await stage.set_viewport_size(size)
         await stage.emulate_media(reduced_motion="reduce")
-        with suppress(PlaywrightTimeoutError):  # the text is fitted a frame later
-            is_fitted = f"shares => ({PROBLEMS})(shares).length === 0"
-            await stage.wait_for_function(is_fitted, arg=[text, qr], timeout=5000)
+        with suppress(TimeoutError):  # the text is fitted a frame later
+            await until(is_fitted, timeout=5)
         assert await stage.evaluate(PROBLEMS, [text, qr]) == [], f"{name} at {size}"
     await check_buttons(stage)
     await check_page(stage, f"projector-{name}", OLD_PROJECTOR)
