@@ -108,6 +108,11 @@ async def _files(running, teacher, ada):
     await ada.send({"type": "complete", **added})
 
 
+async def _poll(running, teacher, ada):
+    await teacher.send({"type": "ask", "question": QUESTION, "lines": "6\n8"})
+    await ada.send({"type": "vote", "number": 1, "choice": "8"})
+
+
 async def _quiz(running, teacher, ada):
     questions = [{"question": QUESTION, "options": ["6", "8"]}]
     key = {"commitment": COMMITMENT, "sealed": teacher.seal(KEY)}
