@@ -45,7 +45,7 @@ from ftweb.limits import (
     STATE_BYTES_MOST,
 )
 from ftweb.raft.snapshot import build
-from ftweb.rejoin.genesis import apply_log, end_of, last_configurations
+from ftweb.rejoin.genesis import apply_log, end_of, is_site, last_configurations
 from ftweb.rejoin.restart import may_have_continued
 from ftweb.replica.storage import Saved
 
@@ -161,14 +161,15 @@ def _drop_log(storage: SqliteStorage, saved: Saved, machine: Machine) -> None:
     """Replace the log with a snapshot, since the log still holds what the app has deleted.
 
     The log stays only during a lesson with several voters, who may yet overrule its last entries.
+    A site's snapshot is left as it is: restored, it may go on beside the other machines' copies.
     """
     idle = time.time() - machine.clock / 1000
     is_over = idle > SETTLE_SECONDS
     configurations = last_configurations(saved)
     if machine.guid and configurations and (is_over or not may_have_continued(saved)):
-        if is_over:
+        if is_over and not is_site(saved):
             machine.lineage.settle(machine.lineage.overdue(time.time() * 1000))
-        if idle > SESSION_SECONDS:
+        if idle > SESSION_SECONDS and not is_site(saved):
             machine.sessions.forget_replies(before=machine.lineage.work.last.at)
         (term, index), data = end_of(saved), machine.snapshot()
         storage.compact(
