@@ -35,6 +35,7 @@ from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
 from ftweb.simulation.actors.bridge import Bridge
 from ftweb.simulation.actors.node import Environment
+from ftweb.simulation.actors.site_editor import SimulatedEditor, Tasks
 from ftweb.simulation.term.quiz import Quiz
 from ftweb.simulation.world.disk import Disk, MemoryDisk
 
@@ -70,6 +71,7 @@ class Laptop(Bridge):
         self.has_app = not number
         self.version = 1
         self._look = partial(look, self)
+        self._tasks = Tasks()
 
     @property
     def folder(self) -> Path:
@@ -97,13 +99,19 @@ class Laptop(Bridge):
         self._archivist = Archivist(cast(Member, self), self._store, "token")
         self._archiving = Alarm(cast(asyncio.AbstractEventLoop, self.process), self._archive)
         self._archiving.set(0)
+        if self.has_app and not self._setting.continues:
+            storage = cast(SqliteStorage, self.disk)
+            editor = SimulatedEditor(
+                self._config, "bundle", relay=self.relay, replica=self.replica, storage=storage
+            )
+            self._tasks.spawn(self.process, editor.deploy_app())
         self._look()
 
     def _prepare(self) -> Startup:
         self.world.running = self.process
         app, folder = Quiz(self.version), self.folder
         self._setting = replace(self._setting, app=app)
-        config = BridgeConfig.create(
+        self._config = config = BridgeConfig.create(
             name=app.name,
             app_dir=folder if self.has_app else None,
             data_dir=folder,
@@ -149,6 +157,7 @@ class Laptop(Bridge):
         if self.process.alive:
             self._look()
             super().crash()
+            self._tasks.close()
             self.disk.close()
 
     def take_new_id(self) -> None:

@@ -16,9 +16,9 @@ from pathlib import Path
 from typing import Any, Final
 
 from ftweb.errors import AppLoadError
-from ftweb.limits import PING_SECONDS, SESSIONS
+from ftweb.limits import LISTEN_LONGER_SECONDS, PING_SECONDS, SESSIONS
 from ftweb.raft import Settings
-from ftweb.rejoin.life import NoQuorum, Replaying, Running
+from ftweb.rejoin.life import Listening, NoQuorum, Replaying, Running
 from ftweb.simulation.actors.cable import Cable
 from ftweb.simulation.actors.node import Environment
 from ftweb.simulation.actors.page import Lan, SimulatedPage
@@ -38,6 +38,9 @@ GLANCE: Final = 1_000.0
 
 STUCK_SECONDS: Final = 3.0
 """After this time without a quorum the teacher presses *Continue without them*."""
+
+LISTENED_SECONDS: Final = LISTEN_LONGER_SECONDS + STUCK_SECONDS
+"""The same for a laptop that has just started. Only a site's machine is still listening by then."""
 
 
 class School:
@@ -214,8 +217,9 @@ class School:
         life, version = laptop.relay.life, laptop.replica.machine.version
         if not laptop.process.alive:
             self._start(laptop)
-        elif isinstance(life.phase, NoQuorum):
-            stuck = laptop.process.time() - life.phase.since > STUCK_SECONDS
+        elif isinstance(life.phase, NoQuorum | Listening):
+            patience = STUCK_SECONDS if isinstance(life.phase, NoQuorum) else LISTENED_SECONDS
+            stuck = laptop.process.time() - life.phase.since > patience
             if stuck and not laptop.setting.continues:
                 self.tell("is told to continue", laptop)
                 laptop.process.do(life.stop_waiting)

@@ -4,7 +4,6 @@ Only the app's import is a stand-in, since it would need a process: see `migrate
 """
 
 import shutil
-import types
 from collections import Counter
 from dataclasses import dataclass, replace
 
@@ -14,7 +13,6 @@ from ftweb.bridge.backups.set_aside import FolderKeeper
 from ftweb.bridge.base.config import BridgeConfig, save_identity
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.maintenance.check import check_database
-from ftweb.bridge.maintenance.site_editor import SiteEditor
 from ftweb.bridge.maintenance.upgrade import open_records
 from ftweb.bridge.replica.bootstrap import next_start
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
@@ -22,6 +20,7 @@ from ftweb.errors import AppLoadError
 from ftweb.rejoin.restart import prepare_startup
 from ftweb.simulation.actors.bridge import Bridge
 from ftweb.simulation.actors.native_host import NativeHost
+from ftweb.simulation.actors.site_editor import SimulatedEditor, Tasks
 from ftweb.simulation.checks.workload import Workload
 from ftweb.simulation.world.disk import Disk, MemoryDisk
 
@@ -68,20 +67,6 @@ class Database(SqliteStorage, Disk):
     pass
 
 
-class Editor(SiteEditor):
-    """Waits by yielding its seconds to `Machine.spawn`."""
-
-    thread_seconds = 0.0
-
-    @types.coroutine
-    def _sleep(self, seconds):
-        yield seconds
-
-    async def _run_in_thread(self, function):
-        await self._sleep(self.thread_seconds)
-        return function()
-
-
 class Machine(Bridge):
     def __init__(self, setting, number, root):
         super().__init__(setting, number, MemoryDisk)
@@ -94,7 +79,7 @@ class Machine(Bridge):
         self.on_order = lambda machine, replied: None
         self.host = NativeHost(setting, self)
         self.on_start = self._start_tasks
-        self._tasks = []
+        self._tasks = Tasks()
 
     @property
     def replica(self):
@@ -137,7 +122,7 @@ class Machine(Bridge):
         )
 
     def _start_tasks(self):
-        self.editor = Editor(
+        self.editor = SimulatedEditor(
             self.config,
             self.release.bundle,
             relay=self.relay,
@@ -152,16 +137,7 @@ class Machine(Bridge):
 
     def spawn(self, coroutine):
         """Run a coroutine in this machine's process."""
-        process = self.process
-
-        def step():
-            try:
-                process.call_later(coroutine.send(None), step)
-            except StopIteration:
-                return
-
-        self._tasks.append(coroutine)
-        process.call_soon(step)
+        self._tasks.spawn(self.process, coroutine)
 
     def on_applied(self, index, effects):
         super().on_applied(index, effects)
@@ -171,8 +147,7 @@ class Machine(Bridge):
     def crash(self):
         if self.process.alive:
             super().crash()
-            while self._tasks:
-                self._tasks.pop().close()
+            self._tasks.close()
             self.disk.close()
             self.is_editing = False
 

@@ -45,6 +45,13 @@ def test_a_dozen_terms_have_everything_happen_and_break_no_promise() -> None:
     assert not expected - set(sound(range(12)).counts)
 
 
+@pytest.mark.parametrize(
+    "seed", [32, 145, 283], ids=["one starts alone", "an upgrade", "an old backup on a new disk"]
+)
+def test_three_laptops_that_wait_are_a_site(seed: int) -> None:
+    assert sound(range(seed, seed + 1)).counts["on_quorum_loss is wait"] == 1
+
+
 @pytest.mark.parametrize("first", range(12, 424, 50))
 @pytest.mark.release(part="schedules")
 def test_more_terms(first: int) -> None:
