@@ -8,9 +8,9 @@
  * - A page that has just woken begins at once. So does a member that reaches no other, and a page
  *   that a member has asked. Any other first leaves the members time for their election. Rounds
  *   become rarer the longer they fail.
- * - A member goes on with rare rounds although it has a host, and calls the members that its peers
- *   reach. So two parts of a class find each other, and voters find their majority. A guest that
- *   moves to a better host tells the lesser one at once.
+ * - A member goes on with rounds although it has a host, soon rare ones, and calls the members that
+ *   its peers reach. So two parts of a class find each other, and voters find their majority. A
+ *   guest that moves to a better host tells the lesser one at once.
  * - To be asked is the sign that another device needs a host. The node may then begin an epoch
  *   (ftweb/rejoin/tab_epochs.py). A presenter's page that has been served by a tab needs no such
  *   sign: the teacher goes on while all phones are locked.
@@ -69,6 +69,8 @@ export class Seeker {
   private askedAt = -Infinity;
   /** Since when there has been neither a bridge nor a host. */
   private lostAt: number | undefined;
+  /** Since when there has been a host, but no bridge. Parts are most likely to form then. */
+  private hostedAt: number | undefined;
   private roundAt = -Infinity;
   private round: Round | undefined;
 
@@ -169,6 +171,7 @@ export class Seeker {
   private stop(now: number): void {
     const { socket, status } = this.deps;
     [this.lostAt, this.round, this.roundAt] = [undefined, undefined, -Infinity];
+    this.hostedAt = undefined;
     this.parts.peers.sleeper.endProbes();
     const isAwaited =
       socket.unansweredFor > 0 || status.facts.pending > 0 || now - this.wokeAt < JUST_WOKEN_MS;
@@ -187,7 +190,9 @@ export class Seeker {
     if (this.lostAt === undefined) {
       // The first one waits too, since a takeover keeps the members busy.
       if (this.roundAt === -Infinity) this.roundAt = now;
-      return this.parts.node.member ? this.roundAt + RARE_ROUND_MS : Infinity;
+      const isYoung = this.roundAt - (this.hostedAt ??= now) < RARE_ROUND_MS;
+      const pause = isYoung ? ROUND_CAP_MS : RARE_ROUND_MS;
+      return this.parts.node.member ? this.roundAt + pause : Infinity;
     }
     const isAsked = now - this.askedAt < GROUP_WORKS_MS;
     const patience = hasJustWoken || isAsked ? 0 : this.mayElect ? GROUP_WORKS_MS : SUSPECT_MS;

@@ -20,6 +20,12 @@ def test_rough_lessons_break_no_promise(schedules):
         assert summary.counts[kind] > 0, kind
 
 
+def test_parts_that_formed_while_channels_stalled_soon_find_each_other():
+    summary = run_many([152], failover=True)
+    assert [str(one.violation) for one in summary.violations] == []
+    assert summary.counts["epochs begun by tabs"] > 1
+
+
 @pytest.mark.parametrize("continues", [True, False])
 @pytest.mark.parametrize("how", rough.RETURNS)
 def test_the_laptop_comes_back(how, continues):
