@@ -41,6 +41,7 @@ from ftweb.cli.data.backup import (
     only_data_dir,
     warn_of_stopped_site,
 )
+from ftweb.cli.data.migration_records import is_migrated_again, read_records
 from ftweb.cli.datadir import label_of
 from ftweb.errors import AppLoadError, StorageError
 
@@ -51,6 +52,15 @@ _START_SOON = (
     "The app's files here differ from those that the site was running, and the data is now for "
     "these. The site answers again once you have started this machine."
 )
+
+_CANNOT_UNDO = (
+    "The program has left the database at an earlier migration than the app's latest. The app "
+    "would run the later ones again at once, and what the program has dropped would come back "
+    "empty. Nothing was changed. To undo a migration, add a new migration that reverses it, or "
+    "restore a backup from before it and start the earlier code."
+)
+
+_MIGRATED = "The app has run the migrations that the file lacked, as it does at each start."
 
 
 def export_database(file: Path, options: DataOptions, *, of: str | None, force: bool) -> None:
@@ -94,19 +104,26 @@ def import_database(file: Path, options: DataOptions, *, of: str | None) -> None
         raise AppLoadError(f"{file} is empty. Nothing was changed.")
     app = _StoppedApp(options)
     name = _choose_database(of, app.facts.databases, ())
+    is_migrated = False
 
     def replace(disk: DiskImage) -> DiskImage:
+        nonlocal is_migrated
+        before = read_records(disk)
         disk.put(name, data)
+        # No reason to refuse: that is how an export from before a migration comes back.
+        is_migrated = is_migrated_again(app.folder, before, disk)
         return disk
 
     app.edit(replace, ends_logins=True)
+    if is_migrated:
+        click.echo(_MIGRATED, err=True)
 
 
 def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
     """Run ``ftweb database run``.
 
     Raises:
-        FtwebError: the program has failed, or the app is running.
+        FtwebError: the program has failed or has undone a migration, or the app is running.
     """
     if getattr(sys, "frozen", False):
         raise click.UsageError("The standalone file runs no programs. Install ftweb with Python.")
@@ -126,7 +143,11 @@ def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
         workspace.databases, workspace.folders = databases, folders
         if status := _python(arguments, app.folder, workspace.root):
             raise AppLoadError(f"The program ended with status {status}. Nothing was changed.")
-        return setup.capture_disk(workspace, disk)
+        before = read_records(disk)
+        changed = setup.capture_disk(workspace, disk)
+        if is_migrated_again(app.folder, before, changed):
+            raise AppLoadError(_CANNOT_UNDO)
+        return changed
 
     app.edit(run)
 

@@ -118,6 +118,63 @@ def test_an_import_ends_all_logins_and_a_program_none(ftweb, app, tmp_path):
     ]
 
 
+MIGRATING = """
+import sqlite3
+PATH = "notes.db"
+db = sqlite3.connect(PATH, autocommit=True)
+db.execute("CREATE TABLE IF NOT EXISTS django_migrations (app, name)")
+db.execute("CREATE TABLE IF NOT EXISTS alembic_version (version_num)")
+if "stars" not in db.execute("SELECT sql FROM sqlite_master WHERE name = 'notes'").fetchone()[0]:
+    db.executescript("ALTER TABLE notes ADD stars DEFAULT 0; {forward}")
+"""
+
+RECORDS = {
+    "django": (
+        "INSERT INTO django_migrations VALUES ('notes', '0002')",
+        "DELETE FROM django_migrations",
+    ),
+    "alembic": (
+        "DELETE FROM alembic_version; INSERT INTO alembic_version VALUES ('b')",
+        "UPDATE alembic_version SET version_num = 'a'",
+    ),
+    "pragma": ("PRAGMA user_version=2", "PRAGMA user_version=1"),
+}
+
+
+def run_sql(ftweb, app, sql):
+    program = f"import sqlite3; sqlite3.connect('notes.db').executescript({sql!r})"
+    return ftweb("database", "run", "--app", app, "--", "-c", program)
+
+
+def read_stars(ftweb):
+    exported(ftweb)
+    with closing(sqlite3.connect(ftweb.home / "out.db")) as db:
+        return [stars for (stars,) in db.execute("SELECT stars FROM notes")]
+
+
+@pytest.mark.parametrize("tool", RECORDS)
+def test_a_program_may_not_undo_a_migration_that_the_app_would_repeat(ftweb, app, tool):
+    forward, backward = RECORDS[tool]
+    (app / "store.py").write_text(MIGRATING.format(forward=forward))
+    assert run_sql(ftweb, app, "UPDATE notes SET stars = 5").returncode == 0
+    undo = f"ALTER TABLE notes DROP stars; {backward}"
+    refused = run_sql(ftweb, app, undo)
+    assert (refused.returncode, "a new migration" in refused.stderr) == (1, True), refused.stderr
+    assert read_stars(ftweb) == [5]
+    (app / "store.py").write_text("PATH = 'notes.db'")
+    assert "Saved in" in run_sql(ftweb, app, undo).stderr
+
+
+def test_an_import_says_when_it_has_migrated_the_file(ftweb, app, tmp_path):
+    (app / "store.py").write_text(MIGRATING.format(forward=RECORDS["django"][0]))
+    run_sql(ftweb, app, "UPDATE notes SET stars = 5")
+    assert read_stars(ftweb) == [5]
+    older = ftweb("database", "import", make(tmp_path / "older.db", "older"))
+    assert (older.returncode, "migrations that the file lacked" in older.stderr) == (0, True)
+    current = ftweb("database", "import", "out.db")
+    assert (current.returncode, "migrations that the file lacked" in current.stderr) == (0, False)
+
+
 def test_check_names_what_is_kept_and_none_of_it_travels_with_the_app(ftweb, app):
     (app / "more.py").write_text("import sqlite3\nsqlite3.connect('more.db')")
     (app / "venv").mkdir()
