@@ -138,6 +138,27 @@ def test_a_data_command_and_a_restore_act_on_the_whole_site(ftweb, machines):
 
 
 @pytest.mark.release(part="variants")
+def test_a_restore_from_before_a_deploy_says_that_it_needs_the_first_machine(ftweb, machines):
+    first, second, third = machines
+    ftweb("backup", "../old.zip", "--app", ".")
+    first.stop()
+    write_site(ftweb, "customer", RENAME)
+    first.start()
+    for machine in (second, third):
+        ftweb.until_it_says(machine.process, "The app has changed.")
+    wait_for_all(machines)
+    ftweb("backup", "../new.zip", "--app", ".")
+    for machine in machines:
+        machine.stop()
+    for backup, is_older in (("../new.zip", False), ("../old.zip", True)):
+        done = ftweb("restore", backup, "--data", third.data, "--force")
+        assert (done.returncode, "Start the first machine too" in done.stderr) == (0, is_older)
+    third.start()
+    first.start()
+    assert third.read_orders() == ["one"]
+
+
+@pytest.mark.release(part="variants")
 def test_a_machine_that_is_alone_writes_nothing_until_it_is_told_to(ftweb, machines):
     first, second, third = machines
     first.process.kill()

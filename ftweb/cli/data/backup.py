@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -20,7 +21,7 @@ from ftweb.bridge.data.checked import read_checked_database
 from ftweb.bridge.data.database import Database, format_time, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.survey import describe_earlier_data, survey_directory
-from ftweb.bridge.group.join import SERVER_FILE
+from ftweb.bridge.group.join import SERVER_FILE, load_joined
 from ftweb.bridge.maintenance.check import (
     DataLostError,
     load_keys,
@@ -39,7 +40,7 @@ from ftweb.cli.data.own_app import find_own_app
 from ftweb.cli.data.second_laptop import find_joined_data
 from ftweb.cli.datadir import label_of, user_data_dir
 from ftweb.cli.web_app import format_arguments
-from ftweb.errors import StorageError
+from ftweb.errors import FtwebError, StorageError
 from ftweb.rejoin.genesis import is_site
 
 LOG_IN_AGAIN = (
@@ -57,6 +58,11 @@ _CATCHES_UP = (
     "This is the data of a site on several machines. Once started, it takes the newer data of the "
     "others, or waits for `ftweb continue` if they are lost. To take the site back to this backup "
     "instead, restore it over the data of one of its machines."
+)
+
+_NEEDS_FIRST_MACHINE = (
+    "The backup is for another version of the app than this machine has, and only `ftweb run` "
+    "migrates data. Start the first machine too: the site does not answer until then."
 )
 
 
@@ -225,11 +231,22 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     if (site := read_site(data_dir)) and not own_nodes(data_dir):
         click.echo(_CATCHES_UP, err=True)
     if site and (data_dir / SERVER_FILE).exists() and read_label(data_dir) is None:
+        if _is_for_other_version(site, data_dir):
+            click.echo(_NEEDS_FIRST_MACHINE, err=True)
         command = quote_for_shell("ftweb", "bridge", "--data", data_dir)
         doubt = "" if (data_dir / NATIVE_FOLDER).exists() else ", with --native if it is to host"
         click.echo(f"Start it{doubt}: {command} --native")
     elif label is not None:
         click.echo(_describe_start(label, data_dir, is_chosen=options.data is not None))
+
+
+def _is_for_other_version(site: Database, data_dir: Path) -> bool:
+    """Return whether a further machine's data was last migrated for other code than it has."""
+    prepared = site.machine.disk.prepared_for.split() if site.machine else []
+    with suppress(FtwebError):  # the start says what is wrong with its copy of the app
+        if prepared and (joined := load_joined(data_dir)) is not None:
+            return prepared[0] != joined[1].tab_sha256
+    return False
 
 
 def _describe_start(label: Label, data_dir: Path, *, is_chosen: bool) -> str:

@@ -16,7 +16,9 @@ from pathlib import Path
 import click
 
 from ftweb.bridge import BridgeConfig
+from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
 from ftweb.bridge.data.database import is_in_use
+from ftweb.bridge.data.label import read_label
 from ftweb.bridge.group.join import (
     Presenter,
     ask,
@@ -39,7 +41,7 @@ from ftweb.cli.serve.installer import install_in_child
 from ftweb.cli.serve.run import serve_and_print
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background
-from ftweb.errors import ConnectError
+from ftweb.errors import ConnectError, StorageError
 from ftweb.mdns.browser import LOOK_SECONDS, Found, browse
 
 
@@ -181,6 +183,15 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
         data_dir = joined_data_dir(welcome.name, welcome.guid)
     if is_in_use(data_dir):
         raise make_in_use_error(data_dir)
+    label = read_label(data_dir) if (data_dir / IDENTITY_FILE).exists() else None
+    if label and label.name == welcome.name and load_identity(data_dir).guid != welcome.guid:
+        raise StorageError(
+            f"{data_dir} belongs to another server that is also called {welcome.name!r}. "
+            "`ftweb run` begins one on an empty directory. To join, move that directory away and "
+            "repeat this command, or give another with --data. Keep it if anything was written "
+            "there, since the two are never merged.",
+            code="storage_untrusted",
+        )
     await join(presenter, welcome, data_dir)
     others = [origin for origin in load_bridges(data_dir) if origin != presenter.origin]
     save_bridges(data_dir, (presenter.origin, *others))

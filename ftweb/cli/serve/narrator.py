@@ -109,7 +109,11 @@ class Narrator:
         if now - self._waits_since < WAITING_SECONDS:
             return []
         self._waits_since = math.inf
-        return [f"If the other machines are off, go on without them: {self._continue_command}"]
+        # Nothing tells this machine of a new token, and going on would revive the old one.
+        return [
+            "If the other machines are off, and the presenter token has not been replaced, go on "
+            f"without them: {self._continue_command}"
+        ]
 
     def _host_line(self, last: _Facts | None, facts: _Facts) -> list[str]:
         if last is None and facts.host is None:

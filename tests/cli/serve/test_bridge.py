@@ -85,9 +85,8 @@ def test_each_failure_to_join_is_explained_in_one_line(ftweb: Ftweb, app: Path) 
     ftweb.first_line(other)
     ftweb.stop(other)
     token = first["presenter_token"]
-    refused(
-        origin, "--token", token, "--data", "other", code="storage_untrusted", says="another server"
-    )
+    for says in ("another server", "move that directory away"):
+        refused(origin, "--token", token, "--data", "other", code="storage_untrusted", says=says)
 
 
 def test_a_wrong_nats_url_is_refused_without_repeating_it(ftweb: Ftweb) -> None:

@@ -86,4 +86,5 @@ def test_a_machine_that_is_catching_up_is_not_told_to_go_on_alone():
         return [line for now in (0, 60) for line in narrator.take({"quorum": False, **more}, now)]
 
     assert list_lines()[-1].endswith("ftweb continue")
+    assert "presenter token has not been replaced" in list_lines()[-1]
     assert list_lines(catching_up=True) == []
