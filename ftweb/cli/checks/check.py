@@ -174,7 +174,8 @@ def _check_for_native_host(
         lock = NativeLock(f"{reason[0].rstrip('.')}.")
     as_native = msgspec.structs.replace(job, place="job")
     if isinstance(found := _import_app(app_dir, as_native, timeout), _Failure):
-        raise AppLoadError(f"{found.message}\n{found.traceback}".strip(), code=found.code)
+        trace = f"\n{found.traceback.strip()}\n" if found.traceback else ""
+        raise AppLoadError(found.message + trace, code=found.code)
     return found, packages, lock
 
 

@@ -239,3 +239,10 @@ def test_a_data_command_has_the_hosts_environment(ftweb, registry):
     (ftweb.home / "job.py").write_text("import subprocess; subprocess.run('./tool', check=True)")
     done = ftweb("database", "run", "--app", ".", "job.py", **registry.settings)
     assert str(VirtualEnvironment.of_project(ftweb.home).path) in done.stdout, done.stderr
+
+
+def test_a_failed_import_shows_its_traceback_line_by_line(ftweb):
+    (ftweb.home / "website.py").write_text("def fail():\n    return 1 / 0\n\n\nwsgi = fail()\n")
+    done = ftweb("check", "website:wsgi", "--native")
+    assert done.returncode == 1
+    assert "return 1 / 0" in [line.strip() for line in done.stderr.splitlines()]
