@@ -47,6 +47,7 @@ def links(name: str, page: str) -> Iterator[tuple[str, str]]:
         target, part = urldefrag(unescape(link))
         if not re.match(r"\w+:", target):
             there = resolve_link(name, target).removesuffix(".html") if target else name
+            there = "index" if there == "." else there
             yield there, unquote(part)
 
 
