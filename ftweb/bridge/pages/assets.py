@@ -192,8 +192,11 @@ class Assets:
         for name, text in host_page.FILES.items():
             address = host_page.PATH if name == "host.html" else f"/ftweb/{name}"
             self._table[address] = Asset.of(name, text.encode(), cache=REVALIDATE)
-        self._table |= _make_app_assets(bundle)  # every tab begins with this version
-        self._newest: dict[str, Asset] = {}
+        self._newest = _make_app_assets(bundle)
+        # Every tab begins with this version's code, so its bundle stays after a reload.
+        self._table |= {
+            path: asset for path, asset in self._newest.items() if path.startswith(BUNDLE_PATH)
+        }
 
     def replace_host_page(self, page: bytes) -> None:
         """Serve another ``/ftweb/host``, for ``ftweb dev``."""

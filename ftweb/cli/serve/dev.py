@@ -134,6 +134,7 @@ class _Run:
 
         def ready(started: Started) -> None:
             self._announce(started, first=start.first, web=facts.serves_http)
+            self._warn_of_missing_keys(facts)
 
         def on_moved(started: Started) -> None:
             self._playground.join_at(_join_path(started))
@@ -240,7 +241,8 @@ def _join_path(started: Started) -> str:
 
 def _list_restart_settings(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:
     """The settings that need a restart. Active replication adds the code, since all replicas must
-    run the same version. So does a database, which the code may migrate."""
+    run the same version. So does a database, which the code may migrate. The playground learns the
+    presenter's page only at a start."""
     whole = facts.options["replication"] == "active" or facts.databases or facts.folders
     code = server_part(bundle) if whole else None
     return (
@@ -251,6 +253,7 @@ def _list_restart_settings(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:
         facts.standbys,
         facts.serves_http,
         facts.packages,
+        next((name for name in ("presenter.html", "index.html") if name in bundle.pages), None),
     )
 
 

@@ -140,6 +140,19 @@ async def test_there_is_an_icon_whatever_the_app_has(
     assert own.body == b"own"
 
 
+async def test_a_new_version_has_only_its_own_pages(app: Path, assets: Assets) -> None:
+    first = assets.bundle
+    (app / "pages" / "presenter.html").unlink()
+    (app / "pages" / "photo.png").rename(app / "pages" / "class.png")
+    (app / "pages" / "help").rename(app / "pages" / "guide")
+    assets.reload_app(make_bundle(app))
+    for path in ("/presenter.html", "/presenter", "/photo.png", "/help/", "/help/index.html"):
+        assert (await get(assets, path)).status == 404
+    bundles = (f"/ftweb/bundle/{one.tab_sha256}.zip" for one in (first, assets.bundle))
+    for path in ("/", "/class.png", "/guide/", *bundles):
+        assert (await get(assets, path)).status == 200
+
+
 async def test_the_bundle_has_its_hash_in_its_address(app: Path, assets: Assets) -> None:
     bundle = make_bundle(app)
     answer = await get(assets, f"/ftweb/bundle/{bundle.sha256}.zip")

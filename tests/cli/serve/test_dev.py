@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import html
 from collections.abc import Callable
 from pathlib import Path
 from types import SimpleNamespace
@@ -70,6 +71,28 @@ def test_a_new_key_of_the_initial_state_suggests_a_fresh_start(ftweb, app):
     (app / "app.py").write_text(GOOD_APP.replace("{}}", '{}, "total": 0}'), encoding="utf-8")
     assert "lacks" not in ftweb.until_it_says(process, "taken up")
     assert "lacks 'total' from" in ftweb.until_it_says(process, "Start afresh")
+
+
+def test_another_app_in_the_same_folder_suggests_a_fresh_start(ftweb, app):
+    process = ftweb.start("dev", app, "--json", "--port", "0")
+    ftweb.first_line(process)
+    other = GOOD_APP.replace("classroom vote", "sale").replace("{}}", '{}, "lot": None}')
+    (app / "app.py").write_text(other, encoding="utf-8")
+    assert "restarting the bridge" in ftweb.until_it_says(process, "Start afresh")
+
+
+async def test_the_playground_follows_the_presenter_to_another_page(ftweb, app):
+    port = ftweb.first_line(ftweb.start("dev", app, "--json", "--port", "0"))["port"]
+
+    def is_presenter_at(path):
+        host = {"host": f"ftweb.localhost:{port}"}
+        with contextlib.suppress(httpx.TransportError):  # while the bridge restarts
+            page = httpx.get(f"http://127.0.0.1:{port}/ftweb/dev", headers=host, trust_env=False)
+            return f'"presenter": "{path}#' in html.unescape(page.text)
+
+    assert is_presenter_at("/presenter.html")
+    (app / "pages" / "presenter.html").unlink()
+    await eventually(lambda: is_presenter_at("/"), patience=SECONDS)
 
 
 def test_code_that_is_saved_during_a_check_is_checked_too(ftweb, app):
