@@ -89,6 +89,15 @@ def test_what_is_typed_survives_changes_and_errors(room, page):
     expect(page.locator("#bound .problem")).to_have_count(0)
 
 
+def test_a_presenter_finds_a_handlers_exception_only_in_the_console(room):
+    page = room.devices[0].page
+    page.locator("#by").fill("404")
+    with page.expect_console_message(lambda said: "x-send" in said.text, timeout=MS) as warning:
+        page.locator("#bound button").click()
+    assert "Handler add raised KeyError: 'nope'" in warning.value.text
+    has_text(page, "#bound .problem", "Something went wrong in the app, and nothing was changed.")
+
+
 def test_a_busy_form_ignores_presses_and_keeps_what_is_typed_meanwhile(room, page):
     before = number(page)
     room.devices[1].cut()

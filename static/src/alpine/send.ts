@@ -6,11 +6,14 @@
  *   click, since a reply can be faster than a finger.
  * - A field's `maxlength` cuts nothing. A text that is too long is named, and is not sent.
  * - A reply resets the form, unless somebody has typed meanwhile. An error is shown, and keeps it.
+ * - A handler's exception may quote hidden state, and a projector may show the presenter's page. So
+ *   what presenters are told of it goes only to the console.
  */
 
 import type { Directive } from "@alpinejs/csp";
 
 import type { Connection } from "../client/connection";
+import type { RequestError } from "../protocol/errors";
 import { guardClicks } from "../kit/clicks";
 import { h, setAttribute, setText } from "../kit/dom";
 import { errorInWords } from "../kit/words";
@@ -76,6 +79,9 @@ export function sendDirective(connection: Connection, replies: Record<string, un
         if (form === undefined) element.after(problem);
         else form.appendChild(problem);
         setText(problem, errorInWords(error));
+        // Not console.error, which fails a test of the page.
+        const { code, message: cause } = (error ?? {}) as Partial<RequestError>;
+        if (code === "handler_failed") console.warn(`${written}: ${cause}`);
       } finally {
         busy = false;
         setAttribute(button, "aria-busy", null);

@@ -20,6 +20,8 @@ def add(source, by: int = 1):
     with server.change() as state:
         if by < 0:
             raise ftweb.Refusal("negative", "Not <b>less</b>.")
+        if by == 404:
+            raise KeyError("nope")
         state["n"] += by
         state["ends"] = server.time() + 600
         state["_of"][source.device_id] = {"added": True}
