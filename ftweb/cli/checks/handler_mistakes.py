@@ -97,6 +97,7 @@ class _HandlerSource(PythonSource):
                 drafts = _trace_names(bindings, self._is_draft, lambda one: [_find_root(one)])
                 yield from self._find_lost_changes(function, bindings, drafts)
                 yield from self._find_rebound_drafts(function, bindings)
+                yield from self._find_dropped_upgrade(function)
                 yield from self._find_member_called_source(function)
                 yield from self._find_changes_after_storing(function, drafts)
                 yield from self._find_changed_defaults(function, drafts)
@@ -230,6 +231,22 @@ class _HandlerSource(PythonSource):
                 if name == state:
                     remedy = f'Write {name}["key"] = …, or {name}.clear() and {name}.update(…).'
                 yield node.lineno, f"This changes only the name {name}, not the state. {remedy}"
+
+    def _find_dropped_upgrade(self, function: Function) -> _Mistakes:
+        """Find ``state = {**state, "n": 0}`` in an upgrade that does not return it."""
+        if not self._is_handler(function, {"upgrade"}):
+            return
+        state = [one.arg for one in (*function.args.posonlyargs, *function.args.args)][:1]
+        for name, binding, value in self._list_assignments(function):
+            if name not in state:
+                continue
+            is_new = self._is_container(value)  # so that changing it is in vain too
+            reads = (
+                self._list_uses(function, name) if is_new else self._list_reads(function, {name})
+            )
+            if not any(self._can_follow(one, binding) for one in reads):
+                remedy = f"Change {name} in place, or return the new state."
+                yield _get_position(binding)[0], f"This changes only the name {name}. {remedy}"
 
     def _find_changes_after_storing(self, function: Function, drafts: set[str]) -> _Mistakes:
         """Find ``row["a"] = 9`` after ``state["rows"].append(row)``, which stored a copy."""

@@ -196,3 +196,22 @@ def test_the_remedy_for_two_defaults_stores_both():
 )
 def test_what_may_be_meant_is_left_alone(body):
     assert find_in_handler(body) == []
+
+
+@pytest.mark.parametrize(
+    "body,is_named",
+    [
+        ("state = {**state, 'n': 0}", True),
+        ("state = convert(state)", True),
+        ("state = {'n': state['m']}\nstate['sold'] = []", True),
+        ("state = {**state, 'n': 0}\nreturn state", False),
+        ("state = {'n': 0}\nreturn {**state, 'm': 1}", False),
+        ("state |= {'n': 0}", False),
+        ("state = state['inner']\nstate['n'] = 0", False),
+        ("old = state\nstate = {'n': 0}\nold.update(state)", False),
+    ],
+)
+def test_an_upgrade_that_drops_its_new_state_is_named(body, is_named):
+    source = f"@server.upgrade(2)\ndef step(state):\n{textwrap.indent(body, ' ')}"
+    said = "This changes only the name state. Change state in place, or return the new state."
+    assert find_handler_mistakes(source.encode()) == [(3, said)] * is_named
