@@ -183,7 +183,7 @@ def _print_summary(
     )
     click.echo(
         f"acknowledged          {summary.votes}"
-        f"   (50 in {summary.with_votes / share:.0f} % of the schedules)"
+        f"   (requests; {summary.votes / max(1, summary.schedules):.1f} a schedule)"
     )
     click.echo(
         f"host changes          {summary.host_changes}"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -24,6 +25,9 @@ def test_it_prints_a_summary() -> None:
     assert done.exit_code == 0, done.output
     assert "4 schedules (seeds 1 to 4)" in done.stdout
     assert "violations            0   (95 %: at most 0.75 of all schedules)" in done.stdout
+    said = re.search(r"acknowledged +(\d+) +\(requests; ([\d.]+) a schedule\)", done.stdout)
+    assert said
+    assert said[2] == f"{int(said[1]) / 4:.1f}"
 
 
 @pytest.mark.release(part="variants")
