@@ -6,9 +6,11 @@ from ftweb.simulation import invariant, requests
 @requests
 def ask(person, draw):
     lot = person.state and person.state["lot"]
-    if not lot:
+    if lot:
+        return {"type": "bid", "item": lot["item"], "amount": lot["price"] + draw.randint(0, 30)}
+    if person.presenter:
         return {"type": "offer", "item": draw.choice(["Vase", "Globe"]), "seconds": 2}
-    return {"type": "bid", "item": lot["item"], "amount": lot["price"] + draw.randint(0, 30)}
+    return None  # wait for the next lot
 
 
 @invariant

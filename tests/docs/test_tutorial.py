@@ -27,6 +27,7 @@ def test_its_second_version_is_the_example():
             files[name] = files[name].replace(old, new)
     for name in ("app.py", "pages/index.html"):
         assert files[name] == (AUCTION / name).read_text("utf-8")
+    assert (AUCTION / "simulation.py").read_text("utf-8").endswith(files["simulation.py"])
 
 
 def test_the_auction_has_at_most_100_lines_and_no_javascript():
