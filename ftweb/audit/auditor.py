@@ -33,7 +33,15 @@ from ftweb.app.machine.lineage import is_automatic
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED
 from ftweb.app.state import patch, payload
 from ftweb.audit.jobs import Applied, AuditRound, Jump, Report, Resume, Term
-from ftweb.audit.ledger import Difference, Ledger, PartVerdict, SignedResults, Verdict, choose_worst
+from ftweb.audit.ledger import (
+    UNCHECKED,
+    Difference,
+    Ledger,
+    PartVerdict,
+    SignedResults,
+    Verdict,
+    choose_worst,
+)
 from ftweb.audit.parts import AppParts, has_source_in, make_digest, read_carried
 from ftweb.audit.repeating.blame import RunTrials, find_apps_faults
 from ftweb.audit.repeating.messages import UnrepeatableHandler
@@ -110,8 +118,8 @@ class Auditor:
                 break
             done += 1
         self._assess()
-        if job.others:
-            self._ledger.adopt(job.others)
+        if job.others or job.backed_up:
+            self._ledger.adopt(self._select_backed_up(job.backed_up) | job.others)
             self._assess()  # a part may have come with a worse verdict
         self._name_hosts()
         self._close_difference(job.closes)
@@ -412,6 +420,22 @@ class Auditor:
         ledger.state = make_digest(machine.state)
         if is_wrong:
             self._name_hosts()
+
+    def _select_backed_up(self, records: dict[str, PartVerdict]) -> dict[str, PartVerdict]:
+        """Return a backup's verdicts on the finished parts that could not be checked here.
+
+        A backup knows nothing of what came after it. So it cannot end a difference, or vouch for
+        the current part, whose later questions a host may have changed.
+        """
+        if not records:
+            return {}
+        parts = self._parts.list_parts(self._upgrade(self._logged.machine))
+        verdicts = self._ledger.list_verdicts()
+        return {
+            key: record
+            for key, record in records.items()
+            if verdicts.get(key) in UNCHECKED and key in parts and not parts[key].current
+        }
 
     def _upgrade(self, machine: Machine) -> Json:
         """Return a machine's state in the shape that the app's functions expect, if possible."""

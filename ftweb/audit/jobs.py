@@ -59,6 +59,8 @@ class AuditRound(msgspec.Struct, frozen=True, kw_only=True):
     terms: list[Term] = []
     others: dict[str, PartVerdict] = {}
     """What other bridges have found."""
+    backed_up: dict[str, PartVerdict] = {}
+    """What the laptops had found whose backups a presenter has opened here."""
     closes: str = ""
     """The id of a difference about which the presenter has decided."""
 

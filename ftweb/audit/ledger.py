@@ -2,7 +2,8 @@
 
 - A verdict holds for a part with one digest. A part that has changed unobserved loses it.
 - A verdict only gets worse, except in two ways. A presenter may take the results that the signed
-  requests give, and another bridge may have checked the very same content.
+  requests give, and another bridge may have checked the very same content. It says so itself, or
+  in a backup.
 - A *source* is something prepared, such as a question. A false one is known by its content, so its
   copies are false too, and an edit ends that. Every part that builds on it differs.
 """
@@ -19,7 +20,10 @@ type Verdict = Literal["checked", "pending", "earlier", "missed", "failed", "men
 VERDICTS: Final[tuple[Verdict, ...]] = get_args(Verdict.__value__)
 """From best to worst. ``docs/reference/checking.md`` explains them."""
 
-OPEN_TO_OTHERS: Final = frozenset({"missed", "failed", "differing"})
+UNCHECKED: Final = frozenset({"missed", "failed"})
+"""The verdicts of the parts that a bridge could not check."""
+
+OPEN_TO_OTHERS: Final = UNCHECKED | {"differing"}
 """The verdicts that another bridge may know better."""
 
 BARRED_DEVICES: Final = 256
@@ -96,7 +100,7 @@ class Ledger(msgspec.Struct, kw_only=True):
             own = self.records.get(key)
             if own is None or own.digest != theirs.digest or own.verdict not in OPEN_TO_OTHERS:
                 continue
-            is_known = own.verdict != "differing" and theirs.verdict not in ("missed", "failed")
+            is_known = own.verdict != "differing" and theirs.verdict not in UNCHECKED
             if is_known or theirs.verdict == "mended":
                 self.records[key] = theirs
 

@@ -102,7 +102,8 @@ class Web:
         token = config.identity.presenter_token
         self._archivist = Archivist(member, self._files.store, token)
         self._page_servers = PageServers(config, gate)
-        self._reading = BackupReading(config, backups.guard, self._files)
+        adopt = auditing.adopt_verdicts if auditing else None
+        self._reading = BackupReading(config, backups.guard, self._files, adopt)
         self._space = FreeSpace(health.storage, member, config.data_dir)
         self.readiness = Readiness(member, self._space, self.channels, config.serves_http)
         own = Starlette(

@@ -373,7 +373,7 @@ async def test_verdicts_are_in_a_backup(bridge, tmp_path):
     shutil.copy(backup, work / loading.UPLOAD_FILE)
     job = {"name": "", "guid": moved.guid, "bundle": "", "version": moved.version, "label": None}
     job = loading.LoadJob(data_dir=None, app_dir=str(VOTING), **job)
-    assert load_here(work, job).verdicts == wanted
+    assert {key: one.verdict for key, one in load_here(work, job).records.items()} == wanted
 
 
 async def test_a_second_laptop_learns_old_verdicts_and_checks_while_the_first_is_away(bridge):

@@ -8,13 +8,17 @@ import zipfile
 
 import pytest
 
+from ftweb.app import load_app
 from ftweb.bridge.auditing import service
 from ftweb.bridge.backups import copies
 from ftweb.bridge.backups.restore import restore
 from ftweb.bridge.base.config import load_bridge_id
+from ftweb.bridge.data.checked import LEDGER_FILE
 from tests.bridge.backups.backups import BackupReader, take_backup
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
+from tests.bridge.finding.phones import offer, phone_at
 from tests.bridge.laptops import teacher_at
+from tests.bridge.rescue import test_rescue as rescues
 from tests.bridge.test_auditing import (
     FIRST,
     ask_a_quiz,
@@ -23,8 +27,9 @@ from tests.bridge.test_auditing import (
     open_host,
     read_verdicts,
     running,
+    teach,
 )
-from tests.examples.liars import change_a_ballot
+from tests.examples.liars import VOTING, change_a_ballot
 
 
 @pytest.fixture
@@ -103,3 +108,52 @@ async def test_what_a_backup_has_unchecked_is_checked_when_it_is_read(
         backup = await take_backup(bridge)
     assert await read_both_ways(bridge, backup, tmp_path) == ({FIRST: verdict},) * 2
     assert b"Deleted before" not in zipfile.ZipFile(io.BytesIO(backup)).read("replica.sqlite3")
+
+
+async def rescue_from(tab, config, data_dir):  # noqa: F811
+    async with rescues.rescuing(config) as (made, origin):
+        assert await offer(tab, origin) == 202
+        made.save(await made.wait(), data_dir)
+
+
+async def open_backup(bridge, backup):
+    async with BackupReader(bridge) as reader:
+        await reader.open(backup)
+
+
+async def test_a_backup_brings_its_verdicts_to_a_rescued_class(config, tmp_path):  # noqa: F811
+    """Only for finished lessons that are the same: r2 has changed since, and r3 is in progress."""
+    async with running(Bridge(config)) as first, teacher_at(first) as teacher:
+        tab = await phone_at(first, server=load_app(VOTING))
+        await tab.hosts()
+        for _ in range(2):
+            await ask_a_quiz(first, teacher)
+            await end_class(teacher)
+        await ask_a_quiz(first, teacher)
+        assert await read_verdicts(first) == dict.fromkeys((FIRST, "r2", "r3"), "checked")
+        backup = await take_backup(first)
+        tab.replica.forget_log()  # as in a longer lesson; a whole log could be checked
+        correction = {"run_id": "r2", "poll_id": "p2", "sealed": teacher.seal("1:salt"), "at": 1}
+        await teacher.send({"type": "put_correction", **correction})
+    await rescue_from(tab, config, tmp_path / "new")
+    wanted = {FIRST: "checked", "r2": "missed", "r3": "missed"}
+    async with rescues.running(config, tmp_path / "new") as new:
+        assert await read_verdicts(new) == dict.fromkeys(wanted, "missed")
+        await open_backup(new, backup)
+        assert await read_verdicts(new) == wanted
+    async with rescues.running(config, tmp_path / "new") as new:
+        assert await read_verdicts(new) == wanted
+
+
+async def test_a_backup_does_not_end_a_difference(bridge):
+    await teach(bridge, change_a_ballot)
+    with (
+        zipfile.ZipFile(io.BytesIO(await take_backup(bridge))) as taken,
+        zipfile.ZipFile(changed := io.BytesIO(), "w") as mended,
+    ):
+        for name in taken.namelist():
+            data = taken.read(name)
+            is_ledger = name == LEDGER_FILE
+            mended.writestr(name, data.replace(b'"differing"', b'"mended"') if is_ledger else data)
+    await open_backup(bridge, changed.getvalue())
+    assert (await read_verdicts(bridge))[FIRST] == "differing"

@@ -186,7 +186,8 @@ async def test_a_backup_and_an_audit_tell_the_app_from_a_liar(
         version=1,
         label=None,
     )
-    assert (await asyncio.to_thread(load_here, work, job)).verdicts == {"state": verdict}
+    records = (await asyncio.to_thread(load_here, work, job)).records
+    assert {key: one.verdict for key, one in records.items()} == {"state": verdict}
 
     done = await asyncio.to_thread(ftweb, "audit", config.data_dir, "--app", app_dir, "--json")
     report = json.loads(done.stdout)

@@ -5,7 +5,7 @@
 - Taking the signed results begins an epoch with them, as an upgrade does. The data before that is
   kept as a dated copy.
 - A bridge asks the others, in turn, about the parts that it could not check. It takes their verdict
-  where they have the same content.
+  where they have the same content. It does the same with a backup that a presenter opens.
 - An auditor that fails is started again, after ever longer pauses. The class does not depend on it.
 """
 
@@ -123,6 +123,7 @@ class Auditing:
         self._running: Future[Report] | None = None
         self._is_wanted, self._has_reported = asyncio.Event(), asyncio.Event()
         self._others: dict[str, PartVerdict] = {}
+        self._backed_up: dict[str, PartVerdict] = {}
         self._answer: frames.Answer | None = None
         self._terms = self._asked = 0
         self._asked_at = 0.0
@@ -152,6 +153,11 @@ class Auditing:
         least: Verdict = "checked" if is_whole and trail.handled >= awaited else "pending"
         verdicts = self._ledger.list_verdicts()
         return {key: choose_worst(verdict, least) for key, verdict in verdicts.items()}
+
+    async def adopt_verdicts(self, records: dict[str, PartVerdict]) -> None:
+        """Take a backup's verdicts on the same content, and wait until the ledger has them."""
+        self._backed_up = self._backed_up | records  # a new one, since a round may have the old
+        await self._wait_until(lambda: not self._backed_up, VERDICT_SECONDS)
 
     async def wait_for_ledger(self) -> None:
         """Wait until a backup would lose no verdict (:mod:`ftweb.bridge.data.checked`)."""
@@ -228,13 +234,17 @@ class Auditing:
         answer, job = self._answer, self._trail.make_job()
         closes = answer.notice if answer is not None and answer.choice != SIGNED else ""
         has_new_hosts = self._ledger.difference is not None and len(job.terms) != self._terms
-        if not (job.events or closes or self._others or has_new_hosts):
+        if not (job.events or closes or self._others or self._backed_up or has_new_hosts):
             return
-        job = msgspec.structs.replace(job, others=self._others, closes=closes)
+        job = msgspec.structs.replace(
+            job, others=self._others, backed_up=self._backed_up, closes=closes
+        )
         self._others, self._terms = {}, len(job.terms)
         # Shielded, since _close() takes the report of a round that is cancelled.
         reported = asyncio.shield(asyncio.wrap_future(self._begin(job)))
         self._finish(await asyncio.wait_for(reported, JOB_SECONDS))
+        if self._backed_up is job.backed_up:
+            self._backed_up = {}
 
     def _begin(self, job: AuditRound, *, with_signed: bool = False) -> Future[Report]:
         config = self._config

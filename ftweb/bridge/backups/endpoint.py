@@ -20,6 +20,7 @@ import msgspec
 from starlette.requests import ClientDisconnect, Request
 from starlette.responses import Response, StreamingResponse
 
+from ftweb.audit.ledger import PartVerdict
 from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.bridge.backups.download import NO_STORE, BackupGuard, make_refusal
 from ftweb.bridge.backups.earlier import find_earlier_data, list_earlier_data, read_proven_requests
@@ -47,15 +48,23 @@ BODY_BYTES: Final = 5 * STATE_BYTES
 _HANDLE: Final = "ftweb-handle"
 
 type _Action = Callable[[Request], Awaitable[Response]]
+type _AdoptVerdicts = Callable[[dict[str, PartVerdict]], Awaitable[None]]
 
 
 class BackupReading:
-    """The ASGI application for ``/ftweb/backups/{action}``."""
+    """The ASGI application for ``/ftweb/backups/{action}``.
 
-    def __init__(self, config: BridgeConfig, guard: BackupGuard, files: Files) -> None:
+    Args:
+        adopt: is given the verdicts of each backup that is opened; None if nothing is checked.
+    """
+
+    def __init__(
+        self, config: BridgeConfig, guard: BackupGuard, files: Files, adopt: _AdoptVerdicts | None
+    ) -> None:
         self._config = config
         self._guard = guard
         self._files = files
+        self._adopt = adopt
         self._sources: dict[str, BackupSource] = {}
         self._is_stopping = False
         self._with_proof: dict[str, _Action] = {
@@ -164,9 +173,12 @@ class BackupReading:
             await self._close(request)
             raise
         mended = await mend_files(self._files, source)
+        if self._adopt is not None:
+            await self._adopt(loaded.records)
+        verdicts = {key: record.verdict for key, record in loaded.records.items()}
         taken = source.earlier.made if source.earlier else loaded.taken
         return _make_answer(
-            {"state": loaded.state, "taken": taken, "mended": mended, "verdicts": loaded.verdicts}
+            {"state": loaded.state, "taken": taken, "mended": mended, "verdicts": verdicts}
         )
 
     def _make_job(self, source: BackupSource) -> LoadJob:

@@ -23,7 +23,7 @@ from ftweb.app import Machine, Server, load_app
 from ftweb.app.api.upgrade import upgrade_state
 from ftweb.app.state import payload
 from ftweb.app.state.view import view
-from ftweb.audit.ledger import Verdict
+from ftweb.audit.ledger import PartVerdict
 from ftweb.audit.parts import make_digest
 from ftweb.bridge.backups.backup import ABOUT_FILE, DATABASE_BYTES, FORMAT, LEDGER_BYTES, BackupInfo
 from ftweb.bridge.backups.zipped import BackupZip, make_damage_error
@@ -77,7 +77,8 @@ class LoadedData(msgspec.Struct, frozen=True, kw_only=True):
     """As a presenter sees it."""
     taken: int
     presenter_token: str
-    verdicts: dict[str, Verdict] = {}
+    records: dict[str, PartVerdict] = {}
+    """Its laptop's verdicts."""
 
 
 class _Format(msgspec.Struct):
@@ -121,7 +122,7 @@ def _load(work: Path, job: LoadJob) -> LoadedData:
         state=msgspec.Raw(payload.encode(view(state, presenter=True))),
         taken=taken,
         presenter_token=identity.presenter_token,
-        verdicts=ledger.list_verdicts() if ledger else {},
+        records=ledger.records if ledger else {},
     )
 
 

@@ -16,6 +16,7 @@ from ftweb.bridge.backups.set_aside import read_set_aside_records
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import load_bridge_id, load_identity
 from ftweb.bridge.data.database import read_database
+from ftweb.bridge.data.hosting import load_order, restrict_hosting
 from ftweb.bridge.finding import collector as collection
 from ftweb.bridge.group.join import load_bridges
 from ftweb.bridge.rescue import catch_up, rescue
@@ -105,6 +106,23 @@ async def test_the_first_laptop_brings_the_archive(config, tmp_path):
         async with running(config, config.data_dir, port=first.port):
             await eventually(lambda: list((tmp_path / "new").rglob(file.chunks[-1])))
         assert await voting.read(new, teacher) == ["Lovelace", "Timbuktu"]
+
+
+@pytest.mark.parametrize("way, is_restricted", [("switch", True), ("flag", False)])
+async def test_only_the_switch_about_hosting_is_in_a_copy(config, tmp_path, way, is_restricted):
+    if way == "flag":
+        restrict_hosting(config.data_dir, on=True)
+    async with running(config, config.data_dir) as first:
+        tab = await lesson(first, 1, presenter=True)
+        if way == "switch":
+            async with voting.teacher_at(first) as teacher:
+                await teacher.restrict_hosting()
+    async with rescuing(config) as (made, origin):
+        assert await offer(tab, origin) == 202
+        made.save(await made.wait(), tmp_path / "new")
+    async with running(config, tmp_path / "new") as new:
+        assert await count_at(new) == 1
+    assert (load_order(tmp_path / "new") == load_order(config.data_dir)) is is_restricted
 
 
 async def test_the_longest_signed_log_is_taken(bridge):
