@@ -13,3 +13,12 @@ export const closeIfAnswered = (state, id, poll) =>
   readEarlier(state).answered.has(poll.first ?? id)
     ? { ...poll, status: "closed", isAnsweredEarlier: true }
     : poll;
+
+/**
+ * Returns the key of the word for a student who has no question left. Earlier answers cannot change.
+ * @param {{poll: Poll}[]} asked
+ */
+export const chooseFinishedWord = (asked) =>
+  asked.length > 0 && asked.every(({ poll }) => poll.isAnsweredEarlier)
+    ? "stepsEarlier"
+    : "stepsDone";

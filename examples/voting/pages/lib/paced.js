@@ -2,7 +2,7 @@
 // voter.js draws the question, and keeps the ballots that have been on the screen.
 
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
-import { closeIfAnswered } from "./earlier.js";
+import { chooseFinishedWord, closeIfAnswered } from "./earlier.js";
 import { wantsAnswer } from "./generated.js";
 import { credit } from "./marks.js";
 import { same } from "./polls.js";
@@ -137,7 +137,7 @@ export class Pace {
     if (paced?.ended) return withheld ? "stepsWithheld" : "stepsEnded";
     if (this.#steps.length === 0) return "stepsName";
     const left = this.#steps.some((one) => isLeft(one) || this.#standing(one) === "notSent");
-    return left ? "stepsLeft" : "stepsDone";
+    return left ? "stepsLeft" : chooseFinishedWord(this.#steps.filter(isAsking));
   }
 
   /** @param {Step} step @param {number} share */

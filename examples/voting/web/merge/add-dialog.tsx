@@ -4,6 +4,7 @@ import { useSignal } from "@preact/signals";
 import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
+import { describeFindings } from "./add-job";
 import type { AddJob, AddStep, Findings } from "./add-job";
 import { addChosen, closeJob, isFromFiles, nameSources, shownJob } from "./adding";
 import type { Offer } from "../formats/collection";
@@ -91,7 +92,7 @@ const LeaveButton = ({ word, onLeave }: LeaveProps & { word: "cancel" | "close" 
 );
 
 function Choice(props: LeaveProps & { job: AddJob; findings: Findings }): VNode {
-  const { offers, same, mended, problems } = props.findings;
+  const { offers, problems } = props.findings;
   const ticks = useSignal<ReadonlySet<Offer>>(new Set(offers.filter(({ ticked }) => ticked)));
   const chosen = completeChoice(offers, ticks.value);
   const isEmpty = offers.length === 0;
@@ -99,10 +100,7 @@ function Choice(props: LeaveProps & { job: AddJob; findings: Findings }): VNode 
     <>
       <div class="add-body scroller" data-listing={isEmpty ? undefined : ""}>
         <Said>
-          <p>
-            {t(isEmpty ? "addNothingNew" : "addChoose")} {same > 0 && t("addSame", same)}
-          </p>
-          {mended > 0 && <p>{t("addMended", mended)}</p>}
+          <p>{describeFindings(props.findings)}</p>
           {problems.length > 0 && <p>{t("addLeftOut")}</p>}
           <ProblemList problems={problems} />
         </Said>

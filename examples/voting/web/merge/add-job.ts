@@ -5,7 +5,7 @@
 
 import { signal } from "@preact/signals";
 import type { Backup } from "/ftweb/backups.js";
-import { explain } from "/lib/words.js";
+import { explain, t } from "/lib/words.js";
 import { addOffers } from "./add";
 import type { Offer, ReportProgress } from "../formats/collection";
 import { compareCollection } from "./compare";
@@ -20,6 +20,15 @@ export interface Findings {
   /** How many missing files were put back. */
   mended: number;
   problems: string[];
+}
+
+/** Returns the sentences above the list. A file that was put back is news, too. */
+export function describeFindings({ offers, same, mended }: Findings): string {
+  const said = mended > 0 ? [t("addMended", mended)] : [];
+  if (offers.length > 0) said.push(t("addChoose"));
+  if (said.length === 0) said.push(t("addNothingNew"));
+  if (same > 0) said.push(t("addSame", same));
+  return said.join(" ");
 }
 
 export type AddStep =

@@ -28,6 +28,7 @@ export default {
   stepsLeft: "Wähle eine Frage, um weiterzumachen.",
   stepsDone:
     "Du bist fertig. Du kannst deine Antworten ändern, bis die Lehrkraft die Stunde beendet.",
+  stepsEarlier: "Du hast alles schon früher beantwortet. Diese Antworten gelten.",
   stepsEnded: "Die Lehrkraft hat die Stunde beendet. Die Auswertung kommt gleich.",
   stepsReview: "Die Stunde ist vorbei. Wähle eine Frage, um sie noch einmal anzusehen.",
   notSent: "Nicht gesendet",

@@ -25,6 +25,7 @@ export default {
   stepsName: "Say who you are, then work at your own speed.",
   stepsLeft: "Choose a question to go on.",
   stepsDone: "You have finished. You can change your answers until your teacher ends the lesson.",
+  stepsEarlier: "You answered everything earlier. Those answers stand.",
   stepsEnded: "Your teacher has ended the lesson. The marks are on their way.",
   stepsReview: "The lesson is over. Choose a question to look at it again.",
   notSent: "Not sent",

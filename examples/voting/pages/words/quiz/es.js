@@ -26,6 +26,7 @@ export default {
   stepsName: "Di quién eres y trabaja a tu ritmo.",
   stepsLeft: "Elige una pregunta para continuar.",
   stepsDone: "Has terminado. Puedes cambiar tus respuestas hasta que termine la lección.",
+  stepsEarlier: "Ya lo respondiste todo antes. Valen esas respuestas.",
   stepsEnded: "La lección ha terminado. La corrección llegará enseguida.",
   stepsReview: "La lección ha terminado. Elige una pregunta para repasarla.",
   notSent: "Sin enviar",

@@ -26,6 +26,7 @@ export default {
   stepsName: "Dites qui vous êtes, puis avancez à votre rythme.",
   stepsLeft: "Choisissez une question pour continuer.",
   stepsDone: "Vous avez terminé. Vous pouvez modifier vos réponses jusqu’à la fin de la leçon.",
+  stepsEarlier: "Vous avez déjà répondu à tout. Ces réponses comptent.",
   stepsEnded: "La leçon est terminée. La correction arrive.",
   stepsReview: "La leçon est terminée. Choisissez une question pour la revoir.",
   notSent: "Non envoyée",
