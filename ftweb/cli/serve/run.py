@@ -159,8 +159,9 @@ def _choose_hosting(data_dir: Path, hosting: str | None) -> None:
         restrict_hosting(data_dir, on=hosting == "trusted")
     if (order := load_order(data_dir)) is not None and order.order == "restrict":
         click.echo(
-            "Note: Only your own devices host, and phones that you let in. It takes two of them "
-            "to continue without this laptop. This holds until you run with --hosting anyone.",
+            "Note: Only your own devices host, and phones that you let in. One of them, such as "
+            "your own phone, can continue without this laptop. Hosting stays restricted until you "
+            "run with --hosting anyone.",
             err=True,
         )
 

@@ -25,7 +25,9 @@ def test_hosting_stays_restricted_until_the_flag_says_otherwise(ftweb, app):
         (("--hosting", "anyone"), False),
     ):
         process, _ = start(ftweb, "run", app, "--no-browser", *flags)
-        assert ("Only your own devices host" in ftweb.stop(process)[2]) is is_restricted
+        notes = ftweb.stop(process)[2]
+        assert ("Only your own devices host" in notes) is is_restricted
+        assert ("One of them, such as your own phone, can continue" in notes) is is_restricted
 
 
 def test_the_flag_cannot_undo_what_the_app_asks_for(ftweb, make_app):
