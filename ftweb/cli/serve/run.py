@@ -183,8 +183,10 @@ def _print_notes(
         )
     elif facts.options["hosting"] == "trusted":
         found.append(
-            "The class can continue without this laptop only if you let phones host, on the "
-            "presenter's page." + " Its web routes need a laptop in any case." * facts.serves_http
+            "The class can continue without this laptop only on a presenter's own phone, or on "
+            "phones that you let host on the presenter's page."
+            + " Its web routes need a laptop in any case."
+            * facts.serves_http
         )
     for note in found:
         click.echo(f"Note: {note}", err=True)
