@@ -138,6 +138,22 @@ def test_a_data_command_and_a_restore_act_on_the_whole_site(ftweb, machines):
 
 
 @pytest.mark.release(part="variants")
+def test_a_second_restore_onto_a_new_disk_takes_nothing_back(ftweb, machines):
+    first, _, third = machines
+    assert ftweb("backup", "../third.zip", "--data", third.data).returncode == 0
+    third.stop()
+    shutil.rmtree(third.data)
+    first.order("two")
+    for _ in range(2):
+        done = ftweb("restore", "../third.zip", "--data", third.data, "--force")
+        assert done.returncode == 0
+        assert "the others go back" not in done.stderr
+    third.start()
+    wait_for_all(machines)
+    assert [machine.read_orders() for machine in machines] == [["one", "two"]] * 3
+
+
+@pytest.mark.release(part="variants")
 def test_a_restore_from_before_a_deploy_says_that_it_needs_the_first_machine(ftweb, machines):
     first, second, third = machines
     ftweb("backup", "../old.zip", "--app", ".")

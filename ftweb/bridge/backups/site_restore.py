@@ -27,7 +27,13 @@ from ftweb.bridge.base.private import DATABASE_FILE, write_private
 from ftweb.bridge.data.database import Database, read_database
 from ftweb.bridge.data.label import LABEL_FILE
 from ftweb.bridge.data.settled import mark_as_settled_work
-from ftweb.bridge.replica.bootstrap import EPOCH_FILE, NODES_FILE, RecordFiles, last_epoch
+from ftweb.bridge.replica.bootstrap import (
+    EPOCH_FILE,
+    NODES_FILE,
+    RecordFiles,
+    last_epoch,
+    own_nodes,
+)
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.rejoin.genesis import AppIdentity, is_site
@@ -52,13 +58,18 @@ def read_site(data_dir: Path) -> Database | None:
     return None
 
 
+def read_started_site(data_dir: Path) -> Database | None:
+    """Do as :func:`read_site`, unless the data is only a backup that has never been started."""
+    return read_site(data_dir) if own_nodes(data_dir) else None
+
+
 def fit_backup_to_site(unpacked: Path, data_dir: Path) -> None:
     """Change an unpacked backup as the module describes, unless no site is involved.
 
     Raises:
         OSError, StorageError: the backup cannot be changed.
     """
-    present = read_site(data_dir)
+    present = read_started_site(data_dir)
     with read_database(unpacked) as backup:
         saved, machine = backup.saved, backup.machine
     if saved is None or machine is None:

@@ -14,7 +14,7 @@ from ftweb.app.web_app import read_web_app
 from ftweb.bridge.backups.backup import open_backup, write_backup
 from ftweb.bridge.backups.restore import has_data, restore
 from ftweb.bridge.backups.set_aside import dismiss_restored_records
-from ftweb.bridge.backups.site_restore import read_site
+from ftweb.bridge.backups.site_restore import read_site, read_started_site
 from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.checked import read_checked_database
@@ -208,7 +208,7 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
         own_app = find_app(options.app) if options.app else find_own_app(data_dir)
         if dropped := describe_dropped_work(file, data_dir, own_app):
             click.echo(dropped, err=True)
-        if read_site(data_dir):
+        if read_started_site(data_dir):
             click.echo(_OTHERS_FOLLOW, err=True)
     question = f"{data_dir} has data. Set it aside, and restore the backup?"
     if has_data(data_dir) and not force and not _confirm(question):
