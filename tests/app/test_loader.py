@@ -191,3 +191,12 @@ async def later():
         assert [page.send({"type": kind}) for kind in ("now", "later")] == ["here", "here"]
         assert room.state == {"words": "here"}
         assert Path.cwd() == before
+
+
+def test_an_exit_after_an_error_names_that_error(tmp_path: Path) -> None:
+    code = (
+        "try:\n    raise LookupError('no revision r2')\nexcept Exception:\n    raise SystemExit(1)"
+    )
+    (tmp_path / "app.py").write_text(code)
+    with pytest.raises(AppLoadError, match="LookupError: no revision r2"):
+        load_app(tmp_path)

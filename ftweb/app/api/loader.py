@@ -362,5 +362,7 @@ def _locate_error(error: BaseException, path: Path, folder: Path) -> str:
 
 
 def _describe_error(error: BaseException) -> str:
+    if isinstance(error, SystemExit) and isinstance(error.code, int) and error.__context__:
+        error = error.__context__  # as Flask-Migrate exits after Alembic's errors
     text = error.msg if isinstance(error, SyntaxError) else str(error)
     return f"{type(error).__name__}: {text}" if text else type(error).__name__
