@@ -27,7 +27,8 @@ class VirtualEnvironment:
     """The paths of an environment, which need not exist."""
 
     def __init__(self, path: Path) -> None:
-        self.path = path.absolute()
+        # sysconfig drops each ".." from the paths below.
+        self.path = path.resolve() if ".." in path.parts else path.absolute()
         bases = dict.fromkeys(("base", "platbase"), str(self.path))
         paths = sysconfig.get_paths("venv", vars=bases)
         self.commands, self.packages = Path(paths["scripts"]), Path(paths["purelib"])

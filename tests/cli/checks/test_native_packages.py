@@ -246,3 +246,11 @@ def test_a_failed_import_shows_its_traceback_line_by_line(ftweb):
     done = ftweb("check", "website:wsgi", "--native")
     assert done.returncode == 1
     assert "return 1 / 0" in [line.strip() for line in done.stderr.splitlines()]
+
+
+def test_an_environment_can_be_made_by_a_path_through_another_folder(tmp_path):
+    (tmp_path / "other").mkdir()
+    environment = VirtualEnvironment.of_project(tmp_path / "other" / ".." / "site")
+    environment.create()
+    environment.link_packages()
+    assert environment.packages.is_relative_to(tmp_path / "site")
