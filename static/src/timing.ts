@@ -184,7 +184,7 @@ export const JUST_WOKEN_MS = 10_000;
 /** The longest pause between two rounds of that search, in its first KNOCKING_MS. */
 export const ROUND_CAP_MS = 6_000;
 
-/** The pause after that, and that of a member which has had a host for this long. */
+/** The pause after that, and that of a member which has a host, unless its epoch is new. */
 export const RARE_ROUND_MS = 20_000;
 
 /** Replaces BEAT_MS between a host and its guests, of which it may have a hundred. */

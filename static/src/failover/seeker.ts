@@ -69,8 +69,8 @@ export class Seeker {
   private askedAt = -Infinity;
   /** Since when there has been neither a bridge nor a host. */
   private lostAt: number | undefined;
-  /** Since when there has been a host, but no bridge. Parts are most likely to form then. */
-  private hostedAt: number | undefined;
+  /** Since when a tab has hosted a provisional epoch. Other parts may have begun theirs then. */
+  private partedAt: number | undefined;
   private roundAt = -Infinity;
   private round: Round | undefined;
 
@@ -171,7 +171,7 @@ export class Seeker {
   private stop(now: number): void {
     const { socket, status } = this.deps;
     [this.lostAt, this.round, this.roundAt] = [undefined, undefined, -Infinity];
-    this.hostedAt = undefined;
+    this.partedAt = undefined;
     this.parts.peers.sleeper.endProbes();
     const isAwaited =
       socket.unansweredFor > 0 || status.facts.pending > 0 || now - this.wokeAt < JUST_WOKEN_MS;
@@ -190,7 +190,8 @@ export class Seeker {
     if (this.lostAt === undefined) {
       // The first one waits too, since a takeover keeps the members busy.
       if (this.roundAt === -Infinity) this.roundAt = now;
-      const isYoung = this.roundAt - (this.hostedAt ??= now) < RARE_ROUND_MS;
+      if (this.deps.status.facts.status?.provisional === true) this.partedAt ??= now;
+      const isYoung = this.partedAt !== undefined && this.roundAt - this.partedAt < RARE_ROUND_MS;
       const pause = isYoung ? ROUND_CAP_MS : RARE_ROUND_MS;
       return this.parts.node.member ? this.roundAt + pause : Infinity;
     }
