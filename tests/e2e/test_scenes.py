@@ -32,8 +32,8 @@ async def test_fails(classroom):
 def test_a_failure_among_three_scenes(tmp_path):
     (tmp_path / "test_first.py").write_text(HEAD + FIRST)
     (tmp_path / "test_second.py").write_text(HEAD + SECOND)
-    harness = ("-c", "pyproject.toml", "-p", "tests.conftest", "-p", "tests.e2e.conftest")
-    harness += ("-p", "no:ftweb")  # it has a fixture "classroom" too
+    harness = ("-c", "pyproject.toml", "-p", "ftweb")  # first: it has a fixture "classroom" too
+    harness += ("-p", "tests.conftest", "-p", "tests.e2e.conftest")
     command = [sys.executable, "-m", "pytest", *harness, "--rootdir", tmp_path, tmp_path]
     said = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False).stdout
     for text in (
