@@ -100,15 +100,13 @@ async def taking_over(made: Classroom) -> None:
 
 
 async def offline(made: Classroom) -> None:
-    """A phone's network is down; then the laptop's, and its bridge with it."""
-    for tab in (made.phone_tabs[0], made.presenter):
-        if tab is made.presenter:
-            made.bridge.kill()
-        tab.holder.host.link_down()
-        await tab.until("s.state === 'offline'")
-        await shoot("offline", tab)
-        tab.holder.host.link_up()
-        await made.restore()
+    """A phone's network is down, and it looks for its class. A presenter's page would go on."""
+    tab = made.phone_tabs[0]
+    tab.holder.host.link_down()
+    await tab.until("s.state === 'offline' && s.searching")
+    await shoot("offline", tab)
+    tab.holder.host.link_up()
+    await made.restore()
 
 
 async def no_bridge(made: Classroom) -> None:
