@@ -53,7 +53,10 @@ CODES: Final[dict[str, str]] = {
     "not_trusted": "The presenter has not allowed this device to host; its page still works.",
     # HTTP answered by a tab or a page
     "upload_stalled": "The body of an HTTP request did not come in time (HTTP 408).",
-    "no_host": "No tab hosts the app, or it died with the request; try again (HTTP 503).",
+    "no_host": (
+        "Nothing hosts the app, or its host went away with the request, which may have taken "
+        "effect. Repeat a write only with an `Idempotency-Key` (HTTP 503)."
+    ),
     "host_failed": "The hosting tab stopped before it answered (HTTP 502).",
     "host_silent": "The hosting tab did not answer in time (HTTP 504).",
     "server_name_taken": "A page already publishes a server of that name at this bridge.",
