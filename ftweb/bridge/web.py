@@ -120,11 +120,14 @@ class Web:
                 Mount("/", app=shared_with_pages(guard_bundle(assets, gate, verifier), hosts)),
             ]
         )
-        tab = self._space.guard(self._tab)
-        app: App = Front(own=own, tab=tab, assets=assets, serves_http=config.serves_http)
-        if playground is not None:
-            app = playground.wrap(app, assets, member.replica)
+        app = self._make_front(own, assets, playground)
         self.app = SecurityMiddleware(refuse_outdated_bridges(app), hosts)
+
+    def _make_front(self, own: Starlette, assets: Assets, playground: Playground | None) -> App:
+        """Return the app that sends each request to the bridge's own routes or to the host."""
+        tab = self._space.guard(self._tab)
+        app: App = Front(own=own, tab=tab, assets=assets, serves_http=self._serves_http)
+        return app if playground is None else playground.wrap(app, assets, self._member.replica)
 
     def _list_health_routes(self, health: Health, metrics: list[Route]) -> list[Route]:
         return [

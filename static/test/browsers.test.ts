@@ -50,6 +50,8 @@ test("what the oldest browsers lack is refused, unless it has a fallback", (t) =
 });
 
 test("the docs and the presenter's build name the same browsers", () => {
-  assert.ok(readFileSync("docs/reference/browsers.md", "utf8").includes(Object.values(OLDEST).join(" | ")));
+  assert.ok(
+    readFileSync("docs/reference/browsers.md", "utf8").includes(Object.values(OLDEST).join(" | ")),
+  );
   assert.ok(readFileSync("examples/voting/web/build.mjs", "utf8").includes(TARGETS.join('", "')));
 });
