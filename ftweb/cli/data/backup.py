@@ -49,15 +49,15 @@ LOG_IN_AGAIN = (
 )
 
 _OTHERS_FOLLOW = (
-    "This machine is one of a site's. Once you start it, or run `ftweb database` on it, the "
-    "others go back to the backup too. They set aside all that came later, also what they confirm "
-    "until then."
+    "This machine is one of a site's. Once you start it, or use `ftweb database run` or `import` "
+    "on it, the others go back to the backup too. They set aside all that came later, also what "
+    "they confirm until then."
 )
 
 _CATCHES_UP = (
     "This is the data of a site on several machines. Once started, it takes the newer data of the "
     "others, or waits for `ftweb continue` if they are lost. To take the site back to this backup "
-    "instead, restore it over the data of one of its machines."
+    "instead, restore it over the data of a machine that has run."
 )
 
 _NEEDS_FIRST_MACHINE = (
