@@ -144,7 +144,24 @@ READ_QUESTIONS = """async ([given, options]) => {
   const reports = await (options ? readQuestions(files, undefined, options) : readQuestions(files));
   return JSON.stringify(reports.map(({ source, ...report }) => report));
 }"""
-READER_OPTIONS = {"1.1-final": None, "1.2-final": None, "1.3": {"revision": 2}}
+LIMITS_OF_1_4 = {
+    "questionChars": 2000,
+    "optionChars": 300,
+    "options": 20,
+    "leastSeconds": 5,
+    "mostSeconds": 3600,
+    "weight": 10,
+    "accepted": 50,
+    "acceptedChars": 200,
+    "unitChars": 30,
+    "explanationChars": 2000,
+}
+READER_OPTIONS = {
+    "1.1-final": None,
+    "1.2-final": None,
+    "1.3": {"revision": 2},
+    "1.4": {"revision": 3, "limits": LIMITS_OF_1_4},
+}
 """What each release's voting app passes to the reader."""
 
 

@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import hashlib
+import itertools
 import json
 import re
 import signal
@@ -176,4 +177,6 @@ def without_chance(state):
     """A state without the ids, sealed values and times, which differ between runs."""
     text = re.sub(r"[0-9a-f]{32,}", "ID", json.dumps(state))
     text = re.sub(r'(?<="_versions": ")\w+', "ID", text)  # hashes over the times of edits
+    numbers = itertools.count()  # the same hashes are the keys of ``_edits``
+    text = re.sub(r'"[0-9a-f]{6}"(?=: {"at")', lambda _: f'"edit {next(numbers)}"', text)
     return json.loads(re.sub(r"\b\d{10}(\.\d+)?\b", "0", text))

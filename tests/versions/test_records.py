@@ -6,9 +6,9 @@ from tests.versions.releases import APPS, HERE, PROGRAMS, RELEASES, list_records
 
 
 def test_all_releases_are_recorded():
-    assert {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final", "1.3"} <= set(RELEASES)
-    assert "1.3-final" in list_records("set-aside.zip")
-    assert "1.3-final" in list_records("native.zip")
+    assert {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final", "1.3", "1.4"} <= set(RELEASES)
+    assert {"1.3-final", "1.4"} <= set(list_records("set-aside.zip"))
+    assert {"1.3-final", "1.4"} <= set(list_records("native.zip"))
 
 
 def test_no_record_holds_built_pages_or_packages():

@@ -16,7 +16,7 @@ def read_terms(release):
 TERMS = read_terms("1.2-final")
 RECORDED = [
     pytest.param(term, version, id=f"{release}-{number}")
-    for release, version in {"1.2-final": 4, "1.3": 6}.items()
+    for release, version in {"1.2-final": 4, "1.3": 6, "1.4": 6}.items()
     for number, term in enumerate(read_terms(release))
 ]
 """Each term, with the version that the voting app had in its release."""
