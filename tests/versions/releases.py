@@ -3,7 +3,7 @@
 0.1 is commit 6e7b3c5, and 1.0 is 0744fcd. 1.1-final is 5fa39e1, 1.2-final is fef44afe and 1.3-final
 is 59c39e3d, which were released as 1.1, 1.2 and 1.3. The records without "-final" are of earlier
 commits, 1.3 of 384b024c. 1.3-final has the programs and surface of 1.3, so it holds only data.
-1.4 is of 90c8d0d1.
+The record of 1.4 is of commit 90c8d0d1.
 
 Tests open the data of every record, but run a program only once if several records hold it.
 """
