@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import hashlib
-import itertools
 import json
 import re
 import signal
@@ -173,10 +172,16 @@ async def give_lesson(running):
             return await teacher.wait_for(lambda state: True)
 
 
+def _list_edits(members):
+    """List a lesson's edits by time, without their keys, which are hashes over the times."""
+    if "_edits" in members:
+        members["_edits"] = sorted(members["_edits"].values(), key=lambda edit: edit["at"])
+    return members
+
+
 def without_chance(state):
     """A state without the ids, sealed values and times, which differ between runs."""
+    state = json.loads(json.dumps(state), object_hook=_list_edits)
     text = re.sub(r"[0-9a-f]{32,}", "ID", json.dumps(state))
     text = re.sub(r'(?<="_versions": ")\w+', "ID", text)  # hashes over the times of edits
-    numbers = itertools.count()  # the same hashes are the keys of ``_edits``
-    text = re.sub(r'"[0-9a-f]{6}"(?=: {"at")', lambda _: f'"edit {next(numbers)}"', text)
     return json.loads(re.sub(r"\b\d{10}(\.\d+)?\b", "0", text))

@@ -141,10 +141,10 @@ def test_an_earlier_version_from_before_a_limit_was_lowered_does_not_stop_saving
     poll_id = school.do("create_poll", **question, question="Why?", open=False)["poll_id"]
     school.do("edit_poll", poll_id=poll_id, **question, question="How?", is_correction=True)
     state = school.room.state
-    *_, edit = state["lessons"]["l0"]["_edits"].values()
+    *_, (mark, edit) = state["lessons"]["l0"]["_edits"].items()
     before = {"question": "x" * 3_000, "options": [str(at) for at in range(26)]}
     edit["correction"]["before"].update(before)
     school.restart(state)
     [lesson] = school.page("readFile", school.page("saveLessonFile", "l0"))
-    *_, carried = lesson["edits"].values()
-    assert carried["correction"]["before"].items() >= before.items()
+    # Not by position: JavaScript lists a mark that has only digits first.
+    assert lesson["edits"][mark]["correction"]["before"].items() >= before.items()
