@@ -8,26 +8,24 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import cached_property
 from typing import TYPE_CHECKING, Final, Literal
 
 
 @dataclass(eq=False)
 class Trait:
-    """The kinds that have something in common. ``predicate`` is its name on the pages."""
+    """The kinds that have something in common. ``predicate`` is its name on the pages.
+
+    It caches nothing: the trials of handlers import an app anew whenever a global has changed.
+    """
 
     predicate: str
     meaning: str
 
-    @cached_property
-    def _kinds(self) -> tuple[Kind, ...]:
-        return tuple(kind for kind, traits in KINDS.items() if self in traits)
-
     def __contains__(self, kind: object) -> bool:
-        return kind in self._kinds
+        return isinstance(kind, str) and self in KINDS.get(kind, ())
 
     def __iter__(self) -> Iterator[Kind]:
-        return iter(self._kinds)
+        return (kind for kind, traits in KINDS.items() if self in traits)
 
 
 # --- what a student is asked ----------------------------------------------------------------
