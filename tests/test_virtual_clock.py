@@ -1,8 +1,10 @@
 """Under the virtual clock, a slow machine makes no timeout expire."""
 
 import asyncio
+import subprocess
 import sys
 import time
+from pathlib import Path
 
 import pytest
 
@@ -53,3 +55,21 @@ def test_it_does_not_run_ahead_of_work_outside_the_loop(wait):
         return time.monotonic() - time.perf_counter() - before
 
     assert run_virtually(measure_lead()) < 0.01
+
+
+def test_an_idle_process_for_trials_does_not_hold_it_back():
+    # In a process of its own, since this one may have children of other tests' fixtures.
+    code = """
+from contextlib import closing
+from pathlib import Path
+from ftweb.audit.repeating.messages import TrialRequest
+from ftweb.bridge.base.repeater import Repeater
+from tests.virtual_clock import has_children, has_working_children
+
+with closing(Repeater()) as repeater:
+    repeater.run_trials(Path("examples/poll").absolute(), TrialRequest(snapshot="", entries=[]))
+    print(has_children(), has_working_children())
+"""
+    root = Path(__file__).parents[1]
+    said = subprocess.check_output([sys.executable, "-c", code], cwd=root, text=True)
+    assert said.split() == ["True", str(not Path("/proc/thread-self/children").exists())]

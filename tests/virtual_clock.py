@@ -13,8 +13,11 @@ import os
 import selectors
 import threading
 import time
+from pathlib import Path
 
 import pytest
+
+from ftweb.bridge.base import repeater
 
 SPEED = 20
 """The clock does not jump to the next timer, since a packet may still be in the kernel."""
@@ -22,6 +25,10 @@ SPEED = 20
 TURN_SECONDS = 100e-6
 """What a turn of the loop takes. So a task that never waits does not stop all timers, and a request
 that follows another's reply falls into a later millisecond."""
+
+REPEATER = repeater.__name__.encode()
+"""This child works only while a thread of its parent waits for the answer. The one that ``play``
+starts outlives its test, and would hold all later ones to the real pace."""
 
 
 def has_children():
@@ -32,6 +39,19 @@ def has_children():
     except AttributeError:  # macOS has that call from Python 3.13 on
         pass
     return True
+
+
+def has_working_children():
+    """Return whether a child may be working. Only Linux says which children there are."""
+    if not has_children():
+        return False
+    try:
+        lists = Path("/proc/self/task").glob("*/children")
+        ids = [one for path in lists for one in path.read_text().split()]
+        commands = [Path("/proc", one, "cmdline").read_bytes().split(b"\0") for one in ids]
+    except OSError:  # a thread or a child has just ended
+        return True
+    return not commands or any(REPEATER not in command for command in commands)
 
 
 @contextlib.contextmanager
@@ -59,7 +79,8 @@ def use_virtual_clock():
     def has_outside_work():
         # asyncio's own threads outlive their jobs.
         threads = set(threading.enumerate()) - earlier_threads
-        return jobs or has_children() or any(not one.name.startswith("asyncio_") for one in threads)
+        has_threads = any(not one.name.startswith("asyncio_") for one in threads)
+        return jobs or has_threads or has_working_children()
 
     def select(selector, timeout=None):
         nonlocal now
