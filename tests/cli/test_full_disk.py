@@ -5,6 +5,7 @@ import resource
 import shutil
 import signal
 import subprocess
+from contextlib import suppress
 
 import httpx
 import pytest
@@ -131,10 +132,14 @@ def test_a_host_without_room_hands_over(disk, ftweb):
 
 def test_a_machine_is_not_ready_once_it_is_told_to_stop(ftweb):
     site = Site(ftweb, "run", "website:wsgi", *KEPT)
-    os.kill(site("pid"), signal.SIGSTOP)  # so that the stop has to wait for it
-    site.process.terminate()
-    ftweb.until_it_says(site.process, "Stopping.")
-    assert ask_ready(site) == "stopping"
+    os.kill(host := site("pid"), signal.SIGSTOP)  # so that the stop has to wait for it
+    try:
+        site.process.terminate()
+        ftweb.until_it_says(site.process, "Stopping.")
+        assert ask_ready(site) == "stopping"
+    finally:
+        with suppress(ProcessLookupError):
+            os.kill(host, signal.SIGCONT)  # or it could not end with its bridge
 
 
 @pytest.mark.release(part="variants")
