@@ -2,6 +2,7 @@
 
 import io
 import re
+import runpy
 import shutil
 import subprocess
 import sys
@@ -40,6 +41,16 @@ def set_limit(app, name, value):
 def test_the_generated_files_are_current():
     done = generate(VOTING, "--check")
     assert done.returncode == 0, done.stderr
+
+
+def test_using_a_trait_changes_no_global():
+    """Otherwise the trials of handlers would import the app anew, several times for each test."""
+    trait = runpy.run_path(str(VOTING / "rules" / "kinds.py"))["VOTED"]
+    before = dict(vars(trait))
+    assert "single" in trait
+    assert "single" in list(trait)
+    assert ["single"] not in trait
+    assert vars(trait) == before
 
 
 def test_no_tab_loads_the_generator():
