@@ -4,7 +4,7 @@ import re
 import subprocess
 import sys
 
-from tests.versions.releases import PROGRAMS, RELEASES, ROOT
+from tests.versions.releases import RELEASES, ROOT
 
 GUARANTEES = {
     "Acknowledged means durable": [
@@ -83,11 +83,13 @@ GUARANTEES = {
 }
 """The promises and sections of docs/reference/guarantees.md, and how their tests' ids begin."""
 
-OF_EACH_RELEASE = [
-    "versions/test_data.py::test_the_state_is_whole[{}-voting",
-    "versions/test_surface.py::test_nothing_has_gone[{}]",
+OF_RELEASES = [
+    *(f"versions/test_data.py::test_the_state_is_whole[{one}-voting" for one in RELEASES),
+    "versions/test_surface.py::test_nothing_has_gone",
     "e2e/test_releases.py::test_nothing_has_gone_from_routes_outputs_and_javascript",
+    "e2e/test_releases.py::test_an_example_gives_the_same_lesson[voting]",
 ]
+"""The tests of each release's data, and of the baseline's programs."""
 
 
 def found(pattern, path):
@@ -125,9 +127,7 @@ def test_each_row_of_the_summary_leads_to_a_tested_section():
 
 def test_none_of_them_is_left_to_a_release():
     wanted = {name for names in GUARANTEES.values() for name in names}
-    wanted |= {name.format(release) for name in OF_EACH_RELEASE for release in RELEASES}
-    lesson = "e2e/test_releases.py::test_an_example_gives_the_same_lesson"
-    wanted |= {f"{lesson}[{release}-voting]" for release, app in PROGRAMS if app == "voting"}
+    wanted |= set(OF_RELEASES)
     wanted |= found(r"\S+", "tests/docs/security_tests.txt")
     files = sorted({f"tests/{name.partition('::')[0]}" for name in wanted})
     command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "-m", "not release", *files]

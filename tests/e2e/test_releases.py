@@ -1,4 +1,4 @@
-"""Programs written for a release, in a real browser with today's bridge."""
+"""The baseline's programs and every release's data, in a real browser with today's bridge."""
 
 import json
 import shutil
@@ -20,17 +20,19 @@ from tests.versions.lessons import (
     without_chance,
 )
 from tests.versions.releases import (
-    HERE,
+    APPS,
+    BASELINE,
     PROGRAMS,
     RELEASES,
     ROOT,
-    WITH_IMPORTS,
     WITH_TERM,
+    read_baseline_surface,
     read_file,
     read_question_files,
-    recorded_surface,
+    read_removals,
     unpack,
     unpack_data,
+    unpack_programs,
 )
 from tests.versions.test_surface import KINDS
 
@@ -77,56 +79,54 @@ async def test_nothing_has_gone_from_routes_outputs_and_javascript(profile, tmp_
         page = await visit(profile, bridge.banner["presenter_url"])
         today = await surface.with_a_bridge(bridge, page, ROOT)
         await page.close()
-    for release in RELEASES:
-        recorded = {line for line in recorded_surface(release) if not line.startswith(KINDS)}
-        assert len(recorded) > 100
-        assert surface.gone(recorded, today) == []
+    recorded = {line for line in read_baseline_surface() if not line.startswith(KINDS)}
+    assert len(recorded) > 100
+    removed = surface.select_under(recorded, read_removals())
+    assert surface.gone(recorded - removed, today) == []
+    assert surface.select_under(today, read_removals()) == set()
 
 
 RECORDED = pytest.mark.release(part="recorded")
 
 
-def prepare_app(release, name, folder):
-    """Unpack a recorded app, and add the packages and built pages that ``make setup`` has made."""
-    app = unpack(release, folder, f"examples/{name}/") / "examples" / name
+def prepare_app(name, folder):
+    """Unpack an app of the baseline, and add the packages and pages that ``make setup`` made."""
+    app = unpack_programs(folder, f"examples/{name}/") / "examples" / name
     if (app / "requirements.txt").exists():
         shutil.copytree(ROOT / "examples" / name / ".ftweb", app / ".ftweb")
-    if has_built_pages(release, name):
-        shutil.copytree(build_pages(release, name), app / "pages" / "built")
+    if has_built_pages(name):
+        shutil.copytree(build_pages(name), app / "pages" / "built")
     return app
 
 
 @pytest.mark.parametrize(
-    "release, name",
-    [pytest.param(old, app, marks=[] if app == "voting" else RECORDED) for old, app in PROGRAMS],
+    "name", [pytest.param(app, marks=[] if app == "voting" else RECORDED) for app in PROGRAMS]
 )
-async def test_an_example_gives_the_same_lesson(profile, release, name, tmp_path):
-    async with running(prepare_app(release, name, tmp_path), tmp_path / "data") as bridge:
+async def test_an_example_gives_the_same_lesson(profile, name, tmp_path):
+    async with running(prepare_app(name, tmp_path), tmp_path / "data") as bridge:
         presenter = await visit(profile, bridge.banner["presenter_url"])
         state = await give_lesson(bridge)
-        for record in PROGRAMS[release, name]:
-            recorded = json.loads(read_file(record, f"data/{name}.json"))
-            assert without_chance(state) == without_chance(recorded), record
+        recorded = json.loads(read_file(RELEASES[-1], f"data/{name}.json"))
+        assert without_chance(state) == without_chance(recorded)
         phone = await visit(profile, bridge.banner["join_url"].replace("localhost", "127.0.0.1"))
         await phone.wait_for_function("() => globalThis.ftweb?.status().state === 'connected'")
         if name == "voting":
             await expect(phone.get_by_text(QUESTION).first).to_be_visible()
             await phone.close()  # or it would load Python to stand by
-            for record in PROGRAMS[release, name]:
-                if record in WITH_IMPORTS:
-                    await check_imports(bridge, presenter, record)
+            await check_imports(bridge, presenter)
         for page in profile.pages:
             await page.close()  # before the bridge stops under their downloads
 
 
-@pytest.mark.parametrize("pages", ["today", "recorded"])
-@pytest.mark.parametrize("release", WITH_TERM)
+@pytest.mark.parametrize(
+    "release, pages", [*((release, "today") for release in WITH_TERM), (RELEASES[-1], "baseline")]
+)
 async def test_a_saved_term_has_its_list_codes_and_marks(profile, release, pages, tmp_path):
     old = unpack(release, tmp_path, "term/")
     recorded = json.loads((old / "term" / "results.json").read_text())
     app = ROOT / "examples" / "voting"
-    if pages == "recorded":
-        app = prepare_app(release, "voting", tmp_path)
+    if pages == "baseline":
+        app = prepare_app("voting", tmp_path)
     async with running(app, old / "term" / "data") as bridge:
         teacher = await visit(profile, bridge.banner["presenter_url"])
         results = await term.read_results(teacher)
@@ -141,10 +141,10 @@ READ_QUESTIONS = """async ([given, options]) => {
   const { readQuestions } = await import("/ftweb/questions.js");
   const toFile = ([name, bytes]) => new File([Uint8Array.from(bytes)], name);
   const files = Object.entries(JSON.parse(given)).map(toFile);
-  const reports = await (options ? readQuestions(files, undefined, options) : readQuestions(files));
+  const reports = await readQuestions(files, undefined, options);
   return JSON.stringify(reports.map(({ source, ...report }) => report));
 }"""
-LIMITS_OF_1_4 = {
+READER_LIMITS = {
     "questionChars": 2000,
     "optionChars": 300,
     "options": 20,
@@ -156,13 +156,8 @@ LIMITS_OF_1_4 = {
     "unitChars": 30,
     "explanationChars": 2000,
 }
-READER_OPTIONS = {
-    "1.1-final": None,
-    "1.2-final": None,
-    "1.3": {"revision": 2},
-    "1.4": {"revision": 3, "limits": LIMITS_OF_1_4},
-}
-"""What each release's voting app passes to the reader."""
+READER_OPTIONS = {"revision": 3, "limits": READER_LIMITS}
+"""What the baseline's voting app passes to the reader."""
 
 
 async def import_file(bridge, page, name, content, count):
@@ -179,10 +174,10 @@ async def import_file(bridge, page, name, content, count):
     return [(one["kind"], one["question"]) for one in added]
 
 
-async def check_imports(bridge, page, release):
-    """Check that a voting app imports what it imported in its day."""
+async def check_imports(bridge, page):
+    """Check that the baseline's voting app imports what it imported in its day."""
     files = read_question_files()
-    recorded = json.loads((HERE / release / "imports.json").read_text("utf-8"))
+    recorded = json.loads((BASELINE / "imports.json").read_text("utf-8"))
     (gift,) = [report for report in recorded if report["file"] == "kinds.gift"]
     expected = [(one["draft"]["kind"], one["draft"]["question"]) for one in gift["questions"]]
     async with bridge.teacher() as teacher:
@@ -191,25 +186,13 @@ async def check_imports(bridge, page, release):
     await expect(page.get_by_test_id("select-poll")).to_have_count(0)
     content = bytes(files["kinds.gift"])
     assert await import_file(bridge, page, "kinds.gift", content, len(expected)) == expected
-    reports = await page.evaluate(READ_QUESTIONS, [json.dumps(files), READER_OPTIONS[release]])
+    reports = await page.evaluate(READ_QUESTIONS, [json.dumps(files), READER_OPTIONS])
     assert json.loads(reports) == recorded
 
 
-@RECORDED
-async def test_the_voting_template_of_1_0_imports_with_its_own_reader(profile, tmp_path):
-    """That of 0.1 has no import."""
-    content = read_file("1.0", "examples/solar-system.md")
-    async with running(prepare_app("1.0", "voting", tmp_path), tmp_path / "data") as bridge:
-        page = await visit(profile, bridge.banner["presenter_url"])
-        imported = await import_file(bridge, page, "solar-system.md", content, 6)
-        await page.close()
-    kinds = ["single", "single", "ranking", "cloud", "questions", "rating"]
-    assert [kind for kind, _ in imported] == kinds
-
-
-@pytest.mark.parametrize("release", [old for old, app in PROGRAMS if app == "flask"])
+@pytest.mark.parametrize("release", [release for release, app in APPS if app == "flask"])
 async def test_saved_accounts_rows_and_uploads_are_served(profile, release, tmp_path):
-    app, data = prepare_app(release, "flask", tmp_path), unpack_data(release, "flask", tmp_path)
+    app, data = prepare_app("flask", tmp_path), unpack_data(release, "flask", tmp_path)
     async with running(app, data) as bridge, bridge.browser() as http:
         page = await visit(profile, bridge.banner["presenter_url"])
         await page.wait_for_function("() => globalThis.ftweb?.status().hosting")

@@ -1,38 +1,38 @@
-"""Builds the recorded apps' ``pages/built`` into ``build/versions``, unless they are there.
+"""Builds the baseline's ``pages/built`` into ``build/baseline``, unless they are there.
 
     .venv/bin/python -m tests.versions.build_pages
 
-Those pages contain other people's code, so a record has only ``pages.json`` (``record_pages.py``).
-A build needs the package registry, and must give the very bytes that the release had.
+Those pages contain other people's code, so the baseline has only ``pages.json``
+(``record_pages.py``). A build needs the package registry, and must give the release's very bytes.
 """
 
 import json
 import shutil
 import subprocess
-from concurrent.futures import ThreadPoolExecutor
+import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from tests.versions.record_pages import hash_files
-from tests.versions.releases import HERE, PROGRAMS, ROOT, read_checksums, unpack
+from tests.versions.releases import BASELINE, PROGRAM_FILES, PROGRAMS, ROOT, unpack_programs
 
-CACHE = ROOT / "build" / "versions"
-
-
-def has_built_pages(release: str, app: str) -> bool:
-    return f"examples/{app}/web/build.mjs" in read_checksums(release)
+CACHE = ROOT / "build" / "baseline"
 
 
-def build_pages(release: str, app: str) -> Path:
+def has_built_pages(app: str) -> bool:
+    return f"examples/{app}/web/build.mjs" in PROGRAM_FILES
+
+
+def build_pages(app: str) -> Path:
     """Return the folder of an app's built pages. Build them if they are missing or differ."""
-    recorded = json.loads((HERE / release / "pages.json").read_text("utf-8"))[app]
-    target = CACHE / release / app
+    recorded = json.loads((BASELINE / "pages.json").read_text("utf-8"))[app]
+    target = CACHE / app
     if hash_files(target) == recorded["sha256"]:
         return target
-    print(f"Pages of the {app} app of {release} (needs the package registry)", flush=True)
+    print(f"Pages of the baseline's {app} app (needs the package registry)", file=sys.stderr)
     # Within the work tree, Node would find today's packages too.
     with TemporaryDirectory() as folder:
-        root = unpack(release, Path(folder), "examples/")
+        root = unpack_programs(Path(folder), "examples/")
         for name, text in recorded["sources"].items():
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(text, "utf-8")
@@ -41,7 +41,7 @@ def build_pages(release: str, app: str) -> Path:
         shutil.rmtree(target, ignore_errors=True)
         shutil.copytree(root / "examples" / app / "pages" / "built", target)
     if differing := dict(hash_files(target).items() ^ recorded["sha256"].items()):
-        raise RuntimeError(f"In {target}, {sorted(differing)} are not what {release} had.")
+        raise RuntimeError(f"In {target}, {sorted(differing)} are not what the release had.")
     return target
 
 
@@ -54,10 +54,8 @@ def install_packages(lock: dict, folder: Path) -> None:
 
 
 def main() -> None:
-    with ThreadPoolExecutor() as pool:
-        builds = [pool.submit(build_pages, *one) for one in PROGRAMS if has_built_pages(*one)]
-    for build in builds:
-        build.result()
+    for app in filter(has_built_pages, PROGRAMS):
+        build_pages(app)
 
 
 if __name__ == "__main__":

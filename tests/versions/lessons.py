@@ -1,4 +1,4 @@
-"""A short lesson for each built-in app, which runs with every release of ftweb."""
+"""A short lesson for each built-in app, for the baseline and for today's code."""
 
 import asyncio
 import contextlib
@@ -95,16 +95,13 @@ async def _voting(running, teacher, ada):
         poll = await teacher.send(question)
         await ada.send({"type": "vote", **poll, "choice": choice})
     await teacher.send({**question, "open": False})
-    if "lessons" in await teacher.wait_for(bool):  # 0.1 has no quizzes
-        await ada.send({"type": "set_name", "name": "Ada"})
-        await ada.send({"type": "vote", "poll_id": await ask_quiz(teacher), "choice": "1"})
+    await ada.send({"type": "set_name", "name": "Ada"})
+    await ada.send({"type": "vote", "poll_id": await ask_quiz(teacher), "choice": "1"})
 
 
 async def _files(running, teacher, ada):
     manifest = await upload(running)
     added = await ada.send({"type": "add", "manifest": manifest.to_dict()})
-    if "added" in await ada.wait_for(bool):  # the app of 0.1
-        added["sha256"] = manifest.sha256
     await ada.send({"type": "complete", **added})
 
 

@@ -1,8 +1,8 @@
 """Records what a release's own reader makes of each file in ``question-files.zip``.
 
-    .venv/bin/python -m tests.versions.record_imports COMMIT tests/versions/NUMBER
+    .venv/bin/python -m tests.versions.record_imports COMMIT
 
-The reader comes from git's history. The reports go to ``imports.json``.
+The reader comes from git's history. The reports go to ``baseline/imports.json``.
 """
 
 import json
@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from tests.versions.releases import ROOT, read_question_files
+from tests.versions.releases import BASELINE, ROOT, read_question_files
 
 SCRIPT = """
 import { readFileSync } from "node:fs";
@@ -23,7 +23,7 @@ console.log(JSON.stringify(reports.map(({ source, ...report }) => report)));
 """
 
 
-def main(commit: str, target: Path) -> None:
+def main(commit: str) -> None:
     with TemporaryDirectory() as folder:
         sources = subprocess.check_output(["git", "archive", commit, "static/src"], cwd=ROOT)
         subprocess.run(["tar", "x"], input=sources, cwd=folder, check=True)
@@ -34,8 +34,8 @@ def main(commit: str, target: Path) -> None:
         files = json.dumps(read_question_files()).encode()
         reports = json.loads(subprocess.check_output(["node", "read.cjs"], input=files, cwd=folder))
     lines = ",\n".join(json.dumps(report, ensure_ascii=False) for report in reports)
-    (target / "imports.json").write_text(f"[\n{lines}\n]\n", "utf-8")
+    (BASELINE / "imports.json").write_text(f"[\n{lines}\n]\n", "utf-8")
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], Path(sys.argv[2]))
+    main(sys.argv[1])

@@ -1,4 +1,4 @@
-"""Writes a record's ``pages.json``, for ``record_release.py``.
+"""Writes the baseline's ``pages.json``, for ``record_release.py``.
 
 For each app with built pages, that has their hashes, and what ``build_pages.py`` needs beside the
 app to build them again: a part of the release's lock file, and a few of ftweb's own sources.
@@ -12,7 +12,7 @@ UNUSED = "@napi-rs/canvas"
 """With this large package pdf.js draws under Node, where a build never runs it."""
 
 RUNTIME_SOURCES = ("static/src/entry/answers.ts", "static/src/answers/*.ts")
-"""The build of 1.3's voting app reads these, through the paths in ``examples/tsconfig.json``."""
+"""The voting app's build reads these, through the paths in ``examples/tsconfig.json``."""
 
 
 def hash_files(folder: Path) -> dict[str, str]:

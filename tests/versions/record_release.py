@@ -2,11 +2,13 @@
 
     CHECKOUT/.venv/bin/python tests/versions/record_release.py CHECKOUT tests/versions/NUMBER
 
-CHECKOUT is the release after ``make setup``. ``surface.txt`` gets its public surface.
-``release.zip`` gets the sources of its examples, the Python code in its documentation, and
-for each app the data directory and the state after a lesson that a real tab hosted. Its ``term``
-has the voting app's data, state and results after ``term.py``. The tokens in it are made for this.
-``pages.json`` gets what it takes to build the examples' pages again (``record_pages.py``).
+CHECKOUT is the release after ``make setup``. ``NUMBER/release.zip`` gets, for each app, the data
+directory and the state after a lesson that a real tab hosted. Its ``term`` has the voting app's
+data, state and results after ``term.py``. The tokens in it are made for this.
+
+The release also replaces the baseline. ``programs.zip`` gets the sources of its examples and the
+Python code in its documentation, ``surface.txt`` its public surface, and ``pages.json`` what it
+takes to build the examples' pages again (``record_pages.py``). ``removed.txt`` is emptied.
 """
 
 import asyncio
@@ -24,6 +26,8 @@ import term
 from lessons import SECONDS, give_lesson, running
 from playwright.async_api import Browser, async_playwright, expect
 from record_pages import record_pages
+
+BASELINE = Path(__file__).absolute().with_name("baseline")
 
 
 def copy_sources(checkout, work):
@@ -54,7 +58,7 @@ async def record_term(browser: Browser, app: Path, folder: Path) -> None:
 
 
 async def use_apps(checkout, work, apps):
-    lines = surface.without_a_bridge()
+    lines = surface.without_a_bridge(checkout)
     async with async_playwright() as playwright:
         browser = await playwright.chromium.launch(executable_path=shutil.which("chromium"))
         for app in apps:
@@ -67,19 +71,21 @@ async def use_apps(checkout, work, apps):
                 await page.close()
             (work / "data" / f"{app.name}.json").write_text(json.dumps(state))
         await record_term(browser, checkout / "examples" / "voting", work / "term")
-    return lines
+    return surface.select_documented(lines, checkout)
 
 
 def main(checkout, target):
     apps = sorted(path.parent for path in checkout.glob("examples/*/app.py"))
     target.mkdir(exist_ok=True)
-    record_pages(checkout, target)
+    record_pages(checkout, BASELINE)
     os.chdir(checkout)  # "python -m ftweb" looks there first
-    with TemporaryDirectory() as folder:
-        copy_sources(checkout, Path(folder))
-        lines = asyncio.run(use_apps(checkout, Path(folder), apps))
-        shutil.make_archive(str(target / "release"), "zip", folder)
-    (target / "surface.txt").write_text("".join(f"{line}\n" for line in sorted(lines)), "utf-8")
+    with TemporaryDirectory() as programs, TemporaryDirectory() as data:
+        copy_sources(checkout, Path(programs))
+        lines = asyncio.run(use_apps(checkout, Path(data), apps))
+        shutil.make_archive(str(BASELINE / "programs"), "zip", programs)
+        shutil.make_archive(str(target / "release"), "zip", data)
+    (BASELINE / "surface.txt").write_text("".join(f"{line}\n" for line in sorted(lines)), "utf-8")
+    (BASELINE / "removed.txt").write_text("")
 
 
 if __name__ == "__main__":

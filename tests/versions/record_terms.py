@@ -34,9 +34,7 @@ def test_record(school, seed):
         for call in calls
         for one in names
     ]
-    files = school.files  # in 1.2 these are all
-    if hasattr(school, "read"):
-        files = {run_id: school.read(run_id) for run_id in school.room.state["_archive"]}
+    files = {run_id: school.read(run_id) for run_id in school.room.state["_archive"]}
     with open("terms.jsonl", "a", encoding="utf-8") as out:
         saved = {"state": school.room.state, "files": files, "tables": tables}
         print(json.dumps(saved, ensure_ascii=False), file=out)

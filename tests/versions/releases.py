@@ -1,22 +1,29 @@
-"""Lists and unpacks the records of releases.
+"""Lists and unpacks the recorded data of every release, and the programs of the baseline.
 
 0.1 is commit 6e7b3c5, and 1.0 is 0744fcd. 1.1-final is 5fa39e1, 1.2-final is fef44afe and 1.3-final
 is 59c39e3d, which were released as 1.1, 1.2 and 1.3. The records without "-final" are of earlier
-commits, 1.3 of 384b024c. 1.3-final has the programs and surface of 1.3, so it holds only data.
-The record of 1.4 is of commit 90c8d0d1.
+commits, 1.3 of 384b024c. 0.1-early is 0ce230b, and 0.1-late is 69efdb5. The data of 1.4 is of
+90c8d0d1, which saves the same as its release, c51cdfef.
 
-Tests open the data of every record, but run a program only once if several records hold it.
+``parted.zip`` has the data of two laptops that shared a lesson and then parted, as in
+``tests/bridge/laptops.py``. In that of 1.1, the first laptop has since taught two classes alone.
+
+The baseline is the last release: its examples, the code in its docs, and its public surface.
 """
 
 import atexit
 import functools
+import gzip
+import json
 import shutil
 import tempfile
 import zipfile
 from pathlib import Path
+from typing import Any, NamedTuple
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]
+BASELINE = HERE / "baseline"
 
 
 def list_records(file):
@@ -25,58 +32,48 @@ def list_records(file):
 
 
 @functools.cache
-def read_checksums(release):
-    """Return the size and CRC of each file in a ``release.zip``, by its path."""
-    with zipfile.ZipFile(HERE / release / "release.zip") as archive:
-        files = [one for one in archive.infolist() if not one.is_dir()]
-    return {one.filename: (one.file_size, one.CRC) for one in files}
+def list_members(path):
+    with zipfile.ZipFile(path) as archive:
+        return sorted(archive.namelist())
+
+
+def extract(path, folder, *parts):
+    """Extract the members of a zip file whose paths begin with one of ``parts``, or else all."""
+    with zipfile.ZipFile(path) as archive:
+        wanted = [name for name in archive.namelist() if name.startswith(parts or "")]
+        archive.extractall(folder, wanted)
+    return folder
 
 
 RELEASES = list_records("release.zip")
 
 APPS = [
-    (release, name.split("/")[1])
+    (release, Path(name).stem)
     for release in RELEASES
-    for name in sorted(read_checksums(release))
-    if name.startswith("examples/") and name.endswith("/app.py")
+    for name in list_members(HERE / release / "release.zip")
+    if Path(name).parent == Path("data") and name.endswith(".json")
 ]
+"""Each release with each app whose data it has."""
 
-
-def group_identical_apps(*ignored):
-    """Return the records that hold each distinct app, by the last of them and the app's name.
-
-    Files whose paths within the app begin with one of ``ignored`` may differ.
-    """
-    groups = {}
-    for release, app in APPS:
-        folder = f"examples/{app}/"
-        content = frozenset(
-            (name, checksum)
-            for name, checksum in read_checksums(release).items()
-            if name.startswith(folder) and not name.removeprefix(folder).startswith(ignored)
-        )
-        groups.setdefault((app, content), []).append(release)
-    return {(releases[-1], app): releases for (app, _), releases in groups.items()}
-
-
-PROGRAMS = group_identical_apps("README.md")
-
-WITH_TERM = [release for release in RELEASES if "term/state.json" in read_checksums(release)]
+WITH_TERM = [
+    one for one in RELEASES if "term/state.json" in list_members(HERE / one / "release.zip")
+]
 """The records that have a class with a list and an archived lesson (``term.py``)."""
 
-WITH_IMPORTS = list_records("imports.json")
-"""The releases whose voting app loads ``/ftweb/questions.js`` (``record_imports.py``)."""
+PROGRAM_FILES = list_members(BASELINE / "programs.zip")
+
+PROGRAMS = [
+    Path(name).parent.name for name in PROGRAM_FILES if Path(name).match("examples/*/app.py")
+]
+"""The names of the baseline's example apps."""
 
 
 def unpack(release, folder, *parts):
-    """Return a folder with the release's ``examples``, ``docs``, ``data`` and ``term``.
+    """Return a folder with the release's ``data`` and ``term``.
 
     If ``parts`` are given, it has only the paths that begin with one of them.
     """
-    with zipfile.ZipFile(HERE / release / "release.zip") as archive:
-        wanted = [name for name in archive.namelist() if name.startswith(parts or "")]
-        archive.extractall(folder / release, wanted)
-    return folder / release
+    return extract(HERE / release / "release.zip", folder / release, *parts)
 
 
 def unpack_data(release, app, folder):
@@ -84,12 +81,17 @@ def unpack_data(release, app, folder):
     return unpack(release, folder, f"data/{app}/") / "data" / app
 
 
+def unpack_programs(folder, *parts):
+    """Return a folder with the baseline's ``examples`` and ``docs``, or with these parts."""
+    return extract(BASELINE / "programs.zip", folder / "baseline", *parts)
+
+
 @functools.cache
-def unpack_app(release, app):
-    """Return the folder of an app's sources. All tests share it, so none may change it."""
+def unpack_app(app):
+    """Return the folder of an app of the baseline. All tests share it, so none may change it."""
     folder = Path(tempfile.mkdtemp(prefix="recorded-app-"))
     atexit.register(shutil.rmtree, folder, ignore_errors=True)
-    return unpack(release, folder, f"examples/{app}/") / "examples" / app
+    return unpack_programs(folder, f"examples/{app}/") / "examples" / app
 
 
 def read_file(release, name):
@@ -97,8 +99,29 @@ def read_file(release, name):
         return archive.read(name)
 
 
-def recorded_surface(release):
-    return set((HERE / release / "surface.txt").read_text("utf-8").splitlines())
+class SavedScene(NamedTuple):
+    """What a release's voting app has saved in a scene of ``scenes.py``."""
+
+    version: int
+    state: dict[str, Any]
+    files: dict[str, Any]
+    """The archived runs, by id."""
+    result: Any
+    """What the scene returned."""
+
+
+def read_scene(release, name):
+    scenes = json.loads(gzip.decompress((HERE / release / "scenes.json.gz").read_bytes()))
+    return SavedScene(**scenes[name])
+
+
+def read_baseline_surface():
+    return set((BASELINE / "surface.txt").read_text("utf-8").splitlines())
+
+
+def read_removals():
+    """Return the beginnings of the baseline's lines that the next release gives up on purpose."""
+    return (BASELINE / "removed.txt").read_text("utf-8").splitlines()
 
 
 def read_question_files() -> dict[str, list[int]]:

@@ -1,10 +1,9 @@
 """Lists the public surface of the ftweb that runs this, one fact a line.
 
-``record_release.py`` runs it with a release, and ``test_surface.py`` with the work tree. So it uses
-nothing that a release lacks, and leaves out what it does not find.
+``record_release.py`` runs it with a release, and ``test_surface.py`` with the work tree. It leaves
+out what it does not find. Frames and their sockets are internal, and no part of the surface.
 """
 
-import contextlib
 import inspect
 import json
 import pkgutil
@@ -14,17 +13,11 @@ import sys
 from pathlib import Path
 
 import httpx
-import msgspec
-from websockets.asyncio.client import connect
 
 from ftweb import files
 from ftweb.cli.commands import cli
+from ftweb.cli.diagnose import browse
 from ftweb.errors import CODES
-
-try:
-    from ftweb.cli.diagnose import browse
-except ImportError:  # a release up to 1.2
-    from ftweb.cli import browse
 
 API = Path(__file__).parents[2] / "docs" / "reference/python-api.md"
 
@@ -100,7 +93,7 @@ def _parameters(name, function):
         if one.name == "self":
             continue
         by_name = one.kind in (one.KEYWORD_ONLY, one.VAR_KEYWORD) or name.endswith(".Forward")
-        at = "" if by_name else f" at {place}"  # 0.1 and 1.0 order a Forward's fields differently
+        at = "" if by_name else f" at {place}"  # the order of a frame's fields is internal
         yield f"python {name} takes {one.name}{at}"
         if one.default is one.empty and one.kind not in (one.VAR_POSITIONAL, one.VAR_KEYWORD):
             needed.append(one.name)
@@ -124,18 +117,6 @@ def codes():
     yield from (f"error {code}" for code in CODES)
 
 
-def frames():
-    """Only protocol 2 is promised (docs/reference/versions.md)."""
-    with contextlib.suppress(ImportError):
-        from ftweb.protocol import frames
-
-        for frame in vars(frames).values():
-            if isinstance(frame, type(msgspec.Struct)) and frame.__struct_config__.tag:
-                tag = frame.__struct_config__.tag
-                yield f"frame {tag}"
-                yield from (f"frame {tag} has {field}" for field in frame.__struct_encode_fields__)
-
-
 def _keys(what, value):
     return [f"json {what} has {key}" for key in value]
 
@@ -146,14 +127,17 @@ def _output(*arguments):
 
 
 def outputs(running):
-    """The keys of ``--json``, and the messages that the built-in apps answer."""
+    """The keys of ``--json``."""
     yield from _keys("run", running.banner)
     yield from _keys("check", _output("check", running.app))
     yield from _keys("simulate", _output("simulate", "--schedules", 1, "--jobs", 1))
     yield from _keys("browse", re.findall(r'"(\w+)":', inspect.getsource(browse.as_object)))
-    if "audit" in cli.commands:
-        yield from _keys("audit", _output("audit", running.data, "--app", running.app))
-    examples = running.app.parent
+    yield from _keys("audit", _output("audit", running.data, "--app", running.app))
+
+
+def messages(checkout):
+    """The messages that the built-in apps answer."""
+    examples = checkout / "examples"
     for module in (*examples.glob("*/*.py"), *examples.glob("*/*/*.py")):
         app = module.relative_to(examples).parts[0]
         for message in re.findall(r'^@server.on\("(\w+)"', module.read_text("utf-8"), re.M):
@@ -191,9 +175,6 @@ async def routes(running):
                 if path == "/metrics":
                     names = re.findall(r"^# TYPE (ftweb\S+)", answer.text, re.M)
                     found += [f"metric {name}" for name in names]
-    for path in ("/ftweb/socket", "/ftweb/http", "/ftweb/publish"):
-        async with connect(running.origin.replace("http", "ws") + path, proxy=None):
-            found.append(f"route WebSocket {path}")
     return found
 
 
@@ -230,13 +211,46 @@ async def javascript(page, checkout):
     ]
 
 
-def without_a_bridge():
-    return {*python(), *commands(), *codes(), *frames()}
+def without_a_bridge(checkout):
+    return {*python(), *commands(), *codes(), *messages(checkout)}
 
 
 async def with_a_bridge(running, page, checkout):
     """``running`` is the voting app, and ``page`` its presenter's."""
     return {*outputs(running), *await routes(running), *await javascript(page, checkout)}
+
+
+def select_documented(lines, checkout):
+    """Return the lines without the messages, exports and metrics that users are not shown.
+
+    An export also counts if an example uses it, since users copy the examples as templates.
+    """
+
+    def read_all(*patterns):
+        paths = [path for one in patterns for path in checkout.glob(one)]
+        return [path.read_text("utf-8") for path in paths if path.parent.name != "internals"]
+
+    pages = read_all("README.md", "docs/**/*.md")
+    scripts = read_all(*(f"examples/*/{one}" for one in ("pages/*.js", "web/**/*.ts*")))
+
+    def is_documented(line):
+        match line.split():
+            case ["app", app, "answers", message]:
+                mention = re.compile(rf"examples/{app}|{app} app|`{app}`")
+                about = list(filter(mention.search, pages))
+                about += read_all(f"examples/{app}/README.md")
+                return any(re.search(f'[`"]{message}[`"]', page) for page in about)
+            case ["javascript", _, "exports", name] | ["metric", name]:
+                return any(re.search(rf"\b{name}\b", text) for text in (*pages, *scripts))
+        return True
+
+    return set(filter(is_documented, lines))
+
+
+def select_under(lines, beginnings):
+    """Return the lines that are one of ``beginnings``, or are about a part of one."""
+    prefixes = tuple(one + separator for one in beginnings for separator in " .")
+    return {line for line in lines if f"{line} ".startswith(prefixes)}
 
 
 def gone(recorded, today):

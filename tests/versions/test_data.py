@@ -3,24 +3,35 @@
 import copy
 import json
 import logging
+import shutil
 
 import pytest
 
 import ftweb
 from ftweb.app import load_app
+from ftweb.app.machine.sessions import CachedReply
 from ftweb.bridge.data.database import read_machine
 from ftweb.files import find_manifests
-from tests.bridge.conftest import PATIENCE, runtime_dir
+from tests.bridge.conftest import PATIENCE, app_dir, make_server, runtime_dir
 from tests.bridge.laptops import QUESTION as QUICK_POLL
 from tests.bridge.laptops import VOTING
 from tests.bridge.test_auditing import fetch_verdicts
 from tests.disk.sides import select
 from tests.versions.bridges import make_config, run_bridge
 from tests.versions.lessons import ADA, HANDOUT, KEY, QUESTION
-from tests.versions.releases import APPS, ROOT, WITH_TERM, read_file, unpack, unpack_data
+from tests.versions.releases import (
+    APPS,
+    HERE,
+    ROOT,
+    WITH_TERM,
+    list_records,
+    read_file,
+    unpack,
+    unpack_data,
+)
 from tests.versions.term import CHOICES, LISTED
 
-__all__ = ["runtime_dir"]
+__all__ = ["app_dir", "runtime_dir"]
 
 BEFORE_1_3 = {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final"}
 """These checked no results, and their voting app knew classes and students by name."""
@@ -63,6 +74,11 @@ def without_ids(state, saved):
             assert "code" not in card  # another pupil may hold the device by now
             card["code"] = student["code"]
     return state
+
+
+def drop_written_switch(saved):
+    """Remove ``mark_written`` from a voting state, as its upgrade does."""
+    assert saved["settings"].pop("mark_written") is True
 
 
 def without_runs(state):
@@ -163,6 +179,8 @@ def check_pinboard(disk):
 async def test_the_state_is_whole(release, app, tmp_path, runtime_dir, caplog):
     caplog.set_level(logging.WARNING)
     saved = json.loads(read_file(release, f"data/{app}.json"))
+    if (release, app) == ("1.4", "voting"):
+        drop_written_switch(saved)
     app_dir, data = ROOT / "examples" / app, unpack_data(release, app, tmp_path)
     server = load_app(app_dir)
     config = make_config(app_dir, server, data, runtime_dir=runtime_dir, audits=app == "voting")
@@ -196,6 +214,8 @@ async def test_the_state_is_whole(release, app, tmp_path, runtime_dir, caplog):
 async def test_a_class_list_and_an_archived_class_are_whole(release, tmp_path, runtime_dir, caplog):
     caplog.set_level(logging.WARNING)
     saved = json.loads(read_file(release, "term/state.json"))
+    if release == "1.4":
+        drop_written_switch(saved)
     server, data = load_app(VOTING), unpack(release, tmp_path, "term/") / "term" / "data"
     config = make_config(VOTING, server, data, runtime_dir=runtime_dir, audits=True)
     async with run_bridge(config) as (bridge, teacher):
@@ -212,3 +232,38 @@ async def test_a_class_list_and_an_archived_class_are_whole(release, tmp_path, r
     assert {names["_of"][device]: choice for device, choice in poll["_of"].items()} == CHOICES
     assert {student["name"] for student in names["_students"].values()} == {*LISTED, *CHOICES}
     assert caplog.messages == []
+
+
+@pytest.fixture(params=list_records("data"))
+def counter_data(request, tmp_path):
+    """A copy of a data directory whose count is 7: 3 in a snapshot, and 4 in the log."""
+    return shutil.copytree(HERE / request.param / "data", tmp_path / "data")
+
+
+async def test_a_data_directory_keeps_its_state_and_its_token(
+    counter_data, app_dir, runtime_dir, monkeypatch
+):
+    monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)  # its old tabs will not come
+    token = json.loads((counter_data / "identity.json").read_text())["join_token"]
+    config = make_config(app_dir, make_server(), counter_data, runtime_dir=runtime_dir)
+    async with run_bridge(config) as (bridge, _):
+        await (await bridge.tab()).hosts()
+        client = await bridge.join(token=token)
+        assert (await client.request({"add": 1})).payload == {"count": 8}
+
+
+def test_saved_sessions_answer_a_repeated_request_from_their_cache(counter_data):
+    """No client can sign for them, since their devices' keys were never saved."""
+    sessions = read_machine(counter_data).sessions
+    replies = [
+        sessions.answer(
+            client_id=client_id,
+            session=sessions.number_of(client_id),
+            serial=1,
+            acknowledged=0,
+            at=sessions.clock,
+            cached=CachedReply(payload="run again"),
+        )
+        for client_id in sessions.list_clients("")
+    ]
+    assert [reply.payload for reply in replies] == [{"count": 3}, {"count": 7}]

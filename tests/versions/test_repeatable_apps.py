@@ -1,4 +1,4 @@
-"""``play`` finds no unrepeatable handler in the examples, nor in those of earlier releases."""
+"""``play`` finds no unrepeatable handler in the examples, nor in those of the baseline."""
 
 import contextlib
 import random
@@ -16,10 +16,10 @@ from tests.versions.test_programs import SIMULATED
 TODAY = [("today", name) for name, app in built_in_apps().items() if any(app.glob("simulation.py"))]
 
 
-@pytest.mark.parametrize("release, name", TODAY + SIMULATED)
-def test_no_handler_is_blamed(release, name, monkeypatch, caplog):
+@pytest.mark.parametrize("source, name", TODAY + [("baseline", name) for name in SIMULATED])
+def test_no_handler_is_blamed(source, name, monkeypatch, caplog):
     monkeypatch.setattr(repeats, "is_rerun_in_class", lambda *_, has_disk: not has_disk)
-    app = built_in_apps()[name] if release == "today" else unpack_app(release, name)
+    app = built_in_apps()[name] if source == "today" else unpack_app(name)
     ask, draw, answered = AuthorsApp(app)._ask, random.Random(1), 0
     with collect_findings() as found, play(app) as room:
         pages = [room.join(f"device {one}", presenter=not one) for one in range(4)]

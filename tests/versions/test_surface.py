@@ -1,27 +1,55 @@
-"""Nothing that was public in a release has gone. tests/e2e/test_releases.py checks the part that
-needs a bridge and a browser."""
+"""Nothing that the baseline documented has gone, except what ``baseline/removed.txt`` lists.
+
+tests/e2e/test_releases.py checks the part that needs a bridge and a browser.
+"""
 
 import importlib
+import pkgutil
 import re
 
 import pytest
 
 from tests.versions import surface
-from tests.versions.releases import RELEASES, recorded_surface
+from tests.versions.releases import ROOT, read_baseline_surface, read_removals
 
-KINDS = ("python ", "command ", "error ", "frame ")
+KINDS = ("python ", "command ", "error ", "app ")
+"""How the lines begin that need no bridge."""
 
 
 @pytest.fixture(scope="module")
 def today():
-    return surface.without_a_bridge()
+    return surface.without_a_bridge(ROOT)
 
 
-@pytest.mark.parametrize("release", RELEASES)
-def test_nothing_has_gone(release, today):
-    recorded = {line for line in recorded_surface(release) if line.startswith(KINDS)}
+def test_nothing_has_gone(today):
+    recorded = {line for line in read_baseline_surface() if line.startswith(KINDS)}
     assert len(recorded) > 400
-    assert surface.gone(recorded, today) == []
+    removed = surface.select_under(recorded, read_removals())
+    assert surface.gone(recorded - removed, today) == []
+
+
+def test_each_listed_removal_was_public_and_is_gone(today):
+    recorded, removals = read_baseline_surface(), read_removals()
+    assert [one for one in removals if not surface.select_under(recorded, [one])] == []
+    assert surface.select_under(today, removals) == set()
+
+
+def test_no_removed_python_name_can_be_imported():
+    """``today`` has only the names on the API's page, and would miss one that merely left it."""
+    for removal in read_removals():
+        if match := re.fullmatch(r"python (\S+)", removal):
+            with pytest.raises((ImportError, AttributeError)):
+                pkgutil.resolve_name(match[1])
+
+
+def test_the_changelog_names_each_removal():
+    newest = (ROOT / "CHANGELOG.md").read_text("utf-8").split("\n## ")[1]
+    assert [one for one in read_removals() if f"`{one.split()[-1]}`" not in newest] == []
+
+
+def test_a_removal_covers_its_parts_but_no_longer_name():
+    lines = {"python a.b", "python a.b.c", "python a.b takes x", "python a.bc"}
+    assert lines - surface.select_under(lines, ["python a.b"]) == {"python a.bc"}
 
 
 def test_a_lost_name_and_a_new_required_argument_are_noticed():

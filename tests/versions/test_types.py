@@ -9,7 +9,7 @@ import pytest
 
 import ftweb
 from ftweb.testing import play
-from tests.versions.releases import ROOT, unpack
+from tests.versions.releases import ROOT, unpack_app
 
 START = """\
 from typing import Any, TypedDict, assert_type
@@ -105,9 +105,8 @@ def test_a_program_that_names_no_type_may_use_its_state_loosely(tmp_path, find_e
 
 
 @pytest.mark.parametrize("app,errors", [("hands-up", 3), ("quiz", 0), ("sketch", 0), ("voting", 0)])
-def test_a_recorded_app_has_only_the_errors_that_it_had(tmp_path, find_errors, app, errors):
-    folder = unpack("1.3", tmp_path, f"examples/{app}/") / "examples" / app
-    assert len(find_errors(folder)) == errors
+def test_an_app_of_the_baseline_has_only_the_errors_that_it_had(find_errors, app, errors):
+    assert len(find_errors(unpack_app(app))) == errors
 
 
 def test_a_typed_app_runs(tmp_path):
