@@ -134,7 +134,6 @@ const inFolder = await Promise.all(
     "passwords.ts",
     "qr.ts",
     "questions-worker.ts",
-    "questions-worker-1.1.ts",
     "rtc.ts",
     "sealing.ts",
   ].map((name) => bundle(name)),

@@ -29,9 +29,6 @@ export const ALLOWED = {
   ...only(/questions-worker/, "Object.hasOwn"),
   ...only(/built\/presenter/, ".at, .findLast, contain, cqh, cqw, translate"),
 
-  // Only copies of the voting app of 1.1 load this, whose import needed Safari 16.4 already.
-  ...only(/questions-worker-1\.1/, "lookbehind"),
-
   // The code looks first, or catches the error.
   ...only(/flyweb/, ".adoptedStyleSheets, .replaceSync"),
   ...only(/awake/, "navigator.wakeLock"),

@@ -6,6 +6,6 @@
 import type { AppLimits, Draft, Format, InputFile, Picked } from "./model";
 
 export type Job =
-  | { files: InputFile[]; picked: Picked[]; revision: number; limits?: AppLimits }
+  | { files: InputFile[]; picked: Picked[]; limits: AppLimits }
   | { table: InputFile }
   | { format: Format; title: string; drafts: Draft[] };

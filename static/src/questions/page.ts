@@ -13,12 +13,10 @@
  * - markup/ converts HTML, Markdown and formulas into the markup that pages draw.
  * - files/ handles encodings, zip files, XML and pictures.
  *
- * No folder imports from one that is listed above it, which .oxlintrc.json checks. v1.1/ is the
- * frozen reader for apps that were copied from ftweb 1.1 (detect-app.ts).
+ * No folder imports from one that is listed above it, which .oxlintrc.json checks.
  */
 
 import { otherVersion, startWorker } from "../module";
-import { isVotingApp11 } from "./detect-app";
 import { getSlidesRefusal } from "./files/slides";
 import type { Job } from "./job";
 import {
@@ -40,9 +38,7 @@ declare const FTWEB_BUILD: string;
 
 /** Runs a job in a new worker. Resolves to undefined if the time runs out. */
 function runInWorker<T>(job: Job): Promise<T | undefined> {
-  // 1.1 had no `readTable`.
-  const script = isVotingApp11() && !("table" in job) ? "questions-worker-1.1" : "questions-worker";
-  const url = new URL(`/ftweb/runtime/${FTWEB_BUILD}/${script}.js`, import.meta.url);
+  const url = new URL(`/ftweb/runtime/${FTWEB_BUILD}/questions-worker.js`, import.meta.url);
   const worker = startWorker(url, "ftweb-questions");
   let timer: ReturnType<typeof setTimeout>;
   return new Promise<T | undefined>((resolve, reject) => {
@@ -88,14 +84,12 @@ function checkLimits(limits: AppLimits): void {
 
 /**
  * Reads question files, and the pictures that came with them. `picked` says what the columns of
- * tables hold. `revision` says which reports the caller understands: 3 is that of model.ts, 2 that
- * of ftweb 1.3, and 1 that of 1.2 (older-revisions.ts). `limits` says what the app accepts, as far
- * as that differs from `APP_LIMITS`.
+ * tables hold. `limits` says what the app accepts, as far as that differs from `APP_LIMITS`.
  */
 export async function readQuestions(
   given: File[],
   picked: Picked[] = [],
-  { revision = 1, limits = {} }: { revision?: 1 | 2 | 3; limits?: AppLimits } = {},
+  { limits = {} }: { limits?: AppLimits } = {},
 ): Promise<Report[]> {
   checkLimits(limits);
   const large = given
@@ -117,7 +111,7 @@ export async function readQuestions(
       bytes: new Uint8Array(await file.arrayBuffer()),
     })),
   );
-  const reports = await runInWorker<Report[]>({ files, picked, revision, limits });
+  const reports = await runInWorker<Report[]>({ files, picked, limits });
   return [
     ...large,
     ...(reports ?? [createRefusal(first, createNote("tooSlow", 0, LIMITS.readSeconds))]),

@@ -3,7 +3,6 @@
 import { WRITERS } from "./export/writers";
 import type { Job } from "./job";
 import { LIMITS } from "./model";
-import { toFirstRevision, toSecondRevision } from "./older-revisions";
 import { readFiles } from "./read";
 import { readCells } from "./tables/read-cells";
 
@@ -11,9 +10,7 @@ self.onmessage = ({ data }: MessageEvent<Job>) => {
   if ("files" in data) {
     // No other job sees this change, since each has a worker of its own.
     Object.assign(LIMITS, data.limits);
-    const reports = readFiles(data.files, data.picked);
-    const convert = data.revision > 1 ? toSecondRevision : toFirstRevision;
-    self.postMessage(data.revision > 2 ? reports : reports.map(convert));
+    self.postMessage(readFiles(data.files, data.picked));
   } else if ("table" in data) self.postMessage(readCells(data.table));
   else self.postMessage(WRITERS[data.format](data.title, data.drafts));
 };

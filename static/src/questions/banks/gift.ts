@@ -152,7 +152,7 @@ const FORMAT = /^(?:\[(html|moodle|plain|markdown)\])?(.*)$/s;
 function readRichText(given: string, usual: string, exact: boolean): RichText & { format: string } {
   const [, format = usual, rest = ""] = FORMAT.exec(given.trim()) ?? [];
   if (exact && format === "html") return { ...readExportedHtml(revealEscapes(rest)), format };
-  // ftweb 1.1 wrote its own small Markdown.
+  // Below an export's comment, a text without [html] is in the markup that pages draw.
   if (exact) return { text: revealEscapes(rest), pictures: [], format };
   if (format === "markdown") return { ...convertMarkdown(revealEscapes(rest)), format };
   const html =

@@ -1,6 +1,6 @@
 /**
- * Reads Markdown. A file that has only the lines of ftweb's own format keeps each text as it is, as
- * in ftweb 1.0. Any other goes to the lenient reader in text/read.ts.
+ * Reads Markdown. A file that has only the lines of ftweb's own format keeps each text as it is.
+ * Any other goes to the lenient reader in text/read.ts.
  *
  * A question that would be read differently, say for an option that looks like a mark, is exported
  * with the line `<!-- as typed -->`. So is one with a typed answer, pairs or an explanation. Its

@@ -346,7 +346,7 @@ test("our GIFT is HTML, and an edit by hand counts", () => {
   });
 });
 
-test("the GIFT of ftweb 1.1 is read as it was", () => {
+test("an export whose texts are not HTML, as ftweb 1.1 wrote it, keeps them as they are", () => {
   assertFirstQuestion(
     "// ftweb title: Old\n\n// ftweb: kind=single time=20 picture\n[markdown]<b>_a_</b>\\n![A](data\\:image/png;base64,AQID) {\n\t=a -> b\n\t=[markdown]%c\n}\n",
     {

@@ -1,2 +1,0 @@
-import "../questions/has-own-polyfill";
-import "../questions/v1.1/worker";
