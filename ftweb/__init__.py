@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from ftweb.client import connect
     from ftweb.errors import ConnectError, FtwebError, Refusal, RequestError
 
-__version__: Final = "1.4.0"
+__version__: Final = "2.0.0.dev0"
 
 __all__ = [
     "ConnectError",

@@ -23,7 +23,6 @@ from itertools import pairwise
 from typing import Annotated, Final
 
 import msgspec
-from msgspec import field
 
 from ftweb.limits import ID_CHARS, LINEAGE
 
@@ -127,10 +126,6 @@ class Work(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """How often jobs, presence and automatic messages have changed the state."""
     archived_at: Count = 0
     """When an automatic message last archived a value, in milliseconds since 1970."""
-    unrecorded: Count = 0
-    """Up to this index the history comes from a snapshot of ftweb 1.1 or earlier."""
-    last_session: Count = 0
-    """The newest session in that snapshot that had made a request."""
     restored_at: Count = 0
     """When a person last took a site back to a backup, in milliseconds since 1970."""
 
@@ -146,14 +141,13 @@ class Fork(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     base: Count
     """The next epoch's entries start above this index; those in between are skipped."""
     at: Count = 0
-    """When it left, in milliseconds since 1970; 0 in data of ftweb 1.1 and earlier."""
+    """When it left, in milliseconds since 1970."""
     work: WorkMark = WorkMark()
     """The last work before it left."""
     shared: bool = False
     """Other bridges had the ancestor too."""
 
 
-# A field with a factory is always written, as earlier releases wrote it.
 class Summary(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """A history, as reported by a bridge or by a tab that leads without a bridge."""
 
@@ -161,18 +155,16 @@ class Summary(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The bridge's own id, or the tab's node."""
     epoch: Count
     """0 for a newcomer with no history yet."""
-    lineage: Annotated[list[Fork], msgspec.Meta(max_length=LINEAGE)] = field(
-        default_factory=list[Fork]
-    )
+    lineage: Annotated[list[Fork], msgspec.Meta(max_length=LINEAGE)] = []
     """The ancestors, oldest first."""
-    since: Count = field(default_factory=int)
+    since: Count = 0
     """The journal holds every request since the branch left this epoch. 0 means no journal."""
-    term: Count = field(default_factory=int)
-    index: Count = field(default_factory=int)
+    term: Count = 0
+    index: Count = 0
     """The last entry of its log."""
-    applied: Count = field(default_factory=int)
+    applied: Count = 0
     """The last entry that is known to be committed."""
-    quorum: bool = field(default_factory=bool)
+    quorum: bool = False
     """A majority of the voters can be reached from here."""
     work: Work | None = None
     """Only bridges report this and what follows."""

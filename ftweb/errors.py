@@ -39,7 +39,7 @@ CODES: Final[dict[str, str]] = {
     "bad_proof": "The proof of who sent it is missing or belongs to something else (4400).",
     "wrong_code": "That is not the presenter's join code; check it and try again (HTTP 403).",
     "too_many_guesses": "Too many join codes were tried; wait a few seconds (HTTP 429).",
-    "version_mismatch": "Page and bridge speak different protocol versions; reload (4409).",
+    "version_mismatch": "Another release of ftweb answers: reload, or install that one (4409).",
     "bad_host": "The Host header names none of this bridge's addresses (HTTP 421).",
     "bad_origin": "A page of another origin tried to connect (HTTP 403).",
     "bad_target": "The target of an HTTP request does not begin with a slash (HTTP 400).",

@@ -23,7 +23,7 @@ def test_no_modules_import_one_another_in_a_circle() -> None:
 def test_tabs_get_every_module_that_they_import() -> None:
     graph = grimp.build_graph(*PRODUCT, cache_dir=None)
     wanted = {name for name in graph.modules if name.startswith("pyodide_app")}
-    wanted |= {"ftweb.files", "ftweb.flyweb", "ftweb.frames"}  # apps import these
+    wanted |= {"ftweb.files", "ftweb.flyweb"}  # apps import these
     paths = {
         imported.replace(".", "/") + ".py"
         for name in wanted

@@ -120,9 +120,6 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     """The seed of ``server.random``, if the handler used it."""
     proof: OwnProof = ""
     """The sender's proof; empty for HTTP (:mod:`ftweb.app.host.provenance`)."""
-    device_id: BriefId = ""
-    presenter: bool = False
-    """Ignored, like ``device_id``. Both appear only in logs that predate proofs."""
     adopt: bool = False
     """Another epoch issued the session number, and this one adopts it."""
     replay: bool = False

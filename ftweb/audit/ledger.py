@@ -61,7 +61,7 @@ class Difference(msgspec.Struct, kw_only=True):
     words: str = ""
     """What differs, in the app's words."""
     phrase: Any = None
-    """The same as an encoded :class:`ftweb.Phrase`. None in a ledger of ftweb 1.3."""
+    """The same as an encoded :class:`ftweb.Phrase`. None if the app has no words."""
     before: dict[str, Verdict] = {}
     """The earlier verdicts of the parts that differ."""
     sources: list[str] = []

@@ -21,7 +21,6 @@ from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.finding.endpoint import FindEndpoint
 from ftweb.bridge.group.links import LINK_PATH, LinkEndpoint
-from ftweb.bridge.group.outdated import refuse_outdated_bridges
 from ftweb.bridge.http.front import Front
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.page_servers import PageServers
@@ -72,7 +71,7 @@ class Web:
     ) -> None:
         self._member, relay = member, member.relay
         self._serves_http, self._auditing = config.serves_http, auditing
-        self.catch_up = CatchUp(config, member)
+        self.catch_up = CatchUp(config, member, registry)
         self._sockets = Sockets(
             registry=registry,
             relay=relay,
@@ -120,8 +119,7 @@ class Web:
                 Mount("/", app=shared_with_pages(guard_bundle(assets, gate, verifier), hosts)),
             ]
         )
-        app = self._make_front(own, assets, playground)
-        self.app = SecurityMiddleware(refuse_outdated_bridges(app), hosts)
+        self.app = SecurityMiddleware(self._make_front(own, assets, playground), hosts)
 
     def _make_front(self, own: Starlette, assets: Assets, playground: Playground | None) -> App:
         """Return the app that sends each request to the bridge's own routes or to the host."""

@@ -46,7 +46,7 @@ def data_dir_of(label: Label) -> Path:
 
 
 def data_dir_by_path(app_dir: Path, name: str) -> Path:
-    """The directory if a built-in app counts by its path too, as in 1.0 and for ``ftweb dev``."""
+    """The directory if a built-in app counts by its path too, as for ``ftweb dev``."""
     path, package = app_dir.resolve(), Path(__file__).resolve().parents[1]
     if getattr(sys, "frozen", False) and path.is_relative_to(package):
         path = path.relative_to(package)  # the standalone file unpacks to a new place each time

@@ -92,7 +92,7 @@ def _vote() -> None:
     from ftweb.bridge.base.lock import try_lock
     from ftweb.bridge.maintenance.check import load_keys
     from ftweb.cli.builtin import built_in_apps
-    from ftweb.cli.data.adopt import find_data_dir
+    from ftweb.cli.data.directory_migration import find_data_dir
     from ftweb.cli.network import free_port
     from ftweb.cli.serve import run
 

@@ -345,7 +345,7 @@ class Connection:
         if type(frame) is frames.Live:
             self._live.receive(frame)
             return None
-        if type(frame) is frames.Welcome and frame.topics is not None and not self._live.send:
+        if type(frame) is frames.Welcome and not self._live.send:
             self._live.attach(self._send_frame)
         self.flush()
         return self._act()

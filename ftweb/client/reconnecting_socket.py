@@ -7,8 +7,8 @@
   first, unless it was silent or asked the client to move. The others follow, one every
   NEXT_SECONDS, and the first to answer is taken. A client that was asked to move begins
   with the bridge that has the fewest clients, as :mod:`ftweb.relay.balance` expects.
-- Meanwhile a bridge that uses mDNS is searched for (:mod:`ftweb.client.search`). One of ftweb 1.1
-  or earlier cannot prove itself, so it is looked up again only if the script gave its name.
+- Meanwhile a bridge that uses mDNS is searched for (:mod:`ftweb.client.search`). One that speaks
+  HTTPS is looked up again only if the script gave its name.
 - An error that reconnecting cannot fix ends the connection. It cancels the body of the ``async
   with``, as a task group would, and is raised from it as :class:`ConnectError`.
 - Leaving the block says goodbye, closes the socket, fails the requests that still wait with
@@ -181,7 +181,7 @@ class ReconnectingSocket:
                 try:
                     origin = origin_of(self._url)
                     if self._connection.session.welcome is None:
-                        await self._recognise_token(socket, origin)
+                        self._recognise_token(socket)
                     self._connection.session.origin = origin
                     error = await self._serve(socket)
                 finally:
@@ -236,9 +236,9 @@ class ReconnectingSocket:
             self._wanted = Wanted(name=welcome.name, guid=welcome.guid, key=welcome.sealing_key)
         await self._end_search()
 
-    async def _recognise_token(self, socket: ClientSocket, origin: str) -> None:
+    def _recognise_token(self, socket: ClientSocket) -> None:
         """Done before the first hello, when the script does not have the connection yet."""
-        target = await recognise(self._target, socket.challenge, origin)
+        target = recognise(self._target, socket.challenge)
         if target != self._target:
             self._target = target
             self._connection = self._new_connection()

@@ -10,7 +10,7 @@ which lists *tags*, the checksums of their names. Not all do, since of two simul
 one would overwrite what the other has added.
 
 Nothing is deleted in the browser, so a login works again if its history returns or is merged later.
-A cookie without a companion passes: a script has set it, or an earlier release has.
+A cookie without a companion passes: a page's script sets none.
 """
 
 from __future__ import annotations

@@ -157,7 +157,7 @@ class Response:
         if not keyed:
             return None
         reply = {"request": digest(request["body"].encode()), "response": self._as_json()}
-        if VISITOR in request:  # the replay of an earlier release's request must give its reply
+        if VISITOR in request:  # one that a tab hands in for a replay may name nobody
             reply[VISITOR] = describe_owner(request, self.headers)
         return reply
 

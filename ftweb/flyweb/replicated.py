@@ -51,6 +51,7 @@ from ftweb.flyweb.recorded import (
     request_of,
     scope_of,
 )
+from ftweb.flyweb.reply_migration import has_ownerless_reply
 from ftweb.flyweb.route import Route
 from ftweb.flyweb.submitter import KEYED_CLIENT, HostingEndedError, Submitter, TooManyKeysError
 from ftweb.flyweb.visitors import (
@@ -145,8 +146,8 @@ class Replicated:
         replies = {} if own == key_digest else self._submitter.list_replies(key_digest)
         if own in replies:
             return own
-        if key_digest in replies and replies[key_digest].payload is None:
-            return key_digest  # an earlier release has run it, and its reply may have been dropped
+        if has_ownerless_reply(replies, key_digest, request):
+            return key_digest
         stored = {
             name: replied.payload
             for name, replied in replies.items()
@@ -245,8 +246,7 @@ async def _journal_repeat(replied: Replied, request: Request, send: Send) -> Non
     reply: Any = replied.payload
     if reply is not None and is_reply_to(reply, request) and is_owner(request, reply):
         # The replay must give the same reply, which describes the first request's visitor.
-        request = {name: value for name, value in request.items() if name != VISITOR}
-        request |= {VISITOR: reply[VISITOR]} if VISITOR in reply else {}
+        request = {**request, VISITOR: reply[VISITOR]}
         request_id = RequestId(
             client_id=replied.client_id, session=replied.session, serial=replied.serial
         )

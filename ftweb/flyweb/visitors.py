@@ -75,13 +75,16 @@ def make_key_suffix(request: _Request) -> str:
 
 
 def is_owner(request: _Request, reply: Any) -> bool:
-    """Return whether a request comes from the visitor for whom a reply was stored."""
+    """Return whether a request comes from the visitor for whom a reply was stored.
+
+    A reply that names no visitor is nobody's.
+    """
+    if (owner := reply.get(VISITOR)) is None:
+        return False
     cookies = _read_new_cookies(reply["response"]["headers"])
     sent = _read_cookies(request, cookies)
     # A cookie that was deleted leaves nothing to show, and any stranger lacks it too.
     has_cookies = all(cookies.values()) and sent == set(cookies.items())
-    if (owner := reply.get(VISITOR)) is None:  # ftweb 1.3 or earlier has stored it
-        return _has_random_key(request) and has_cookies
     visitor = request[VISITOR]
     is_updated = has_cookies and _digest_values(request, cookies) == owner["unchanged"]
     if not (is_updated or visitor["values"] == owner["values"]):

@@ -258,7 +258,8 @@ class _HttpSocket:
     def __init__(self) -> None:
         self.link = HostLink()
         self._inbox: Inbox[bytes | None] = Inbox()
-        self._inbox.put(codec.encode(frames.Challenge(nonce="0" * 32)).encode())
+        challenge = frames.Challenge(nonce="0" * 32, join="0" * 32, presenter="0" * 32)
+        self._inbox.put(codec.encode(challenge).encode())
         self.link.on_message = lambda _, data: self._inbox.put(data)
         self.link.on_close = partial(self._inbox.put, None)
 

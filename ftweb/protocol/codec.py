@@ -3,7 +3,7 @@
 Rules:
 
 1. A frame is one JSON object in UTF-8, at most the given number of bytes, tagged by ``type``.
-   Unknown fields are ignored (a newer peer may send them), unknown types are refused.
+   Unknown fields are ignored, and unknown types are refused.
 2. Types, lengths and ranges are those of :mod:`ftweb.protocol.frames`. NaN and infinities are not
    JSON.
 3. The nesting and the keys of app payloads are limited here, so that no later code (drafts,

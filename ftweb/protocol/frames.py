@@ -1,4 +1,4 @@
-"""The frames of the wire protocol, version 2. Each is one JSON object.
+"""The frames of the wire protocol. Each is one JSON object.
 
 Four parties exchange them: a *client* (page runtime or Python script), a *bridge*, and the
 *nodes* (in tabs, behind the same socket as their client; in bridges).
@@ -87,7 +87,8 @@ from ftweb.protocol.types import OwnProof, Url
 from ftweb.protocol.types import Secret as Secret
 from ftweb.protocol.types import Source as Source
 
-PROTOCOL_VERSION: Final = 2
+PROTOCOL_VERSION: Final = 3
+"""Raised by every release that changes a frame (:mod:`ftweb.bridge.access.version`)."""
 
 
 class _Frame(msgspec.Struct, frozen=True, kw_only=True, tag_field="type", omit_defaults=True):
@@ -100,9 +101,9 @@ class Challenge(_Frame, frozen=True, tag="challenge"):
 
     nonce: Secret
     """Random, and for this socket only."""
-    join: Secret | None = None
+    join: Secret
     """The join token's fingerprint for this nonce. A client sends no token that lacks it."""
-    presenter: Secret | None = None
+    presenter: Secret
     """The same for the presenter token, so that a client can tell which of the two it was given."""
 
 
@@ -161,7 +162,7 @@ class Choice(msgspec.Struct, frozen=True, kw_only=True):
     command: str
     """Takes this choice, in a terminal on the bridge's laptop."""
     phrase: Any = None
-    """The text as a phrase, for pages to translate. Null up to ftweb 1.3."""
+    """The text as a phrase, for pages to translate."""
 
 
 class Notice(msgspec.Struct, frozen=True, kw_only=True):
@@ -225,8 +226,8 @@ class Welcome(_Frame, frozen=True, tag="welcome"):
     """For a page to show to a bridge at another address. Only a bridge can read it."""
     names: list[Url] = []
     """Origins with the bridge's ``.local`` name, then its aliases; empty if it publishes none."""
-    topics: Topics | None = None
-    """The app's, as far as the relay knows yet. None up to ftweb 1.1, which knows no ``live``."""
+    topics: Topics = {}
+    """The app's, as far as the relay knows yet."""
     time_zone: str = ""
     """The laptop's, such as ``Europe/Berlin``. The app's Python has it in any tab."""
 
@@ -461,8 +462,6 @@ class Volunteer(_Frame, frozen=True, tag="volunteer"):
     """It was invited over an earlier socket, and keeps its place."""
     cached: bool = False
     """It has loaded Python before."""
-    away: bool = False
-    """A page of 1.0 or 1.1 came from another bridge, and can load Python only from there."""
 
 
 class Invite(_Frame, frozen=True, tag="invite"):
@@ -494,9 +493,9 @@ class NodeUp(_Frame, frozen=True, tag="node_up"):
     reaches: Reached = []
     """The other members to which it has an open data channel."""
     channels: Channels | None = None
-    """All clients to which it has one. Members tell a bridge so, except up to ftweb 1.2."""
-    ways: Channels | None = None
-    """The clients, asleep or not, that have a way back to it. Likewise, except up to ftweb 1.3."""
+    """All clients to which it has one. Only members tell that, and only to a bridge."""
+    ways: Channels = []
+    """The clients, asleep or not, that have a way back to it."""
 
 
 class NodeUpdate(_Frame, frozen=True, tag="node_update"):
@@ -507,7 +506,7 @@ class NodeUpdate(_Frame, frozen=True, tag="node_update"):
     left: FinalPositions = []
     reaches: Reached = []
     channels: Channels | None = None
-    ways: Channels | None = None
+    ways: Channels = []
 
 
 class RequestId(msgspec.Struct, frozen=True, kw_only=True):
@@ -637,8 +636,8 @@ class Recalled(_Frame, frozen=True, tag="recalled"):
 
 class Kept(_Frame, frozen=True, tag="kept"):
     """Requests that a browser has kept since its node logged them without a bridge. Sent only to a
-    bridge that gives vouchers, and repeated until a ``pong`` has the receipt. With a ``key``, the
-    items are encrypted for the bridge."""
+    bridge, and repeated until a ``pong`` has the receipt. With a ``key``, the items are encrypted
+    for the bridge."""
 
     receipt: Id
     left: FinalPosition
@@ -679,8 +678,6 @@ class ArchiveFile(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
     manifest: dict[str, Any]
     index: Count
     """The last entry that the bridge had applied."""
-    journaled: RequestId | None = None
-    """Ignored. It appears only in logs of ftweb 1.1."""
 
 
 class Forward(_Frame, frozen=True, tag="forward"):
@@ -804,7 +801,7 @@ class Comparison(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     advice: str = ""
     """The app's sentence on how to get back what was set aside."""
     phrases: dict[Id, Any] = {}
-    """The descriptions as phrases. Empty up to ftweb 1.3."""
+    """The descriptions as phrases."""
     advice_phrase: Any = None
 
 
@@ -837,18 +834,13 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     left: list[FinalPosition] = []
     """As in ``directory``."""
     laptop: str = ""
-    """Its machine's name. Empty up to ftweb 1.1, which knows neither notices nor decisions."""
+    """Its machine's name."""
     app: str = ""
     """The SHA-256 of its bundle, if it has the app's own files."""
     notices: list[Notice] = []
-    live: bool = False
-    """It knows ``link_live``."""
-    comparison: Comparison | None = None
-    """Absent up to ftweb 1.2."""
-    http: bool = False
-    """It knows ``link_http``."""
+    comparison: Comparison = msgspec.field(default_factory=Comparison)
     audits: bool = False
-    """It checks results, and knows ``link_verdicts``."""
+    """It checks results, and takes ``link_verdicts``."""
     hosting: Any = None
     """The latest signed order about hosting that it knows (:mod:`ftweb.app.machine.door`)."""
 

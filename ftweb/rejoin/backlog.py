@@ -6,16 +6,12 @@ a restart.
 
 from __future__ import annotations
 
-import logging
 from collections import Counter, deque
 from collections.abc import Iterable, Iterator
 
 import msgspec
 
-from ftweb.app.api.server import HTTP_CLIENT
 from ftweb.app.machine.lineage import Replayable
-
-_log = logging.getLogger(__name__)
 
 
 class Backlog:
@@ -44,17 +40,9 @@ class Backlog:
 
     def add(self, items: Iterable[Replayable]) -> None:
         """Append requests to the queue."""
-        unproven = 0
         for item in items:
             self._items.append(item)
             self._count(item, 1)
-            unproven += not (item.proof or item.client_id.startswith(HTTP_CLIENT))
-        if unproven:
-            _log.warning(
-                "%d requests will not be run again: an earlier version of ftweb saved them"
-                " without proof of who made them.",
-                unproven,
-            )
 
     def remove(self, count: int) -> list[Replayable]:
         """Remove and return the first ``count`` requests."""

@@ -17,8 +17,8 @@ from ftweb.app.machine.lineage import Replayable
 class OwnWork:
     """Describes the work that one history has and another lacks, in figures for the presenter.
 
-    Times are milliseconds since 1970. Data of ftweb 1.1 did not record its work, so each figure may
-    be 0 for unknown.
+    Times are milliseconds since 1970. A figure that is unknown is 0, as when two histories share
+    nothing.
     """
 
     changes: int

@@ -46,11 +46,9 @@ class Stake(enum.IntEnum):
     NOTHING = 0
     JOURNAL = 1
     """Work that can run again in the other branch."""
-    DOUBT = 2
-    """A few entries of ftweb 1.1 or earlier, most likely elections."""
-    REMNANT = 3
+    REMNANT = 2
     """A little firm work from just after the two parted."""
-    SETTLED = 4
+    SETTLED = 3
     """More firm work, or any that has archived a value."""
 
 
@@ -181,10 +179,6 @@ def is_contained(one: Summary, other: Summary) -> bool:
 def stake(one: Summary, other: Summary) -> Stake:
     """Return what ``one`` would lose by giving way."""
     work = one.work or Work()
-    return max(_recorded_stake(work, one, other), _unrecorded_stake(work, one, other))
-
-
-def _recorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
     if not _is_own(work.last, one, other):
         return Stake.NOTHING
     if _is_own(work.finished, one, other):
@@ -200,31 +194,10 @@ def _recorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
     return Stake.REMNANT if few and soon and not one.site else Stake.SETTLED
 
 
-def _unrecorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
-    """Estimate the stake in a snapshot of ftweb 1.1, which records only entries and sessions."""
-    if not work.unrecorded:
-        return Stake.NOTHING
-    if not (ancestor := common_ancestor(one, other)):
-        return Stake.SETTLED
-    forks = [fork for fork in one.lineage if fork.epoch >= ancestor]
-    ends = [*(fork.index for fork in forks), one.index]
-    shared: float = ends[0]
-    if _end(one.fork_from(ancestor) or one) > (theirs := _shared_log_end(other, ancestor)):
-        shared = min(theirs[1], shared - 1)  # a later term may have the shorter log
-    spans = zip([shared, *(fork.base for fork in forks)], ends, strict=True)
-    entries = sum(max(0, min(end, work.unrecorded) - start) for start, end in spans)
-    if entries > REMNANT_CHANGES or work.last_session > shared:
-        return Stake.SETTLED
-    return Stake.DOUBT if entries else Stake.NOTHING
-
-
 def own_work(one: Summary, other: Summary) -> OwnWork:
     """Describe the work that ``one`` has and the other lacks, in figures for the presenter."""
     last, shared = _last_work(one, one.epoch), _last_shared_work(one, other)
-    counted = shared.at or not (one.work and one.work.unrecorded)
-    recorded = _unrecorded_stake(one.work or Work(), one, other) is Stake.NOTHING
-    changes = max(0, last.count - shared.count) if counted and recorded else 0
-    return OwnWork(changes=changes, after=shared.at, last=last.at)
+    return OwnWork(changes=max(0, last.count - shared.count), after=shared.at, last=last.at)
 
 
 def _is_own(mark: WorkMark, one: Summary, other: Summary) -> bool:
@@ -232,11 +205,11 @@ def _is_own(mark: WorkMark, one: Summary, other: Summary) -> bool:
     if _is_beyond(mark, one, other):
         return True
     # A new epoch counts the whole saved log as committed, but a later term may have cut its end.
-    epoch, term, index = mark.position
+    epoch, term, _ = mark.position
     fork = one.fork_from(epoch)
     if not mark.count or fork is None or epoch != common_ancestor(one, other):
         return False
-    if other.work is None or index <= other.work.unrecorded:
+    if other.work is None:
         return False
     theirs = _last_work(other, epoch)
     if len(theirs.earlier) == TERMS and term < min(fork.term, theirs.earlier[0][0]):

@@ -9,6 +9,7 @@ trusted for them, as it would be if it hosted.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from itertools import takewhile
 
@@ -57,10 +58,15 @@ def write_copy(saved: Saved | None) -> str:
     return msgspec.json.encode(saved).decode() if saved and end_of(saved)[1] else ""
 
 
-def read_copy(text: str, guid: str, verifier: ProofVerifier) -> TabCopy:
+def read_copy(
+    text: str, guid: str, verifier: ProofVerifier, upgrade: Callable[[Saved], Saved]
+) -> TabCopy:
     """Decode a copy, and check it like anything from a leader.
 
     The log is cut off before the first forged request.
+
+    Args:
+        upgrade: converts stored data to today's form. A page may outlast an upgrade of ftweb.
 
     Raises:
         FrameError: it is malformed, or of another server.
@@ -70,7 +76,7 @@ def read_copy(text: str, guid: str, verifier: ProofVerifier) -> TabCopy:
         return type(entry.data) is not commands.Request or is_backed(entry.data, verifier)
 
     try:
-        saved = msgspec.json.decode(text, type=Saved)
+        saved = upgrade(msgspec.json.decode(text, type=Saved))
         _check_order(saved)
         if saved.snapshot is not None:
             admission.check_snapshot(saved.snapshot, after=0, epoch=saved.epoch)

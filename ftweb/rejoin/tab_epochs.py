@@ -41,9 +41,7 @@ from ftweb.replica.storage import Saved
 _log = logging.getLogger(__name__)
 
 STRANDED: Final = "stranded"
-KINDS: Final = (STRANDED, "begun")
-"""The kinds of ``raft`` frames that are not for consensus, and that relays drop. Only pages up to
-ftweb 1.3 send the second."""
+"""The kind of ``raft`` frames that are not for consensus, and that relays drop."""
 
 REPORT_SECONDS: Final = 0.25
 """How often a node sends its report to the other members."""
@@ -136,11 +134,11 @@ class TabEpochs:
             replica.receive(frames.Enter(epoch=epoch))
 
     def receive_report(self, frame: frames.Raft) -> None:
-        """Handle a frame of one of the :data:`KINDS`."""
+        """Handle a frame of the kind :data:`STRANDED`."""
         replica, now = self._replica, self._loop.time()
         if self._leaderless_since is None or frame.epoch != replica.epoch:
             return
-        if frame.kind != STRANDED or frame.sender not in replica.status.members:
+        if frame.sender not in replica.status.members:
             return
         try:
             report = msgspec.json.decode(frame.body, type=LogEnd)

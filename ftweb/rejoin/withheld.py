@@ -25,11 +25,8 @@ PIECES: Final = "pieces"
 
 
 def is_withheld(item: Replayable) -> bool:
-    """Whether this is a blank request that had an effect, and so needs the journal for its replay.
-
-    ftweb 1.1 did not record whether a request had an effect, so any of its requests may have.
-    """
-    had_effect = item.error is None and (item.withheld or not item.at)
+    """Whether this is a blank request that had an effect, so that its replay needs the journal."""
+    had_effect = item.error is None and item.withheld
     return _is_blank(item) and had_effect and item.reply != HTTP_CONTINUED
 
 
@@ -66,15 +63,12 @@ def list_pieces(item: Replayable, journal: Journal) -> list[str]:
 def without_credentials(item: Replayable, journal: Journal) -> Replayable:
     """Return the request in a form that is safe to set aside.
 
-    Of an HTTP request only the method and the path remain, since query, body and response may hold
-    credentials too.
+    Of a withheld request only the method and the path remain, since query, body and response may
+    hold credentials too.
     """
-    if _is_blank(item):
-        request = journal.get((item.client_id, item.session, item.serial), {})
-    elif _is_http(item) and isinstance(item.request, dict) and item.request.get("client"):
-        request = item.request  # ftweb 0.1 logged everything
-    else:
+    if not _is_blank(item):
         return item
+    request = journal.get((item.client_id, item.session, item.serial), {})
     stamp = item.stamp and replace(item.stamp, footprint=None)
     return replace(item, request=name_of(request) or None, reply=None, withheld=True, stamp=stamp)
 
@@ -84,9 +78,5 @@ def name_of(request: Mapping[str, Any]) -> dict[str, Any]:
     return {part: request[part] for part in ("method", "path") if part in request}
 
 
-def _is_http(item: Replayable) -> bool:
-    return item.client_id.startswith(HTTP_CLIENT)
-
-
 def _is_blank(item: Replayable) -> bool:
-    return item.request is None and _is_http(item)
+    return item.request is None and item.client_id.startswith(HTTP_CLIENT)

@@ -549,8 +549,6 @@ class BridgeRelay(Relay, LinkListener):
             if self.info.has_app and not self.life.cannot_upgrade
             else "",
             notices=self.board.own,
-            live=True,
-            http=True,
             audits=self.info.audits,
             comparison=self.board.comparison,
             hosting=msgspec.to_builtins(self.door.hosting_request),

@@ -86,9 +86,9 @@ class LocalNode:
     reaches: list[str] = field(default_factory=list)
     """The members to which it has a data channel."""
     channels: list[str] | None = None
-    """All clients to which it has one, if it names them."""
-    ways: list[str] | None = None
-    """The clients that have a way back to it, asleep or not; None in a page of an older ftweb."""
+    """All clients to which it has one; None until it knows that it is a member."""
+    ways: list[str] = field(default_factory=list)
+    """The clients that have a way back to it, asleep or not."""
     alone_since: float | None = None
     """Since when it has been a member without a channel beyond this laptop."""
     isolated: bool = False
@@ -232,7 +232,8 @@ class Registry:
         self._nodes: dict[str, RelayConnection] = {}
         self._presenting: dict[str, str] = {}
         self._devices: dict[str, list[RelayConnection]] = {}
-        self._sessions = TokenBuckets(rate=NEW_SESSIONS / NEW_SESSIONS_SECONDS, burst=NEW_SESSIONS)
+        self.sessions = TokenBuckets(rate=NEW_SESSIONS / NEW_SESSIONS_SECONDS, burst=NEW_SESSIONS)
+        """Each address's allowance of new sessions."""
 
     # --- counting ---------------------------------------------------------------------------
 
@@ -251,7 +252,7 @@ class Registry:
 
     def share_sessions(self, *, bridges: int) -> None:
         """Split each address's allowance of sessions among this many bridges."""
-        self._sessions.price = max(1.0, bridges * NEW_SESSIONS / NEW_SESSIONS_IN_ALL)
+        self.sessions.price = max(1.0, bridges * NEW_SESSIONS / NEW_SESSIONS_IN_ALL)
 
     # --- clients ----------------------------------------------------------------------------
 
@@ -260,7 +261,7 @@ class Registry:
         older = self._clients.get(connection.client_id)
         if older is not None:
             self.remove(older)
-        connection.sessions = self._sessions
+        connection.sessions = self.sessions
         self._clients[connection.client_id] = connection
         self._devices.setdefault(connection.device_id, []).append(connection)
         if connection.presenter:

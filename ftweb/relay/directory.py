@@ -38,7 +38,7 @@ CLOCK_SECONDS: Final = 60.0
 """Long enough for the tabs to find the bridge, and for the laptop's own tab to host again."""
 
 SINCE_BASE: Final = 1e9
-"""The ``since`` clock starts here, so that the nodes of older bridges get no negative times."""
+"""The ``since`` clock starts here, so that nodes from before the start get no negative times."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)

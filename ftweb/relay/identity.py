@@ -127,7 +127,7 @@ def welcome(
         notices=list(notices) if connection.presenter else [],
         voucher=connection.vouchers[may_host],
         names=list(info.names),
-        topics=topics,
+        topics=topics or {},
         time_zone=info.time_zone,
     )
 

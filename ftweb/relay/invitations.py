@@ -170,7 +170,7 @@ class Invitations:
 
         def rank(page: RelayConnection) -> tuple[int, ...]:
             said, taken = self._waiting[page], addresses[page.address]
-            return not said.visible, taken, not said.cached, said.away, _is_weak(page, now)
+            return not said.visible, taken, not said.cached, _is_weak(page, now)
 
         return [min(pages, key=rank)] if pages else []
 

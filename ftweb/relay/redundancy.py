@@ -4,9 +4,9 @@ A hidden phone cannot be the next host, since it may stop at any moment. How man
 go on is counted in :mod:`ftweb.relay.survivors`.
 
 - With ``"wait"``, awake members that reach each other must be a majority of the voters.
-- With ``"continue"``, two of them are enough. So is one whose page names its ways back, if another
-  device has a channel or a way back to it (:mod:`ftweb.relay.ways_back`). It would begin an epoch
-  by itself, so it counts even while this bridge has no quorum.
+- With ``"continue"``, two of them are enough. So is one, if another device has a channel or a way
+  back to it (:mod:`ftweb.relay.ways_back`). It would begin an epoch by itself, so it counts even
+  while this bridge has no quorum.
 - Between two awake members only a channel counts, and only if both report it.
 """
 
@@ -60,14 +60,10 @@ def find_fallback(
     reporting = {page.client_id for page, _ in members.values()}
     hosts = []
     for member, (page, node) in members.items():
-        if not has_quorum and node.ways is None:
-            continue
         named = (one for one in node.reaches if one in members)
         group = {member, *(one for one in named if member in members[one][1].reaches)}
-        has_partner = len({awake[one] for one in group}) > 1 or (
-            node.ways is not None
-            and not reporting.issuperset(ways.list_channels(page).union(ways.list_ways(page)))
-        )
+        guests = ways.list_channels(page).union(ways.list_ways(page))
+        has_partner = len({awake[one] for one in group}) > 1 or not guests <= reporting
         if quorum.holds(status.voters, group) or (continues and has_partner):
             hosts.append(page)
     return Fallback(hosts=tuple(hosts)) if hosts else None

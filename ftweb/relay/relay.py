@@ -274,7 +274,7 @@ class Relay(Listener):
             return False  # fenced: from a history that has been replaced
         if node is None or node.node_id != frame.sender:
             raise FrameError("A node may send consensus frames only after its node_up, as itself.")
-        return frame.kind not in tab_epochs.KINDS
+        return frame.kind != tab_epochs.STRANDED
 
     def _pass_on(self, connection: RelayConnection, frame: frames.Raft, text: str) -> None:
         if frame.to == self._replica.node_id:

@@ -38,7 +38,7 @@ OPENING_SECONDS: Final = 15.0
 """A page calls five members in turn, and may have to repeat a call that was lost."""
 
 HOST_CHANNELS: Final = 96
-"""How many channels a page accepts. One of ftweb 1.1 or 1.2 does not name them."""
+"""How many channels a page accepts."""
 
 
 class SurvivorCount:

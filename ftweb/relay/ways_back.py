@@ -36,7 +36,7 @@ class WaysBack:
 
     def list_ways(self, member: RelayConnection) -> dict[str, str]:
         """Return the other phones' clients that have a way back to a member, with their devices."""
-        named = (member.node and member.node.ways) or ()
+        named = member.node.ways if member.node else ()
         devices = {one: self._find_device(one) or self._devices.get(one) for one in named}
         return {one: its for one, its in devices.items() if its and its != member.device_id}
 

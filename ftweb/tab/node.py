@@ -277,7 +277,7 @@ class TabNode(Listener):
     def _consensus(self, frame: frames.Raft) -> None:
         if frame.to != self._replica.node_id:
             return  # it was for an earlier node of this worker, and could lead to that one's epoch
-        if frame.kind in tab_epochs.KINDS:
+        if frame.kind == tab_epochs.STRANDED:
             if self._epochs is not None:
                 self._epochs.receive_report(frame)
         elif self._linked or not 0 < self._replica.epoch < frame.epoch:

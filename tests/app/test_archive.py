@@ -2,7 +2,7 @@
 
 import pytest
 
-from ftweb.app import Machine, commands, init_server
+from ftweb.app import commands, init_server
 from ftweb.app.machine import archive
 from ftweb.app.state import patch, payload
 from ftweb.errors import FrameError
@@ -149,16 +149,6 @@ async def test_a_snapshot_says_whether_the_app_archives(used, version):
     rig, _ = await run(lambda server: used and server.archive("k", "/a"), OWN | {"a": 1})
     rig.machine.version = version
     assert bool(rig.machine.copy().to_archive()) == used
-
-
-@pytest.mark.parametrize("release, version", [("1.0", 1), ("1.1", 2)])
-def test_what_waits_in_an_earlier_snapshot_is_archived_only_if_1_1_saved_it(release, version):
-    machine = Machine()
-    machine.state, machine.version = OWN, version
-    saved = payload.decode(machine.snapshot())
-    del saved["archives"]
-    machine.restore(payload.encode(saved).decode())
-    assert bool(machine.to_archive()) == (release == "1.1")
 
 
 def test_the_example_in_the_docs(tmp_path):

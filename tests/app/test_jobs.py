@@ -365,11 +365,11 @@ def test_a_host_cannot_fill_the_table_beyond_its_limit_or_invent_timers():
     assert len(agenda.scheduled) == JOBS
 
 
-async def test_an_app_without_jobs_has_the_log_and_snapshots_that_it_had():
+async def test_an_app_without_jobs_logs_and_saves_nothing_about_them():
     rig = await rig_with({"type": "cancel", "job": None})
     assert [data["kind"] for data in rig.log.values()] == ["genesis", "open", "request"]
     assert not {"scheduled", "cancelled"} & rig.log[3].keys()
-    assert msgspec.json.decode(rig.machine.snapshot())["version"] == 3
+    assert "agenda" not in msgspec.json.decode(rig.machine.snapshot())
 
 
 # --- audits and active replication --------------------------------------------------------------

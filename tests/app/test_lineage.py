@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ftweb.app import ChangedReply, Machine, Replied, commands
+from ftweb.app import ChangedReply, Replied, commands
 from ftweb.app.machine.lineage import Lineage, Replayable
 from ftweb.app.machine.sessions import CachedReply, RequestStatus, Sessions
 from ftweb.epochs import Fork, first_index, next_epoch
@@ -299,19 +299,6 @@ def test_lineage_and_adopted_sessions_are_bounded() -> None:
     assert len(sessions.to_json()["adopted"]) == SESSIONS_ADOPTED
     sessions.answer(client_id="ada", session=1, serial=2**50, **answer)
     assert sessions.classify("ada", 1, 2**49, replay=True) is RequestStatus.NEW
-
-
-def test_a_snapshot_of_the_first_version_is_still_read() -> None:
-    old = (
-        '{"version":1,"applied_index":3,"guid":"g","name":"n","bundle":"b","state":{"n":1},'
-        '"sessions":{"clock":5,"time":5,"sessions":[["ada",2,5,1,[[2,"yes",null]]]]}}'
-    )
-    machine = Machine()
-    machine.restore(old)
-    reply = machine.reply_for("ada", 2, 2)
-    assert reply is not None
-    assert reply.payload == "yes"
-    assert machine.lineage.forks == []
 
 
 STEPS = st.lists(

@@ -9,7 +9,7 @@ import time
 import pytest
 
 from ftweb import Phrase
-from ftweb.app.api.phrases import PlainEnglish, decode_phrase, encode_phrase, make_phrase
+from ftweb.app.api.phrases import decode_phrase, encode_phrase, make_phrase
 
 DAY = datetime.date(2020, 3, 4)
 
@@ -46,9 +46,8 @@ def test_a_phrase_crosses_json_whole():
     assert decode_phrase(json.loads(json.dumps(encode_phrase(phrase))), "") == phrase
 
 
-def test_only_words_without_any_phrase_are_left_for_pages_to_search():
-    assert decode_phrase(None, "Soup").values == (PlainEnglish("Soup"),)
+def test_what_is_no_phrase_gives_the_english_as_a_text():
     deep = functools.reduce(lambda inner, _: Phrase("{}", inner), range(30), Phrase("x"))
-    later = {"key": "{}", "values": [{"colour": "red"}]}
-    for encoded in (7, [], "x", {}, {"key": "{}", "values": 1}, later, encode_phrase(deep)):
+    odd = {"key": "{}", "values": [{"colour": "red"}]}
+    for encoded in (None, 7, [], "x", {}, {"key": "{}", "values": 1}, odd, encode_phrase(deep)):
         assert decode_phrase(encoded, "Soup") == Phrase("{}", "Soup")

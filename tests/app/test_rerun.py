@@ -183,8 +183,11 @@ async def test_only_the_false_entry_is_reported(lie: dict[str, Any], reason: str
 
 async def test_a_host_cannot_make_a_presenter() -> None:
     log = await log_of("clear")
-    log[3] |= {"error": None, "presenter": True}
+    log[3] |= {"error": None}
     assert [found.wrong for found in await findings(log)] == [True]
+    log[3] |= {"presenter": True}
+    with pytest.raises(FrameError, match="unknown field `presenter`"):
+        await findings(log)
 
 
 async def test_a_timeout_is_not_confirmed() -> None:
@@ -299,8 +302,8 @@ async def test_a_patch_that_would_mislead_only_pages_is_reported() -> None:
     assert [found.wrong for found in await findings(log)] == [True]
 
 
-async def test_a_change_that_was_too_large_for_1_0_is_not_called_wrong() -> None:
+async def test_a_host_cannot_refuse_a_change_as_too_large_if_it_fits() -> None:
     log = await log_of("draw")
     error = {"code": "too_large", "message": "Handler draw: The change has 200000 bytes; …"}
     log[3] |= {"change": [], "outbox": [], "reply": None, "error": error}
-    assert [found.wrong for found in await findings(log)] == [False]
+    assert [found.wrong for found in await findings(log)] == [True]

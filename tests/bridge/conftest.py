@@ -36,7 +36,6 @@ from ftweb.limits import SILENCE_SECONDS
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Prover
 from ftweb.raft import NodeId, Role, Settings
-from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.replica.driver import drive
 from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
@@ -529,15 +528,6 @@ async def hosted(bridge: Bridge) -> tuple[Bridge, Tab]:
     tab = await bridge.tab()
     await tab.hosts()
     return bridge, tab
-
-
-@pytest.fixture
-def without_tunnels(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Makes bridges describe themselves as those of ftweb 1.2, which carry no HTTP for others."""
-    describe = BridgeRelay.describe
-    monkeypatch.setattr(
-        BridgeRelay, "describe", lambda self: msgspec.structs.replace(describe(self), http=False)
-    )
 
 
 @pytest.fixture

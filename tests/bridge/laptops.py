@@ -1,7 +1,4 @@
-"""Two laptops with real bridges and the voting app, over weeks.
-
-It also runs in a checkout of an earlier release (tests/versions/record_parted.py).
-"""
+"""Two laptops with real bridges and the voting app, over weeks."""
 
 import contextlib
 import dataclasses
@@ -31,7 +28,7 @@ class Laptops:
             app_dir=VOTING,
             initial_state=server.initial_state,
             on_quorum_loss="continue",
-            **({"version": server.version} if hasattr(server, "version") else {}),
+            version=server.version,
         )
         self.first, self.second = Bridge(config), None
         self._ahead = 0
@@ -84,7 +81,7 @@ class Laptops:
                 await student.request({"type": "vote", **asked, "choice": "1"})
             await teacher.send({"type": "reveal", **asked, "key": KEY})
             count = len(teacher.state["_archive"])
-            await teacher.send({"type": "restart_lesson", "lesson_id": "l0"})
+            await teacher.send({"type": "start_run", "lesson_id": "l0"})
             return await teacher.wait_for(lambda state: len(files_of(state)) > count, PATIENCE)
 
     async def teach_alone(self, bridge):

@@ -62,7 +62,7 @@ async def first_class(bridge, teacher):
 
 
 async def next_class(teacher):
-    await teacher.send({"type": "restart_lesson", "lesson_id": "l0"})
+    await teacher.send({"type": "start_run", "lesson_id": "l0"})
 
 
 async def archived(teacher):

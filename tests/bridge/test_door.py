@@ -242,7 +242,9 @@ async def test_phones_of_an_ended_class_hand_over_and_get_no_more_entries(
     for phone in phones:
         phone.send({"add": 100})
         assert await told_to_go(phone) == "class_ended"
-    bridge.hello = lambda **fields: frames.Hello(version=2, token=token_of(teacher), **fields)
+    bridge.hello = lambda **fields: frames.Hello(
+        version=frames.PROTOCOL_VERSION, token=token_of(teacher), **fields
+    )
     newcomer = await bridge.tab()
     assert (await ending).error is None
     assert (await newcomer.request({"add": 1})).payload == {"count": 1}

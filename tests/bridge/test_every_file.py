@@ -24,7 +24,7 @@ from ftweb.bridge.notices.moved import Audience, MoveWatch
 from ftweb.bridge.rescue.histories import read_history
 from ftweb.bridge.rescue.takeover import take_over
 from ftweb.cli import commands, network, standalone
-from ftweb.cli.data import adopt
+from ftweb.cli.data import directory_migration
 from ftweb.cli.data.audit import note_app
 from ftweb.native.folder import HostFolder
 from tests.bridge.conftest import eventually
@@ -136,7 +136,7 @@ def rescue(data_dir, identity, census):
 
 
 def double_click(data_dir, census, monkeypatch):
-    monkeypatch.setattr(adopt, "find_data_dir", lambda *_: data_dir)
+    monkeypatch.setattr(directory_migration, "find_data_dir", lambda *_: data_dir)
     monkeypatch.setattr(network, "free_port", lambda *_: 8765)
     monkeypatch.setattr(commands, "cli", lambda *_, **__: census.take(data_dir))
     standalone._vote()

@@ -105,7 +105,7 @@ async def test_presenters_topics_and_a_scripts_mistakes(bridge_with_app, caplog)
 
 
 async def test_the_relay_checks_a_client_that_keeps_no_rule(bridge_with_app):
-    raw, earlier_release = await bridge_with_app.join(), await bridge_with_app.join()
+    raw, bystander = await bridge_with_app.join(), await bridge_with_app.join()
     async with seated(bridge_with_app, presenter=True) as teacher:
         heard = listen(teacher)
         raw.link.send(Live(values=[LiveValue("pen", "", "x" * LIVE_BYTES)]))
@@ -116,10 +116,10 @@ async def test_the_relay_checks_a_client_that_keeps_no_rule(bridge_with_app):
         await eventually(lambda: heard[-1:] == [(599, raw.source.device_id)])
         await teacher.remove(raw.source.device_id)
         await eventually(lambda: heard[-1][0] is None)
-    assert not earlier_release.of(Live)
+    assert not bystander.of(Live)
     many = [LiveValue("pen", str(number), 1) for number in range(3 * LIVE_KEPT)]
-    earlier_release.link.send(Live(values=many))
-    assert await earlier_release.wait_closed() == 4400
+    bystander.link.send(Live(values=many))
+    assert await bystander.wait_closed() == 4400
 
 
 async def test_a_value_waits_for_the_apps_first_host(bridge):

@@ -39,10 +39,19 @@ def saved(data_dir):
         return database.machine
 
 
-async def meet(laptops):
-    """Start both, and return the state once a request at the second has reached the first."""
+async def meet(laptops, *, is_asked=False):
+    """Start both, and return the state once a request at the second has reached the first.
+
+    If ``is_asked``, they stay apart until the presenter chooses the first one's results.
+    """
     await laptops.first.start()
     await laptops.start_second()
+    if is_asked:
+        async with teacher_at(laptops.first) as teacher:
+            await eventually(lambda: teacher.status.notices)
+            (conflict,) = teacher.status.notices
+            teacher.answer_notice(conflict.id, conflict.choices[0].id)
+            await eventually(lambda: read_set_aside_records(laptops.second.config.data_dir))
     pages = [await bridge.join() for bridge in (laptops.first, laptops.second)]
 
     def together():
@@ -114,7 +123,7 @@ async def test_laptops_that_parted_under_an_earlier_release(
         (tmp_path / "data" / "journal.json").unlink(missing_ok=True)
     before = saved(tmp_path / "data").state
     laptops.first = with_data(laptops.first, tmp_path / "data")
-    state = await meet(laptops)
+    state = await meet(laptops, is_asked=classes > 0)
     archive = copy.deepcopy(state["_archive"])
     for item in archive.values():
         del item["about"]["class_id"]  # the upgrade adds it

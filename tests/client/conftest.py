@@ -51,7 +51,7 @@ class ScriptedBridge:
         )
         self.guid = "g" * 32
         self.names: list[str] = []
-        """Empty without mDNS, and in ftweb 1.1."""
+        """Empty without mDNS."""
         self.host: str | None = "host"
         self.term = 1
         self.index = 5

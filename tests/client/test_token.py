@@ -3,8 +3,6 @@
 import pytest
 
 import ftweb
-from ftweb.client.address import Target
-from ftweb.client.token import recognise
 from ftweb.protocol import codec, frames
 from tests.bridge.conftest import app_dir, bridge, config, hosted, runtime_dir
 from tests.client.conftest import NONCE, PRESENTER, ScriptedBridge
@@ -27,7 +25,7 @@ async def test_the_presenter_token_is_never_sent(honest):
     scripted = ScriptedBridge()
     scripted.refuse = frames.Error(code="bad_token", message="Send the token itself.")
     if not honest:
-        scripted.challenge = frames.Challenge(nonce=NONCE)
+        scripted.challenge = frames.Challenge(nonce=NONCE, join=NONCE, presenter=NONCE)
     await scripted.start()
     try:
         with pytest.raises(ftweb.ConnectError):
@@ -43,12 +41,3 @@ async def test_a_wrong_token_is_refused_as_a_join_token(bridge):
     with pytest.raises(ftweb.ConnectError, match="join token is missing or wrong"):
         async with ftweb.connect(bridge.origin, token="x" * 22):
             pass
-
-
-async def test_a_bridge_of_1_0_shows_by_the_join_code_which_token_it_is(bridge):
-    identity, old = bridge.config.identity, frames.Challenge(nonce=NONCE)
-    join, presenter = Target(token=identity.join_token), Target(token=identity.presenter_token)
-    assert await recognise(join, old, bridge.origin) == join
-    assert await recognise(presenter, old, bridge.origin) == Target(
-        presenter_token=identity.presenter_token
-    )

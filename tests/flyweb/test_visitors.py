@@ -187,17 +187,10 @@ async def test_a_new_login_goes_to_nobody_who_only_shares_the_address(shop):
     assert [await shop.order(key=RANDOM) for _ in range(2)] == [3, 3]
 
 
-@pytest.mark.parametrize(
-    "key, cookie, answers",
-    [
-        (RANDOM, "", [0, 0]),
-        (RANDOM, "session=ada", [409, 0]),
-        ("order-1", "", [409, 409]),
-        ("order-1", "session=ada", [409, 409]),
-    ],
-)
-async def test_a_key_of_an_earlier_release_does_not_run_again(shop, key, cookie, answers):
+@pytest.mark.parametrize("key", [RANDOM, "order-1"])
+@pytest.mark.parametrize("cookie", ["", "session=ada"])
+async def test_a_key_of_an_earlier_release_does_not_run_again(shop, key, cookie):
     shop.store_as_earlier_release(key, [["set-cookie", cookie]] if cookie else [])
     visitors = {}, {"cookie": "session=ada"}
-    assert [await shop.order(one, key=key) for one in visitors] == answers
+    assert [await shop.order(one, key=key) for one in visitors] == [409, 409]
     assert shop.machine.state == {"n": 0}

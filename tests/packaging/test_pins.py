@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from packaging.requirements import Requirement
+from packaging.version import Version
 
 import ftweb
 
@@ -104,7 +105,7 @@ def test_one_version_everywhere() -> None:
         name: json.loads((ROOT / name).read_text())["version"]
         for name in ("package.json", "package-lock.json")
     }
-    assert set(versions.values()) == {ftweb.__version__}
+    assert set(map(Version, versions.values())) == {Version(ftweb.__version__)}
 
 
 def test_npm_lock_file_has_the_binaries_of_every_platform() -> None:

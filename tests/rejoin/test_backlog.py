@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-import logging
-
 import msgspec
-import pytest
 
 from ftweb.app.machine.lineage import Replayable
 from ftweb.rejoin.backlog import Backlog
@@ -35,14 +32,3 @@ def test_it_keeps_the_order_and_tracks_what_is_left() -> None:
 
 def test_a_forged_request_does_not_match_the_real_one() -> None:
     assert asked("ada", 1) not in Backlog(saved(asked("ada", 1, "forged")))
-
-
-def test_it_warns_about_unsigned_requests_saved_by_an_earlier_version(
-    caplog: pytest.LogCaptureFixture,
-) -> None:
-    with caplog.at_level(logging.WARNING):
-        Backlog(saved(asked("ada", 1), asked("http-key-1", 1, "")))
-        assert caplog.messages == []
-        Backlog(saved(asked("ada", 1, ""), asked("bob", 1, ""), asked("bob", 2)))
-    (message,) = caplog.messages
-    assert message.startswith("2 requests will not be run again")

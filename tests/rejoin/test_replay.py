@@ -104,7 +104,6 @@ def storage(tmp_path):
         (asked(at=LONG_AGO, error=frames.Failure(code="closed", message="")), False, None),
         (posted(), False, "incomplete"),
         (asked(client_id="http-tab", proof="", request=None), False, None),
-        (asked(client_id="http-tab", proof="", request=None, at=0), False, "incomplete"),
     ],
 )
 async def test_what_becomes_of_a_request(storage, item, runs, reason):

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from ftweb.app import commands
 from ftweb.app.machine.lineage import Lineage
-from ftweb.epochs import TERMS, Fork, Summary, Work, first_index, next_epoch
+from ftweb.epochs import TERMS, Fork, Summary, first_index, next_epoch
 from ftweb.limits import LINEAGE, REMNANT_CHANGES, REMNANT_SECONDS, SETTLE_SECONDS
 from ftweb.rejoin.set_aside import OwnWork
 from ftweb.rejoin.survivor import LEAVES, Verdict, is_plausible, judge, own_work
@@ -168,16 +168,6 @@ def test_a_migration_is_an_upgrade_if_it_follows_the_others_last(running, migrat
     other = Laptop("a").forks().waits().summary(bundles=list(migrated))
     assert verdicts(one, other) == (verdict, JOIN if verdict is STAY else STAY)
     assert verdicts(taught("b").summary(bundles=list(running)), other) == (STAY, JOIN)
-
-
-@pytest.mark.parametrize(
-    "entries, session, verdict", [(0, 0, JOIN), (3, 0, ASIDE), (3, 1, APART), (40, 0, APART)]
-)
-def test_a_snapshot_of_an_earlier_release_is_never_given_up_in_silence(entries, session, verdict):
-    old = Laptop("b")
-    parted, old.index = old.index, old.index + entries
-    old.lineage.work = Work(unrecorded=old.index, last_session=parted + session)
-    assert verdicts(old.forks().waits(), taught("a"))[0] is verdict
 
 
 def test_a_laptop_finds_where_it_parted_after_more_epochs_than_are_kept():

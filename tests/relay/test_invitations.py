@@ -109,9 +109,9 @@ def test_the_first_host_has_a_head_start_but_is_not_waited_for() -> None:
 
 def test_the_best_come_first() -> None:
     hall = Hall(1)
-    hidden, away = hall.join({"visible": False}), hall.join({"away": True})
+    hidden = hall.join({"visible": False})
     slow, plain, cached = hall.join(rtt=2 * SLOW_MS), hall.join(), hall.join({"cached": True})
-    for page in (cached, plain, slow, away, hidden):
+    for page in (cached, plain, slow, hidden):
         assert hall.invited() == [page]
         hall.leave(page)
 

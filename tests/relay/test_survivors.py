@@ -164,16 +164,6 @@ def test_a_crowd_that_keeps_coming_changes_the_count_rarely() -> None:
     assert {later - earlier for earlier, later in pairwise(changes)} == {HEAD_COUNT_SECONDS}
 
 
-@pytest.mark.parametrize("phones, shown", [(30, None), (140, (97, 140))])
-def test_members_of_earlier_releases_are_taken_to_fill_their_channels(
-    phones: int, shown: tuple[int, int] | None
-) -> None:
-    hall = Hall(phones)
-    for host in hall.hosts:
-        host.node.channels = None
-    assert hall.watch() == [shown]
-
-
 def bridge(**more: Any) -> frames.LinkState:
     known = {"bridge": "b", "start": 0, "seq": 0, "node_id": "n", "epoch": 1, "now": 0.0}
     return frames.LinkState(**known, neighbours=[], nodes=[], **{"urls": ["http://b"], **more})

@@ -64,13 +64,10 @@ def test_a_hidden_member_is_not_enough() -> None:
     assert not is_covered(hall)
 
 
-@pytest.mark.parametrize("ways, covered", [([], True), (None, False)])
-def test_a_channel_is_enough_unless_the_page_is_of_an_earlier_release(
-    ways: list[str] | None, covered: bool
-) -> None:
+def test_a_channel_is_enough() -> None:
     hall = make_class(2)
-    hall.hosts[0].node.ways = ways
-    assert is_covered(hall) is covered
+    hall.hosts[0].node.ways = []
+    assert is_covered(hall)
 
 
 def test_the_cover_lasts_while_the_bridge_has_no_quorum() -> None:

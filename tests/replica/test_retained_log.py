@@ -128,7 +128,7 @@ POSITION = frames.FinalPosition(node="n", epoch=7, term=3, index=9)
 def lineage(*serials: int) -> Lineage:
     """The lineage of a provisional epoch with these serials in its journal."""
     made = Lineage()
-    made.load({"forks": [], "bridges": [], "unheard": ["b"], "since": 5, "journal": []})
+    made.unheard, made.since = ["b"], 5
     for serial in serials:
         command = commands.parse(vote(serial).data)
         assert isinstance(command, commands.Request)

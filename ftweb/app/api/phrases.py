@@ -1,8 +1,9 @@
 """Phrases: English words with typed values, which a page translates without parsing anything.
 
-- Whatever carries a phrase has its English beside it, for terminals and for earlier releases.
-- In JSON a phrase is ``{"key", "values"}``. A value is a string, a whole number, a phrase, a
-  :class:`Day` or :class:`PlainEnglish`. ``static/src/client/notice-translator.ts`` reads that.
+- Whatever carries a phrase has its English beside it, for terminals, and for whoever cannot read
+  the phrase, such as one that is nested too deep.
+- In JSON a phrase is ``{"key", "values"}``. A value is a string, a whole number, a phrase or a
+  :class:`Day`. ``static/src/client/notice-translator.ts`` reads that.
 """
 
 from __future__ import annotations
@@ -35,16 +36,7 @@ class Day(msgspec.Struct, frozen=True, omit_defaults=True):
         return self.text
 
 
-class PlainEnglish(msgspec.Struct, frozen=True):
-    """Words that came as a plain string. A page searches them, and only them, for phrases."""
-
-    english: str
-
-    def __str__(self) -> str:
-        return self.english
-
-
-type PhraseValue = str | int | Phrase | Day | PlainEnglish
+type PhraseValue = str | int | Phrase | Day
 
 _GAP_TYPES: Final = {"{}": "a string or a Phrase", "{n}": "an int", "{d}": "a datetime.date"}
 
@@ -101,8 +93,8 @@ class Phrase:
 
 
 def make_phrase(words: str | Phrase) -> Phrase:
-    """Return what an app has said as a phrase, even if it is a plain string."""
-    return words if isinstance(words, Phrase) else Phrase("{}", PlainEnglish(words))
+    """Return what an app has said as a phrase. A page shows a plain string as it is."""
+    return words if isinstance(words, Phrase) else Phrase("{}", words)
 
 
 def encode_phrase(phrase: Phrase) -> Any:
@@ -115,12 +107,7 @@ def encode_phrase(phrase: Phrase) -> Any:
 
 
 def decode_phrase(encoded: Any, english: str) -> Phrase:
-    """Return the phrase in a JSON value, or else its English.
-
-    An earlier release gives None, and a later one may have further types of values.
-    """
-    if encoded is None:
-        return make_phrase(english)
+    """Return the phrase in a JSON value. If that is none, return ``english`` as a plain text."""
     try:
         return _decode_nested(encoded, PHRASE_DEPTH)
     except (TypeError, ValueError, KeyError):
@@ -138,11 +125,11 @@ def _decode_value(encoded: Any, depth: int) -> Any:
         return encoded  # Phrase checks it
     if "key" in encoded:
         return _decode_nested(encoded, depth)
-    return msgspec.convert(encoded, PlainEnglish if "english" in encoded else Day)
+    return msgspec.convert(encoded, Day)
 
 
 def _choose_gap(value: object) -> str | None:
-    if isinstance(value, str | Phrase | PlainEnglish):
+    if isinstance(value, str | Phrase):
         return "{}"
     if isinstance(value, datetime.date | Day):
         return "{d}"

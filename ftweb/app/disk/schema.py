@@ -102,7 +102,8 @@ def find_newer_date_format(sql: str) -> str | None:
 def read_database(path: Path, name: str = "", saved: bytes | bytearray = b"") -> bytes:
     """Return a database's bytes for the disk, including the commits in its write-ahead log.
 
-    ``saved`` is what the disk has so far. What an earlier release has accepted there stays.
+    ``saved`` is what the disk has so far. A feature that it uses already is not refused, since
+    the app could then not even start a migration that removes it.
 
     Raises:
         AppLoadError: it is no database, is damaged, or needs more than the tabs' SQLite has.

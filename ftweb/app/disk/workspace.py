@@ -321,8 +321,7 @@ class Workspace:
     def warn_once(self, text: str) -> None:
         """Log a warning, unless this workspace has logged one before.
 
-        An app that declares nothing is only warned, since apps for ftweb 1.1 may rely on scratch
-        files.
+        An app that declares nothing is only warned, since what it writes may be scratch files.
         """
         if not self._has_warned:
             self._has_warned = True

@@ -2,7 +2,7 @@
 
 - A handler gets what it got on the host: the state before the entry, the request, its sender as the
   proof names it, and the entry's time and seed. It must produce the same change, messages, reply
-  and error. Another patch with the same effect is the same change: releases record differently.
+  and error. Another patch with the same effect is the same change.
 - The entry is then applied as it was logged. So one wrong entry does not invalidate later ones.
 - Some results cannot be checked, and are reported as such. A timeout depends on the machine. A
   replayed refusal was decided on another state. The log keeps only a part of an HTTP request.
@@ -54,8 +54,6 @@ type _Result = commands.Request | commands.Run
 _HAS_DISK: Final = "apps with a database or a folder are not covered"
 
 TOO_LONG: Final = f"its handler does not return within {RERUN_SECONDS:g} s"
-
-_TOO_LARGE: Final = (": The change has ", "LimitError: The new state has ")
 
 _FULL: Final = Failure(code="too_many_helpers", message=CODES["too_many_helpers"])
 
@@ -237,8 +235,6 @@ class Rerun:
             return None
         if command.replay and error is not None:
             return report("it was refused in another epoch", wrong=False)
-        if error is not None and _was_too_large(error):
-            return report("its change was too large for the ftweb that logged it", wrong=False)
         return report(reason, own=None if reason == TOO_LONG else own)
 
     async def _check_runs(self, index: Index, logged: commands.Runs) -> UnconfirmedResult | None:
@@ -351,7 +347,7 @@ class Rerun:
         return patch.outcome(state, earlier + own) == patch.outcome(state, earlier + logged)
 
     def _comparable_error(self, error: Failure | None) -> tuple[str, ...]:
-        """The part of an error that must match. Logs of 1.0 do not mark refusals."""
+        """Return the part of an error that must match: its code, and mostly its message."""
         if error is None:
             return ()
         # Python's messages vary between versions, but active hosts log only generic ones.
@@ -389,14 +385,6 @@ def _to_forward(logged: commands.Request, source: Source) -> Forward:
         proof=logged.proof,
         replay=EarlierReply(at=logged.accepted) if logged.replay else None,
     )
-
-
-def _was_too_large(error: Failure) -> bool:
-    """Return whether an error says that a change was too large.
-
-    ftweb 1.0 sent replaced values whole, so it refused changes that later releases accept.
-    """
-    return not error.refusal and any(text in error.message for text in _TOO_LARGE)
 
 
 def _may_mislead_pages(operation: dict[str, Json], own: str, parts: str) -> bool:

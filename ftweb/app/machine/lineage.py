@@ -26,7 +26,7 @@ epochs meet, even after a restart.
   (:mod:`ftweb.app.machine.archive`).
 - ``work`` is what people have done (:mod:`ftweb.epochs`). A message whose type begins with
   AUTOMATIC counts like a job instead. The mark is part of the signed message, so a host cannot add
-  it, and a release that does not know it still reads the log.
+  it.
 """
 
 from __future__ import annotations
@@ -75,7 +75,7 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     reply: Any = None
     error: Failure | None = None
     at: Count = 0
-    """When it was first accepted, in milliseconds since 1970; 0 in data of ftweb 1.1."""
+    """When it was first accepted, in milliseconds since 1970; 0 if that is unknown."""
     withheld: bool = False
     """An HTTP request that had an effect, but that the log could not keep."""
     archives: bool = False
@@ -397,10 +397,10 @@ class Lineage:
         forks = msgspec.convert(data["forks"], list[Fork])
         bridges = msgspec.convert(data["bridges"], list[str])
         unheard = msgspec.convert(data["unheard"], list[str])
-        open_epochs = msgspec.convert(data.get("rests", []), list[OpenEpoch])
+        open_epochs = msgspec.convert(data["rests"], list[OpenEpoch])
         journal = msgspec.convert(data["journal"], list[Replayable])
         self.since, self.open_epochs = int(data["since"]), open_epochs
         self.forks, self.bridges, self.unheard, self.journal = forks, bridges, unheard, journal
-        self._missing_since = msgspec.convert(data.get("missing_since", {}), dict[str, Count])
-        self.work = msgspec.convert(data.get("work", {}), Work)
+        self._missing_since = msgspec.convert(data["missing_since"], dict[str, Count])
+        self.work = msgspec.convert(data["work"], Work)
         self._chars = sum(item.weight for item in journal)

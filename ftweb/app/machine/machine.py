@@ -37,7 +37,7 @@ from ftweb.app.machine.lineage import Lineage
 from ftweb.app.machine.replacement import AppData, apply_difference
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
 from ftweb.app.state import patch, payload
-from ftweb.epochs import Position, Work, WorkMark
+from ftweb.epochs import Position
 from ftweb.errors import CODES, FrameError, StorageError
 from ftweb.limits import REPLACEMENT_BYTES, WRITES_CHARS
 from ftweb.protocol.frames import Failure, Helper
@@ -52,14 +52,8 @@ _BASE64: Final = f"{string.ascii_letters}{string.digits}+/=".encode()
 
 _REPLACEMENT_CHARS: Final = REPLACEMENT_BYTES * 4 // 3
 
-_READABLE_VERSIONS = (1, 2, 3, 4, 5)
-"""The versions of snapshots that can be restored.
-
-Version 1 had no lineage, and sessions with one number and no holes. Before version 3 no request in
-the journal had a proof, so those are not replayed. Version 4 adds the agenda, the door and the
-app's version, and is written only if there are any: ftweb 1.0 then refuses what it would lose.
-Version 5 does the same for the disk and for groups.
-"""
+SNAPSHOT_VERSION: Final = 5
+"""The form of snapshots. A change needs a step in :mod:`ftweb.bridge.replica.migration`."""
 
 
 class Machine:
@@ -385,12 +379,12 @@ class Machine:
 
     def snapshot(self) -> str:
         """Serialize the machine for :meth:`restore`."""
-        content = self._content()
-        version = 5 if "disk" in content or self.agenda.groups else 4 if "agenda" in content else 3
-        saved = {"version": version, "applied_index": self.applied_index, **content}
-        if self._archives or archive.list_waiting_values(self.state):
-            # Not part of the digest: a log of ftweb 1.1 must still lead to its snapshots.
-            saved["archives"] = self._archives
+        saved = {
+            "version": SNAPSHOT_VERSION,
+            "applied_index": self.applied_index,
+            "archives": self._archives,
+            **self._content(),
+        }
         return payload.encode(saved).decode()
 
     def restore(self, text: str) -> None:
@@ -401,28 +395,23 @@ class Machine:
         """
         try:
             content: Any = payload.decode(text)
-            if content["version"] not in _READABLE_VERSIONS:
-                raise ValueError(
-                    f"version {content['version']!r}, expected {_READABLE_VERSIONS[-1]}"
-                )
+            if content["version"] != SNAPSHOT_VERSION:
+                raise ValueError(f"version {content['version']!r}, expected {SNAPSHOT_VERSION}")
             sessions = self.sessions.empty()
             sessions.load(content["sessions"])
             lineage = self.lineage.empty()
-            if content["version"] > 1:
-                lineage.load(content["lineage"])
+            lineage.load(content["lineage"])
             agenda, version = Agenda(), 1
-            if content["version"] > 3:
+            if "agenda" in content:
                 agenda.load(content["agenda"])
                 version = msgspec.convert(content["app_version"], commands.Positive)
-            helpers = msgspec.convert(content.get("helpers", []), list[Helper])
+            helpers = msgspec.convert(content["helpers"], list[Helper])
             door = DoorState.load(content.get("door", []))
             state: Json = content["state"]
             disk = DiskImage.load(content["disk"]) if "disk" in content else DiskImage()
             ancestry = msgspec.convert(content.get("ancestry", {}), Ancestry)
             pieces = bytearray(content.get("pieces", ""), "ascii")
-            index = int(content["applied_index"])
-            if "work" not in content.get("lineage", ()):
-                lineage.work = _unrecorded_work(sessions, lineage, index)
+            index, archives = int(content["applied_index"]), bool(content["archives"])
             if any(helper.number > index for helper in helpers):
                 raise ValueError("more devices have offered to help than there were requests")
             guid, name, bundle = (str(content[key]) for key in ("guid", "name", "bundle"))
@@ -436,9 +425,7 @@ class Machine:
         self.lineage, self.agenda, self.version = lineage, agenda, version
         self.helpers = {one.device_id: one for one in helpers}
         self.door, self.disk, self.ancestry, self._pieces = door, disk, ancestry, pieces
-        # ftweb 1.1 did not say whether the app archives, but 1.0 never wrote version 4.
-        unfinished = content["version"] > 3 and archive.list_waiting_values(state)
-        self._archives = bool(content.get("archives", unfinished))
+        self._archives = archives
 
     def empty(self) -> Machine:
         """Return a new machine with the same limits."""
@@ -474,14 +461,6 @@ class Machine:
         if self.agenda or self.version > 1 or self.door.latest or self.disk.prepared_for:
             content |= {"agenda": self.agenda.to_json(), "app_version": self.version}
         return content
-
-
-def _unrecorded_work(sessions: Sessions, lineage: Lineage, index: Index) -> Work:
-    """Estimate a history's work from a snapshot of ftweb 1.1 or earlier, which lacks it."""
-    own = (number for number in sessions.with_requests() if not lineage.is_foreign(number, index))
-    return Work(
-        last=WorkMark(at=sessions.clock), unrecorded=index, last_session=max(own, default=0)
-    )
 
 
 def _make_changed(

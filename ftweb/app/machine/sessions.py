@@ -157,10 +157,6 @@ class Sessions:
         """Return the ids that begin with ``prefix``, of clients that have a session."""
         return [client_id for client_id in self._sessions if client_id.startswith(prefix)]
 
-    def with_requests(self) -> list[Index]:
-        """The numbers of the sessions that have made a request."""
-        return [one.numbers[0] for one in self._sessions.values() if one.floor or one.replies]
-
     def knows(self, client_id: str, session: Index) -> bool:
         """Whether a client's session has this number."""
         found = self._sessions.get(client_id)
@@ -331,7 +327,7 @@ class Sessions:
             Exception: the data is invalid. The type varies, and the caller wraps it.
         """
         sessions: dict[str, _Session] = {}
-        saved = msgspec.convert([_upgrade(item) for item in data["sessions"]], list[_SavedSession])
+        saved = msgspec.convert(data["sessions"], list[_SavedSession])
         for client_id, numbers, used, floor, holes, replies in saved:
             cached = {
                 serial: CachedReply(payload=value, error=error) for serial, value, error in replies
@@ -351,7 +347,7 @@ class Sessions:
         clock, time = msgspec.convert((data["clock"], data["time"]), tuple[Index, Index])
         if time > clock:
             raise ValueError("more time has passed than there was")
-        adopted = msgspec.convert(data.get("adopted", []), list[tuple[str, Index]])
+        adopted = msgspec.convert(data["adopted"], list[tuple[str, Index]])
         self._adopted = dict.fromkeys(adopted)
         self._sessions, self.clock, self.time = sessions, clock, time
         self._weight = sum(session.weight for session in sessions.values())
@@ -447,14 +443,6 @@ def _serialize_session(client_id: str, session: _Session) -> list[Json]:
     holes = [list(hole) for hole in session.holes]
     session.saved = [client_id, list(session.numbers), session.used, session.floor, holes, replies]
     return session.saved
-
-
-def _upgrade(item: Any) -> Any:
-    """Convert a session from snapshot version 1, which had one number and no holes."""
-    if len(item) == 5:
-        client_id, number, used, floor, replies = item
-        return client_id, [number], used, floor, [], replies
-    return item
 
 
 def _find_hole(session: _Session, serial: int) -> int | None:

@@ -20,7 +20,7 @@ BUNDLE_CHARS: Final = 16
 class Voucher(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """What a bridge tells a later bridge of its server about the server and about one page.
 
-    Pages of an earlier release may carry one, so new fields go last and have defaults.
+    It outlasts an upgrade of ftweb, so new fields go last and have defaults.
     """
 
     guid: str
@@ -38,6 +38,8 @@ class Voucher(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """The page's origin; empty if it is not to be remembered."""
     device_id: str
     may_host: bool
+    protocol_version: int = 0
+    """The version that the page speaks."""
 
 
 class Vouchers:

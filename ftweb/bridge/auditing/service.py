@@ -326,7 +326,7 @@ class Auditing:
                 bridge=self._relay.info.bridge, records=msgspec.to_builtins(known)
             )
             self._relay.links.send(frame.bridge, codec.encode(answer))
-        with contextlib.suppress(msgspec.ValidationError):  # a later release may have more verdicts
+        with contextlib.suppress(msgspec.ValidationError):  # the frame does not check its records
             for key, record in msgspec.convert(frame.records, dict[str, PartVerdict]).items():
                 if key in own and own[key].digest == record.digest and own[key] != record:
                     self._others[key] = record

@@ -28,7 +28,7 @@ from typing import Final, override
 import msgspec
 
 from ftweb.app import Machine
-from ftweb.bridge.base.layout import APP_BUNDLE, LAYOUT, InBackup, find_paths, find_row
+from ftweb.bridge.base.layout import APP_BUNDLE, InBackup, find_paths, find_row
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, writing_private
 from ftweb.bridge.data.checked import LEDGER_FILE, cut_at_ledger, read_ledger
 from ftweb.bridge.data.label import Label, read_label
@@ -49,8 +49,9 @@ from ftweb.rejoin.genesis import apply_log, end_of, is_site, last_configurations
 from ftweb.rejoin.restart import may_have_continued
 from ftweb.replica.storage import Saved
 
-FORMAT: Final = max(row.backup_format for row in LAYOUT)
-"""The newest format of backups. Each backup is given the oldest format that allows its members."""
+FORMAT: Final = 2
+"""The format of backups. Raise it when they get a new member: a release refuses a member that it
+does not know, and only the format tells it that the backup is newer, not damaged."""
 
 ABOUT_FILE: Final = "ftweb-backup.json"
 
@@ -132,7 +133,7 @@ def write_backup(
         copied = find_paths(data_dir, lambda row: row.backup is InBackup.COPIED)
         names = [path.relative_to(data_dir).as_posix() for path in copied]
         about = BackupInfo(
-            format=max((row.backup_format for row in map(find_row, names) if row), default=1),
+            format=FORMAT,
             taken=int(time.time()),
             saves=saves,
             label=read_label(data_dir),

@@ -7,9 +7,8 @@ They are in the folder ``copies`` of the data directory.
 - Copies still hold what the app has since deleted, so they expire after COPY_EXPIRY_DAYS. Whatever
   the clock says, the newest undamaged one stays.
 - A copy from before an upgrade (:mod:`.upgrade`) expires in the same way. Its days count from the
-  date in the name of an empty file beside it, its *expiry mark*. Releases up to 1.2 kept such
-  copies without a limit and made no marks, so their users get a warning and the full time to save
-  them.
+  date in the name of an empty file beside it, its *expiry mark*. A copy may lack its mark, as
+  after a crash between the two. It then gets one, with a warning and the full time to save it.
 """
 
 from __future__ import annotations

@@ -114,7 +114,8 @@ def make_bundle(app_dir: Path) -> Bundle:
 def read_bundle(data: bytes, *, sha256: str) -> Bundle:
     """Verify and read a bundle from another bridge.
 
-    One that an earlier release has made may hold data. That is taken out, which changes its hash.
+    This bridge will send it to phones, so it applies its own rules for what stays on the laptop,
+    whoever has made the bundle. Taking a file out changes the hash.
 
     Raises:
         AppLoadError: ``app_broken``: it has the wrong hash, is too large, or is damaged.

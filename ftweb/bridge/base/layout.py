@@ -89,9 +89,6 @@ class Row:
     set_aside: bool
     """Whether it goes with a history that is given up, into a data directory of its own."""
     expiry: Expiry
-    backup_format: int = 1
-    """The first format of backups that may have it. A release refuses a member that it does not
-    know, and only the format tells it that the backup is newer, not damaged."""
     has_spare_chunks: bool = False
     """Whether a lost shared file may be found in it."""
 
@@ -252,7 +249,6 @@ LAYOUT: Final = (
         names=("verdicts.json",),
         holds="which results [this laptop has checked](checking.md)",
         backup=InBackup.COPIED,
-        backup_format=2,
         restore=OnRestore.MOVED,
         set_aside=True,
         expiry=Expiry.NEVER,
@@ -261,7 +257,6 @@ LAYOUT: Final = (
         names=("hosting.json",),
         holds="whether [only your devices](checking.md#only-my-devices) run the class",
         backup=InBackup.COPIED,
-        backup_format=2,
         restore=OnRestore.COPIED,  # an older backup must not let phones host again
         set_aside=False,
         expiry=Expiry.NEVER,
@@ -295,7 +290,6 @@ LAYOUT: Final = (
         names=("ignored-epochs",),
         holds="which results phones must not bring back",
         backup=InBackup.COPIED,  # or a phone would mix in what a person chose to set aside
-        backup_format=2,
         # It is right only for the history that goes on. It names the one that is set aside, which
         # a restore may bring back.
         restore=OnRestore.MOVED,

@@ -50,7 +50,7 @@ def writing_private(path: Path) -> Iterator[BinaryIO]:
 
 
 def make_private(data_dir: Path) -> None:
-    """Tighten permissions that an earlier version or a careless copy has left open.
+    """Tighten permissions that a careless copy has left open.
 
     A directory that also holds other files keeps its own mode: it may be someone's home directory.
     """

@@ -31,7 +31,7 @@ class Label(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 def read_label(data_dir: Path) -> Label | None:
     """Return a data directory's label, or None if it has none.
 
-    The directories of earlier releases, of ``ftweb dev`` and of ``ftweb bridge`` have none.
+    The directories of ``ftweb dev`` and of ``ftweb bridge`` have none.
     """
     try:
         return msgspec.json.decode((data_dir / LABEL_FILE).read_bytes(), type=Label)

@@ -23,10 +23,12 @@ from ftweb.bridge.data.survey import list_required_files, survey_files
 from ftweb.bridge.notices import contents, wording
 from ftweb.bridge.replica.chunks import Chunks
 from ftweb.bridge.replica.inventory import RequiredFile, describe_files
+from ftweb.bridge.replica.migration import upgrade_replica
 from ftweb.errors import FrameError
 from ftweb.limits import SESSION_SECONDS
 from ftweb.protocol.proof import Verifier
 from ftweb.protocol.tokens import fingerprint
+from ftweb.protocol.types import Source
 from ftweb.rejoin.tab_copy import TabCopy, read_copy
 
 GATHER_SECONDS: Final = 1.5
@@ -112,7 +114,6 @@ class ReplicaCollector:
     By itself it takes any valid copy, and lets no page join. Subclasses narrow both.
 
     Attributes:
-        nonce: what a device signs together with its copy.
         best: the best offer so far.
         vouchers: those of the devices that have answered, with a copy or without, by device id.
     """
@@ -120,14 +121,13 @@ class ReplicaCollector:
     def __init__(self, presenter_token: str) -> None:
         self._token = presenter_token
         self._has_offer = asyncio.Event()
-        self.nonce = secrets.token_hex(16)
+        self._nonce = secrets.token_hex(16)
         self.best: ReplicaOffer | None = None
         self.vouchers: dict[str, Voucher] = {}
 
-    @property
-    def is_collecting(self) -> bool:
-        """Whether pages should send their copies."""
-        return True
+    def find_nonce(self, address: str) -> str | None:
+        """Return what pages at an address sign with their copies; None if they should send none."""
+        return self._nonce
 
     async def make_room(self, voucher: Voucher) -> bool:
         """Try to make room for a page's copy. Return False if it has to be sent again later."""
@@ -152,6 +152,9 @@ class ReplicaCollector:
     def on_unused(self, offer: ReplicaOffer) -> None:
         """Handle a valid offer that is of no use."""
 
+    def on_answer(self, source: Source) -> None:
+        """Handle a page's signed answer, whether or not it has a copy."""
+
     def add(self, voucher: Voucher, text: str, *, proof: str, host: str, address: str) -> None:
         """Verify a page's answer, and remember its copy if that is the best so far.
 
@@ -165,13 +168,15 @@ class ReplicaCollector:
             FrameError: the copy is not that device's, or is malformed.
         """
         verifier = Verifier(guid=voucher.guid, presenter_token=self._token)
-        source = verifier.hello(proof, "http", host, fingerprint(text, self.nonce))
+        nonce = self.find_nonce(address) or self._nonce
+        source = verifier.hello(proof, "http", host, fingerprint(text, nonce))
         if source.device_id != voucher.device_id:
             raise FrameError("The voucher is another device's.", code="bad_proof")
         self.vouchers[source.device_id] = voucher
+        self.on_answer(source)
         if not (text and self.is_of_interest(voucher)):
             return
-        copy = read_copy(text, voucher.guid, verifier)
+        copy = read_copy(text, voucher.guid, verifier, upgrade_replica)
         offer = ReplicaOffer(
             copy=copy, voucher=voucher, presenter=source.presenter, address=address
         )

@@ -73,7 +73,7 @@ class FindEndpoint:
         if (key := request.query_params.get("key")) != self._prover.key:
             self.other_class_asked |= key not in self.neighbours
             return _answer(403, "This bridge belongs to another class.")
-        collects = self._collector.nonce if self._collector.is_collecting else ""
+        collects = self._collector.find_nonce(_get_address(request)) or ""
         proof = self._prover.prove(nonce, await self._origin(request), collects)
         return Response(msgspec.json.encode(proof), 200, _HEADERS, "application/json")
 
@@ -99,8 +99,8 @@ class FindEndpoint:
             return _answer(403, "No bridge of this class has given that voucher.")
         if voucher.page:
             self._hosts.allow_former_origins([voucher.page])
-        if self._collector.is_collecting and "proof" in request.query_params:
-            sender = request.client.host if request.client else ""
+        sender = _get_address(request)
+        if self._collector.find_nonce(sender) and "proof" in request.query_params:
             has_room = await self._collector.make_room(voucher)
             if not has_room or sender in self._sending or len(self._sending) >= COPIES_AT_ONCE:
                 return _answer(429, "Other copies are on their way. Try again.")
@@ -128,8 +128,12 @@ class FindEndpoint:
             body.decode(errors="replace"),
             proof=request.query_params["proof"],
             host=request.headers["host"].lower(),
-            address=request.client.host if request.client else "",
+            address=_get_address(request),
         )
+
+
+def _get_address(request: Request) -> str:
+    return request.client.host if request.client else ""
 
 
 def _answer(status: int, text: str = "") -> Response:

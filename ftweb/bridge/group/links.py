@@ -31,11 +31,12 @@ from websockets.asyncio.connection import Connection
 from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidURI
 from websockets.protocol import State
 
+from ftweb import __version__
 from ftweb.bridge.access.security import Receive, Scope, Send
+from ftweb.bridge.access.version import BRIDGE_MISMATCH, VERSION_MISMATCH, has_other_version
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.group.tls import (
     TLS_MESSAGE_BYTES,
-    UNENCRYPTED,
     LinkEndedError,
     LinkSocket,
     TlsContexts,
@@ -75,6 +76,11 @@ REFUSED_SECONDS: Final = 15.0
 YIELD_SECONDS: Final = 0.5
 """How long the higher id leaves the first attempt to the lower."""
 
+OTHER_RELEASE: Final = (
+    "%s has another release of ftweb, so the two cannot link, and their data may drift apart."
+    " Install ftweb %s there, or the same later release on both."
+)
+
 _YIELD_EVERY: Final = 64
 """Frames of one link handled in a row before others get their turn."""
 
@@ -99,6 +105,7 @@ class LinkEndpoint:
         self._presenter_page = presenter_page
         self._relay = relay
         self._contexts = contexts
+        self._has_warned_of_version = False
         self.needs_new_id = asyncio.Event()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
@@ -110,8 +117,9 @@ class LinkEndpoint:
         async def read() -> bytes | str | None:
             message = await receive()
             data: bytes | str | None = message.get("bytes", message.get("text"))
-            if isinstance(data, str):
-                fail(socket, "bad_frame", UNENCRYPTED)  # outside TLS, so that it can be read
+            if isinstance(data, str) and has_other_version(data):
+                # Outside TLS, like the hello. Anybody can send one, so the terminal is not told.
+                fail(socket, VERSION_MISMATCH, BRIDGE_MISMATCH)
             return data
 
         await self.answer(socket, read, proven=lambda: socket.mark_joined(size=TLS_MESSAGE_BYTES))
@@ -128,9 +136,13 @@ class LinkEndpoint:
             async with asyncio.timeout(HELLO_SECONDS):
                 await wire.handshake()
                 proven()
-                hello = codec.decode(await wire.read())
+                hello_text = await wire.read()
+            if has_other_version(hello_text):
+                self._warn_of_other_version()
+                fail(wire, VERSION_MISMATCH, BRIDGE_MISMATCH)
+                return
             welcome = self._welcome()
-            peer = _admit(hello, welcome)
+            peer = _admit(codec.decode(hello_text), welcome)
             if peer.bridge == welcome.bridge:
                 self.needs_new_id.set()
                 wire.close(GOING_AWAY, "the bridge is restarting")
@@ -144,6 +156,12 @@ class LinkEndpoint:
         except FrameError as error:
             _log.info("A link was refused or broke the protocol: %a", error.message)
             fail(wire, error.code, error.message)
+
+    def _warn_of_other_version(self) -> None:
+        """Say once that a bridge was refused, which itself may only try again in silence."""
+        if not self._has_warned_of_version:
+            self._has_warned_of_version = True
+            _log.warning(OTHER_RELEASE, "Another machine of this server", __version__)
 
     def _welcome(self) -> frames.LinkWelcome:
         if self._config.checks is not None:  # a second bridge would get its state from a tab
@@ -173,16 +191,10 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
     """Decide whether a bridge that knows the presenter token may link.
 
     Raises:
-        FrameError: ``version_mismatch``, ``same_bridge``, ``other_server``, ``copied_bridge``.
+        FrameError: ``same_bridge``, ``other_server``, ``copied_bridge``.
     """
     if not isinstance(hello, frames.LinkHello):
         raise FrameError("A link begins with link_hello.")
-    if hello.version != frames.PROTOCOL_VERSION:
-        raise FrameError(
-            f"The two bridges speak different versions of the protocol ({hello.version} and"
-            f" {frames.PROTOCOL_VERSION}): use the same release of ftweb on both laptops.",
-            code="version_mismatch",
-        )
     if (hello.bridge, hello.start) == (welcome.bridge, welcome.start):
         raise FrameError(
             "That is this bridge itself, or one with a copy of its data directory. Give each"
@@ -197,8 +209,7 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
         )
     if hello.bridge == welcome.bridge and hello.start > welcome.start:
         raise FrameError(
-            "The other laptop runs on a copy of the same data, and will link under a new id. If it"
-            " does not, install this release of ftweb there.",
+            "The other laptop runs on a copy of the same data, and will link under a new id.",
             code="copied_bridge",
         )
     return Peer(bridge=hello.bridge, start=hello.start, initiator=hello.bridge)
@@ -223,7 +234,10 @@ async def greet(wire: TlsWire, hello: frames.LinkHello, where: str) -> frames.Li
     except (LinkEndedError, TimeoutError):
         raise ConnectError(f"The bridge {where} did not link up.") from None
     if isinstance(answer, frames.Error):
-        raise ConnectError(answer.message, code=answer.code)
+        message = answer.message
+        if answer.code == VERSION_MISMATCH:  # the other side cannot know this one's release
+            message += f" This machine has ftweb {__version__}."
+        raise ConnectError(message, code=answer.code)
     if not isinstance(answer, frames.LinkWelcome):
         raise ConnectError("The answer to link_hello must be link_welcome.", code="bad_frame")
     return answer
@@ -335,6 +349,8 @@ class _Target:
     bridge: str | None = None
     """Its id, once it is known."""
     task: asyncio.Task[None] | None = None
+    has_other_version: bool = False
+    """It has refused this protocol version, and the terminal has said so."""
 
 
 class Dialer:
@@ -412,13 +428,11 @@ class Dialer:
                     if error.code == "copied_bridge":
                         self._needs_new_id.set()
                     if error.code == "same_bridge":
-                        _log.info(
-                            "%s is this bridge itself, or ftweb 1.1 or earlier on a copy of its "
-                            "data. To link with that, install this release there.",
-                            origin,
-                        )
                         self._targets.remove(target)
                         return
+                    if error.code == VERSION_MISMATCH and not target.has_other_version:
+                        target.has_other_version = True
+                        _log.warning(OTHER_RELEASE, f"The machine at {origin}", __version__)
                     if error.code != "connect_failed":
                         pause = REFUSED_SECONDS
             wait = random.uniform(0, min(RETRY_MOST, RETRY_FIRST * 2**failures))

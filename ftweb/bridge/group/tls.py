@@ -42,11 +42,6 @@ HANDSHAKE_MESSAGES: Final = 4
 """Messages that the other side may send before it has proved itself. TLS needs two or three; more
 would only let a stranger keep us busy."""
 
-UNENCRYPTED: Final = (
-    "One of the two bridges does not encrypt its links, like early builds of ftweb 0.1. Use the"
-    " same release of ftweb on both laptops."
-)
-
 _LENGTH_BYTES: Final = 4
 
 
@@ -201,9 +196,7 @@ class TlsWire(Wire):
             most -= 1
             if message is None:
                 raise LinkEndedError
-            if isinstance(message, str):
-                raise FrameError(UNENCRYPTED)
-            if not message:
+            if isinstance(message, str) or not message:
                 raise FrameError("A link carries TLS in binary messages, and nothing else.")
             self._incoming.write(message)
 

@@ -7,7 +7,6 @@ In dependency order::
     resume           continues a download at the next host
     journal          requests that the log withholds, kept for a replay
     tabs             the tabs' sockets, and the streams on them
-    websocket_proxy  passes a WebSocket to another bridge, if the host is there
     websockets       passes a WebSocket to the hosting tab
     requests         passes an HTTP request to the hosting tab
     tokens           refuses the tokens of a history that was given up

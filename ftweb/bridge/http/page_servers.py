@@ -158,9 +158,6 @@ class _Pages:
 
     # --- for requests ---------------------------------------------------------------------------
 
-    def elsewhere(self) -> str | None:
-        return None
-
     async def host(self, seconds: float) -> Channel | None:
         return self._pages[0] if self._pages else None
 

@@ -3,8 +3,6 @@
 The visitor's bridge opens a tunnel (:mod:`.tunnel`), and uses it like a tab's own socket. The
 host's bridge passes each stream's frames on, unchanged but for their number. So the app sees the
 visitor's cookies, origin and address, and the visitor's bridge retries and resumes as usual.
-
-A bridge of ftweb 1.2 or earlier has no tunnels. Requests are redirected to it.
 """
 
 from __future__ import annotations
@@ -51,16 +49,12 @@ class AllHosts:
         self._tasks: set[asyncio.Task[None]] = set()
         relay.on_http = self._receive
 
-    def elsewhere(self) -> str | None:
-        bridge = self._relay.reach.find_bridge_of(self._relay.reach.host())
-        return bridge.urls[0] if bridge is not None and bridge.urls and not bridge.http else None
-
     async def host(self, seconds: float) -> Channel | None:
         if (channel := await self._local.host(seconds)) is not None:
             return channel
         node = self._relay.reach.host()
         bridge = self._relay.reach.find_bridge_of(node)
-        if node is None or bridge is None or not bridge.http:
+        if node is None or bridge is None:
             return None
         if node not in self._remote or self._remote[node].closed:
             tunnel = self._add_tunnel(bridge.bridge, secrets.token_hex(8), node)

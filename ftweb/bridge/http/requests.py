@@ -4,8 +4,7 @@ Every request for the app comes through here, except those for its page files.
 
 - Limits are checked before a tab hears of a request: 413, 429, 503 (with ``Retry-After``).
 - Without a host a request waits for HTTP_HOST_SECONDS, which is longer than a takeover, and then
-  gets 503. It reaches a host at another bridge through a tunnel (:mod:`.remote_hosts`). If that
-  bridge has none, the client is sent there with 307, which keeps method and body.
+  gets 503. It reaches a host at another bridge through a tunnel (:mod:`.remote_hosts`).
 - Any request that the tab refused before it began goes to the next host.
 - If the host dies before the response begins, the request goes to the next host only if that is
   safe: its method is idempotent (RFC 9110, section 9.2.2) or it has an ``Idempotency-Key``, and
@@ -31,7 +30,7 @@ from typing import Any, Final
 
 from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.bridge.http.body import GONE, Upload, UploadError
-from ftweb.bridge.http.refusals import redirect, refuse
+from ftweb.bridge.http.refusals import refuse
 from ftweb.bridge.http.resume import DownloadProgress
 from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, describe_request
 from ftweb.bridge.http.websockets import serve_websocket
@@ -148,7 +147,7 @@ class _Request:
                 await self._refuse(502)
                 return
             if channel is None:
-                await self._no_channel()
+                await self._refuse(503)
                 return
             opened = describe_request(
                 self._scope,
@@ -326,13 +325,6 @@ class _Request:
             self._abort()
             return False
         return True
-
-    async def _no_channel(self) -> None:
-        origin = self._channels.elsewhere()
-        if origin is None or self._progress.begun:
-            await self._refuse(503)
-        else:
-            await redirect(self._scope, self._send, origin)
 
     async def _refuse(self, status: int) -> None:
         if self._progress.begun:

@@ -353,11 +353,8 @@ class Channels:
 class Hosts(Protocol):
     """Finds the tab or page that answers requests."""
 
-    def elsewhere(self) -> str | None:
-        """The origin of the host's bridge, if visitors must be sent there."""
-
     async def host(self, seconds: float) -> Channel | None:
-        """Wait for the host's channel; None if there is none in time, or it is elsewhere."""
+        """Wait for the host's channel; None if there is none in time."""
 
     def is_host(self, stream: TabStream) -> bool:
         """Whether a stream leads to the current host."""

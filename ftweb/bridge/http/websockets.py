@@ -4,8 +4,6 @@
 - If the tab dies, the client gets 1012 (service restart) and reconnects, to the next host.
 - Messages are limited by FRAME_BYTES, like every other frame to a bridge, and by the receiver's
   credit.
-- If the host is at a bridge without tunnels, the WebSocket is forwarded there
-  (:mod:`ftweb.bridge.http.websocket_proxy`).
 - If a client leaves before it gets an answer, the tab is told, since the app might otherwise wait
   for ever.
 - If a tab breaks the WebSocket protocol, with a wrong close code or header, the socket is closed,
@@ -25,7 +23,6 @@ from websockets.exceptions import WebSocketException
 from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.bridge.http.refusals import refuse
 from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, describe_request
-from ftweb.bridge.http.websocket_proxy import SERVICE_RESTART, proxy_to, was_proxied
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.wire import Kind
@@ -34,6 +31,7 @@ from ftweb.limits import HTTP_HEAD_SECONDS, HTTP_HOST_SECONDS, HTTP_MESSAGE_BYTE
 _log = logging.getLogger(__name__)
 
 TOO_BIG: Final = 1009
+SERVICE_RESTART: Final = 1012
 RETRY_SECONDS: Final = 0.05
 """Pause before the next attempt, unless there is another host by then."""
 _CLIENT: Final = -1
@@ -53,14 +51,6 @@ async def serve_websocket(
     while True:
         channel = await channels.host(HTTP_HOST_SECONDS)
         late = asyncio.get_running_loop().time() > give_up_at
-        origin = None if channel is not None or was_proxied(scope) else channels.elsewhere()
-        if origin is not None and not late:
-            if await proxy_to(origin, scope, receive, send):
-                return
-            await _wait_for_new_host(
-                channels
-            )  # that bridge is gone, but the relay has yet to notice
-            continue
         if channel is None or late:
             await refuse(scope, receive, send, 503)
             return

@@ -6,7 +6,7 @@ from typing import Final
 
 import msgspec
 
-from ftweb.app.api.phrases import GAP, Phrase, PhraseValue, PlainEnglish, encode_phrase
+from ftweb.app.api.phrases import GAP, Phrase, PhraseValue, encode_phrase
 
 SENTENCE_CHARS: Final = 1_000
 
@@ -54,8 +54,6 @@ def _clean_value(value: PhraseValue, room: int) -> PhraseValue:
     match value:
         case str():
             return clean_text(value, room)
-        case PlainEnglish():
-            return PlainEnglish(clean_text(value.english, room))
         case Phrase():
             return _clean_nested(value, room)
         case _:

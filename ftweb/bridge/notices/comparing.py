@@ -64,8 +64,6 @@ class DescriptionClient:
     def update(self, *, rivals: Collection[str], folders: dict[str, Path]) -> None:
         """Say which bridges are in conflict with this one, and which folders have a notice."""
         relay = self._relay
-        if any(one.comparison is None for one in relay.others() if one.bridge in rivals):
-            rivals = ()  # an earlier release sends no state
         own = [relay.info.bridge] if rivals else []
         self._folders = folders
         relay.post_comparison(subjects=[*own, *folders])
@@ -124,7 +122,7 @@ class DescriptionClient:
         relay = self._relay
         reports = {(one.bridge, one.start): one.comparison for one in relay.others()}
         reports[relay.info.bridge, relay.info.start] = relay.board.comparison
-        return {key: report for key, report in reports.items() if report and report.describes}
+        return {key: report for key, report in reports.items() if report.describes}
 
     async def _send_state(self, to: str, subject: str, folder: Path | None) -> None:
         relay = self._relay
@@ -238,7 +236,7 @@ class DescriptionServer:
         return {
             subject: (bridge, epoch)
             for bridge, epoch, report in reports
-            for subject in (report.subjects if report and epoch else ())
+            for subject in (report.subjects if epoch else ())
         }
 
     def _forget_unwanted(self, wanted: Collection[str]) -> None:

@@ -184,9 +184,6 @@ class Notices:
         choices = [self._choice(self._relay.info.bridge, mine)]
         choices += [self._choice(rival.bridge, rival.theirs) for rival in rivals]
         words = wording.describe_conflict(self._words.advice)
-        for other in self._relay.others():
-            if not other.laptop and any(other.bridge == rival.bridge for rival in rivals):
-                words, choices = wording.describe_old_release(self._laptop(other.bridge)), []
         name = self._id(*(rival.bridge for rival in rivals))
         return [build_notice(name, "conflict", words, choices=choices)]
 
@@ -210,8 +207,7 @@ class Notices:
         known = relay.info if bridge == relay.info.bridge else relay.links.routes.state_of(bridge)
         if known is None or not known.urls:
             return _short(bridge)
-        address = urlsplit(known.urls[0]).netloc
-        return f"{known.laptop} ({address})" if known.laptop else address
+        return f"{known.laptop} ({urlsplit(known.urls[0]).netloc})"
 
     def _id(self, *about: str) -> str:
         return hashlib.sha256(ascii((self._relay.info.bridge, about)).encode()).hexdigest()[:16]
@@ -253,9 +249,8 @@ class Notices:
         dropped = {own, *epochs.values()} - {keep}
         relay.life.decide(keep=keep, drop=own if own in dropped else 0)
         for other in relay.others():
-            if other.laptop:  # an earlier release would end the link
-                drop = other.epoch if other.epoch in dropped else 0
-                relay.links.send(other.bridge, codec.encode(frames.Decision(keep=keep, drop=drop)))
+            drop = other.epoch if other.epoch in dropped else 0
+            relay.links.send(other.bridge, codec.encode(frames.Decision(keep=keep, drop=drop)))
 
 
 class Terminal:

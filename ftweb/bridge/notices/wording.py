@@ -28,13 +28,6 @@ def describe_conflict(advice: Phrase | None) -> Phrase:
     return _join_words(*_CONFLICT, advice)
 
 
-def describe_old_release(laptop: str) -> Phrase:
-    """Describe a conflict that cannot be decided until ``laptop`` has this release."""
-    return describe_conflict(
-        Phrase("To choose, first install this release of ftweb on {}.", laptop)
-    )
-
-
 def describe_choice(laptop: str, work: OwnWork, contents: Phrase | None, *, is_own: bool) -> Phrase:
     """Describe one side of a conflict. ``contents`` is as for :func:`describe_set_aside`."""
     if is_own:

@@ -21,6 +21,7 @@ from typing import Final
 import msgspec
 
 from ftweb.bridge.base.private import DIRECTORY_MODE, write_private
+from ftweb.bridge.replica.migration import upgrade_replica
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.limits import AUDIT_LOG_BYTES
@@ -86,7 +87,7 @@ def read_audit_log(data_dir: Path) -> Iterator[Saved]:
     """
     for path in _files(data_dir / AUDIT_FOLDER):
         try:
-            yield msgspec.json.decode(path.read_bytes(), type=Saved)
+            yield upgrade_replica(msgspec.json.decode(path.read_bytes(), type=Saved))
         except (OSError, msgspec.MsgspecError) as error:
             raise StorageError(
                 f"{path} cannot be read: {error}. Move it away to audit the rest.",

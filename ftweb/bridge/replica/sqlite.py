@@ -34,6 +34,7 @@ import msgspec
 from ftweb.bridge.base.disk import NEARLY_FULL_BYTES, is_full, make_storage_error, sqlite_code
 from ftweb.bridge.base.private import DATABASE_FILE as DATABASE_FILE
 from ftweb.bridge.base.private import FILE_MODE
+from ftweb.bridge.replica.migration import upgrade_backlog_item, upgrade_replica, upgrade_tables
 from ftweb.errors import StorageError
 from ftweb.raft import Entry, HardState, Snapshot
 from ftweb.replica.storage import Durable, Saved
@@ -42,25 +43,17 @@ WAL_BYTES: Final = 8 * 1024 * 1024
 
 _APPLICATION_ID: Final = 0x66747762  # "ftwb"
 _SCHEMA_VERSION: Final = 2
-_READ: Final = (1, 2)
-"""Version 1 had no table of replays; it is added when such a file is opened."""
 
 _SCHEMA: Final = """
 CREATE TABLE meta (key TEXT PRIMARY KEY, value TEXT NOT NULL, checksum BLOB NOT NULL) WITHOUT ROWID;
 CREATE TABLE log (
     idx INTEGER PRIMARY KEY, value TEXT NOT NULL, checksum BLOB NOT NULL
 );
-"""
-
-_REPLAYS: Final = """
-CREATE TABLE IF NOT EXISTS replays (
+CREATE TABLE replays (
     idx INTEGER PRIMARY KEY, value TEXT NOT NULL, checksum BLOB NOT NULL
-)
+);
+CREATE TABLE saves AS SELECT 0 AS count;
 """
-
-
-_SAVES: Final = "CREATE TABLE IF NOT EXISTS saves AS SELECT 0 AS count"
-"""Release 1.0 ignores this table, so it needs no new version of the schema."""
 
 
 class DamageError(StorageError):
@@ -81,7 +74,7 @@ class SaveCount(NamedTuple):
 
 
 def read_save_count(path: Path) -> SaveCount | None:
-    """Read the count of saves beside a database. Return None if there is none, as with 1.0."""
+    """Read the count of saves beside a database. Return None if there is none."""
     try:
         return SaveCount(*map(int, _count_file(path).read_bytes().split()))
     except (OSError, ValueError, TypeError):
@@ -166,8 +159,7 @@ class SqliteStorage(Durable):
                 for statement in _SCHEMA.split(";"):
                     db.execute(statement)
                 db.execute(f"PRAGMA application_id={_APPLICATION_ID}")
-            db.execute(_REPLAYS)
-            db.execute(_SAVES)
+            upgrade_tables(db)
             db.execute(f"PRAGMA user_version={_SCHEMA_VERSION}")
             db.execute("COMMIT")
         except sqlite3.OperationalError:
@@ -188,7 +180,7 @@ class SqliteStorage(Durable):
                 code="storage_untrusted",
             )
         version = db.execute("PRAGMA user_version").fetchone()[0]
-        if version not in _READ:
+        if not 1 <= version <= _SCHEMA_VERSION:
             raise StorageError(
                 f"{self._path} was written by another version of ftweb (schema {version}, this"
                 f" one has {_SCHEMA_VERSION}). Use that version, or give another data directory.",
@@ -211,7 +203,8 @@ class SqliteStorage(Durable):
 
     def load(self) -> Saved | None:
         with self._detect_damage():
-            return self._load()
+            saved = self._load()
+        return saved and upgrade_replica(saved)
 
     def _load(self) -> Saved | None:
         complaint = self._db.execute("PRAGMA quick_check(1)").fetchone()[0]
@@ -324,7 +317,7 @@ class SqliteStorage(Durable):
                 "SELECT idx, value, checksum FROM replays ORDER BY idx"
             ):
                 _verify(f"replay {idx}", value, checksum)
-                found.append(value)
+                found.append(upgrade_backlog_item(value))
         return found
 
     def trim_backlog(self, count: int) -> None:

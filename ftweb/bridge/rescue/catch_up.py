@@ -15,6 +15,9 @@ page that may have such a copy joins only after it has offered it.
 The bridge does not collect if it has just been restarted amid its own class, which it rejoins. Nor
 does it once another bridge has linked, which is a better source than a tab, or with active
 replication, which trusts no tab's results, or in a site, which takes its data from a majority.
+
+A page of another protocol version cannot join and hand in its requests. So it is asked for its copy
+in those cases too, except in a site (:mod:`.outdated_pages`), and they are replayed from that.
 """
 
 from __future__ import annotations
@@ -31,7 +34,8 @@ from ftweb.bridge.backups.restore import read_catch_up, set_catch_up
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.finding.collector import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.member import Member
-from ftweb.bridge.rescue.histories import ignore_epochs, read_ignored_epochs
+from ftweb.bridge.rescue.histories import has_more_work, ignore_epochs, read_ignored_epochs
+from ftweb.bridge.rescue.outdated_pages import OutdatedPages, replay_copy
 from ftweb.bridge.rescue.saver import ClassSaver
 from ftweb.epochs import Work, WorkMark, common_ancestor
 from ftweb.limits import REMNANT_CHANGES, SETTLE_SECONDS
@@ -42,22 +46,24 @@ from ftweb.rejoin.references import prepare_footprints
 from ftweb.rejoin.set_aside import Keeper
 from ftweb.rejoin.survivor import Stake, own_work, stake
 from ftweb.rejoin.tab_copy import TabCopy
+from ftweb.relay.connection import Registry
 from ftweb.replica.retained_log import requests_in
 from ftweb.replica.storage import Durable
 
 _log = logging.getLogger(__name__)
 
 OFFER_SECONDS: Final = 10.0
-"""How long a page has to offer its copy before it may join anyway. Pages of 1.1 never offer one."""
+"""How long a page has to offer its copy before it may join anyway."""
 
 
 class CatchUp(ReplicaCollector):
     """Collects tabs' replicas for a running bridge, for as long as its own data may be behind."""
 
-    def __init__(self, config: BridgeConfig, member: Member) -> None:
+    def __init__(self, config: BridgeConfig, member: Member, registry: Registry) -> None:
         super().__init__(config.identity.presenter_token)
         self._config = config
         self._member = member
+        self._registry = registry
         self._work_at_start = self._last_work()
         noted = read_catch_up(config.data_dir)
         self._is_restored = noted == 0
@@ -69,6 +75,7 @@ class CatchUp(ReplicaCollector):
         is_amid_class = type(member.relay.life.phase) is Listening and noted is None
         self._may_lack_class = self._is_old or (self._work_at_start.at > 0 and not is_amid_class)
         self._offer_deadlines: dict[str, float] = {}
+        self._outdated_pages = OutdatedPages()
         self.saver = ClassSaver(config.data_dir)
 
     def _last_work(self) -> WorkMark:
@@ -80,11 +87,19 @@ class CatchUp(ReplicaCollector):
         return self._last_work().count - self._work_at_start.count > REMNANT_CHANGES
 
     @property
-    def is_collecting(self) -> bool:
+    def _is_collecting(self) -> bool:
+        """Whether all pages should send their copies."""
         relay = self._member.relay
         if self._config.checks or relay.links.routes.ever or relay.life.is_site:
             return False
         return self._may_lack_class and relay.life.saves
+
+    def find_nonce(self, address: str) -> str | None:
+        own_nonce = self._outdated_pages.find_nonce(address)
+        return own_nonce or (self._nonce if self._is_collecting else None)
+
+    def on_answer(self, source: frames.Source) -> None:
+        self._outdated_pages.record_answer(source.client_id)
 
     async def make_room(self, voucher: Voucher) -> bool:
         if not self.is_of_interest(voucher):
@@ -100,11 +115,14 @@ class CatchUp(ReplicaCollector):
 
     def is_of_interest(self, voucher: Voucher) -> bool:
         is_earlier = voucher.start != self._member.relay.info.start
-        return voucher.may_host and voucher.guid == self._config.guid and is_earlier
+        is_wanted = self._is_collecting or _is_outdated(voucher)
+        return voucher.may_host and voucher.guid == self._config.guid and is_earlier and is_wanted
 
     def can_use(self, offer: ReplicaOffer) -> bool:
         relay, config = self._member.relay, self._config
-        if not self._is_old or self._has_gone_on or offer.voucher.start <= self._after:
+        if not (self._is_collecting and self._is_old):
+            return False
+        if self._has_gone_on or offer.voucher.start <= self._after:
             return False
         if offer.copy.saved.epoch in read_ignored_epochs(config.data_dir):
             return False
@@ -118,10 +136,18 @@ class CatchUp(ReplicaCollector):
         return is_small and stake(theirs, mine) > Stake.NOTHING
 
     def on_unused(self, offer: ReplicaOffer) -> None:
-        mine, theirs = self._member.relay.life.summary(), offer.copy.summary
-        if mine.epoch == theirs.epoch or self._will_be_recalled(offer.copy):
+        life = self._member.relay.life
+        mine, theirs = life.summary(), offer.copy.summary
+        if not has_more_work(theirs, mine):
             return
-        if stake(theirs, mine) > Stake.JOURNAL:
+        will_be_replayed = (
+            mine.epoch == theirs.epoch
+            or self._will_be_recalled(offer.copy)
+            or stake(theirs, mine) <= Stake.JOURNAL
+        )
+        if will_be_replayed and _is_outdated(offer.voucher):
+            will_be_replayed = replay_copy(offer, life, self._registry)
+        if not will_be_replayed:
             self.saver.add(offer, own_work(theirs, mine))
 
     def _will_be_recalled(self, copy: TabCopy) -> bool:
@@ -142,19 +168,24 @@ class CatchUp(ReplicaCollector):
             return saved.snapshot is None or saved.snapshot.last_index <= fork.index
         return any(0 < request.at <= fork.work.at for request in lineage.journal[:1])
 
-    def must_wait(self, device_id: str, hello: frames.Hello) -> bool:
+    def must_wait(self, source: frames.Source, address: str, hello: frames.Hello) -> bool:
         """Return whether a client must be turned away for now, and try again later.
 
         All clients wait once a copy has been accepted, since the bridge is about to restart, and a
         device waits while its copy is being saved. A page that comes from an unknown epoch, or from
         any after a restore, also waits until it has answered, for at most OFFER_SECONDS.
         """
+        device_id, life = source.device_id, self._member.relay.life
         if self.best is not None or self.saver.is_waiting(device_id):
             return True
-        if not self.is_collecting:
+        was_in_class = hello.client == "page" and hello.epoch > 0
+        if hello.version != frames.PROTOCOL_VERSION:
+            is_asked = was_in_class and life.saves and not life.is_site
+            return is_asked and self._outdated_pages.must_wait(source.client_id, address)
+        if not self._is_collecting:
             return False
-        is_unknown = self._is_restored or hello.epoch not in self._member.relay.life.summary().path
-        may_have_copy = hello.client == "page" and hello.epoch > 0 and is_unknown
+        is_unknown = self._is_restored or hello.epoch not in life.summary().path
+        may_have_copy = was_in_class and is_unknown
         now = time.monotonic()
         due = self._offer_deadlines.setdefault(device_id, now + OFFER_SECONDS * may_have_copy)
         return may_have_copy and now < due and device_id not in self.vouchers
@@ -178,7 +209,7 @@ class CatchUp(ReplicaCollector):
         copy, replays = self.best.copy, storage.load_backlog()
         mine = TabCopy(own, apply_log(own, Machine())).summary
         work = own_work(mine, copy.summary)
-        if not work.changes:
+        if stake(mine, copy.summary) is Stake.NOTHING:
             keeper.back_up_replica()
         elif work.after < self._work_at_start.at:
             keeper.set_aside(work, replayed=False)
@@ -191,3 +222,7 @@ class CatchUp(ReplicaCollector):
         set_catch_up(self._config.data_dir, after=None)
         report = self.best.report(self._config.data_dir, self._config.app_dir)
         _log.warning("This laptop's data was behind. %s", report)
+
+
+def _is_outdated(voucher: Voucher) -> bool:
+    return voucher.protocol_version != frames.PROTOCOL_VERSION

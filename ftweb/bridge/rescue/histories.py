@@ -37,9 +37,8 @@ def read_history(data_dir: Path) -> TabCopy | None:
 
 
 def has_work(history: TabCopy) -> bool:
-    """Return whether anything was ever done in a history. ftweb 1.1 kept no count of that."""
-    work = history.machine.lineage.work
-    return bool(work.last.count or work.unrecorded)
+    """Return whether anything was ever done in a history."""
+    return history.machine.lineage.work.last.count > 0
 
 
 def has_more_work(one: Summary, other: Summary) -> bool:

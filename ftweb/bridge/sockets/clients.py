@@ -34,6 +34,7 @@ from ftweb.bridge.access.security import (
     authenticate_hello,
     challenge,
 )
+from ftweb.bridge.access.version import CLIENT_MISMATCH, VERSION_MISMATCH, has_other_version
 from ftweb.bridge.access.vouchers import BUNDLE_CHARS, Voucher, Vouchers
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.proxy import PROXIED
@@ -65,7 +66,7 @@ class Sockets:
     """The ASGI application for the sockets of pages and scripts.
 
     Args:
-        must_wait: says whether a device has to try again later.
+        must_wait: says whether a client at an address has to try again later.
     """
 
     def __init__(
@@ -77,7 +78,7 @@ class Sockets:
         gate: Gate,
         verifier: Verifier,
         hosts: AllowedHosts,
-        must_wait: Callable[[str, frames.Hello], bool],
+        must_wait: Callable[[frames.Source, str, frames.Hello], bool],
     ) -> None:
         self._must_wait = must_wait
         self._vouchers = Vouchers(config.identity.presenter_token)
@@ -140,8 +141,10 @@ class Sockets:
             return None
         if message["type"] != "websocket.receive":
             return None
+        # Such a hello is still read, if it can be: its page may have a replica to offer first.
+        is_outdated = has_other_version(message.get("text") or "")
         try:
-            hello = _read_hello(message.get("text"))
+            hello = _read_hello(_text(message.get("text")))
             source, admission = authenticate_hello(
                 scope,
                 endpoint="socket",
@@ -152,13 +155,18 @@ class Sockets:
                 verifier=self._verifier,
             )
         except FrameError as error:
-            if self._config.borrows_port and error.code == "bad_token" and hello.epoch > 0:
+            if is_outdated:
+                fail(wire, VERSION_MISMATCH, CLIENT_MISMATCH)
+            elif self._config.borrows_port and error.code == "bad_token" and hello.epoch > 0:
                 wire.close(GOING_AWAY, "another server has borrowed this port")
             else:
                 fail(wire, error.code, error.message)
             return None
-        if self._must_wait(source.device_id, hello):
+        if self._must_wait(source, address, hello):
             wire.close(GOING_AWAY, "the bridge is catching up")
+            return None
+        if is_outdated:
+            fail(wire, VERSION_MISMATCH, CLIENT_MISMATCH)
             return None
         # A tunnel that adds no header looks like this machine. Its visitors are no presenters.
         local = self._hosts.is_local(scope) and (source.presenter or self._config.proxy is None)
@@ -194,6 +202,7 @@ class Sockets:
             page=origin if self._hosts.is_canonical_origin(origin) else "",
             device_id=device_id,
             may_host=False,
+            protocol_version=frames.PROTOCOL_VERSION,
         )
         seal = self._vouchers.seal
         return seal(voucher), seal(msgspec.structs.replace(voucher, may_host=True))
@@ -263,44 +272,12 @@ class Sockets:
             await self._empty.wait()
 
 
-def _read_hello(text: str | None) -> frames.Hello:
-    """Check the first frame of a socket.
-
-    Raises:
-        FrameError: with the code that tells the client what to do.
-    """
-    checked = _text(text)
-    try:
-        frame = codec.decode(checked)
-    except FrameError:
-        # A hello of another version may differ in everything except its version field.
-        if _claimed_version(checked) not in (None, frames.PROTOCOL_VERSION):
-            raise _wrong_version() from None
-        raise
+def _read_hello(text: str) -> frames.Hello:
+    """Decode the first frame of a socket, or raise ``FrameError``."""
+    frame = codec.decode(text)
     if not isinstance(frame, frames.Hello):
         raise FrameError("The first frame must be a hello.")
-    if frame.version != frames.PROTOCOL_VERSION:
-        raise _wrong_version()
     return frame
-
-
-class _AnyHello(msgspec.Struct, tag_field="type", tag="hello"):
-    version: int
-
-
-def _claimed_version(text: str) -> int | None:
-    try:
-        return msgspec.json.decode(text, type=_AnyHello).version
-    except (msgspec.MsgspecError, RecursionError, UnicodeError):
-        return None
-
-
-def _wrong_version() -> FrameError:
-    return FrameError(
-        f"This bridge speaks version {frames.PROTOCOL_VERSION} of the protocol; reload the page."
-        " For a script, install the same release of ftweb as the bridge has.",
-        code="version_mismatch",
-    )
 
 
 def _text(text: str | None) -> str:

@@ -31,9 +31,6 @@ from ftweb.limits import (
 ABORT: Final = "ftweb.abort"
 """The key in a scope's ``extensions`` of a function that closes the connection in mid-response."""
 
-REFUSE: Final = "ftweb.refuse"
-"""The key there of a function that answers 403 with a given reason phrase, which ASGI cannot."""
-
 _CONNECTION: Final = "ftweb.connection"
 
 STOP_SECONDS: Final = 5
@@ -80,7 +77,7 @@ class HttpConnection(H11Protocol):
             if self._socket is not None:
                 await self._socket.serve(app, scope)
             else:
-                scope["extensions"] = {ABORT: self._end_early, REFUSE: self._refuse}
+                scope["extensions"] = {ABORT: self._end_early}
                 await app(scope, receive, send_unless_closing)
         finally:
             self._answering -= 1
@@ -95,16 +92,6 @@ class HttpConnection(H11Protocol):
             self.transport.close()
         else:  # in HTTP/1.0 a clean close may mark the end of the body
             self.transport.abort()
-
-    def _refuse(self, reason: str, text: str) -> None:
-        """Answer 403 with this reason phrase and body, and close the connection."""
-        body = text.encode()
-        head = (
-            f"HTTP/1.1 403 {reason}\r\ncontent-type: text/plain; charset=utf-8\r\n"
-            f"content-length: {len(body)}\r\ncache-control: no-store\r\nconnection: close\r\n\r\n"
-        )
-        self.transport.write(head.encode("ascii") + body)
-        self.transport.close()
 
     def _take_slot(self, slots: Slots) -> None:
         self._release_slot()

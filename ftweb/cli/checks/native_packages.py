@@ -98,7 +98,8 @@ def prepare_for_native_host(app_dir: Path) -> tuple[Packages, NativeLock]:
     except (UvError, AppLoadError) as error:
         reason = error.reason if isinstance(error, UvError) else error.message
         message = f"Cannot install the packages in {listing}: {reason}"
-        if has_current_lock(app_dir, listing):  # so a site of 1.3 starts without the index or uv
+        # An app that has so far run in tabs can then get a native host without the index or uv.
+        if has_current_lock(app_dir, listing):
             click.echo(f"Note: {message}\nThe host takes the versions that tabs have.", err=True)
             return prepare(app_dir), NativeLock()
         raise AppLoadError(message, code="packages_failed") from None
@@ -224,7 +225,7 @@ def _install_from_bundle(archive: zipfile.ZipFile, pins: str, venv: VirtualEnvir
     of_tabs = [f"{normalise_name(name)}=={number}" for name, number in found]
     is_pure = not any(name.endswith(".so") for name in names)
     own = archive.read(name).decode().split() if (name := f"{SITE}/{OWN_PINS}") in names else []
-    if not pins:  # the first machine has no native host, or runs 1.3
+    if not pins:  # the first machine has no native host
         if is_pure and (not found or any(name.endswith("/direct_url.json") for name in names)):
             return  # the index may have another package of the same name
         pins = "\n".join({normalise_name(pin): pin for pin in (*of_tabs, *own)}.values())

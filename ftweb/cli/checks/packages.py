@@ -41,6 +41,7 @@ from ftweb.app.web_app import read_web_app
 from ftweb.bridge.base.virtual_environment import VirtualEnvironment
 from ftweb.bridge.pages.assets import find_runtime
 from ftweb.cli.checks.distribution import Distribution, DownloadError
+from ftweb.cli.checks.lock_migration import upgrade_lock
 from ftweb.cli.checks.requirements import (
     WANTED,
     find_requirements,
@@ -156,14 +157,12 @@ class _Installer:
         self._msgspec = tabs["packages"]["msgspec"]["version"]
         self._asked = asked = load_requirements(folder, listing)
         self._stamp = f"# Made by ftweb from {WANTED} {asked.digest} for {platform}\n"
-        lock = _read(self._lock)
-        # Up to 1.3 a version that "stands for" another could overrule what other packages need.
-        is_doubtful = re.search(r"(?m)^# Pyodide's (\S+) stands for (?!\1$)", lock)
-        self._is_locked = lock.startswith(self._stamp) and not is_doubtful
+        lock = upgrade_lock(_read(self._lock))
+        self._is_locked = lock.startswith(self._stamp)
         comments = lock if self._is_locked else ""
         self._left_out = dict(re.findall(r"(?m)^# Left out (\S+): (.*)$", comments))
         self._replaced: dict[str, str] = dict(
-            re.findall(r"(?m)^# Pyodide's (\S+) .* (\S+)$", comments)
+            re.findall(r"(?m)^# Pyodide's (\S+) replaces (\S+)$", comments)
         )
         self._built: set[str] = set()
         self._refused: set[str] = set()

@@ -35,6 +35,7 @@ from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, write_priva
 from ftweb.bridge.base.repeater import Repeater, stamp_files
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.replica.audit_log import AUDIT_FOLDER, read_audit_log
+from ftweb.bridge.replica.migration import may_have_been_too_large
 from ftweb.cli.checks.check import check_app
 from ftweb.errors import AppLoadError, StorageError
 from ftweb.protocol.proof import Verifier
@@ -108,7 +109,11 @@ async def audit(
     async def note_finding(
         rerun: Rerun, command: commands.Command, finding: UnconfirmedResult
     ) -> None:
-        if not (faults := await find_apps_faults(rerun, command, finding, run_trials)):
+        if finding.own is not None and may_have_been_too_large(command):
+            report.not_covered.append(
+                f"entry {finding.index}: its change was too large for the ftweb that logged it"
+            )
+        elif not (faults := await find_apps_faults(rerun, command, finding, run_trials)):
             (report.wrong if finding.wrong else report.not_covered).append(str(finding))
         elif (
             type(command) is commands.Request

@@ -34,7 +34,7 @@ from ftweb.bridge.replica.inventory import describe_files, printable
 from ftweb.cli.builtin import built_in_apps, find_app
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.checks.native_packages import load_native_lock
-from ftweb.cli.data.adopt import find_data_dir
+from ftweb.cli.data.directory_migration import find_data_dir
 from ftweb.cli.data.dropping import describe_dropped_work
 from ftweb.cli.data.own_app import find_own_app
 from ftweb.cli.data.second_laptop import find_joined_data
@@ -169,7 +169,7 @@ def only_data_dir(name: str | None) -> Path:
         if (name in (None, label.name) if label else not (name or path.name.startswith("dev-")))
     }
     running = [path for path in labels if is_in_use(path)]
-    # Without a label it may be an earlier release's directory, whose data was adopted.
+    # One without a label may only be a copy of another, such as a second laptop's.
     found = running or [path for path in labels if labels[path]] or list(labels)
     if len(found) == 1:
         return found[0]
@@ -255,7 +255,7 @@ def _describe_start(label: Label, data_dir: Path, *, is_chosen: bool) -> str:
     arguments, place = quote_for_shell(label.app), ""
     if not label.built_in and (web_app := read_web_app(Path(label.app))) is not None:
         arguments, place = format_arguments(web_app), f" in {label.app}"
-    # The labels of ftweb 1.3 do not say so.
+    # The backup may be from before this machine had a native host.
     was_native = label.native or (data_dir / NATIVE_FOLDER).exists()
     is_native = was_native or (not label.built_in and load_native_lock(Path(label.app)).reason)
     named = quote_for_shell("--name", label.name, *where) + " --native" * bool(is_native)

@@ -32,7 +32,6 @@ from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.site_edit import edit_site
 from ftweb.cli.builtin import find_app
 from ftweb.cli.checks.check import check_app
-from ftweb.cli.data.adopt import find_data_dir
 from ftweb.cli.data.backup import (
     LOG_IN_AGAIN,
     DataOptions,
@@ -41,6 +40,7 @@ from ftweb.cli.data.backup import (
     only_data_dir,
     warn_of_stopped_site,
 )
+from ftweb.cli.data.directory_migration import find_data_dir
 from ftweb.cli.data.migration_records import is_migrated_again, read_records
 from ftweb.cli.datadir import label_of
 from ftweb.errors import AppLoadError, StorageError

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from ftweb.bridge.maintenance.check import quote_for_shell
 from ftweb.bridge.rescue.histories import has_work, read_history
-from ftweb.cli.data.adopt import is_same_app
+from ftweb.cli.data.directory_migration import is_same_app
 from ftweb.cli.datadir import list_joined_data_dirs
 from ftweb.raft.types import Json
 

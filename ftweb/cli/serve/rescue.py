@@ -28,7 +28,7 @@ from ftweb.bridge.rescue.histories import has_work, read_history
 from ftweb.bridge.rescue.rescue import Rescue, Search
 from ftweb.bridge.rescue.takeover import is_just_rescued, read_keys, set_aside_installation
 from ftweb.cli.checks.check import check_app
-from ftweb.cli.data.adopt import find_data_dir
+from ftweb.cli.data.directory_migration import find_data_dir
 from ftweb.cli.datadir import data_dir_of, label_of, user_data_dir
 from ftweb.cli.serve.run import RunOptions, run_app
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c

@@ -39,9 +39,9 @@ from ftweb.cli.checks.native_packages import install_for_host
 from ftweb.cli.checks.notes import collect_notes
 from ftweb.cli.checks.report import check_app_thoroughly, describe_native_cover, notes
 from ftweb.cli.checks.sent_files import describe_data_files
-from ftweb.cli.data.adopt import find_data_dir
 from ftweb.cli.data.audit import note_app
 from ftweb.cli.data.backup import offering_copy
+from ftweb.cli.data.directory_migration import find_data_dir
 from ftweb.cli.data.second_laptop import describe_joined_data
 from ftweb.cli.datadir import label_of
 from ftweb.cli.network import NetworkOptions

@@ -4,8 +4,6 @@
 - A frame may be lost when a route changes. So frames are numbered, and after a gap the receiver
   answers none. The sender asks every CHECK_SECONDS, and begins afresh if it has had no answer.
 - The values of a bridge that cannot be reached are withdrawn.
-- Bridges up to ftweb 1.1 close a link at a frame that they do not know, even one for another
-  bridge. While there is one, values take only direct links to newer ones.
 """
 
 from __future__ import annotations
@@ -86,12 +84,8 @@ class LiveBridges:
 
     def review(self, *, wanted: bool) -> None:
         """Follow the routes. ``wanted`` says whether the app has live values."""
-        routes, starts = self._links.routes, {}
-        if wanted:
-            all_know = all(state.live for state in routes.bridges)
-            for state in routes.partners:
-                if all_know or (state.live and routes.next_hop(state.bridge) == state.bridge):
-                    starts[state.bridge] = state.start
+        partners = self._links.routes.partners if wanted else ()
+        starts = {state.bridge: state.start for state in partners}
         for bridge, partner in list(self._partners.items()):
             if starts.get(bridge) != partner.start:
                 self._partners.pop(bridge).outlet.changed.clear()

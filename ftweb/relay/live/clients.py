@@ -1,6 +1,6 @@
 """Takes live values from a relay's clients, and gives them the others'.
 
-- Only a client that has sent a ``live`` frame gets one, so earlier releases never do.
+- Only a client that has sent a ``live`` frame gets one.
 - Topics and groups are those of the relay's replica, which may lag behind what a client has heard
   elsewhere. So a value that is not allowed waits, unseen. It is refused once there has been a host
   and a quorum for DOUBT_SECONDS. One of an unknown topic is reported then, and waits on.

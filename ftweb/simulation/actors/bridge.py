@@ -50,7 +50,9 @@ KEY: Final = "key"
 EVERYBODY: Final = 1_000
 """More places for standbys than any schedule has tabs."""
 
-_CHALLENGE: Final = codec.encode(frames.Challenge(nonce="0" * 32))
+_CHALLENGE: Final = codec.encode(
+    frames.Challenge(nonce="0" * 32, join="0" * 32, presenter="0" * 32)
+)
 _STATE: Final = re.compile(r'{"type":"(state|change)","epoch":(\d+),(?:"after":\d+,)?"index":(\d+)')
 
 

@@ -36,7 +36,8 @@ class SimulatedFetch(msgspec.Struct, frozen=True):
         if collected is None:
             return 204, ""
         if self.body:
-            collected.append(read_copy(self.body, "guid", ChecksumVerifier(lies=False)))
+            verifier = ChecksumVerifier(lies=False)
+            collected.append(read_copy(self.body, "guid", verifier, upgrade=lambda saved: saved))
         return 202, ""
 
 

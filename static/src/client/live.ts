@@ -92,10 +92,10 @@ export class LiveValues {
     });
   }
 
-  /** A relay has welcomed the page. One of ftweb 1.1 or earlier does not know live values. */
-  connect(knowsLive: boolean): void {
+  /** A relay has welcomed the page. */
+  connect(): void {
     this.#sockets += 1;
-    this.#stream = knowsLive ? new Stream(new Map(this.#own)) : undefined;
+    this.#stream = new Stream(new Map(this.#own));
     this.#stale = new Map(this.#heard);
     if (this.#stale.size > 0) this.#staleAlarm.within(LIVE_STALE_MS);
     this.#flush();

@@ -8,7 +8,6 @@ import * as v from "valibot";
 
 import { parseLanguage } from "../words/language";
 import { findNoticeWords } from "../words/notices";
-import { createNoticeParser, type Day, GAP, listGaps, orderValues } from "./notice-parser";
 
 /** A stretch of a translation. A name or a day has its own direction, so it is isolated. */
 export type Piece = string | { readonly isolated: string } | Passage;
@@ -42,7 +41,19 @@ interface Phrase {
   readonly values: readonly Value[];
 }
 
-type Value = string | number | Phrase | { english: string } | (Day & { text: string });
+/** A day on the laptop's calendar. What is missing is not said. */
+interface Day {
+  /** How it is written in English. */
+  readonly text: string;
+  readonly day?: number | undefined;
+  readonly month?: number | undefined;
+  readonly year?: number | undefined;
+}
+
+type Value = string | number | Phrase | Day;
+
+/** `{}` is any text, `{n}` a number, and `{d}` a date. */
+const GAP = /\{[nd]?\}/g;
 
 const part = v.optional(v.number());
 const PhraseSchema: v.GenericSchema<Phrase> = v.object({
@@ -52,7 +63,6 @@ const PhraseSchema: v.GenericSchema<Phrase> = v.object({
       v.string(),
       v.number(),
       v.lazy(() => PhraseSchema),
-      v.object({ english: v.string() }),
       v.object({ text: v.string(), day: part, month: part, year: part }),
     ]),
   ),
@@ -64,20 +74,10 @@ export function createNoticeTranslator(pageLanguage: string, own: object = {}): 
   const texts = new Map(Object.entries(findNoticeWords(lang)));
   for (const [key, text] of Object.entries(own))
     if (typeof text === "string" && hasSameGaps(key, text)) texts.set(key, text);
-  // The app's other words have keys such as "title", which plain English must not match.
-  const phrases = [...texts].filter(([key]) => key.includes(" "));
-  const isEnglish = phrases.length === 0;
-  const page: Tongue = isEnglish ? ENGLISH : { language: lang, direction: dir };
+  // The app's other words have keys such as "title", and do not make the panel speak its language.
+  const hasPhrases = [...texts.keys()].some((key) => key.includes(" "));
+  const page: Tongue = hasPhrases ? { language: lang, direction: dir } : ENGLISH;
   const { language, direction } = page;
-
-  const parser = isEnglish
-    ? undefined
-    : createNoticeParser(phrases, (value) => {
-        if (typeof value === "number") return value.toLocaleString(language);
-        const text = typeof value === "string" ? value : formatDay(value, language);
-        // Right to left, the parts of an address or a date would otherwise change places.
-        return direction === "rtl" ? `\u2068${text}\u2069` : text;
-      });
 
   const render = (value: Value | undefined, around: Tongue): Piece[] => {
     if (value === undefined) return [];
@@ -85,10 +85,6 @@ export function createNoticeTranslator(pageLanguage: string, own: object = {}): 
     if (typeof value === "number") return [value.toLocaleString(around.language)];
     if ("text" in value)
       return [{ isolated: around === ENGLISH ? value.text : formatDay(value, language) }];
-    if ("english" in value) {
-      const text = parser?.translateString(value.english) ?? value.english;
-      return text === value.english ? [text] : embedPieces([text], page, around);
-    }
     const { key } = value;
     const words = texts.get(key) ?? key;
     // A key without words, such as a list's, belongs to the sentence around it.
@@ -105,12 +101,25 @@ export function createNoticeTranslator(pageLanguage: string, own: object = {}): 
     direction,
     lookUp: (key, count = 0) =>
       (texts.get(key) ?? key).replace("{n}", count.toLocaleString(language)),
-    translate({ text, phrase }) {
-      if (phrase === undefined || phrase === null) return [parser?.translateNotice(text) ?? text];
-      // A later release may have further types of values.
-      return render(v.is(PhraseSchema, phrase) ? phrase : text, page);
-    },
+    // No frame checks a phrase, and it may have come from another laptop.
+    translate: ({ text, phrase }) => render(v.is(PhraseSchema, phrase) ? phrase : text, page),
   };
+}
+
+const listGaps = (words: string): string[] => [...(words.match(GAP) ?? [])];
+
+/** Return a key's values in its translation's order. Those of one type keep their order. */
+function orderValues(
+  key: string,
+  translation: string,
+  values: readonly Value[],
+): (Value | undefined)[] {
+  const unused = listGaps(key);
+  return listGaps(translation).map((gap) => {
+    const at = unused.indexOf(gap);
+    unused[at] = "";
+    return values[at];
+  });
 }
 
 const hasSameGaps = (key: string, translation: string): boolean =>

@@ -94,7 +94,8 @@ export class Failover {
     if (frame.type === "pong" && frame.receipt !== undefined) {
       this.parts.kept.handleReceipt(frame.receipt);
     } else if (frame.type === "pong") {
-      for (const news of this.hold.answer(frame, deps.clock.now())) deps.toPage(news);
+      const news = frame.missing ? this.hold.answer(frame.missing, deps.clock.now()) : [];
+      for (const one of news) deps.toPage(one);
     } else if (this.machine.mode !== "meeting" || ["signal", "invite"].includes(frame.type)) {
       deps.handleFrame(frame);
     } else if ("epoch" in frame && frame.epoch !== this.deferred.epoch) {
@@ -215,8 +216,8 @@ export class Failover {
         node.deliverFrame(JSON.stringify({ type: "enter", epoch: this.status?.epoch }));
         break;
       case "follow": {
-        const { epoch, branch } = relayChannels.host ?? {};
-        if (epoch !== undefined && branch) node.postIfUp({ kind: "follow", epoch, branch });
+        const { host } = relayChannels;
+        if (host) node.postIfUp({ kind: "follow", epoch: host.epoch, branch: host.branch });
         break;
       }
       case "hand in":

@@ -7,8 +7,7 @@ export interface Host {
   readonly name: string;
   readonly epoch: number;
   readonly term: number;
-  /** Pages of ftweb 1.1 do not tell it. */
-  readonly branch: Branch | undefined;
+  readonly branch: Branch;
   /** It has not answered a probe. */
   readonly doubted: boolean;
 }
@@ -36,9 +35,7 @@ function rank(one: Host, other: Host): readonly number[] {
   const answers = Number(!one.doubted);
   const [path, others] = [pathOf(one), pathOf(other)];
   const ancestor = Math.max(0, ...path.filter((epoch) => others.includes(epoch)));
-  if (one.branch === undefined || other.branch === undefined || ancestor === 0) {
-    return [answers, one.epoch];
-  }
+  if (ancestor === 0) return [answers, one.epoch];
   const place = path.indexOf(ancestor);
   const { since, forks } = one.branch;
   const fork = forks[place];
@@ -49,5 +46,5 @@ function rank(one: Host, other: Host): readonly number[] {
 }
 
 function pathOf({ epoch, branch }: Host): readonly number[] {
-  return [...(branch?.forks.map(([left]) => left) ?? []), epoch];
+  return [...branch.forks.map(([left]) => left), epoch];
 }

@@ -181,10 +181,9 @@ const laterEpoch: Reason = ({ epoch, status }) =>
   epoch > 0 && status !== undefined && status.epoch > epoch && `${status.epoch}`;
 const earlierEpoch: Reason = ({ epoch, status }) =>
   status !== undefined && status.epoch > 0 && status.epoch < epoch;
-/** A host that names no branch is a page of ftweb 1.1, which would replay nothing. */
 const outranked: Reason = ({ epoch, status, host, via }) =>
   epoch > 0 &&
-  host?.branch !== undefined &&
+  host !== undefined &&
   host.name === via &&
   status?.quorum === true &&
   status.epoch !== epoch;

@@ -5,7 +5,7 @@
  * - The page asks its relay which of them are missing, in a `ping`, until none is.
  * - They may be on the other side of a partition, and the class must go on. So after MISSING_MS the
  *   page is told that they are out of reach, and gets the state. It is told again when they arrive.
- *   That is no error, since apps of ftweb 1.1 may send a request again that has one.
+ *   That is no error, since an app may send a request again that has one.
  */
 
 import type { Answered } from "../client/session";
@@ -60,16 +60,13 @@ export class StateHold {
     return { type: "ping", n: 0, requests: { epoch: this.epoch, session, serials } };
   }
 
-  /** Take the relay's answer. Returns what to tell the page. A relay of ftweb 1.1 has none. */
-  answer({ missing }: Pong, now: number): NetToPage[] {
+  /** Take the relay's answer. Returns what to tell the page. */
+  answer(missing: NonNullable<Pong["missing"]>, now: number): NetToPage[] {
     const { held } = this;
     const last = held?.changes[held.changes.length - 1] ?? held?.state;
-    if (missing && (missing.epoch !== this.epoch || missing.index > (last?.index ?? Infinity))) {
-      return [];
-    }
+    if (missing.epoch !== this.epoch || missing.index > (last?.index ?? Infinity)) return [];
     const asked = this.unconfirmed.filter((one) => this.answered.get(one.reply.serial) === one);
-    const lacks = (one: Answered): boolean =>
-      missing?.serials.includes(one.reply.serial) ?? isTold(one);
+    const lacks = (one: Answered): boolean => missing.serials.includes(one.reply.serial);
     const news = asked.filter((one) => !lacks(one) && isTold(one)).map((one) => tell(one, true));
     this.unconfirmed = asked.filter(lacks);
     if (held === undefined) return news;

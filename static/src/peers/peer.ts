@@ -57,7 +57,7 @@ const Beat = v.object({
   /** (epoch, term) in which it hosts. */
   hosts: v.nullable(v.tuple([count, count])),
   branch: v.optional(Branch),
-  /** It is not on its bridge's machine. Pages of ftweb 1.2 do not say so. */
+  /** It is not on its bridge's machine. */
   remote: v.optional(v.boolean()),
 });
 

@@ -54,7 +54,7 @@ export class RelayChannels {
     const tabs: HostingTab[] = [];
     for (const peer of [undefined, ...this.peers.open]) {
       const { hosts, branch } = peer ?? this.own;
-      if (hosts === null) continue;
+      if (hosts === null || branch === undefined) continue;
       tabs.push({
         name: peer ? `${TAB}${peer.source.client_id}` : OWN_TAB,
         open: () => (peer ? this.openToPeer(peer.source) : this.openOwn()),

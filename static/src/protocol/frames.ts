@@ -1,5 +1,5 @@
 /**
- * The frames of protocol version 2 that a client sends and receives (docs/internals/protocol.md).
+ * The frames that a client sends and receives (docs/internals/protocol.md).
  *
  * Nothing from the socket is trusted until `decode` has checked it. Missing fields get their
  * defaults, and unknown fields are ignored. Frames for the node in this tab are passed on unread:
@@ -11,7 +11,7 @@ import * as v from "valibot";
 import { FrameError } from "./errors";
 import type { Json } from "./json";
 
-export const PROTOCOL_VERSION = 2;
+export const PROTOCOL_VERSION = 3;
 
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const positive = v.pipe(v.number(), v.minValue(0));
@@ -37,8 +37,8 @@ const Limits = v.object({
 const Challenge = v.object({
   type: v.literal("challenge"),
   nonce: v.string(),
-  join: v.optional(v.string()),
-  presenter: v.optional(v.string()),
+  join: v.string(),
+  presenter: v.string(),
 });
 
 const Door = v.object({
@@ -75,7 +75,6 @@ const Welcome = v.object({
   ticket: v.optional(v.string()),
   voucher: v.optional(v.string()),
   names: v.optional(v.array(v.string())),
-  topics: v.optional(v.unknown()),
   time_zone: v.optional(v.string()),
   door: v.optional(Door),
   notices: v.optional(v.array(Notice)),

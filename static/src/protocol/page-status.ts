@@ -21,7 +21,7 @@ export interface Helper {
 export interface Choice {
   readonly id: string;
   readonly text: string;
-  /** The text with typed values (docs/internals/protocol.md), unless the laptop has an earlier release. */
+  /** The text with typed values (docs/internals/protocol.md). */
   readonly phrase?: unknown;
   readonly command: string;
 }

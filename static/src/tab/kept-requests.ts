@@ -6,7 +6,7 @@
  *   deletes each piece when its receipt comes. The bridge runs those that it lacks.
  * - This page's own wait for a moment, since its node usually brings them in the log.
  * - After KEPT_MS the next page deletes them unsent. No such page may ever come, so they are stored
- *   encrypted for the bridge (request-sealer.ts). Those that ftweb 1.2 has stored are plain.
+ *   encrypted for the bridge (request-sealer.ts).
  */
 
 import * as v from "valibot";
@@ -17,7 +17,7 @@ import { FinalPosition } from "../protocol/frames";
 import { JOURNAL_CHARS, KEPT_MS, MEETING_MS, RECALL_CHARS, REPEAT_MS } from "../timing";
 import type { Browser, RequestSealer, StandbyDependencies } from "./dependencies";
 
-/** A later release may have to read this. */
+/** Stored data: it outlasts an upgrade of ftweb, and any later release must read it. */
 const Batch = v.object({
   /** Sorts in the order of the log. */
   id: v.string(),
@@ -111,13 +111,12 @@ export class KeptRequests {
     if (first !== undefined) this.alarm.within(this.isOwn(first) ? MEETING_MS : 0);
   }
 
-  /** A bridge that gives no voucher is of ftweb 1.1, and would give no receipt. */
   private nextPiece(): Batch[] {
-    const { guid, voucher } = this.deps.status.facts.welcome ?? {};
+    const guid = this.deps.status.facts.welcome?.guid;
     const piece: Batch[] = [];
     let chars = 0;
     for (const batch of this.batches) {
-      if (batch.guid !== guid || voucher === undefined) continue;
+      if (batch.guid !== guid) continue;
       chars += batch.chars;
       const before = piece[piece.length - 1];
       if (before !== undefined && (chars > PIECE_CHARS || !follows(batch, before))) break;

@@ -55,7 +55,7 @@ const BARRED = {
 
 /** Whether a consensus frame is one of ftweb/rejoin/tab_epochs.py, which no relay passes on. */
 function isAboutTabEpoch(text: string): boolean {
-  return /^[^{]*\{[^{]*"kind":"(?:stranded|begun)"/.test(text);
+  return /^[^{]*\{[^{]*"kind":"stranded"/.test(text);
 }
 
 /** The class that the runtime loads. */
@@ -230,7 +230,7 @@ export class Standby {
   handleWelcome(welcome: Welcome, via: string): void {
     const bridge = !isTab(via);
     this.followWelcome();
-    this.live.connect(welcome.topics !== undefined);
+    this.live.connect();
     this.relayChannels.identity = welcome;
     this.peers.update({ remote: !welcome.local, presenter: welcome.presenter });
     this.supervisor.connect(welcome, via);

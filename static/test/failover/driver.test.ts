@@ -81,7 +81,14 @@ class Page {
 
   hearsOfHost(name: string): void {
     const term = (this.relayChannels.host?.term ?? 0) + 1;
-    const host = { name, own: name === OWN_TAB, epoch: 1, term, branch: undefined, doubted: false };
+    const host = {
+      name,
+      own: name === OWN_TAB,
+      epoch: 1,
+      term,
+      branch: { since: 0, forks: [] },
+      doubted: false,
+    };
     this.relayChannels.host = { ...host, open: () => this.open(name) };
     this.failover.review();
   }

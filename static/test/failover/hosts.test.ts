@@ -21,7 +21,6 @@ const WINNER_AND_LOSER: Record<string, readonly [Host, Host]> = {
   "more of the last common log":           [host(6, 4, [4, 1, 1], [5, 1, 20]), host(7, 4, [4, 1, 1], [5, 1, 10])],
   "the later epoch after the same fork":   [host(7, 5, [5, 1, 10]), host(8, 5, [5, 1, 10], [6, 1, 30])],
   "the later of two unrelated epochs":     [host(7, 3, [3, 1, 1]), host(6, 0, [5, 1, 10])],
-  "the later epoch, as pages of 1.1 do":   [host(7, 5, [5, 1, 10]), { ...host(5), branch: undefined }],
   "a host that answers over a silent one": [host(7, 5, [5, 1, 10]), { ...host(5), doubted: true }],
 };
 

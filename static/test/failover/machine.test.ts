@@ -236,11 +236,6 @@ test("a node tries to follow a tab's later epoch at once, but no earlier one", (
   assert.deepEqual(follows, [true, false, false]);
 });
 
-test("a node does not yield to a page of ftweb 1.1, which would replay nothing", () => {
-  const page = new Page({ ...OUTRANKED, host: { ...OUTRANKED.host, branch: undefined } });
-  assert.ok(!page.pass(60_000).includes("hand in"));
-});
-
 // --- a bridge returns ----------------------------------------------------------------------------
 
 test("a host keeps its guests until the bridge serves their epoch", () => {
@@ -260,7 +255,7 @@ test("a group that is overruled follows at once, and does not meet again", () =>
   assert.equal(page.mode, "bridged");
 });
 
-test("a bridge that gives no verdict, as in ftweb 1.1, is followed in the end", () => {
+test("a bridge that gives no verdict is followed in the end", () => {
   const page = meeting(3);
   assert.deepEqual(page.pass(MEETING_MS - 1), []);
   assert.ok(page.pass(PROBE_MS).includes("hand in"));

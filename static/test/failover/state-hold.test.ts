@@ -12,15 +12,14 @@ import { IDLE_TICK_MS, MISSING_MS, PROBE_MS } from "../../src/timing";
 const STATE: State = { type: "state", epoch: 7, index: 10, value: {} };
 const CHANGE: Change = { type: "change", epoch: 7, after: 10, index: 11, patch: [] };
 const REFUSED = { code: "full", message: "" };
-const OLD_PONG: Pong = { type: "pong", n: 0 };
 
 function answer(serial: number, error: Failure | null = null): [number, Answered] {
   const reply = { type: "reply", serial, payload: "yes", error, provisional: false } as const;
   return [serial, { session: 3, request: serial, reply }];
 }
 
-function lacks(serials: number[], more: object = {}): Pong {
-  return { ...OLD_PONG, missing: { epoch: 7, index: 10, serials, ...more } };
+function lacks(serials: number[], more: object = {}): NonNullable<Pong["missing"]> {
+  return { epoch: 7, index: 10, serials, ...more };
 }
 
 function inShort(news: readonly NetToPage[]): string[] {
@@ -139,9 +138,4 @@ test("the wait begins with the relay's first answer, and its next state does not
   assert.deepEqual(hold.answer(lacks([2]), MISSING_MS), []);
   hold.take(STATE, MISSING_MS + 1);
   assert.equal(hold.answer(lacks([2]), 2 * MISSING_MS).at(-1)?.kind, "stream");
-});
-
-test("a relay of ftweb 1.1 releases the state, but confirms no request", () => {
-  assert.deepEqual(inShort(holding().answer(OLD_PONG, 0)), ["stream"]);
-  assert.deepEqual(told().answer(OLD_PONG, MISSING_MS), []);
 });

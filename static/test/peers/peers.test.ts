@@ -23,6 +23,7 @@ import {
   STANDBY_BEAT_MS,
 } from "../../src/timing";
 import { raft, Room, type Tab } from "../support/tabs";
+import { hosting } from "../support/hosting";
 
 /** Three members, all with channels to one another. */
 function members(): { room: Room; a: Tab; b: Tab; c: Tab } {
@@ -161,13 +162,13 @@ test("with trusted hosting, only admitted devices may claim a node", () => {
   const [a, x] = [room.add("a"), room.add("x")];
   const helper = { device_id: "d-x", number: 1, trusted: false };
   a.update({ helpers: [helper] });
-  x.update({ hosts: [1, 9] });
+  x.update({ ...hosting(1, 9) });
   room.pass(2_000);
   assert.ok(x.peers.sendRaft(raft("node-x", "node-a")));
   room.pass(10);
   assert.deepEqual([a.open, a.relayChannels.host, a.got], [["x"], undefined, []]);
   a.update({ helpers: [{ ...helper, trusted: true }] });
-  x.update({ hosts: [1, 10] });
+  x.update({ ...hosting(1, 10) });
   room.pass(10);
   x.peers.sendRaft(raft("node-x", "node-a"));
   room.pass(10);
@@ -255,7 +256,7 @@ test("a probe quickly reports only the silent tabs", () => {
 
 test("a probe does not take a busy phone for lost, even if it hosts", () => {
   const { room, a, b, c } = members();
-  b.update({ remote: true, hosts: [1, 4] });
+  b.update({ remote: true, ...hosting(1, 4) });
   c.update({ remote: true });
   room.pass(2 * BEAT_MS);
   b.stalled = c.stalled = [];
@@ -266,7 +267,7 @@ test("a probe does not take a busy phone for lost, even if it hosts", () => {
 
 test("a host that ends a moment after its bridge is noticed as fast", () => {
   const { room, a, b, c } = members();
-  b.update({ hosts: [1, 4] });
+  b.update({ ...hosting(1, 4) });
   a.peers.probe();
   room.pass(PROBE_MS / 2);
   b.dead = c.dead = true; // both have answered by now
@@ -278,7 +279,7 @@ test("a host that ends a moment after its bridge is noticed as fast", () => {
 
 test("fast probing of the host stops after a while", () => {
   const { room, a, b } = members();
-  b.update({ hosts: [1, 4] });
+  b.update({ ...hosting(1, 4) });
   a.peers.probe();
   room.pass(PROBE_HOST_MS + PROBE_MS);
   b.dead = true;
@@ -310,7 +311,7 @@ test("channels are silent while there is a bridge, and detect losses quickly wit
   x.peers.probe();
   room.pass(60_000);
   assert.equal(x.messages, 0, "a page that is no member leaves them to their election");
-  a.update({ hosts: [1, 4] });
+  a.update({ ...hosting(1, 4) });
   room.pass(10);
   a.dead = true;
   room.pass(BEATS_MISSED * STANDBY_BEAT_MS + 200);
@@ -321,7 +322,7 @@ test("a page that is no member keeps a dead channel to a phone, but not one to t
   for (const remote of [true, false]) {
     const room = new Room(["node-a"]);
     const [a, x] = [room.add("a"), room.add("x")];
-    a.update({ hosts: [1, 4], remote });
+    a.update({ ...hosting(1, 4), remote });
     room.pass(CONNECT_MS);
     x.update({ connected: false });
     a.dead = true;
@@ -404,8 +405,8 @@ test("a tab that has stalled does not blame the others", () => {
 
 test("a new host is announced at once, and the latest term wins", () => {
   const { room, a, b, c } = members();
-  b.update({ hosts: [1, 4] });
-  c.update({ hosts: [1, 5] });
+  b.update({ ...hosting(1, 4) });
+  c.update({ ...hosting(1, 5) });
   room.pass(2);
   assert.equal(a.relayChannels.host?.name, "tab c");
   c.update({ hosts: null });
@@ -415,8 +416,8 @@ test("a new host is announced at once, and the latest term wins", () => {
 
 test("a socket to a tab opens only after a round trip", () => {
   const { room, a, b } = members();
-  b.relayChannels.own = { hosts: [1, 4] };
-  b.update({ hosts: [1, 4] });
+  b.relayChannels.own = { ...hosting(1, 4) };
+  b.update({ ...hosting(1, 4) });
   room.pass(10);
   const join = (): { opened: number } => {
     const seen = { opened: 0 };
@@ -478,7 +479,7 @@ function dormant(): { room: Room; a: Tab; x: Tab; recover: () => void } {
   const room = new Room(["node-a"]);
   const [a, x] = [room.add("a"), room.add("x")];
   room.pass(2_000);
-  a.update({ connected: false, hosts: [1, 4], remote: true });
+  a.update({ connected: false, ...hosting(1, 4), remote: true });
   x.update({ connected: false });
   room.pass(10);
   const waiting: (() => void)[] = (x.stalled = []);
@@ -503,7 +504,7 @@ test("a dormant channel is reported once, carries nothing, and needs no timer", 
 
 test("a dormant channel opens again without a call, and brings the news", () => {
   const { room, a, x, recover } = dormant();
-  a.update({ connected: false, hosts: [1, 5] });
+  a.update({ connected: false, ...hosting(1, 5) });
   recover();
   assert.deepEqual([a.open, x.open, x.calls, x.relayChannels.host?.term], [["x"], ["a"], 1, 5]);
   assert.deepEqual(x.heard, [["x", "1006"]], "a guest must join again");
@@ -550,7 +551,7 @@ test("a page that is no member wakes two members, of which neither hosts", () =>
   const room = new Room(names.map((name) => `node-${name}`));
   const [host, ...others] = names.map((name) => room.add(name));
   const x = room.add("x");
-  host?.update({ hosts: [1, 4] });
+  host?.update({ ...hosting(1, 4) });
   room.pass(CONNECT_MS);
   x.peers.tellMembers("w");
   room.pass(10);

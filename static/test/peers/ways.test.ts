@@ -15,6 +15,7 @@ import {
   TICK_MS,
 } from "../../src/timing";
 import { raft, Room, type Tab } from "../support/tabs";
+import { hosting } from "../support/hosting";
 
 /** Long enough for all channels and ways back. */
 const READY_MS = 5_000;
@@ -180,7 +181,7 @@ test("a way is not spent on a listener that is out of reach", () => {
     assert.deepEqual([x.count("knock"), x.status.facts.searching], [0, true]);
   }
   a.dead = false;
-  a.update({ connected: false, hosts: [2, 1] });
+  a.update({ connected: false, ...hosting(2, 1) });
   room.pass(ROUND_CAP_MS + TICK_MS);
   assert.deepEqual([x.relayChannels.host?.epoch, x.status.facts.searching], [2, false]);
 });
@@ -212,7 +213,7 @@ test("two members that wake together keep the same channel", () => {
 test("the remote is tried first, and no other listener once it hosts", () => {
   const [room, x, , , remote] = lesson("a", "b", "remote");
   sleep(room, x);
-  remote.update({ connected: false, hosts: [2, 1] });
+  remote.update({ connected: false, ...hosting(2, 1) });
   x.wake();
   room.pass(3 * RARE_ROUND_MS);
   assert.deepEqual([x.count("probe"), x.relayChannels.host?.name], [1, `${TAB}remote`]);
@@ -221,7 +222,7 @@ test("the remote is tried first, and no other listener once it hosts", () => {
 test("a phone that is very busy sends one probe, and uses one way", () => {
   const [room, x, , , remote] = lesson("a", "b", "remote");
   sleep(room, x);
-  remote.update({ connected: false, hosts: [2, 1] });
+  remote.update({ connected: false, ...hosting(2, 1) });
   const waiting: (() => void)[] = (remote.stalled = []);
   x.probeMs = 4_000;
   x.wake();
@@ -235,7 +236,7 @@ test("a phone that is very busy sends one probe, and uses one way", () => {
 test("no way is tried while a bridge answers, or a host whose channel has lasted", () => {
   for (const bridge of [true, false]) {
     const [room, x, a] = lesson("a", "b");
-    if (!bridge) a.update({ hosts: [1, 2] });
+    if (!bridge) a.update({ ...hosting(1, 2) });
     room.pass(10);
     x.socket.connected = bridge;
     x.wake();
@@ -250,8 +251,8 @@ test("a remote that alone may host finds the phones after its own sleep, and onl
   const phones = Array.from({ length: LISTENERS_KEPT + 2 }, (_, n) => room.add(`x${n}`));
   for (const tab of room.tabs) tab.update({ viaBridge: true, remote: true, helpers: [] });
   room.pass(READY_MS);
-  remote.update({ hosts: [1, 2] });
-  remote.relayChannels.own = { hosts: [1, 2] };
+  remote.update({ ...hosting(1, 2) });
+  remote.relayChannels.own = { ...hosting(1, 2) };
   for (const tab of phones) tab.dead = true;
   sleep(room);
   remote.socket.running = true;
@@ -267,7 +268,7 @@ test("a remote that alone may host finds the phones after its own sleep, and onl
 
 test("a page that has not noticed its sleep searches once a request meets with silence", () => {
   const [room, x, a, laptop] = lesson("a", "laptop");
-  laptop.update({ remote: false, hosts: [1, 2] });
+  laptop.update({ remote: false, ...hosting(1, 2) });
   room.pass(10);
   laptop.dead = true;
   x.loseSockets();
@@ -310,7 +311,7 @@ function withNewHost(): { room: Room; x: Tab; a: Tab; late: Tab } {
   x.dead = true;
   room.successors.splice(0, 1, "node-late");
   const late = room.add("late");
-  late.update({ hosts: [1, 2] });
+  late.update({ ...hosting(1, 2) });
   a.update({ successors: ["node-late"] });
   room.pass(READY_MS);
   sleep(room, x);

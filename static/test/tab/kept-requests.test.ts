@@ -76,10 +76,9 @@ test("they are stored encrypted, and each piece has one key or, as from 1.2, non
   assert.equal(phone.browser.values.size, 0);
 });
 
-test("another server, or a bridge that gives no receipts, gets none", () => {
+test("another server gets none", () => {
   const phone = new Phone(1);
   phone.meetBridge({ guid: "theirs", voucher: "v" });
-  phone.meetBridge({ guid: "ours" });
   assert.deepEqual([phone.sent, phone.browser.values.size], [[], 1]);
 });
 

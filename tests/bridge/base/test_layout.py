@@ -85,13 +85,11 @@ def test_a_backup_has_what_the_table_says(command, data, tmp_path):
     assert members <= set(list_files(tmp_path / "new"))
 
 
-def test_a_backup_has_the_oldest_format_that_can_hold_it(command, data, file):
-    with open_backup(file) as backup:
-        assert backup.about.format == 1
+def test_a_backup_has_the_ignored_epochs(command, data, file):
     (data / "files" / "ignored-epochs").write_text("7\n")
     command("backup", file, "--data", data / "files", "--force")
     with open_backup(file) as backup:
-        assert (backup.about.format, backup.read("ignored-epochs")) == (2, b"7\n")
+        assert backup.read("ignored-epochs") == b"7\n"
 
 
 def test_a_restore_does_what_the_table_says(file, tmp_path):

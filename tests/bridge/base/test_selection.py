@@ -157,7 +157,7 @@ def test_data_stays_whatever_it_is_called(tmp_path: Path, what: str, name: str) 
 
 def test_every_releases_data_and_backups_stay(tmp_path: Path) -> None:
     before = make_bundle(write_app(tmp_path, {}))
-    for recording in VERSIONS.glob("*/*.zip"):
+    for recording in VERSIONS.glob("[0-9]*/*.zip"):
         with zipfile.ZipFile(recording) as archive:
             names = [name for name in archive.namelist() if not name.endswith("/")]
             tops = tuple(n.removesuffix("identity.json") for n in names if "identity.json" in n)

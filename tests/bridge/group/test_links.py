@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from ftweb import __version__
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.group.links import DialedLink, greet
 from ftweb.bridge.group.nats_links import visit
@@ -74,11 +75,20 @@ async def test_refused_bridges_are_told_why(bridge: Bridge) -> None:
     assert (code, "--data" in message) == ("same_bridge", True)
     code, message = await refusal(dial(bridge, guid="e" * 32))
     assert (code, "another server" in message) == ("other_server", True)
-    code, message = await refusal(dial(bridge, version=99))
-    assert (code, "same release" in message) == ("version_mismatch", True)
     await bridge.end()
     code, message = await refusal(dial(bridge))
     assert (code, "No bridge answers" in message) == ("connect_failed", True)
+
+
+async def test_another_version_is_told_what_to_install_and_so_is_the_terminal(bridge, caplog):
+    caplog.set_level("INFO")
+    for fields in ({"version": frames.PROTOCOL_VERSION - 1}, {"version": 99, "guid": ["a list"]}):
+        code, message = await refusal(dial(bridge, **fields))
+        assert code == "version_mismatch"
+        assert f"Install ftweb {__version__} here" in message
+        assert message.endswith(f"This machine has ftweb {__version__}.")
+    assert caplog.text.count(f"Install ftweb {__version__} there") == 1
+    assert "here, or" not in caplog.text.replace("there, or", "")
 
 
 async def test_frames_up_to_the_limit_pass_and_larger_ones_end_the_link(bridge: Bridge) -> None:

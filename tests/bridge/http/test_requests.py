@@ -107,17 +107,3 @@ async def test_websockets_both_ways(served: tuple[Bridge, Tab]) -> None:
             await socket.recv()
     assert closed.value.rcvd is not None
     assert (closed.value.rcvd.code, closed.value.rcvd.reason) == (4001, "as you wish")
-
-
-async def test_visitors_are_redirected_to_the_hosts_bridge_of_an_earlier_release(
-    without_tunnels: None, hosted: tuple[Bridge, Tab], pair: tuple[Bridge, Bridge]
-) -> None:
-    first, second = pair
-    tab = await first.tab(ftweb.flyweb.publish("web", make_app()))
-    await hosted[1].kill()
-    await tab.hosts()
-    async with client(second) as http:
-        answer = await http.post("/digest?x=1", content=b"abc", follow_redirects=True)
-        (sent,) = answer.history
-    assert (sent.status_code, answer.url.port, answer.url.query) == (307, first.port, b"x=1")
-    assert answer.text == hashlib.sha256(b"abc").hexdigest()

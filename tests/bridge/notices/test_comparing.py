@@ -15,7 +15,6 @@ from ftweb.bridge.data.label import save_label
 from ftweb.bridge.notices.moved import AUDIENCE_FILE, Audience
 from ftweb.cli.datadir import label_of
 from ftweb.limits import BATCH_BYTES
-from ftweb.relay.bridge_relay import BridgeRelay
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 from tests.bridge.laptops import QUESTION, VOTING, WEEK, files_of, hosting, teacher_at
 from tests.bridge.notices.test_notices import DAY, laptops, run, teach_apart, told  # noqa: F401
@@ -58,19 +57,7 @@ async def test_a_laptop_without_the_app_names_both_sides_and_what_the_other_set_
     assert "Cells" not in notice.text
 
 
-@pytest.mark.parametrize("has_phrases", [True, False])
-async def test_a_title_that_looks_like_a_date_reaches_the_other_laptops_page(
-    laptops, monkeypatch, has_phrases
-):
-    describe = BridgeRelay.describe
-
-    def describe_as_before(relay):
-        state = describe(relay)
-        comparison = msgspec.structs.replace(state.comparison, phrases={}, advice_phrase=None)
-        return msgspec.structs.replace(state, comparison=comparison)
-
-    if not has_phrases:
-        monkeypatch.setattr(BridgeRelay, "describe", describe_as_before)
+async def test_a_title_that_looks_like_a_date_reaches_the_other_laptops_page(laptops):
     await teach_apart(laptops)
     await laptops.stop()
     await prepare(laptops.first, "3 Marktwirtschaft, 4 March")
@@ -84,26 +71,15 @@ async def test_a_title_that_looks_like_a_date_reaches_the_other_laptops_page(
     for language, texts in translate([conflict.choices[1], notice]).items():
         for text in texts:
             assert "the lesson" not in text, language
-            if has_phrases:
-                assert "⟦3 Marktwirtschaft, 4 March⟧" in text, language
-            assert f":{laptops.first.port})⟧" in text, "ftweb's own words are phrases in any case"
+            assert "⟦3 Marktwirtschaft, 4 March⟧" in text, language
+            assert f":{laptops.first.port})⟧" in text, language
 
 
 @pytest.mark.release(part="variants")
-@pytest.mark.parametrize("cause", ["the app fails", "an earlier release"])
-async def test_without_words_changes_are_counted(laptops, tmp_path, monkeypatch, cause):
-    if cause == "the app fails":
-        app_dir = shutil.copytree(VOTING, tmp_path / "voting")
-        (app_dir / "describing.py").write_text("def list_items(state): return 7\n", "utf-8")
-        laptops.first = Bridge(dataclasses.replace(laptops.first.config, app_dir=app_dir))
-    else:
-        describe = BridgeRelay.describe
-
-        def describe_as_before(relay):
-            state = describe(relay)
-            return state if relay.info.has_app else msgspec.structs.replace(state, comparison=None)
-
-        monkeypatch.setattr(BridgeRelay, "describe", describe_as_before)
+async def test_without_words_changes_are_counted(laptops, tmp_path):
+    app_dir = shutil.copytree(VOTING, tmp_path / "voting")
+    (app_dir / "describing.py").write_text("def list_items(state): return 7\n", "utf-8")
+    laptops.first = Bridge(dataclasses.replace(laptops.first.config, app_dir=app_dir))
     await teach_apart(laptops)
     async with teacher_at(laptops.first) as teacher:
         (conflict,) = await told(teacher, "conflict")

@@ -37,12 +37,8 @@ def carry(phrases):
 
 
 def find_untranslated(wordings):
-    """Return what still has English in Arabic. Names are in ``NAMES``, or in capitals.
-
-    Each is also tried without its phrase, as an earlier release sends it.
-    """
-    both = [*wordings, *({"text": one.text} for one in wordings)]
-    texts = translate(both, ["ar"])["ar"]
+    """Return what still has English in Arabic. Names are in ``NAMES``, or in capitals."""
+    texts = translate(wordings, ["ar"])["ar"]
     return [text for text in texts if re.search("[a-z]", re.sub(NAMES, "", text))]
 
 
@@ -92,7 +88,6 @@ def list_merge_phrases(laptop=LAPTOP, files=("A.DB", "B.DB", "C.ZIP")):
     listed = contents.join_items([Phrase("{} ({})", "A", Phrase("another version"))] * 9)
     work = OwnWork(changes=3, after=MARCH, last=MARCH)
     return [
-        wording.describe_old_release(laptop),
         wording.describe_other_app(laptop, laptop),
         *(wording.describe_choice(laptop, work, None, is_own=is_own) for is_own in (True, False)),
         *(
@@ -117,7 +112,7 @@ def test_every_notice_of_a_bridge_is_translated(tmp_path):
     moved = [watch.update(Audience("http://192.0.2.9:80", 2, at)) for at in (2, 9)][1]
     phrases = [moved, wording.describe_conflict(None), *list_merge_phrases()]
     wordings = [*carry([*phrases, Phrase("A new sentence.")]), *list_audit_wordings()]
-    assert find_untranslated(wordings) == ["A new sentence."] * 2
+    assert find_untranslated(wordings) == ["A new sentence."]
 
 
 def test_an_english_page_says_what_the_terminal_says():
@@ -162,23 +157,27 @@ def list_voting_phrases(room, describing, *, title="CELLS", name="9A", student="
     return [clean_phrase(one) for one in phrases]
 
 
-def test_the_voting_apps_words_are_translated_as_phrases_and_as_plain_strings(voting, monkeypatch):
+def test_the_voting_apps_words_are_translated(voting, monkeypatch):
     phrases = list_voting_phrases(voting, load_describing(monkeypatch))
-    plain = [make_phrase(str(one)) for one in phrases]  # as the app of ftweb 1.3 gives them
-    texts = translate(carry([*phrases, *plain]), ["de"])["de"]
-    texts = [re.sub("[⟦⟧]", "", text).replace("eine Person", "a student") for text in texts]
-    assert texts[: len(phrases)] == texts[len(phrases) :]
-    known = [one for one in (*phrases, *plain) if "a student" not in str(one)]
-    assert find_untranslated(carry([*known, Phrase.join(" ", known)])) == []
+    assert find_untranslated(carry([*phrases, Phrase.join(" ", phrases)])) == []
 
 
-def test_a_plain_string_of_an_app_leaves_the_names_around_it_alone():
+def test_a_plain_string_of_an_app_is_shown_as_it_is():
     record, words = SetAsideRecord(kind="data", made=MARCH), make_phrase("the lesson Cells")
     phrase = wording.describe_set_aside(record, "PC, 4 March", contents=words)
-    saved = make_notice(Difference(id="d", first="X", count=1, words="What differs: the points."))
-    aside, difference = translate([*carry([phrase]), saved], ["de"])["de"]
-    assert "von ⟦PC, 4 March⟧ wurden beiseitegelegt. Sie enthalten: die Stunde Cells." in aside
-    assert "Das weicht ab: die Punkte." in difference
+    (text,) = translate(carry([phrase]), ["de"])["de"]
+    assert "von ⟦PC, 4 March⟧ wurden beiseitegelegt. Sie enthalten: ⟦the lesson Cells⟧." in text
+
+
+@pytest.mark.parametrize(
+    "phrase",
+    [None, {"key": "{}", "values": [{"english": "What differs: the points."}]}],
+    ids=["saved by 1.3", "a plain string saved by 1.4"],
+)
+def test_a_saved_difference_without_a_phrase_keeps_its_english(phrase):
+    saved = Difference(id="d", first="X", count=1, words="What differs: the points.", phrase=phrase)
+    (text,) = translate([make_notice(saved)], ["de"])["de"]
+    assert "dieses Laptops abweicht. ⟦What differs: the points.⟧ Um das zu verhindern" in text
 
 
 def make_awkward_name(chance, keys, most):
@@ -210,7 +209,7 @@ def test_each_name_arrives_as_it_was_typed(monkeypatch, seed):
                 question=names["QUESTION"],
                 options=[names["ONE"], names["TWO"]],
             )
-        phrases += list_merge_phrases(names["LAPTOP"], [names["FILE"]] * 3)[:22]
+        phrases += list_merge_phrases(names["LAPTOP"], [names["FILE"]] * 3)[:21]
         return translate(carry(phrases), [*LANGUAGES, "en"])
 
     marked = translate_with({mark: mark for mark in names})

@@ -141,8 +141,6 @@ def test_a_log_from_before_signed_requests_is_still_read(
     machine = machine_of(load(storage))
     assert machine.state == {"count": 1}
     assert machine.reply_for(CLIENT, session, 1) is not None
-    text = machine.snapshot().replace('"version":3', '"version":2')
-    Machine().restore(text)
 
 
 def test_a_changed_app_keeps_the_state(storage: SqliteStorage, tmp_path: Path) -> None:

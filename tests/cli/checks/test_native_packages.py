@@ -207,7 +207,7 @@ def test_without_the_index_pure_packages_come_from_the_bundle(
 ):
     registry.wheel("web")
     (project / "requirements.txt").write_text("web\n")
-    (check if has_pins else packages.prepare)(project)  # 1.3 has left it without pins
+    (check if has_pins else packages.prepare)(project)  # an app for tabs has no pins
     next(registry.folder.iterdir()).unlink()
     folder = join(check(project), tmp_path / "data")
     assert (folder.venv, (folder.packages / "web.py").is_file()) == (None, True)

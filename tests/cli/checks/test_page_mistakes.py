@@ -9,7 +9,7 @@ from ftweb.cli.checks.check import check_app
 from ftweb.cli.checks.message_mistakes import find_message_mistakes
 from ftweb.cli.checks.page_mistakes import find_script_mistakes
 from ftweb.cli.checks.report import NOTES, _find_idle_code, notes
-from tests.versions.releases import PROGRAMS, ROOT, unpack
+from tests.versions.releases import PROGRAMS, ROOT, unpack_programs
 
 APP = """\
 from typing import Annotated, Literal
@@ -221,6 +221,6 @@ def test_an_example_gets_no_note(app):
 
 
 @pytest.mark.sample(4)
-@pytest.mark.parametrize("release,app", sorted(PROGRAMS, reverse=True))
-def test_a_recorded_app_gets_no_note(tmp_path, release, app):
-    assert_no_notes(unpack(release, tmp_path, f"examples/{app}/") / "examples" / app)
+@pytest.mark.parametrize("app", sorted(PROGRAMS, reverse=True))
+def test_an_app_of_the_baseline_gets_no_note(tmp_path, app):
+    assert_no_notes(unpack_programs(tmp_path, f"examples/{app}/") / "examples" / app)

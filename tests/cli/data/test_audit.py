@@ -74,6 +74,15 @@ async def test_a_single_false_entry_in_two_lessons_is_reported(
     assert "(type 'add'): its change is not" in wrong
 
 
+async def test_a_change_that_was_too_large_for_1_0_is_not_checked(config: BridgeConfig) -> None:
+    more = '+= amount; state["seen"] += ["x" * 200_000] * (amount == 7)'
+    await lesson(config, hosted=APP.replace("+= amount", more))
+    report = await report_of(config)
+    assert (report.wrong, report.confirmed) == ([], 24)
+    (reason,) = report.not_covered
+    assert "too large for the ftweb that logged it" in reason
+
+
 async def test_nothing_is_archived_by_default_and_the_report_names_the_gap(
     config: BridgeConfig, app_dir: Path, ftweb: Any
 ) -> None:

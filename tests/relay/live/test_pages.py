@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 
-import msgspec
 import pytest
 
 from ftweb.errors import FrameError
@@ -179,21 +178,6 @@ def test_the_values_of_a_lost_bridge_are_withdrawn():
     room.ada.vanish()
     room.ada.bridge.crash()
     room.until(lambda: not pens(room.bob))
-
-
-def test_a_bridge_of_an_earlier_release_is_sent_nothing():
-    room, arrived = Class(bridges=2), []
-    old = room.bob.bridge.relay
-    describe, take = old.describe, old.on_routed
-    old.describe = lambda: msgspec.structs.replace(describe(), live=False)
-    old.links.tell()
-    room.pause(500)
-    old.on_routed = lambda to, frame, text: (arrived.append(text), take(to, frame, text))
-    room.ada.live.set("pen", 1)
-    room.pause(3_000)
-    assert arrived
-    assert "link_live" not in "".join(arrived)
-    assert pens(room.eve) == {"ada": 1}
 
 
 def test_a_crowd_shares_the_bridges_bytes_and_all_get_the_last_values():

@@ -14,8 +14,8 @@ The first rule that applies to a file decides:
    no claim.
 6. Everything else is sent.
 
-The rules see only names and contents, so a second laptop can apply them to the bundle of an earlier
-release. Applied to their own result, they change nothing.
+The rules see only names and contents, so a second laptop can apply them to the bundle that it gets.
+Applied to their own result, they change nothing.
 """
 
 from __future__ import annotations
@@ -44,6 +44,7 @@ from ftweb.bridge.base.selection.content import (
     DataKind,
     recognise,
 )
+from ftweb.bridge.base.selection.export_migration import is_unmarked_export
 from ftweb.bridge.base.selection.pages import PAGES
 from ftweb.bridge.base.selection.references import Reference, References
 
@@ -60,7 +61,7 @@ _ALWAYS_LISTED: Final = (APP_FILE, WEB_APP_FILE, NATIVE_LOCK, PART_OF_APP, NOT_F
 
 _SETTINGS: Final = DataKind("a file of environment variables", Claim.NAME)
 _CODE_SUFFIXES: Final = (".js", ".mjs")
-_OLD_LESSON: Final = DataKind("a lesson that may be an export")
+_LESSON: Final = DataKind("a lesson that may be an export")
 _STRANGER: Final = DataKind(f"a file in {DATA_DIRECTORY}", Claim.PATTERN)
 _SERVED_DATABASE: Final = DataKind(DATABASE.description, Claim.PATTERN)
 """In the pages of an app that keeps a database, where it may well be an export of that one."""
@@ -195,10 +196,7 @@ def _recognise_file(name: str, directories: list[str], open_file: Opener) -> Dat
     path = PurePosixPath(name)
     with open_file(name) as file:
         kind = recognise(file)
-        file.seek(0)
-        # Exports up to 1.3 have no mark, but are saved under the title with which they begin.
-        start = f"# {re.sub(r' ?[(][0-9]+[)]$', '', path.stem)}\n\n## ".encode(errors="replace")
-        is_old_export = path.suffix == ".md" and file.read(len(start)) == start
+        is_export = is_unmarked_export(path, file)
     if name.endswith(".py"):  # source may quote anything, and is needed without being named
         is_misnamed = kind is not None and kind.needs is Claim.UNATTAINABLE and name != APP_FILE
         return kind if is_misnamed or kind is PRESENTER_TOKEN else None
@@ -206,7 +204,7 @@ def _recognise_file(name: str, directories: list[str], open_file: Opener) -> Dat
         return _SETTINGS
     if any(name.startswith(one) for one in directories if one not in ("", PAGES)):
         return kind or _STRANGER
-    return kind or (_OLD_LESSON if is_old_export else None)
+    return kind or (_LESSON if is_export else None)
 
 
 def _is_code_with_token(name: str, kind: DataKind | None) -> bool:

@@ -32,8 +32,6 @@ export default {
   "Nothing changes until you choose which to keep, and you can teach meanwhile.":
     "لا يتغير شيء حتى تختار، ويمكنك التدريس في الأثناء.",
   "The other results are set aside, not deleted.": "توضع النتائج الأخرى جانبًا ولا تُحذف.",
-  "To choose, first install this release of ftweb on {}.":
-    "لكي تختار، ثبّت أولًا هذا الإصدار من ftweb على {}.",
   "This laptop, {}, has": "هذا الحاسوب، {}، لديه",
   "Another laptop, {}, has": "حاسوب آخر، {}، لديه",
   "1 change of its own": "تغيير واحد خاص به",

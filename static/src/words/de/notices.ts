@@ -34,8 +34,6 @@ export default {
     "Bis du wählst, ändert sich nichts, und du kannst weiter unterrichten.",
   "The other results are set aside, not deleted.":
     "Die anderen Ergebnisse werden beiseitegelegt, nicht gelöscht.",
-  "To choose, first install this release of ftweb on {}.":
-    "Um zu wählen, installiere zuerst diese Version von ftweb auf {}.",
   "This laptop, {}, has": "Dieser Laptop, {}, hat",
   "Another laptop, {}, has": "Ein anderer Laptop, {}, hat",
   "1 change of its own": "1 eigene Änderung",

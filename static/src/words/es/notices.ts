@@ -34,8 +34,6 @@ export default {
   "Nothing changes until you choose which to keep, and you can teach meanwhile.":
     "Nada cambia hasta que elijas, y mientras tanto puedes dar clase.",
   "The other results are set aside, not deleted.": "Los otros resultados se apartan, no se borran.",
-  "To choose, first install this release of ftweb on {}.":
-    "Para elegir, instala antes esta versión de ftweb en {}.",
   "This laptop, {}, has": "Este portátil, {}, tiene",
   "Another laptop, {}, has": "Otro portátil, {}, tiene",
   "1 change of its own": "1 cambio propio",

@@ -35,8 +35,6 @@ export default {
     "Rien ne change avant votre choix, et vous pouvez faire cours en attendant.",
   "The other results are set aside, not deleted.":
     "Les autres résultats sont mis de côté, pas supprimés.",
-  "To choose, first install this release of ftweb on {}.":
-    "Pour choisir, installez d’abord cette version de ftweb sur {}.",
   "This laptop, {}, has": "Cet ordinateur, {}, contient",
   "Another laptop, {}, has": "Un autre ordinateur, {}, contient",
   "1 change of its own": "1 modification propre",

@@ -1,4 +1,4 @@
-"""A bridge passes WebSockets to the host's bridge: through a tunnel, or as a proxy."""
+"""A bridge passes WebSockets to the host's bridge through a tunnel."""
 
 from __future__ import annotations
 
@@ -61,13 +61,6 @@ class Talks:
         await socket.send_denial_response(JSONResponse({"why": "full"}, status_code=429))
 
 
-@pytest.fixture(autouse=True, params=["tunnel", "proxy"])
-def way(request: pytest.FixtureRequest) -> str:
-    if request.param == "proxy":
-        request.getfixturevalue("without_tunnels")
-    return request.param
-
-
 @pytest.fixture
 def talks() -> Talks:
     return Talks()
@@ -88,9 +81,9 @@ def opened(bridge: Bridge, path: str = "/echo?x=%C3%A9", **options: Any) -> Any:
 
 
 async def test_messages_subprotocol_and_headers(
-    host: Tab, pair: tuple[Bridge, Bridge], talks: Talks, way: str
+    host: Tab, pair: tuple[Bridge, Bridge], talks: Talks
 ) -> None:
-    first, second = pair
+    _, second = pair
     options: dict[str, Any] = {
         "subprotocols": [Subprotocol("other"), Subprotocol("chat")],
         "origin": second.origin,
@@ -99,10 +92,9 @@ async def test_messages_subprotocol_and_headers(
     async with opened(second, **options) as socket:
         assert socket.subprotocol == "chat"
         assert socket.response.headers["x-room"] == "4"
-        seen, via = (first, '"1.1 ftweb"') if way == "proxy" else (second, "null")
         assert await socket.recv() == (
-            f'{{"query":"x=%C3%A9","origin":"{seen.origin}","cookie":"a=1",'
-            f'"via":{via},"host":"127.0.0.1:{seen.port}"}}'
+            f'{{"query":"x=%C3%A9","origin":"{second.origin}","cookie":"a=1",'
+            f'"via":null,"host":"127.0.0.1:{second.port}"}}'
         )
         for message in ("hé", b"\x00" * 200_000, "", b""):
             await socket.send(message)
@@ -172,14 +164,6 @@ async def test_the_apps_refusal_reaches_the_client(
     with pytest.raises(websockets.InvalidStatus) as refused:
         await opened(pair[1], path)
     assert (refused.value.response.status_code, refused.value.response.body) == (status, body)
-
-
-@pytest.mark.parametrize("way", ["proxy"], indirect=True)
-async def test_a_socket_is_proxied_only_once(host: Tab, pair: tuple[Bridge, Bridge]) -> None:
-    with pytest.raises(websockets.InvalidStatus) as refused:
-        await opened(pair[1], additional_headers={"Via": "1.1 ftweb"})
-    assert refused.value.response.status_code == 503
-    assert refused.value.response.headers["retry-after"] == "1"
 
 
 async def test_the_host_dies_and_the_client_comes_back(

@@ -10,7 +10,7 @@ from ftweb.app import load_app
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.label import Label, save_label
 from ftweb.cli import datadir
-from ftweb.cli.data.adopt import find_data_dir
+from ftweb.cli.data.directory_migration import find_data_dir
 from tests.versions.releases import RELEASES, ROOT, unpack_data
 
 VOTING = ROOT / "examples" / "voting"
