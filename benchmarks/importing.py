@@ -73,6 +73,7 @@ READ_IN_TURNS = """async ([scripts, data, pairs]) => {
             const { data: [{ questions }] } = await new Promise((resolve, reject) => {
                 worker.onmessage = resolve;
                 worker.onerror = ({ message }) => reject(new Error(message));
+                // Without `revision`, the baseline would spend time on rewriting its reports.
                 worker.postMessage({ files: [{ name: "file", bytes }], picked: [], revision: 3 });
             });
             if (pair > 0) times[reader].push(performance.now() - start);

@@ -4,8 +4,8 @@ The presenter's page, which also hosts, imports a Markdown quiz of 500 or 5,000 
 of 100 pages. The page's clock runs from the choice until the report is drawn; for the PDF, until
 the first slide is drawn and until all are ready. Each run has a new bridge on loopback.
 
-Baseline: the 500 questions in the voting app of commit 5fa39e1, which sends them one by one. It is
-taken from the repository's history, and runs on today's ftweb.
+Baseline: the 500 questions in the last release's voting app, from ``tests/versions/baseline``. It
+runs on today's ftweb, so ``importing.py`` compares the readers.
 """
 
 from __future__ import annotations
@@ -14,7 +14,6 @@ import argparse
 import asyncio
 import shutil
 import statistics
-import subprocess
 import tempfile
 from pathlib import Path
 from typing import Any
@@ -26,11 +25,11 @@ from shared.results import finish, machine, say
 from tests.e2e.classroom import VOTING
 from tests.e2e.pdf import make_pdf
 from tests.lan.diagnosis import chromium
+from tests.versions.build_pages import build_pages
 from tests.versions.lessons import running
-from tests.versions.releases import ROOT
+from tests.versions.releases import unpack_programs
 
-BASELINE = "5fa39e1"
-MOST_SHARE = 1 / 3
+MOST_SHARE = 1.1
 """Of the baseline's time."""
 MOST_GROWTH = 12
 """For ten times as many questions."""
@@ -56,11 +55,9 @@ SAVED = """async () => {
 
 
 def unpack_baseline(folder: Path) -> Path:
-    packed = folder / "baseline.zip"
-    archive = ["git", "archive", "-o", str(packed), BASELINE, "examples/voting"]
-    subprocess.run(archive, cwd=ROOT, check=True)
-    shutil.unpack_archive(packed, folder)
-    return folder / "examples" / "voting"
+    app = unpack_programs(folder, "examples/voting/") / "examples" / "voting"
+    shutil.copytree(build_pages("voting"), app / "pages" / "built")
+    return app
 
 
 async def measure(

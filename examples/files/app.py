@@ -19,7 +19,6 @@ message ``type``   other fields                                        reply
 ``remove``         ``file``
 ``restore``        ``file``
 ``delete``         ``file``
-``upgrade``        (does nothing)
 ``set_sharing`` ★  ``everybody``: true or false
 =================  ==================================================  =================
 
@@ -133,11 +132,6 @@ def set_sharing(everybody: bool) -> None:
     """Let everybody share files, or presenters only."""
     with server.change() as state:
         state["everybody"] = everybody
-
-
-@server.on("upgrade")
-def accept_upgrade() -> None:
-    """Do nothing. Programs for ftweb 1.0 may send this."""
 
 
 @server.upgrade(2)

@@ -25,10 +25,11 @@ from asking.casting import begin_vote, withdraw_ballot
 from ballots import Choice
 from editing import corrections, preparing, slides  # noqa: F401
 from lessons import find_poll, lesson_of
+from migrations import archive_upgrade
 from msgspec import Meta
 from people import attending, classes, erasing  # noqa: F401
 from questions import Explanation
-from records import adding, awaiting, catch_up, filing, late_votes, sittings  # noqa: F401
+from records import adding, awaiting, filing, late_votes, lost_questions, sittings  # noqa: F401
 from rules import numerals, rounds
 from rules.kinds import BY_HAND, WRITTEN
 from rules.limits import ANSWERS_PER_PAGE
@@ -42,6 +43,7 @@ from serving import (
     bind_to_run,
     open_poll,
     server,
+    tell_soon,
     update,
 )
 
@@ -246,7 +248,6 @@ def mark_answered(poll_id: str, answer: Answer, answered: bool = True) -> None:
 
 
 @server.on("settings", presenter=True)
-@server.on("automatic:settings", presenter=True)
 def settings(
     names: bool | None = None,
     board: bool | None = None,
@@ -256,8 +257,14 @@ def settings(
     mark_written: bool | None = None,
 ) -> None:
     """Switch names, points, the leaderboard, or the approval of answers on or off."""
+    if mark_written is not None:  # ignoring it would put names to answers meant to be anonymous
+        raise Refusal(
+            "bad_message",
+            "There is no switch mark_written. A text question in a quiz has its students' names, "
+            "unless you give it weight: 0.",
+        )
     given = {"names": names, "board": board, "moderated": moderated}
-    given |= {"points": points, "at_end": at_end, "mark_written": mark_written}
+    given |= {"points": points, "at_end": at_end}
     with server.change() as state:
         state["settings"].update({name: on for name, on in given.items() if on is not None})
         if (board, points, at_end) != (None, None, None):
@@ -284,11 +291,13 @@ def start_run(
 
 @server.on("restart_lesson", presenter=True)
 def restart_lesson(lesson_id: str, name: Title = "", tag: Tag | None = None) -> None:
-    """Use one lesson again. A name or a tag makes that a new class, which ends all lessons."""
-    if name or tag:
-        start_run(lesson_id, name, tag)
-    else:
-        runs.restart(server, lesson_id)
+    """Start a new class as ``start_run`` does, if a name or a tag shows that this is meant."""
+    if not (name or tag):
+        raise Refusal(
+            "bad_message",
+            "Send start_run to give a lesson afresh. It archives the results of all lessons first.",
+        )
+    start_run(lesson_id, name, tag)
 
 
 @server.on("end_idle_run", presenter=True)
@@ -310,11 +319,7 @@ def reopen_part(run_id: str, part: int, path: list[str], value: dict[str, Any] |
 @server.on("reopen_run", presenter=True)
 def reopen_run(run_id: str, parts: int) -> None:
     """Archive the results so far, and go on with an earlier class."""
-    runs.reopen(server, run_id, parts)
-    with server.change() as state:
-        for poll_id, poll in state["polls"].items():
-            if digest.clear(poll):
-                tell_soon(poll_id, poll)  # all digests together may not fit into this change
+    archive_upgrade.convert_and_reopen(run_id, parts)
 
 
 @server.on("delete_run", presenter=True)
@@ -326,20 +331,6 @@ def delete_run(run_id: str) -> None:
 
 
 # --- helpers --------------------------------------------------------------------------------
-
-
-@server.job
-def renew_digest(poll_id: str) -> None:
-    """Tell the phones about the latest votes of a large poll."""
-    with server.change() as state:
-        if poll_id in state["polls"]:
-            digest.renew(state["polls"][poll_id])
-
-
-def tell_soon(poll_id: str, poll: Any) -> None:
-    """See to it that the phones learn of a change to a poll's counts."""
-    if pause := digest.note_change(poll, server.time()):
-        server.after(pause, renew_digest, poll_id=poll_id)
 
 
 def written(state: Any, poll_id: str, *, presenter: bool = True) -> Any:

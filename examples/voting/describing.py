@@ -17,12 +17,7 @@ from people.matching import fold_name
 from people.roll import Roll, SchoolClass, get_roll, list_attendees
 from rules.kinds import WITH_OPTIONS
 
-from ftweb import Item, Part, PastRequest
-
-try:
-    from ftweb import Phrase
-except ImportError:  # a second laptop with ftweb 1.3 gives its verdicts, and does without words
-    Phrase = str  # type: ignore[assignment, misc]
+from ftweb import Item, Part, PastRequest, Phrase
 
 ADVICE: Final = Phrase(
     "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its "
@@ -123,8 +118,8 @@ def _list_open_runs(state: Any) -> list[Run]:
 
 
 def _count_students(run: Run) -> int:
-    roll, voters = run["names"], (int(poll["voters"]) for poll in run["polls"].values())
-    return max([len(list_attendees(roll) if "_seats" in roll else roll["_of"]), *voters])
+    voters = (int(poll["voters"]) for poll in run["polls"].values())
+    return max([len(list_attendees(run["names"])), *voters])
 
 
 def _name_run(label: RunLabel) -> Phrase:
@@ -160,16 +155,16 @@ def _list_lesson(state: Any, lesson_id: str) -> Iterator[Item]:
 def list_parts(state: Any) -> Iterator[Part]:
     """List the runs. Each includes its class's list, which says whose marks they are."""
 
-    def get_list(class_id: str | None) -> object:
+    def get_list(class_id: str) -> object:
         return state["_classes"].get(class_id, {}).get("edits")
 
     for run_id, item in state["_archive"].items():
         about = item["about"]
-        version = [item, get_list(about.get("class_id"))]
+        version = [item, get_list(about["class_id"])]
         yield Part(key=run_id, version=version, verdict=about.get("verdict"))
     for run in state["_paused"].values():
-        version = [run, get_list(run.get("class_id"))]
-        sources = _list_used_sources(state, run["lesson_id"], run["polls"], run.get("class_id"))
+        version = [run, get_list(run["class_id"])]
+        sources = _list_used_sources(state, run["lesson_id"], run["polls"], run["class_id"])
         yield Part(key=run["id"], version=version, sources=sources)
     run, lesson, roll = state["run"], state["lessons"][state["lesson"]], get_roll(state)
     yield Part(
@@ -191,7 +186,7 @@ def list_sources(state: Any) -> Iterator[object]:
 
 
 def _list_used_sources(
-    state: Any, lesson_id: str, polls: Mapping[str, object], class_id: str | None
+    state: Any, lesson_id: str, polls: Mapping[str, object], class_id: str
 ) -> list[object]:
     """Return the sources of a run, once it has asked something."""
     if not polls:
@@ -211,7 +206,7 @@ def _get_order(state: Any, lesson_id: str) -> list[str]:
     return [lesson_id, *(one for one in order if not stored.get(one, {}).keys() & _UNPREPARED)]
 
 
-def _list_edits(state: Any, class_id: str | None) -> list[object]:
+def _list_edits(state: Any, class_id: str) -> list[object]:
     """Return each edit of a class's list, and all together, since a host may also drop one."""
     edits = state["_classes"].get(class_id, {}).get("edits", [])
     return [*edits, [class_id, edits]]
@@ -401,7 +396,7 @@ def _get_text(request: PastRequest, member: str) -> str:
 
 
 def _list_names(roll: Roll) -> dict[str, str]:
-    """Return the students' names by device. A run that an earlier version archived has no seats."""
+    """Return the students' names by device. Who came too late is no attendee, but has a name."""
     names = dict(roll.get("_of", {}))
     for student_id, devices in list_attendees(roll).items():
         names |= dict.fromkeys(devices, roll["_students"][student_id]["name"])

@@ -24,6 +24,9 @@ WRITTEN_DOWN: Final = (
 _ASKED: Final = (*WRITTEN_DOWN, "first", "round", "practice", "page")
 """The members that a poll has from its question."""
 
+_PUBLISHED_BYTES: Final = 32 * 1024
+"""The written answers that one change can make public. ``digest.py`` may copy them once more."""
+
 _FORMULA_END: Final = re.compile(r"\S\$(?!\d)")
 
 
@@ -100,16 +103,15 @@ def is_marked_by_hand(state: Any, poll_id: str) -> bool:
     """Return whether a question is an open one in a lesson with right answers.
 
     It is not if it is a quick poll, is left out of the marks, or was anonymous in its first round.
-    A teacher's page switches this on, since released scripts count on anonymous, public answers.
     """
     questions = state["_questions"]
-    question, is_on = questions[poll_id], state["settings"].get("mark_written")
-    if not is_on or question["kind"] not in BY_HAND or question.get("weight") == 0:
+    question = questions[poll_id]
+    if question["kind"] not in BY_HAND or question.get("weight") == 0:
         return False
     first = question.get("first", poll_id)
     lesson_id = lesson_of(state, poll_id)
-    was_named = polls_of(state, lesson_id).get(first, {}).get("named", True)
-    if "quick" in questions[first] or not was_named:
+    polls = polls_of(state, lesson_id)
+    if "quick" in questions[first] or (first in polls and not polls[first]["named"]):
         return False
     order = state["lessons"][lesson_id]["_order"]
     return any("commitment" in questions[one] for one in order)
@@ -226,7 +228,7 @@ def update(server: Server, state: Any, poll_id: str, **changes: Any) -> dict[str
 
 def _can_publish(poll: Any) -> bool:
     """Return whether phones may get a poll's secret counts. A hall's essays fit into no change."""
-    return poll["kind"] not in SOLVED and poll.get("_bytes", 0) <= digest.COPIED_BYTES // 2
+    return poll["kind"] not in SOLVED and poll.get("_bytes", 0) <= _PUBLISHED_BYTES
 
 
 def remove(server: Server, state: Any, poll_id: str) -> None:

@@ -5,8 +5,6 @@
 2. Switching to another lesson *pauses* it: it moves to ``_paused``, from where it can be resumed.
 3. *Finishing* archives it, and all paused ones too: a phone that stands by has the whole state.
 4. A presenter's page *reopens* an archived run by sending its contents back, in parts.
-5. *Restarting* finishes one lesson's run. The others stay paused, as scripts for ftweb 1.0 expect,
-   and the archive gets a copy of each under the same id, where scripts for 1.1 look for it.
 
 A run is far larger than one change may be, so it is moved, between ``change()`` blocks.
 """
@@ -16,12 +14,9 @@ from __future__ import annotations
 from typing import Any, Final
 
 import lessons
-import msgspec
 import scores
 from asking import digest
 from editing import versions
-from migrations import moderation_upgrade
-from migrations.roll_upgrade import convert_roll
 from people import classes, seats
 from people.cards import publish_names
 from people.roll import get_roll, list_attendees
@@ -29,9 +24,6 @@ from rules import capacity
 from rules.limits import ARCHIVED_RUNS
 
 from ftweb import Refusal, Server
-
-COPIED_BYTES: Final = 96 * 1024
-"""All copies of one restart. Unlike a move, they must fit into one state change."""
 
 _LESSON_PARTS: Final = ("names", "scores", "quiz", "maths", "gained", "handouts")
 
@@ -75,22 +67,6 @@ def finish(server: Server) -> None:
             raise archive_full()
 
 
-def restart(server: Server, lesson_id: str) -> None:
-    """Begin a new run of one lesson, and leave the other lessons theirs."""
-    pause(server)
-    room = COPIED_BYTES
-    for other in _paused_lessons(server):
-        if other != lesson_id:
-            room -= _archive_copy(server, other, room)
-        elif not _archive(server, lesson_id):
-            with server.change() as state:
-                run = state["_paused"][lesson_id]
-                if run["name"]:
-                    raise archive_full()
-                delete(state, run["id"])  # as ftweb 1.0 did, whose scripts never empty an archive
-    resume(server, lesson_id)
-
-
 def pause(server: Server) -> None:
     """Take the run in progress away from the students. :func:`resume` must follow."""
     with server.change() as state:
@@ -131,20 +107,13 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
             lesson.update(names={"_of": {}}, scores={"leaders": []})
             classes.apply_class(state)
             return
-        run_id = _new_id(state, tag) if run["id"] in state["_archive"] else run["id"]
-        state["run"] = {"id": run_id, "_name": run["name"], "_date": run["date"]}
+        state["run"] = {"id": run["id"], "_name": run["name"], "_date": run["date"]}
     server.move(f"/_paused/{lesson_id}/polls", "/polls")
     server.move(f"/_paused/{lesson_id}/names", f"/lessons/{lesson_id}/names")
     with server.change() as state:
         del state["_paused"][lesson_id]
-        for poll in state["polls"].values():
-            # An earlier version may have saved it.
-            moderation_upgrade.convert(poll)
-            digest.add_alias(poll)
-            digest.renew(poll)
         if state["run"]["_date"] is not None:
             classes.note_activity(state, server.accepted_at())
-        convert_roll(state)
         classes.apply_class(state)
         scores.publish(state)
 
@@ -169,18 +138,24 @@ def take_part(server: Server, run_id: str, part: int, path: list[str], value: An
     check_room(server)
 
 
+def get_sent_run(state: Any, run_id: str, parts: int) -> Any:
+    """Return the archived run whose parts have all come, or refuse it."""
+    run = _coming(state, run_id, parts)["run"]
+    if run.get("id") != run_id or not {"lesson_id", "order", "polls", "names"} <= set(run):
+        raise Refusal("bad_run", "These parts are not that class.")
+    _archived(state, run_id)
+    return run
+
+
 def reopen(server: Server, run_id: str, parts: int) -> None:
     """Finish the run in progress, and go on with the one whose parts have come."""
     with server.change() as state:
-        run = _coming(state, run_id, parts)["run"]
-        if run.get("id") != run_id or not {"lesson_id", "order", "polls", "names"} <= set(run):
-            raise Refusal("bad_run", "These parts are not that class.")
-        _archived(state, run_id)
+        run = get_sent_run(state, run_id, parts)
         del state["_archive"][run_id]
         lesson_id = run["lesson_id"]
         run["class_id"] = classes.register_class(state, run["name"])
-        if state["_paused"].get(lesson_id, {}).get("id") == run_id:
-            del state["_paused"][lesson_id]
+        for poll in run["polls"].values():
+            digest.renew(poll)
     finish(server)
     server.move("/_reopening/run", f"/_paused/{lesson_id}")
     with server.change() as state:
@@ -207,46 +182,28 @@ def delete(state: Any, run_id: str) -> None:
             break
     else:
         versions.note_deleted_run(state, run_id, about_archived(state, run_id)["date"])
-    state["_archive"].pop(run_id, None)
+        del state["_archive"][run_id]
     if state.get("_reopening", {}).get("run_id") == run_id:
         del state["_reopening"]
 
 
 def _archive(server: Server, lesson_id: str) -> bool:
-    """Archive a paused run, in place of its copy. Return False if the archive is full."""
+    """Archive a paused run. Return False if the archive is full."""
     with server.change() as state:
         run = state["_paused"][lesson_id]
         run_id = run["id"]
-        state["_archive"].pop(run_id, None)
         for key, item in list(state["_archive"].items()):
             if "unused" in item["about"] and "file" in item:
                 del state["_archive"][key]
         if len(state["_archive"]) >= ARCHIVED_RUNS:
             return False
-        about = _complete(state, run)
+        about = complete(state, run)
         lessons.drop_passing(state, lesson_id)
     server.archive(run_id, f"/_paused/{lesson_id}", about)
     return True
 
 
-def _archive_copy(server: Server, lesson_id: str, room: int) -> int:
-    """Archive a copy of a paused run, if it has none and one fits. Return the bytes used."""
-    with server.change() as state:
-        run = state["_paused"][lesson_id]
-        # The last place is for the run that ends.
-        if run["id"] in state["_archive"] or len(state["_archive"]) + 1 >= ARCHIVED_RUNS:
-            return 0
-        copy = run.copy()
-        about = _complete(state, copy)
-        size = len(msgspec.json.encode([copy, about])) + 256  # with the operations around them
-        if size > room:
-            return 0
-        state["_copy"] = copy
-    server.archive(copy["id"], "/_copy", about)
-    return size
-
-
-def _complete(state: Any, run: Any) -> dict[str, Any]:
+def complete(state: Any, run: Any) -> dict[str, Any]:
     """Make a run stand alone, since its lesson may be edited or deleted. Return its summary."""
     lesson, polls = state["lessons"][run["lesson_id"]], run["polls"]
     run.update(title=lesson["_title"], order=[one for one in lesson["_order"] if one in polls])
@@ -262,8 +219,7 @@ def _complete(state: Any, run: Any) -> dict[str, Any]:
     if not (polls or run["names"]["_of"]):
         about["unused"] = True
     voters = [poll["voters"] for poll in polls.values()]
-    roll = run["names"]
-    came = max([len(list_attendees(roll) if "_seats" in roll else roll["_of"]), *voters])
+    came = max([len(list_attendees(run["names"])), *voters])
     return about | {"students": came, "questions": len(numbers)}
 
 

@@ -14,7 +14,7 @@ import upgrades
 from asking import digest
 from initial import server as server
 from lessons import lesson_of
-from migrations import roll_upgrade
+from migrations import roll_upgrade, state_upgrade
 from msgspec import Meta
 from people import classes
 from rules.kinds import MODERATED, SOLVED
@@ -36,6 +36,7 @@ server.upgrade(3)(upgrades.to_runs)
 server.upgrade(4)(upgrades.to_numbers)
 server.upgrade(5)(upgrades.to_aliases)
 server.upgrade(6)(roll_upgrade.add_ids)
+server.upgrade(7)(state_upgrade.to_one_form)
 
 
 def bind_to_run[R](handler: Callable[..., R]) -> Callable[..., R]:
@@ -92,6 +93,29 @@ def time_out(poll_id: str) -> None:
     update(poll_id, status="closed", _timed_out=True)
 
 
+@server.job
+def renew_digest(poll_id: str) -> None:
+    """Tell the phones about the latest votes of a large poll."""
+    with server.change() as state:
+        if poll_id in state["polls"]:
+            digest.renew(state["polls"][poll_id])
+
+
+def tell_soon(poll_id: str, poll: Any) -> None:
+    """See to it that the phones learn of a change to a poll's counts."""
+    if pause := digest.note_change(poll, server.time()):
+        server.after(pause, renew_digest, poll_id=poll_id)
+
+
+def reopen_run(run_id: str, parts: int) -> None:
+    """Archive the results so far, and go on with the run whose parts have come."""
+    runs.reopen(server, run_id, parts)
+    with server.change() as state:
+        for poll_id, poll in state["polls"].items():
+            if digest.clear(poll):
+                tell_soon(poll_id, poll)  # all digests together may not fit into this change
+
+
 def check_seen(state: Any, poll_id: str | None) -> None:
     """Keep an imported question that may be misread from the class."""
     if poll_id and "_flag" in state["_questions"][poll_id]:
@@ -104,8 +128,6 @@ def ask(state: Any, poll_id: str, *, timed: bool = True) -> Reply:
     if poll_id not in state["polls"]:
         check_seen(state, poll_id)
         runs.check_room(server)
-        # ftweb 1.1 saved lessons without the note, so the first question looks at all.
-        lessons.note_maths(state, [poll_id] if state["polls"] and not timed else None)
         state["polls"][poll_id] = make_poll(state, poll_id)
     poll = state["polls"][poll_id]
     if "right" in poll:

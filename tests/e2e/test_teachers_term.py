@@ -15,7 +15,7 @@ from tests.e2e.term.steps import Progress
 
 NAMES = (
     *("editing", "importing", "reviewing", "sampling", "slides", "presenting", "pacing"),
-    *("lists", "arrivals", "rounds", "sittings", "marking", "recovering"),
+    *("lists", "arrivals", "rounds", "sittings", "marking", "catching_up", "recovering"),
 )
 MODULES = [f"tests.e2e.term.{name}" for name in NAMES]
 pytest.register_assert_rewrite("tests.e2e.term.tally", *MODULES)

@@ -202,9 +202,9 @@ async def results(made: Classroom, tmp_path: Path) -> None:
     await expect(made.presenter.get("turnout")).to_have_text("1 vote · average 5")
     await check_pages(made, "rating")
     await step(made, "Next")
-    await expect(made.presenter.get("board")).to_be_visible()
+    await expect(made.presenter.get("podium")).to_be_visible()
     await made.presenter.page.get_by_label("Leaderboard").click()
-    await expect(made.presenter.get("board")).to_be_hidden()
+    await expect(made.presenter.get("podium")).to_be_hidden()
     table = (await saved(made, "export-students", tmp_path)).read_text("utf-8-sig")
     answers = r"نور,1000,A · Mercury,B · $\sqrt{r^3}$"  # the quiz, no more
     assert table.splitlines()[2] == f"{answers},1,1,0,wrong,0,right,1000,"
@@ -213,12 +213,12 @@ async def results(made: Classroom, tmp_path: Path) -> None:
 async def edit_and_reuse(made: Classroom, tmp_path: Path) -> None:
     teacher, ada = made.presenter, made.phone_tabs[0]
     await teacher.get("manage").locator("summary").click()
-    await teacher.get("restart").click()
+    await teacher.get("start-class").click()
     await check_page(teacher.page, "voting-dialog", PROJECTOR)
     await teacher.get("confirm-delete").click()
     await expect(teacher.get("next")).to_have_text("Start voting")
     await teacher.get("down-poll").first.click()
-    await expect(teacher.get("select-poll").first).to_contain_text("orbits")
+    await expect(teacher.get("edit-poll").first).to_contain_text("orbits")
     await teacher.get("delete-poll").first.click()
     await teacher.get("confirm-delete").click()
     await expect(teacher.get("select-poll")).to_have_count(5)

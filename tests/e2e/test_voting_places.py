@@ -77,8 +77,8 @@ async def test_from_the_sample_lesson_to_the_term(hall, locale, has_axe):  # noq
             await check_page(page, f"places-{locale}-{name}-{size['width']}", size)
 
     for handle in ("today-lesson", "run-name"):
-        await get(handle).wait_for()  # as scripts do
-        await expect(get(handle)).not_to_be_in_viewport(ratio=0.5)
+        await get(handle).wait_for(state="attached")
+        await expect(get(handle)).to_be_hidden()
     await look("first", "start-now")
     offer = page.locator(".sample-offer")
     await offer.get_by_role("button").first.click()

@@ -158,9 +158,12 @@ async def mark(made: Classroom, tmp_path: Path) -> None:
 
 
 async def reopen(teacher: Tab) -> None:
-    await teacher.get("reopen-run").click()
+    """Only a run without a class is reopened. Any other gets a further sitting."""
+    await teacher.send({"type": "rename_run", "run_id": "r1", "name": ""})
+    await expect(teacher.get("archived-run").locator("h3")).not_to_contain_text("7a")
+    await teacher.get("go-on-with").click()
     await teacher.get("confirm-delete").click()
-    await expect(teacher.get("run-name")).to_have_value("7a")
+    await teacher.until("connection.state.run.id === 'r1'")
     await expect(teacher.page.get_by_text("Names: 400")).to_be_visible()
     await expect(teacher.get("archive")).to_have_text("Archive (0)")
 

@@ -235,8 +235,7 @@ async def confirm(page, code):
 async def first_class(made, page):
     get = page.get_by_test_id
     await made.do("settings", moderated=True)
-    await get("run-name").fill("9a")
-    await get("run-name").blur()
+    await made.do("rename_run", name="9a")
     await get("use-list").click()
     await confirm(page, "same")
     await made.crowd([[named("Anna")]])
@@ -301,7 +300,13 @@ async def reopened_class(page):
         globalThis.setTimeout = (work, ms) => later(work, ms === 20_000 ? 0 : ms);
     }""")
     await get("archive").click()
-    await get("reopen-run").last.click()
+    row = get("archived-run").last
+    # Only a run without a class is reopened. Any other gets a further sitting.
+    unfile = "run_id => c.send({ type: 'rename_run', run_id, name: '' })"
+    await page.evaluate(unfile, await row.get_attribute("data-run-id"))
+    await expect(row.locator("h3")).not_to_contain_text("9a")
+    await row.get_by_test_id("go-on-with").click()
+    await page.locator('[data-testid="code-choice"][value="shut"]').check()
     await confirm(page, "shut")
     await expect(get("notice")).to_contain_text("not shut out yet")
     assert "Anna" not in await page.evaluate("JSON.stringify(c.state)")

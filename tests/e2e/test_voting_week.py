@@ -193,14 +193,14 @@ async def mark(made: Classroom, tmp_path: Path) -> None:
         result = "Result 1: Which desert is the largest?"
         assert {row["Name"]: (row["Points"], row[result]) for row in rows} == expected
 
-    await teacher.get("reopen-run").click()
+    await teacher.get("go-on-with").click()
     await teacher.get("confirm-delete").click()
     await expect(teacher.get("run-name")).to_have_value("7a")
-    await expect(teacher.page.locator("#names")).to_contain_text("Lovelace")
+    await expect(teacher.get("goes-on")).to_be_visible()
     for language in sorted(set(LANGUAGES) - {"en"}):
         await speak(teacher, language)
         await check_page(teacher.page, f"week-preparing-{language}", LAPTOP)
         await teacher.get("archive").click()
-        await teacher.get("archive-view").click()
+        await teacher.get("archive-view").first.click()
         await expect(teacher.page.locator("dialog").last).to_contain_text("Lima")
         await check_page(teacher.page, f"week-results-{language}", LAPTOP)

@@ -52,9 +52,6 @@ def test_state_from_an_earlier_version_is_upgraded(room: Room) -> None:
     files = {"f1": {**old, "complete": True, "holders": {}}}
     with play(EXAMPLES / "files", state={"added": 1, "everybody": True, "files": files}) as later:
         assert later.state["files"]["f1"] | {"at": now["at"]} == now
-        before = later.state
-        later.join("ben").send({"type": "upgrade"})
-        assert later.state == before
 
 
 @pytest.mark.parametrize("release, percent", [("0.1", 0), ("1.0", 40)])

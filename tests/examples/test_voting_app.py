@@ -395,7 +395,7 @@ def test_an_upgrade_keeps_more_answers_than_a_poll_takes_today() -> None:
     poll = {"kind": "text", "question": "Why?", "options": [], "status": "open", "shown": False}
     old = {"created": 1, "current": "p1", "polls": {"p1": {**poll, "ballots": ballots}}}
     with play(EXAMPLES / "voting", state=old) as later:
-        upgraded = later.state["polls"]["p1"]
+        upgraded = teacher(later).state["polls"]["p1"]
         assert (upgraded["_of"], len(upgraded["counts"])) == (ballots, 400)
         assert refused_vote(later, "p1", "One more") == "poll_full"
 

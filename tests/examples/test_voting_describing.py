@@ -135,12 +135,6 @@ def test_a_vote_on_a_shared_tablet_names_whoever_had_it(voting, stored, first):
     assert voters == [first, "Gus", "A student"]
 
 
-def test_a_laptop_whose_ftweb_has_no_phrases_still_finds_the_parts(voting, monkeypatch):
-    monkeypatch.delitem(ftweb._HOMES, "Phrase")
-    monkeypatch.delitem(vars(ftweb), "Phrase", raising=False)
-    assert list(load_describing(monkeypatch).list_parts(voting.state))
-
-
 def test_a_phone_that_stands_by_does_not_load_the_words():
     bundle = make_bundle(VOTING)
     whole, for_tabs = (zipfile.ZipFile(io.BytesIO(one)) for one in (bundle.data, bundle.tab_data))

@@ -9,13 +9,13 @@ import pytest
 
 from ftweb.testing import play
 from ftweb.testing.room import Room
-from tests.examples.conftest import EXAMPLES, ada, refused
+from tests.examples.conftest import EXAMPLES, ada, refused, teacher
 from tests.examples.hall import most_bytes
 from tests.examples.test_voting_app import create, vote
 from tests.examples.test_voting_lessons import KEY, committed, do
 from tests.examples.test_voting_results import archived, tables
 from tests.examples.test_voting_runs import reopen
-from tests.versions.releases import unpack_app
+from tests.versions.releases import read_scene
 
 VOTING = EXAMPLES / "voting"
 
@@ -109,21 +109,46 @@ def test_a_paused_poll_is_not_for_students_and_comes_back_up_to_date(voting: Roo
 
 
 def test_exports_and_a_reopened_class_have_all_answers(voting: Room, tmp_path: Path) -> None:
-    def exported(room: Room) -> Any:
-        do(room, "moderate", poll_id=crowded(room), answer="Answer 35", show=False)
-        return tables(tmp_path, archived(room))
-
-    with play(unpack_app("1.1-final", "voting")) as old:
-        expected = exported(old)
-    assert exported(voting) == expected
+    do(voting, "moderate", poll_id=crowded(voting), answer="Answer 35", show=False)
+    saved_by_1_1 = read_scene("1.1-final", "an archived hall").files["r1"]
+    assert tables(tmp_path, archived(voting)) == tables(tmp_path, saved_by_1_1)
     reopen(voting, "r1")
     assert more(voting, "p1")["total"] == 39
 
 
-@pytest.mark.parametrize("padding, public", [("", 30), ("😀" * 189, 181)], ids=["usual", "huge"])
-def test_a_poll_that_1_1_saved_goes_on(padding: str, public: int) -> None:
-    with play(unpack_app("1.1-final", "voting")) as old:
-        poll_id, state = crowded(old, students=180, padding=padding), old.state
-    with play(VOTING, state=state, version=3) as room:
+def test_a_presenter_finds_all_counts_of_a_large_choice(voting: Room) -> None:
+    poll_id = create(voting)
+    for student in range(70):
+        vote(voting, poll_id, "1", f"student {student}")
+    poll = teacher(voting).state["polls"][poll_id]
+    assert poll["counts"] == poll["_all"] == {"1": 70}
+
+
+def test_a_presenter_finds_all_counts_of_a_large_poll_wherever_it_is(voting: Room) -> None:
+    poll_id = crowded(voting)
+    expected = {f"=Answer {number}": 1 for number in range(40)}
+
+    def check_counts(run: Any) -> None:
+        assert run["polls"][poll_id]["counts"] == run["polls"][poll_id]["_all"] == expected
+
+    check_counts(teacher(voting).state)
+    do(voting, "close_poll", poll_id=poll_id)
+    check_counts(teacher(voting).state)
+    do(voting, "select_lesson", **do(voting, "create_lesson"))
+    check_counts(teacher(voting).state["_paused"]["l0"])
+    do(voting, "start_run", lesson_id="l0")
+    check_counts(voting.archived["r1"])
+    reopen(voting, "r1")
+    check_counts(teacher(voting).state)
+    assert len(seen(voting, poll_id)["counts"]) <= 30
+    voting.wait(1)
+    assert len(seen(voting, poll_id)["counts"]) == 30
+
+
+@pytest.mark.parametrize("size, public", [("usual", 30), ("huge", 2)])
+def test_a_poll_that_1_1_saved_goes_on(size: str, public: int) -> None:
+    saved = read_scene("1.1-final", f"an open hall, {size}")
+    poll_id = saved.result
+    with play(VOTING, state=saved.state, version=saved.version) as room:
         vote(room, poll_id, "One more")
         assert (len(seen(room, poll_id)["counts"]), more(room, poll_id)["total"]) == (public, 181)

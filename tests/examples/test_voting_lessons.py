@@ -197,7 +197,7 @@ def test_a_lesson_is_kept_and_can_be_used_again(voting: Room) -> None:
     assert scores(voting)["mine"]["points"] == 1000
 
     do(voting, "quick_poll", kind="rating", question="Quick poll")
-    do(voting, "restart_lesson", lesson_id="l0")
+    do(voting, "start_run", lesson_id="l0")
     assert order(voting) == [poll_id]
     do(voting, "open_poll", poll_id=poll_id)
     assert "right" not in voting.state["polls"][poll_id]

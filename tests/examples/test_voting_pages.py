@@ -327,7 +327,6 @@ TEST_ID_PATTERNS = [
     r'\baction\(t\("\w+"\), "([\w-]+)"',  # action(t("delete"), "delete-student", …)
     r'\["\w+", "(written-\w+)"',  # ["next", "written-next", …]
     r'<AlertBox name="([\w-]+)"',
-    r'<StepButton step="([\w-]+)"',
 ]
 TEST_ID_EXPRESSIONS = [
     r"data-testid=\{([^`}]*)\}",  # data-testid={block.why ? "mend" : "open-block"}

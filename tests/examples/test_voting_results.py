@@ -83,7 +83,7 @@ def test_results_by_question_and_by_student(voting: Room, tmp_path: Path) -> Non
         vote(quiz, (ada, right), (rude, wrong), *[(nameless, right)] * (kind == "single"))
         boss.send({"type": "reveal", "poll_id": quiz, "key": f"{marks}:salt"})
     vote(ask(boss, "ranking", "xyz"), (ada, ["2", "1", "0"]), (shy, ["1", "2", "0"]))
-    text = ask(boss, "text")
+    text = ask(boss, "text", weight=0)
     vote(text, (ada, "secret"), (shy, "Secret"), (rude, "boo"))
     boss.send({"type": "moderate", "poll_id": text, "answer": "boo", "show": False})
     boss.send({"type": "remove_name", "device_id": rude.device_id})
@@ -255,7 +255,10 @@ def test_the_parts_of_a_run_bring_it_back_whole(voting: Room, tmp_path: Path, fi
         boss.send({"type": "reopen_run", "run_id": whole["id"], "parts": len(parts)})
         assert list(room.state["polls"]) == list(whole["polls"])
         del room.archived[whole["id"]]
-        assert archived(room) == whole
+        again = archived(room)
+        for poll in (*whole["polls"].values(), *again["polls"].values()):
+            poll.get("digest", {}).pop("edition", None)  # each new digest has the next
+        assert again == whole
 
 
 def test_the_presenter_is_warned_before_each_limit(voting: Room, tmp_path: Path) -> None:

@@ -117,7 +117,7 @@ def test_a_lesson_from_before_a_limit_was_lowered_can_be_taught(copy):
         saved = room.state
     set_limit(copy, "LESSON_QUESTIONS", 3)
     set_limit(copy, "OPTIONS", 3)
-    with play(copy, state=saved, version=6) as room:
+    with play(copy, state=saved, version=7) as room:
         teacher = room.join("teacher", presenter=True)
         teacher.send({"type": "open_poll", "poll_id": poll_id})
         room.join("ada").send({"type": "vote", "poll_id": poll_id, "choice": "3"})

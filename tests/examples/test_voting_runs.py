@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from ftweb.errors import RequestError
 from ftweb.limits import STATE_BYTES
 from ftweb.testing import play
 from tests.examples.conftest import EXAMPLES, ada, refused, teacher
@@ -14,12 +15,12 @@ SECRETS = ("Lovelace", "Paris", '"right"')
 
 
 def first_class(voting):
-    """A revealed quiz question, a written answer and a quick poll. Returns the first two."""
+    """A revealed quiz question, an anonymous answer and a quick poll. Returns the first two."""
     ada(voting).send({"type": "set_name", "name": "Lovelace"})
     quiz = create(voting, key=committed())
     vote(voting, quiz, "1")
     do(voting, "reveal", poll_id=quiz, key=KEY)
-    written = create(voting, kind="text", options=[])
+    written = create(voting, kind="text", options=[], weight=0)
     vote(voting, written, "Paris")
     do(voting, "quick_poll", kind="rating", question="Was it hard?")
     return quiz, written
@@ -54,6 +55,19 @@ def test_the_next_class_gets_nothing_of_the_first_whose_results_are_archived(vot
     late = {"type": "vote", "poll_id": quiz, "choice": "1", "run": "r1"}
     assert refused(ada(voting), late) == "poll_closed"
     ada(voting).send(late | {"run": ada(voting).state["run"]["id"]})
+
+
+def test_a_restart_needs_a_name_or_a_tag_and_then_starts_a_class(voting):
+    first_class(voting)
+    before = voting.state
+    with pytest.raises(RequestError, match="Send start_run") as caught:
+        do(voting, "restart_lesson", lesson_id="l0")
+    assert (caught.value.code, voting.state) == ("bad_message", before)
+
+    do(voting, "restart_lesson", lesson_id="l0", name="7b")
+    assert (list(voting.archived), voting.state["run"]["_name"]) == (["r1"], "7b")
+    do(voting, "restart_lesson", lesson_id="l0", tag="nextyear")
+    assert voting.state["run"]["id"] == "rnextyear"
 
 
 def test_a_run_that_nobody_used_is_not_archived(voting):
@@ -176,7 +190,7 @@ def test_a_script_that_only_switches_lessons_never_fills_the_state():
 
 
 def test_paused_runs_make_room_for_the_lesson_in_progress():
-    with play(EXAMPLES / "voting", state=saved_by_1_0(lessons=19, students=400)) as room:
+    with play(EXAMPLES / "voting", state=saved_by_1_0(lessons=15, students=400)) as room:
         create(room)
         assert list(room.archived) == ["r2", "r3"]
 

@@ -88,6 +88,15 @@ def test_hiding_an_answer_hides_its_other_spellings(voting: Room) -> None:
     assert tally(voting, poll_id, ["rude."]) == {"kind": 1}
 
 
+@pytest.mark.parametrize("kind", ["text", "cloud", "questions"])
+def test_trailing_zeros_make_another_answer(voting: Room, kind: str) -> None:
+    poll_id, answers = ask(voting, kind), ["3.10", "3.1", "3.1", "2.0", "2"]
+    ballots = answers if kind == "text" else [[answer] for answer in answers]
+    assert tally(voting, poll_id, ballots) == {"3.10": 1, "3.1": 2, "2.0": 1, "2": 1}
+    teacher(voting).send({"type": "moderate", "poll_id": poll_id, "answer": "3.10", "show": False})
+    assert tally(voting, poll_id, []) == {"3.1": 2, "2.0": 1, "2": 1}
+
+
 def test_an_answer_that_release_1_0_has_hidden_stays_hidden() -> None:
     question = {"kind": "text", "question": "Why?", "options": []}
     box = {"counts": {}, "voters": 1, "_of": {"a": "Café!"}, "_bytes": 6}

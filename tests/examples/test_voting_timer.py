@@ -43,7 +43,7 @@ ENDINGS = {
     "next question": PLANETS,
     "join screen": {"type": "select_poll", "poll_id": None},
     "other lesson": {"type": "select_lesson", "lesson_id": "lotherone"},
-    "used again": {"type": "restart_lesson", "lesson_id": "l0"},
+    "used again": {"type": "start_run", "lesson_id": "l0"},
 }
 
 

@@ -15,7 +15,6 @@ from __future__ import annotations
 from typing import Any, Final
 
 import ballots
-import msgspec
 from ballots import ANSWER
 from rules.folds import choose_fold
 from rules.kinds import MANY_COUNTS, WRITTEN
@@ -26,21 +25,29 @@ TOP_BYTES: Final = 2_000
 TICKS: Final = 60
 """A poll with options is large once its ballots can name more than this many together."""
 BYTES_PER_SECOND: Final = 400
-COPIED_BYTES: Final = 64 * 1024
-"""Larger ``counts``, as ftweb 1.1 may have saved, stay public: a copy must fit into one change."""
 
 
 def note_change(poll: Any, now: float) -> float | None:
     """Call this after counting. Returns in how many seconds a new job must :func:`renew`."""
     if "_all" not in poll:
         if _is_large(poll) and "_counts" not in poll:
-            _begin(poll)
+            poll["_all"] = poll["counts"].copy()
+            begin(poll)
         return None
     if poll.get("_due", 0) > now:
         return None
     pause = max(1, ballots.size(list(poll["counts"])) / BYTES_PER_SECOND)
     poll["_due"] = now + pause
     return pause
+
+
+def begin(poll: Any) -> None:
+    """Make the first digest of a poll that has just got ``_all``."""
+    poll["_due"] = 0
+    add_alias(poll)
+    if poll["kind"] in WRITTEN:
+        poll["digest"] = {"answers": 0, "edition": 0, "withdrawn": 0}
+    renew(poll)
 
 
 def renew(poll: Any) -> None:
@@ -91,16 +98,6 @@ def _is_large(poll: Any) -> bool:
             max(voters, len(poll["counts"])) > DIGEST_ANSWERS or poll.get("_bytes", 0) > TOP_BYTES
         )
     return bool(voters * (len(poll["options"]) if kind in MANY_COUNTS else 1) > TICKS)
-
-
-def _begin(poll: Any) -> None:
-    if len(msgspec.json.encode(counts := poll["counts"].copy())) > COPIED_BYTES:
-        return
-    poll.update(_all=counts, _due=0)
-    add_alias(poll)
-    if poll["kind"] in WRITTEN:
-        poll["digest"] = {"answers": 0, "edition": 0, "withdrawn": 0}
-    renew(poll)
 
 
 def _ranked(poll: Any) -> list[tuple[str, int]]:

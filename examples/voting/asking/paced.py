@@ -9,7 +9,7 @@
    the finale, any presenter's page can take over from there, unless the keys are ``withheld``.
 4. Putting anything on the screen interrupts it (``lessons.present``). Its polls keep ``_paced``,
    also in the archive, and starting again continues.
-5. A catch-up (``records/catch_up.py``) has its own steps. It cannot be led, and ending it
+5. A catch-up, whose roll has ``_catch_up``, has its own steps. It cannot be led, and ending it
    archives it.
 """
 

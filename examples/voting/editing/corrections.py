@@ -126,7 +126,7 @@ def _correct_poll(poll: Any, question: dict[str, Any], opened: str) -> None:
     _copy(question, poll, _SHOWN)
     if "commitment" in question and not poll["voters"]:
         poll["named"] = True
-    if not poll.get("named"):
+    if not poll["named"]:
         return  # marks would tell who chose what in an anonymous poll
     _copy(question, poll, _MARKING)
     if "commitment" not in poll:

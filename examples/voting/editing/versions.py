@@ -73,7 +73,7 @@ def note_edit(
     lesson = state["lessons"][lesson_id]
     lesson.pop("_unfinished", None)
     marks = lesson.get("_versions", "")
-    mark = _make_mark([marks, now, lesson["_title"], list(lesson["_order"]), parts, correction])
+    mark = make_mark([marks, now, lesson["_title"], list(lesson["_order"]), parts, correction])
     edits = lesson.setdefault("_edits", {})
     earliest = edits.get(marks[-MARK_CHARS:], {}).get("at", 0) + TICK
     if len(marks) >= LESSON_VERSIONS * MARK_CHARS:
@@ -104,16 +104,6 @@ def format_run_key(run_id: str, date: float | None) -> str:
     return f"{get_stem(run_id)}@{int((date or 0) * 1000)}"
 
 
-def add_first_marks(state: Any) -> None:
-    """Mark the lessons of an earlier release by their content, so that equal copies agree."""
-    for lesson in state["lessons"].values():
-        questions = [state["_questions"][one] for one in lesson["_order"]]
-        prepared = [question for question in questions if "quick" not in question]
-        material = [lesson.get(member) for member in ("_title", "_decks", "_handouts")]
-        if prepared or any(material):
-            lesson.setdefault("_versions", _make_mark([prepared, material]))
-
-
 def note_deleted_lesson(state: Any, lesson_id: str) -> None:
     """Remember a lesson that is about to be deleted, by its first and its last mark."""
     marks = state["lessons"][lesson_id].get("_versions", "")
@@ -138,5 +128,6 @@ def stamp(times: Any, key: str, now: float) -> None:
     times[key] = max(now, times.get(key, 0) + TICK)
 
 
-def _make_mark(value: object) -> str:
+def make_mark(value: object) -> str:
+    """Return the mark that stands for a JSON value, on every laptop."""
     return hashlib.sha256(msgspec.json.encode(value, order="sorted")).hexdigest()[:MARK_CHARS]

@@ -5,65 +5,51 @@
 
 from __future__ import annotations
 
-from typing import Any, Final
+from collections.abc import Mapping
+from typing import Any
 
-import msgspec
-import scores
 from editing import versions
-from initial import server
 from people import classes
 from people.cards import publish_names
 from people.roll import Proof, Seat, State, Student, Students, get_roll, make_id
 
-SEATS_PER_CHANGE: Final = 300
-"""More might not fit into one state change, so a job converts the rest."""
-SEAT_BYTES: Final = 300
-"""The most that converting adds for one name."""
-MARK_BYTES: Final = 30
-"""What a lesson's first mark adds."""
-STATE_BYTES: Final = 4 * 1024 * 1024
-
 
 def add_ids(state: State) -> None:
-    """Register every class under its name's id, mark the lessons, and convert the current roll.
-
-    Other rolls follow when their runs are resumed. So does this one if the state is full.
-    """
+    """Register every class under its name's id, mark the lessons, and convert the current roll."""
     state.setdefault("_classes", {})
     archived = [item["about"] for item in state["_archive"].values()]
     for label in [*archived, *state["_paused"].values()]:
         label["class_id"] = classes.register_class(state, label["name"])
     state["run"]["_class"] = classes.register_class(state, state["run"]["_name"])
-    names, room = len(get_roll(state)["_of"]), STATE_BYTES - len(msgspec.json.encode(state))
-    if len(state["lessons"]) * MARK_BYTES < room:
-        room -= len(state["lessons"]) * MARK_BYTES
-        versions.add_first_marks(state)
-    has_room = names * SEAT_BYTES < room
-    if _add_seats(state, names if has_room else 0):
-        publish_names(get_roll(state))
+    _add_first_marks(state)
+    convert_roll(get_roll(state), state["polls"])
 
 
-def convert_roll(state: State) -> None:
-    """Convert the roll of a run that has just been resumed, if an earlier release has saved it."""
-    if not _add_seats(state, SEATS_PER_CHANGE):
-        server.after(0, continue_converting)
+def _add_first_marks(state: Any) -> None:
+    """Mark the lessons by their content, so that equal copies on two laptops agree."""
+    for lesson in state["lessons"].values():
+        questions = [state["_questions"][one] for one in lesson["_order"]]
+        prepared = [question for question in questions if "quick" not in question]
+        material = [lesson.get(member) for member in ("_title", "_decks", "_handouts")]
+        if prepared or any(material):
+            lesson.setdefault("_versions", versions.make_mark([prepared, material]))
 
 
-@server.job
-def continue_converting() -> None:
-    """Convert more of a large roll. The points get a change of their own."""
-    with server.change() as state:
-        if "_converting" in get_roll(state):
-            _add_seats(state, SEATS_PER_CHANGE)
-            server.after(0, continue_converting)
-        else:
-            scores.publish(state)
+def convert_roll(roll: Any, polls: Mapping[str, Any]) -> None:
+    """Convert a whole roll at once, which only an upgrade may. One of today stays as it is."""
+    if needs_seats(roll):
+        add_seats(roll, polls, len(roll["_of"]))
+        publish_names(roll)
 
 
-def _add_seats(state: State, most: int) -> bool:
+def needs_seats(roll: Any) -> bool:
+    """Return whether a roll is yet to be converted. One with ``_converting`` is half done."""
+    return "_converting" in roll or ("_seats" not in roll and bool(roll["_of"] or "cards" in roll))
+
+
+def add_seats(roll: Any, polls: Mapping[str, Any], most: int) -> bool:
     """Give up to ``most`` named devices a seat. Return whether all have one."""
-    roll: Any = get_roll(state)
-    if "_converting" not in roll and ("_seats" in roll or not (roll["_of"] or "cards" in roll)):
+    if not needs_seats(roll):
         return True
     students: Students = roll.setdefault("_students", {})
     seats: dict[str, Seat] = roll.setdefault("_seats", {})
@@ -79,7 +65,7 @@ def _add_seats(state: State, most: int) -> bool:
         student["name"] = student["name"] or name
         if device in roll.get("_unapproved", ()):
             student["unapproved"] = True
-        if any(device in poll["_of"] for poll in state["polls"].values()):
+        if any(device in poll["_of"] for poll in polls.values()):
             seat["answered"] = True
         if device in roll.get("_late", ()):
             seat["late"] = True

@@ -21,8 +21,6 @@ CARDS_PER_CHANGE: Final = 300
 
 def publish_names(roll: Roll) -> None:
     """Bring the phones' names and cards up to date."""
-    if "_converting" in roll:
-        return
     students, owners = copy_students(roll), copy_owners(roll)
     seats = {device: seat for device, seat in copy_seats(roll).items() if "left" not in seat}
     owners = {device: key for device, key in owners.items() if key in students}

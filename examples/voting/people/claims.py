@@ -136,8 +136,7 @@ def _is_same(state: State, earlier: str, device_id: str) -> bool:
     roll, answered = get_roll(state), seats.list_answered(state, earlier)
     polls = [state["polls"][poll_id] for poll_id in answered]
     both = sum(
-        poll.get("named", False) and poll["kind"] != "questions" and device_id in poll["_of"]
-        for poll in polls
+        poll["named"] and poll["kind"] != "questions" and device_id in poll["_of"] for poll in polls
     )
     if earlier in roll.get("_seats", {}):
         # Somebody who changes browser may answer the open question twice, but no second one.

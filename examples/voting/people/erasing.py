@@ -108,15 +108,15 @@ def _check_result(given: object, archive: dict[str, Any], edits: int) -> None:
 
 def _is_in_use(state: Any, class_id: str) -> bool:
     """Whether a run in the state is the class's, or has its list."""
-    current = {"class_id": state["run"].get("_class"), **state["lessons"][state["lesson"]].copy()}
+    current = {"class_id": state["run"]["_class"], **state["lessons"][state["lesson"]].copy()}
     return any(
-        class_id in (run.get("class_id"), run["names"].get("_listed", {}).get("class"))
+        class_id in (run["class_id"], run["names"].get("_listed", {}).get("class"))
         for run in (current, *state["_paused"].values())
     )
 
 
 def _list_edits(state: Any, class_id: str) -> list[str]:
-    return list(state.get("_classes", {}).get(class_id, {}).get("edits", ()))
+    return list(state["_classes"].get(class_id, {}).get("edits", ()))
 
 
 def _hash_basis(state: Any, class_id: str) -> str:

@@ -150,8 +150,6 @@ class Roll(TypedDict, total=False):
     _catch_up: str
     _column: ColumnLink
     earlier: Earlier
-    _converting: bool
-    """Some devices in ``_of`` have no seat yet (migrations/roll_upgrade.py)."""
     codes_required: bool
 
     # Disputes (claims.py), and limits on what a phone may try (attending.py).

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from typing import Annotated
 
-import lessons
 import runs
 import scores
 from editing.versions import TICK
@@ -20,7 +19,6 @@ from people.roll import ColumnLink, EarlierWork, Id, ShortId, get_roll
 from serving import server
 
 from ftweb import Refusal
-from records import catch_up
 
 
 @server.on("join_run", presenter=True)
@@ -37,21 +35,6 @@ def join_run(run_id: str, column: ShortId | None) -> None:
             holder, member = runs.about_archived(state, run_id), "column"
         before = holder.get(member, {"at": 0})["at"]
         holder[member] = ColumnLink(of=column, at=max(server.accepted_at(), before + TICK))
-
-
-@server.on("restore_questions", presenter=True)
-def restore_questions(run_id: str, parts: int) -> None:
-    """Give a lesson back, for one run, the questions of an archived run that it has lost."""
-    sent = catch_up.read_parts(run_id, parts, catch_up.ALLOWED | set(lessons.TIMING))
-    with server.change() as state:
-        lesson = state["lessons"].get(sent["lesson_id"], {"_order": []})
-        lost = sent["polls"].keys() - state["_questions"].keys()
-        if not set(sent["order"]) <= {*lost, *lesson["_order"]}:
-            raise Refusal("bad_run", "The order lists a question that the lesson does not have.")
-        coming = state["_reopening"]["run"].copy()
-        del state["_reopening"]
-        lessons.bring_back(state, coming)
-        lessons.note_maths(state)
 
 
 @server.on("put_earlier", presenter=True)

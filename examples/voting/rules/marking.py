@@ -23,8 +23,7 @@ TOLERATED: Final = "~~ "
 """The prefix of a key's entry that counts, but that students are not shown."""
 
 REFUSED: Final = f"{TOLERATED}✗ "
-"""The prefix of an answer that earns nothing, although leniency would take it. To ftweb 1.3, such
-an entry is a hidden answer that nobody types."""
+"""The prefix of an answer that earns nothing, although leniency would take it."""
 
 ROUNDING: Final = 1e-15
 """In binary, 9.86 - 9.81 is not quite 0.05."""

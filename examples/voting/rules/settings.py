@@ -17,8 +17,7 @@ from rules.kinds import ARRANGED, CHOICE, KINDS, TYPED, VOTED, Kind
 type Effect = Literal["timing", "display", "meaning", "marking"]
 """What a setting changes. That decides what happens when it is corrected.
 
-- ``timing``: how a round is run. A correction holds from the next round on, and a catch-up, which
-  has no rounds, goes without.
+- ``timing``: how a round is run. A correction holds from the next round on.
 - ``display``: what students see. Phones draw the ballot again, and votes stay.
 - ``meaning``: that, and what a ballot means. Other classes then had another question, and are
   offered no corrections of this one.

@@ -14,7 +14,6 @@ from tests.e2e.test_voting_stage import (
     send,
     vote,
 )
-from tests.e2e.test_voting_term import answer
 from tests.e2e.uploads import make_upload
 from tests.examples.term.gradebooks import import_into_canvas, import_into_moodle
 from tests.examples.term.packing import encode, unpack
@@ -237,42 +236,6 @@ async def teach_a_second_lesson(school):
 
 
 @chapter.add_step
-async def catch_up(school):
-    """Dan was absent. Ada was not, so her second try does not count."""
-    get = school.get
-    first, _ = school.notes["polls"]
-    await school.press("archive")
-    await school.confirm("catch-up", within=school.find_run(school.notes["waves"]))
-    await school.wait_for("c.state.run.paced && c.state.lessons[c.state.lesson].names._listed")
-    phone = await school.open_phone(DAN)
-    await answer((phone, SOUND))
-    school.notes["tally"].lessons[1].answers[DAN] = [SOUND, None]
-    await school.press("paced-overview", within=phone)
-    await expect(phone.get_by_test_id("paced-step").locator("small")).to_have_text(
-        ["Answered", "No answer"]
-    )
-    await school.join(ADA, {first: SOUND})
-    # Whatever else reaches the screen, the page makes the catch-up self-paced again.
-    await school.do("select_poll", poll_id=first)
-    await school.read("c.send({ type: 'clock' })")  # its reply comes after that change
-    await expect(get("paced-student")).to_have_count(2)
-    await expect(get("paced-grid")).to_be_visible()
-    await school.confirm("end-catch-up")
-    await expect(get("catch-up-notes")).to_contain_text(ADA)
-    await expect(get("results").get_by_role("row").filter(has_text=DAN)).to_contain_text("1/2")
-    await school.check_access("catch-up")
-    await expect(phone.get_by_test_id("paced-step")).to_have_count(0)
-    await expect(phone.get_by_test_id("verdict")).to_be_empty()
-    await school.close_phone()  # or Dan would count as present in the next lesson
-    await school.press("archive")
-    waves = get("archived-run").filter(has_text="Waves")
-    for handle in ("catch-up-label", "catch-up"):
-        await expect(waves.get_by_test_id(handle)).to_have_count(1)
-    await school.show_class("view-term", "9a")
-    await check_marks(school)
-
-
-@chapter.add_step
 async def add_ids_from_a_filtered_list(school):
     get = school.get
     await school.press("view-students", "add-students")
@@ -384,7 +347,7 @@ async def take_the_term_out(school):
     await expect(get("term-problem")).to_contain_text("Nothing was taken out")
     await school.check_access("file-saved", PROJECTOR)
     await chooser.set_input_files(make_upload("9a.ftweb-term", saved))
-    await expect(get("term-dialog")).to_contain_text("Results: 4. Lessons: 2.")
+    await expect(get("term-dialog")).to_contain_text("Results: 3. Lessons: 2.")
     await school.press("take-out-term")
     await expect(get("term-dialog")).to_have_attribute("data-step", "out")
     await school.close_dialog()
@@ -414,7 +377,7 @@ async def add_the_term_again(school):
         await school.press("add-from-laptop")
     await (await choosing.value).set_files(make_upload("9a.ftweb-term", school.notes["file"]))
     await school.press("add-ticked")
-    await expect(get("add-said")).to_have_text("Added. Lessons: 2 · Classes: 1 · Results: 4")
+    await expect(get("add-said")).to_have_text("Added. Lessons: 2 · Classes: 1 · Results: 3")
     await school.press("leave-adding")
     await school.show_class("view-term", "9a")
     assert await check_marks(school) == school.notes["rows"]

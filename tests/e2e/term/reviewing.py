@@ -98,6 +98,7 @@ async def confirm_flags_on_another_device(school):
     there = remote.get_by_test_id
     await remote.evaluate('id => localStorage[\'voting-flags\'] = `{"${id}": "Of 1.1"}`', moos)
     await remote.reload()
+    await remote.wait_for_function("() => !localStorage['voting-flags']")  # it is sent once
     await there("select-poll").first.click()
     await expect(there("notice")).to_contain_text("Check now")
     await there("review-flags").click()

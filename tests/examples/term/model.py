@@ -54,12 +54,9 @@ class Sitting:
     """By student: marks, "excused" or "absent"."""
     corrected: set = field(default_factory=set)
     """The students who were given a phone's answers, or lost them."""
-    caught_up: dict = field(default_factory=dict)
-    """By student and question."""
 
     def attendees(self):
-        came = [*self.came, *self.caught_up]
-        return {one.into or one for one in came if not (one.into or one).deleted}
+        return {one.into or one for one in self.came if not (one.into or one).deleted}
 
     def list_counted(self, question):
         """The rounds that count, the latest first."""
@@ -69,14 +66,12 @@ class Sitting:
         return [rounds[at] for at in sorted(rounds)[::-1] if (question, at) not in self.practice]
 
     def list_selves(self, student):
-        return [student, *(one for one in [*self.came, *self.caught_up] if one.into is student)]
+        return [student, *(one for one in self.came if one.into is student)]
 
     def has_answered(self, student):
         """Whether she has answered a quiz question, even in a round that does not count."""
         rounds = [one for key in self.keys for one in self.answers.get(key, {}).values()]
-        return student in self.caught_up or any(
-            one in answers for one in self.list_selves(student) for answers in rounds
-        )
+        return any(one in answers for one in self.list_selves(student) for answers in rounds)
 
     def find_answers(self, student):
         """By question, a student's answer that counts."""
@@ -84,8 +79,6 @@ class Sitting:
         for question in self.answers.keys() & self.keys.keys():
             rounds = self.list_counted(question)
             given = [answers[one] for answers in rounds for one in selves if one in answers]
-            if question in self.caught_up.get(student, ()):
-                given.append(self.caught_up[student][question])
             if given:
                 found[question] = given[0]
         return found

@@ -42,7 +42,7 @@ class RandomClass:
             sealed = school.page("seal", draw_question(draw, kind) | {"question": f"Q{at}"})
             school.do("create_poll", open=False, **sealed["members"])
             self._keys[f"Q{at}"] = sealed.get("opened")
-        odds = {"names": 0.5, "moderated": 0.3, "mark_written": 0.7}
+        odds = {"names": 0.5, "moderated": 0.3}
         school.do("settings", **{name: draw.random() < odds[name] for name in odds})
         self._start()
 

@@ -12,6 +12,8 @@ from ftweb.testing import play
 from tests.examples.conftest import EXAMPLES
 
 VOTING = EXAMPLES / "voting"
+VERSION = 7
+"""That of the app's state."""
 
 
 class School(ExitStack):
@@ -23,7 +25,7 @@ class School(ExitStack):
         verdicts: what the laptop says of its runs; None if it does not answer.
     """
 
-    def __init__(self, script, state=None, version=6, key=""):
+    def __init__(self, script, state=None, version=VERSION, key=""):
         super().__init__()
         self.key = key
         self._script, self.files, self.uploads = script, {}, {}
@@ -45,7 +47,7 @@ class School(ExitStack):
         state, now = state or self.room.state, self.do("clock")
         self.files |= self.room.archived
         self.close()
-        self._start(state, 6)
+        self._start(state, VERSION)
         self.room.wait(max(0, now - self.do("clock")))
 
     def do(self, type_, /, **members):

@@ -5,6 +5,7 @@ import json
 import pytest
 
 from ftweb.errors import RequestError
+from tests.examples.term.catch_ups import open_sample
 from tests.examples.term.laptops import Laptop
 
 FIVE = ["Ada", "Ben", "Cem", "Dina", "Emil"]
@@ -289,16 +290,10 @@ def test_a_class_that_went_on_on_both_laptops_has_the_answers_of_both(home, rest
     assert home.list_offers(school) == school.list_offers(home) == []
 
 
-def test_merges_filings_and_catch_ups_travel(home, restore):
-    lesson_id = home.prepare("Cells")
-    first = home.teach("9a", lesson_id, {"Ada": 0, "Ben": 0, "Cem": 1})
-    second = home.teach("9a", lesson_id, {"Ada": 0, "Benjamin Ode": 0})
-    stray = home.teach("9a", lesson_id, {"Xia": 0, "Yan": 1})
-    school = restore(home)
-    home.page("setHandMark", stray, "Yan", 0.5)
-    school.page("fileRun", stray, "9b")
-    school.page("merge", "9a", "Benjamin Ode", "Ben")
-    assert school.page("catchUp", second) is None
+def test_merges_filings_and_catch_ups_travel(script, stack):
+    home, school = (stack.enter_context(open_sample(script, one)) for one in ("home", "school"))
+    first, lesson_id = home.notes.first, school.room.state["lesson"]
+    home.page("setHandMark", home.notes.stray, "Yan", 0.5)
     school.tap("late phone", "set_name", name="Cem")
     school.tap("late phone", "vote", poll_id=get_order(school, lesson_id)[0], choice="0")
     school.do("end_paced")

@@ -2,11 +2,10 @@
 
 import pytest
 
-from ftweb.testing import play
 from tests.examples.term.page import School
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
-from tests.examples.test_voting_lessons import do, name
-from tests.versions.releases import unpack_app
+from tests.examples.test_voting_lessons import name
+from tests.versions.releases import read_scene
 
 TOTALS = ("Attended", "Marks", "Possible marks", "Percent", "Percent when present", "Points")
 
@@ -142,16 +141,10 @@ def test_corrections_outlast_the_class_a_restart_and_reopening(school):
 
 
 def test_a_lesson_of_1_2_can_be_corrected(script):
-    with play(unpack_app("1.2-final", "voting")) as room:
-        do(room, "start_run", lesson_id="l0", name="9a")
-        run = room.state["run"]["id"]
-        name(room, "anna", "ben")
-        quiz(room, anna=WRONG, nameless=RIGHT)
-        device = room.join("nameless").device_id
-        do(room, "start_run", lesson_id="l0")
-        state, files = room.state, dict(room.archived)
-    with School(script, state, version=4) as school:
-        school.files |= files
+    saved = read_scene("1.2-final", "a nameless phone")
+    [run], device = saved.files, saved.result
+    with School(script, saved.state, version=saved.version) as school:
+        school.files |= saved.files
         set_marks(school, run, "Anna", "0.5")
         school.page("giveAnswers", run, [device], "Ben")
         assert [read_line(school, student)[1] for student in ("Anna", "Ben")] == [[0.5], [1]]

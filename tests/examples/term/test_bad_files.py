@@ -157,9 +157,9 @@ def test_a_document_that_is_no_json_is_named(read):
     assert read(pack({MAIN: b"null"})) == {"problem": f"packWrongValue {MAIN}"}
 
 
-def test_a_sealed_note_may_have_half_a_character(read):
+def test_half_a_character_in_a_note_is_mended(read):
     (lesson,) = read(change(LESSON, [MAIN, "questions", 0, "flag"], "Cut \ud83d"))
-    assert lesson["_title"] == "Kräfte"
+    assert next(iter(lesson["questions"].values()))["_flag"] == '"Cut \ufffd"'
 
 
 def test_a_bomb_is_not_unpacked(read):

@@ -1,52 +1,27 @@
-"""Absent students catch up on a lesson, and their marks go into its column."""
+"""Stored catch-ups open and finish, and their marks go into the missed lesson's column."""
 
+import base64
 import hashlib
 import json
 
 import pytest
 
-from ftweb.testing import play
 from tests.examples.conftest import refused
-from tests.examples.term.page import School
-from tests.examples.test_voting_app import create, vote
-from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
-from tests.examples.test_voting_lessons import do, name
-from tests.versions.releases import unpack_app
-
-
-def ask(school, question, right=(False, True, False), **more):
-    """Add a quiz question to the lesson. Return its id, and its key."""
-    made = school.page("makeKey", list(right))
-    members = {"options": [*"abc"], "key": made["key"], "open": False} | more
-    return create(school.room, question=question, **members), made["opened"]
+from tests.examples.term.catch_ups import SAMPLES, open_sample
+from tests.examples.term.laptops import Laptop
+from tests.examples.term.test_upgraded_terms import check_tables
+from tests.examples.test_voting_app import vote
+from tests.examples.test_voting_claims import RIGHT, WRONG
+from tests.examples.test_voting_lessons import name
 
 
 class Lesson:
-    """Ada and Ben were asked two of three questions. Cem and Dua were absent."""
+    """The lesson that Cem and Dua have missed. ``catch_up`` is the sample's run in progress."""
 
     def __init__(self, school):
-        self.school = school
-        school.page("add", "9a", ["Ada", "Ben", "Cem", "Dua"])
-        self.one, self.key = ask(school, "One", explanation="sealed reason", seconds=30)
-        self.skipped, _ = ask(school, "Skipped")
-        self.two, self.second_key = ask(school, "Two", weight=2)
-        self.id = school.start("9a")
-        self.answer("ada", "Ada")
-        self.answer("ben", "Ben")
-        self.hold(self.one, self.key, ada=RIGHT, ben=WRONG)
-        school.do("open_poll", poll_id=self.skipped)
-        self.hold(self.two, self.second_key, ada=RIGHT, ben=RIGHT)
-
-    def hold(self, poll_id, key, **choices):
-        self.school.do("open_poll", poll_id=poll_id)
-        for phone, choice in choices.items():
-            vote(self.school.room, poll_id, choice, phone)
-        self.school.do("reveal", poll_id=poll_id, key=key, explanation="Because")
-
-    def catch_up(self, *options):
-        self.school.room.wait(60)
-        assert self.school.page("catchUp", self.id, *options) is None
-        return self.school.room.state["run"]["id"]
+        self.school, notes = school, school.notes
+        self.id, self.one, self.two, self.key = notes.missed, notes.one, notes.two, notes.key
+        self.catch_up = school.room.state["run"]["id"]
 
     def answer(self, phone, typed, *choices):
         if typed:
@@ -70,54 +45,55 @@ class Lesson:
         return [state["polls"][one]["question"] for one in state["run"]["paced"]["order"]]
 
 
+def with_sample(sample):
+    return pytest.mark.parametrize("school", [sample], indirect=True)
+
+
+@pytest.fixture
+def school(script, request, monkeypatch):
+    monkeypatch.setenv("TZ", "UTC")  # the headings have dates
+    with open_sample(script, getattr(request, "param", "begun")) as opened:
+        yield opened
+
+
 @pytest.fixture
 def missed(school):
     return Lesson(school)
 
 
+@with_sample("edited lesson")
 def test_a_catch_up_has_the_questions_as_the_class_was_asked_them(school, missed):
-    again = school.do("ask_again", poll_id=missed.two)["poll_id"]
-    vote(school.room, again, WRONG, "ben")
-    vote(school.room, create(school.room, question="Anonymous"), "0", "ben")
-    create(school.room, kind="slide", question="Solutions", options=[])
-    school.start("9b")
-    school.do("edit_poll", poll_id=missed.one, kind="text", question="Rewritten", flag="sealed")
-    school.do("delete_poll", poll_id=missed.two)
-    lesson = school.room.state["lessons"]["l0"]["_order"]
-    missed.catch_up()
-    assert missed.list_steps() == ["One", "Two"]
-    assert school.room.state["run"]["_name"] == "9a"
-    missed.catch_up(True)
     assert missed.list_steps() == ["One", "Two", "Solutions"]
+    assert school.room.state["run"]["_name"] == "9a"
     school.do("end_paced")
-    assert school.room.state["lessons"]["l0"]["_order"] == lesson
+    assert school.room.state["lessons"]["l0"]["_order"] == school.notes.order
 
 
-def test_a_lesson_that_was_deleted_can_be_caught_up_on(school, missed):
-    school.start("9a")
-    school.do("delete_lesson", lesson_id="l0")
-    missed.catch_up()
+@with_sample("deleted lesson")
+def test_a_catch_up_on_a_deleted_lesson_counts(missed):
     assert missed.list_steps() == ["One", "Two"]
+    missed.answer("cem", "Cem", RIGHT, RIGHT)
+    assert missed.read_marks() == BEFORE | {"Cem": 3}
 
 
-def test_a_catch_up_stands_for_its_original(school, missed):
-    school.page("catchUp", missed.catch_up())
-    assert school.room.state["lessons"]["l0"]["names"]["_catch_up"] == missed.id
+@with_sample("paused")
+def test_a_paused_catch_up_counts_and_goes_on(school, missed):
+    assert missed.read_marks() == BEFORE | {"Cem": 1}
+    school.do("select_lesson", lesson_id="l0")
+    school.do("start_paced")
+    vote(school.room, missed.two, RIGHT, "cem")
+    school.do("end_paced")
+    assert missed.read_marks() == BEFORE | {"Cem": 3}
 
 
-def test_a_lesson_that_is_larger_than_one_change_arrives_whole(school):
-    run_id, key = school.start("9a"), school.page("makeKey", [False, True])["key"]
-    for number in range(50):
-        long = {"question": f"{number} {'é' * 1900}", "options": ["a" * 300, "b" * 300]}
-        vote(school.room, create(school.room, key=key, **long), RIGHT)
-    school.page("catchUp", run_id)
+@with_sample("large")
+def test_a_lesson_that_is_larger_than_one_change_opens_whole(school):
     while school.do("fill_paced")["left"]:
         pass
     assert [poll["status"] for poll in school.room.state["polls"].values()] == ["open"] * 50
 
 
 def test_no_message_shows_a_key_or_the_classs_answers(school, missed):
-    missed.catch_up()
     missed.answer("cem", "Cem", RIGHT)
     missed.answer("dua", "Dua")
     assert school.phone("dua").state["polls"][missed.one]["counts"] == {}
@@ -138,21 +114,12 @@ def test_no_message_shows_a_key_or_the_classs_answers(school, missed):
     assert school.sees("cem")["scores"] == {"leaders": []}
 
 
-def test_a_lesson_without_a_class_or_without_answers_is_not_offered(school):
-    vote(school.room, ask(school, "One", open=True)[0], RIGHT)
-    assert school.page("catchUp", "r1") == "catchUpNeedsClass"
-    empty = school.start("9a")
-    ask(school, "Two", open=True)
-    assert school.page("catchUp", empty) == "catchUpNothing"
-    assert school.room.state["run"]["id"] == empty
-
-
 BEFORE = {"Ada": 3, "Ben": 2, "Cem": "absent", "Dua": "absent"}
 
 
 def test_her_marks_go_into_the_lessons_column_and_nobody_elses_change(school, missed):
     bars = school.page("byQuestion", missed.id)
-    catch_up = missed.catch_up()
+    catch_up = missed.catch_up
     missed.answer("cem", "Cem", RIGHT, WRONG)
     missed.answer("ben", None, RIGHT, RIGHT)
     missed.answer("dua", "Dua")
@@ -167,30 +134,24 @@ def test_her_marks_go_into_the_lessons_column_and_nobody_elses_change(school, mi
     assert school.table("byStudent", missed.id)["Cem"]["Marks"] == 1
 
 
+@with_sample("typed")
 def test_a_typed_answer_is_marked_but_is_not_among_the_classs(school, missed):
-    made = school.page("makeKey", ["Mars"])
-    typed = create(school.room, kind="short", options=[], key=made["key"])
-    vote(school.room, typed, "Venus", "ada")
-    school.do("close_poll", poll_id=typed)
     bars = school.page("byQuestion", missed.id)
-    missed.catch_up()
     missed.answer("cem", "Cem")
-    vote(school.room, typed, "mars", "cem")
+    vote(school.room, school.notes.typed, "mars", "cem")
     assert missed.read_marks()["Cem"] == 1
     assert school.page("byQuestion", missed.id) == bars
 
 
 def test_a_shared_tablet_keeps_both_students_answers(school, missed):
-    missed.catch_up()
     school.tap("ada", "not_me")
     missed.answer("ada", "Cem", WRONG, RIGHT)
     assert missed.read_marks() == BEFORE | {"Cem": 2}
 
 
+@with_sample("second")
 def test_the_first_catch_up_counts_and_can_be_reopened(school, missed):
-    first = missed.catch_up()
-    missed.answer("cem", "Cem", RIGHT)
-    second = missed.catch_up()
+    first, second = school.notes.first, missed.catch_up
     missed.answer("cem", None, WRONG, WRONG)
     missed.answer("dua", "Dua", RIGHT, RIGHT)
     assert missed.read_marks() == BEFORE | {"Cem": 1, "Dua": 3}
@@ -202,10 +163,9 @@ def test_the_first_catch_up_counts_and_can_be_reopened(school, missed):
     assert missed.read_marks() == BEFORE | {"Cem": 3, "Dua": 3}
 
 
+@with_sample("two rounds")
 def test_a_correction_of_the_lesson_marks_her_again_in_any_round(school, missed):
-    again = school.do("ask_again", poll_id=missed.two)["poll_id"]
-    missed.hold(again, missed.second_key, ada=RIGHT, ben=RIGHT)
-    catch_up = missed.catch_up()
+    again, catch_up = school.notes.again, missed.catch_up
     missed.answer("cem", "Cem", WRONG, RIGHT)
     school.do("end_paced")
     fields = [("question", "One"), *(("option", one) for one in "abc"), ("right0", "on")]
@@ -222,7 +182,7 @@ def test_a_correction_of_the_lesson_marks_her_again_in_any_round(school, missed)
 
 def test_a_catch_up_replaces_an_excuse_but_no_other_correction(school, missed):
     missed.amend(missed.id, Ada="excused", Cem="excused", Dua=0.5)
-    catch_up = missed.catch_up()
+    catch_up = missed.catch_up
     missed.answer("ada", None, RIGHT)
     missed.answer("cem", "Cem", WRONG, RIGHT)
     missed.answer("dua", "Dua", RIGHT, RIGHT)
@@ -234,7 +194,7 @@ def test_a_catch_up_replaces_an_excuse_but_no_other_correction(school, missed):
 
 
 def test_a_question_whose_options_have_moved_is_not_marked(school, missed):
-    catch_up = missed.catch_up()
+    catch_up = missed.catch_up
     key = school.page("makeKey", [True, False, False])["key"]
     moved = {"kind": "single", "question": "One", "options": [*"bac"], "key": key}
     school.do("edit_poll", poll_id=missed.one, **moved)
@@ -244,7 +204,7 @@ def test_a_question_whose_options_have_moved_is_not_marked(school, missed):
 
 
 def test_a_lesson_changes_class_with_its_catch_ups(school, missed):
-    catch_up = missed.catch_up()
+    catch_up = missed.catch_up
     missed.answer("cem", "Cem", RIGHT)
     school.do("end_paced")
     for one, group in ((missed.id, "9b"), (catch_up, "9c")):
@@ -256,40 +216,22 @@ def test_a_lesson_changes_class_with_its_catch_ups(school, missed):
     assert {row["Lessons"] for row in school.table("term", "9c").values()} == {0}
 
 
-def test_a_lesson_of_an_earlier_release_can_be_caught_up_on(script):
-    with play(unpack_app("1.1-final", "voting")) as room:
-        do(room, "start_run", lesson_id="l0", name="9a")
-        name(room, "ada")
-        quiz(room, ada=WRONG)
-        [poll_id] = room.state["polls"]
-        do(room, "start_run", lesson_id="l0", name="9b")
-        state, files = room.state, dict(room.archived)
-    with School(script, state, version=3) as school:
-        school.files |= files
-        assert school.page("catchUp", *files) is None
-        name(school.room, "cem")
-        vote(school.room, poll_id, RIGHT, "cem")
-        marks = {one: row["Marks"] for one, row in school.table("term", "9a").items()}
-        assert marks == {"Ada": 0, "Cem": 1}
+@with_sample("lesson of 1.1")
+def test_a_catch_up_on_a_lesson_of_an_earlier_release_counts(school):
+    name(school.room, "cem")
+    vote(school.room, school.notes.one, RIGHT, "cem")
+    marks = {one: row["Marks"] for one, row in school.table("term", "9a").items()}
+    assert marks == {"Ada": 0, "Cem": 1}
 
 
-QUESTION = {"kind": "single", "question": "One", "options": ["a", "b"]}
+@pytest.mark.parametrize("school", ["term 0", "term 1", "term 2"], indirect=True)
+def test_a_term_with_catch_ups_keeps_its_tables(school):
+    assert any("catch_up" in one["about"] for one in school.room.state["_archive"].values())
+    check_tables(school, school.notes.tables, {})
 
 
-@pytest.mark.parametrize(
-    "change, parts",
-    [
-        ({}, 2),
-        ({"order": ["p", "p"]}, 1),
-        ({"order": [], "polls": {}}, 1),
-        ({"polls": {"p": {"kind": "single"}}}, 1),
-        ({"polls": {"p": QUESTION | {"right": ["1"]}}}, 1),
-    ],
-)
-def test_wrong_parts_end_no_class(school, missed, change, parts):
-    running = school.start("9b")
-    sent = {"lesson_id": "l0", "title": "", "order": ["p"], "polls": {"p": QUESTION}} | change
-    school.do("reopen_part", run_id=missed.id, part=0, path=[], value=sent)
-    start = {"type": "start_catch_up", "run_id": missed.id, "parts": parts}
-    assert refused(school.teacher, start) == "bad_run"
-    assert school.room.state["run"]["id"] == running
+def test_a_catch_up_in_a_term_file_counts(script):
+    file = base64.b64encode((SAMPLES / "catch-up.ftweb-term").read_bytes()).decode()
+    with Laptop(script) as laptop:
+        assert laptop.page("addFile", file) == []
+        assert laptop.list_marks("9k") == {"Ida": [2], "Jon": [1], "Kim": ["absent"]}

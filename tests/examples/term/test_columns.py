@@ -273,3 +273,27 @@ def test_the_teacher_learns_who_had_seen_a_key_and_who_is_still_to_come(waves):
     waves.hold({waves.one: {"Ben": RIGHT, "Cem": RIGHT}}, first)
     assert waves.page("listForewarned", first) == ["Ben"]
     assert waves.page("listAbsent") == ["Dua"]
+
+
+QUESTION = {"kind": "single", "question": "One", "options": ["a", "b"]}
+
+
+@pytest.mark.parametrize(
+    "change, parts",
+    [
+        ({}, 2),
+        ({"order": ["p", "q"]}, 1),
+        ({"order": [], "polls": {}}, 1),
+        ({"polls": {"p": {"kind": "single"}}}, 1),
+        ({"polls": {"p": QUESTION | {"right": ["1"]}}}, 1),
+    ],
+)
+def test_wrong_parts_restore_no_question(script, change, parts):
+    with Laptop(script) as laptop:
+        lesson_id = laptop.prepare("Waves")
+        run_id = laptop.teach("9a", lesson_id, {"Ada": RIGHT})
+        sent = {"lesson_id": lesson_id, "title": "", "order": ["p"], "polls": {"p": QUESTION}}
+        laptop.do("reopen_part", run_id=run_id, part=0, path=[], value=sent | change)
+        restore = {"type": "restore_questions", "run_id": run_id, "parts": parts}
+        assert refused(laptop.teacher, restore) == "bad_run"
+        assert "p" not in laptop.room.state["_questions"]

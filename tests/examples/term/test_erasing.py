@@ -1,19 +1,17 @@
 """Deleting a student for good: nothing of hers is left, and nothing of the others' changes."""
 
 import copy
-import hashlib
-import json
 import re
 
 import pytest
 
 from ftweb.errors import RequestError
-from ftweb.testing import play
 from tests.examples.conftest import refused
+from tests.examples.term.catch_ups import open_sample
 from tests.examples.term.page import School
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
-from tests.examples.test_voting_lessons import do
-from tests.versions.releases import unpack_app
+from tests.versions.releases import read_scene
+from tests.versions.scenes import ERASED, ERASED_ID
 
 TAG = "abcdefgh"
 ADA = "Ada Lovelace"
@@ -187,23 +185,19 @@ def test_answers_are_hers_as_the_teacher_has_said(school):
     assert school.table("term", "9a")["Ben"]["Marks"] == 1
 
 
-def test_she_leaves_a_catch_up(school):
-    school.page("add", "9a", [ADA, "Ben"])
-    run_id = school.start("9a")
-    sit(school, ben="Ben")
-    key = {"sealed": b'"10:salt"'.hex(), "commitment": hashlib.sha256(b"10:salt").hexdigest()}
-    asked = school.do("create_poll", kind="single", question="?", options=["a", "b"], key=key)
-    school.tap("ben", "vote", **asked, choice="0")
-    school.end()
-    school.page("catchUp", run_id)
-    sit(school, ada=ADA)
-    school.tap("ada", "vote", **asked, choice="0")
-    school.end()
-    school.page("setDeleted", "9a", ADA, True)
-    before = school.results("9a")
-    assert school.page("erase", "9a", ADA) == []
-    assert school.find(ADA, school.phone("ada").device_id) == []
-    assert school.results("9a") == before
+def test_she_leaves_a_catch_up(script):
+    with open_sample(script, "begun", ErasingSchool) as school:
+        school.page("rename", "9a", "Cem", "Cem Karaca")
+        school.page("sendList")
+        sit(school, cem="Cem Karaca")
+        school.tap("cem", "vote", poll_id=school.notes.one, choice=RIGHT)
+        school.end()
+        assert school.table("term", "9a")["Cem Karaca"]["Marks"] == 1
+        school.page("setDeleted", "9a", "Cem Karaca", True)
+        before = school.results("9a")
+        assert school.page("erase", "9a", "Cem Karaca") == []
+        assert school.find("Karaca", school.phone("cem").device_id) == []
+        assert school.results("9a") == before
 
 
 def test_a_namesake_who_came_later_stays(school, first):
@@ -249,39 +243,18 @@ def test_where_she_has_become_another_classes_student_the_teacher_is_told(school
     assert school.find(ADA, "Timbuktu", school.page("idOf", ADA)) == []
 
 
-@pytest.mark.parametrize("release, version", [("1.1-final", 3), ("1.2-final", 5)])
-def test_she_leaves_the_files_of_an_earlier_release(script, school, release, version):
-    ada = school.page("idOf", ADA)
-    with play(unpack_app(release, "voting")) as room:
-        teacher, phones = room.join("laptop", presenter=True), ("ada", "ben", "prankster")
-        do(room, "start_run", lesson_id="l0", name="9a")
-        devices = [room.join(phone).device_id for phone in phones]
-        room.join("prankster").send({"type": "set_name", "name": ADA})
-        do(room, "remove_name", device_id=devices[2])
-        room.join("ada").send({"type": "set_name", "name": "Ada"})
-        room.join("ben").send({"type": "set_name", "name": "Ben"})
-        quiz(room, ada=RIGHT, ben=RIGHT)
-        do(room, "start_run", lesson_id="l0", name="9a")
-        room.join("ada").send({"type": "set_name", "name": ADA})
-        room.join("ben").send({"type": "set_name", "name": "Ben"})
-        quiz(room, ada=RIGHT)
-        do(room, "start_run", lesson_id="l0", name="9a")
-        if version == 5:  # its list has only this of those who were deleted before
-            edit = {ada: {"deleted": True}}
-            changes = {"run": teacher.state["run"]["id"], "changes": edit}
-            do(room, "put_students", **changes, edits=1, sealed=json.dumps(edit).encode().hex())
-        room.join("ben").send({"type": "set_name", "name": "Ben"})
-        quiz(room, ben=RIGHT)
-        do(room, "start_run", lesson_id="l0")
-        state, files = room.state, dict(room.archived)
-    with ErasingSchool(script, state, version=version) as upgraded:
-        upgraded.files |= files
-        if version < 5:
-            upgraded.page("setDeleted", "9a", ADA, True)
+@pytest.mark.parametrize("release, is_deleted", [("1.1-final", False), ("1.2-final", True)])
+def test_she_leaves_the_files_of_an_earlier_release(script, release, is_deleted):
+    saved = read_scene(release, "a student who leaves")
+    traces = [ERASED, ERASED_ID, saved.result]
+    with ErasingSchool(script, saved.state, version=saved.version) as upgraded:
+        upgraded.files |= saved.files
+        if not is_deleted:
+            upgraded.page("setDeleted", "9a", ERASED, True)
         term = upgraded.page("term", "9a")
-        assert upgraded.find(ADA, ada, devices[2]) == [ADA, ada, devices[2]]
-        assert upgraded.page("erase", "9a", ADA) == []
-        assert upgraded.find(ADA, ada, devices[2]) == []
+        assert upgraded.find(*traces) == traces
+        assert upgraded.page("erase", "9a", ERASED) == []
+        assert upgraded.find(*traces) == []
         assert upgraded.page("term", "9a") == term
 
 

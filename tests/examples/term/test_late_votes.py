@@ -6,9 +6,15 @@ from itertools import combinations
 import pytest
 
 from ftweb.errors import RequestError
-from tests.examples.term.test_catch_up import ask
 from tests.examples.test_voting_app import create
 from tests.examples.test_voting_claims import RIGHT, WRONG
+
+
+def ask(school, question, right=(False, True, False), **more):
+    """Add a quiz question to the lesson. Return its id, and its key."""
+    made = school.page("makeKey", list(right))
+    members = {"options": [*"abc"], "key": made["key"], "open": False} | more
+    return create(school.room, question=question, **members), made["opened"]
 
 
 class Outage:
@@ -268,7 +274,6 @@ def test_whoever_asked_first_is_the_author(outage, school, how):
 
 @everywhere
 def test_a_written_answer_in_a_quiz_is_named_and_secret_in_each_round(outage, school, how):
-    school.do("settings", mark_written=True)
     text = prepare(outage, "text")
     outage.note("remote", "ask_again", {"poll_id": "pagainone"}, poll_id=text)
     outage.vote("pagainone", ada="Because")
@@ -279,9 +284,9 @@ def test_a_written_answer_in_a_quiz_is_named_and_secret_in_each_round(outage, sc
 
 @everywhere
 def test_a_further_round_stays_anonymous_and_hides_what_was_hidden(outage, school, how):
-    text = create(school.room, kind="text", options=[])
+    text = create(school.room, kind="text", options=[], weight=0)
     school.do("moderate", poll_id=text, answer="rude", show=False)
-    school.do("settings", mark_written=True)
+    school.do("edit_poll", poll_id=text, kind="text", question="Why?")  # no longer left out
     outage.note("remote", "ask_again", {"poll_id": "pagainone"}, poll_id=text)
     outage.vote("pagainone", ada="Rude!", ben="fine")
     poll = finish(outage, how)["polls"]["pagainone"]

@@ -74,7 +74,7 @@ class Term(Pupils):
             if self.draw.random() < 0.4:
                 self.reopen()
         self.check_privacy()
-        for step in (self.catch_up, self.erase, self.join_columns, self.separate_sitting):
+        for step in (self.erase, self.join_columns, self.separate_sitting):
             if self.draw.random() < 0.35:
                 step()
 
@@ -208,14 +208,12 @@ class Term(Pupils):
         before = self.school.table("byStudent", run)
         for name in (self.draw.choice(["", "Mistake"]), sittings[0].group):
             self.school.page("fileWithCatchUps", run, name)
-            # Only a class puts a catch-up and its lesson together.
-            if name or not any(one.caught_up for one in sittings):
-                assert self.school.table("byStudent", run) == before
+            assert self.school.table("byStudent", run) == before
         self.school.do("delete_class", name="Mistake")
 
     def is_plain(self, student):
         """A merge of marks by hand is beyond the model."""
-        has_marks = any(student in [*one.by_hand, *one.caught_up] for one in self.list_sittings())
+        has_marks = any(student in one.by_hand for one in self.list_sittings())
         return self.is_alone(student) and not has_marks
 
     def merge(self):
@@ -246,8 +244,6 @@ class Term(Pupils):
     def mark_by_hand(self):
         first, *later = sittings = self.draw.choice(self.columns).sittings
         for student in self.pick(first.group, self.is_alone):
-            if any(student in one.caught_up for one in sittings):
-                return
             mark = self.draw.choice([0, 1.5, "excused", "absent"])
             if first.by_hand and self.draw.random() < 0.3:
                 student, mark = self.draw.choice(list(first.by_hand)), None
@@ -257,24 +253,6 @@ class Term(Pupils):
                     sitting.by_hand[student] = mark
                     if mark is None or (sitting in later and not isinstance(mark, str)):
                         del sitting.by_hand[student]
-
-    def catch_up(self):
-        self.school.start("")
-        lesson, *later = self.draw.choice(self.columns).sittings
-        decided = {*lesson.attendees(), *lesson.by_hand}
-        absent = self.pick(lesson.group, lambda one: self.is_alone(one) and one not in decided)
-        if later or not absent or not lesson.answers.keys() & lesson.keys.keys():
-            return
-        assert self.school.page("catchUp", lesson.run) is None
-        self.clear_desks()
-        self.now = Sitting(lesson.group, {}, next(self.days))
-        self.get_in(student := absent[0], self.choose_device(student))
-        state, answers = self.school.phone(self.phones[student]).state, {}
-        for question in state["run"]["paced"]["order"]:
-            answers[question] = self.draw_choice(state["polls"][question])
-            self.tap(student, "vote", poll_id=question, choice=answers[question])
-        lesson.caught_up[student] = answers
-        self.school.do("end_paced")
 
     def join_columns(self):
         column = self.draw.choice(self.columns)

@@ -212,26 +212,26 @@ NEW_KEYS = [
 
 
 @pytest.mark.parametrize("draft", [PLURAL, SUM, *NEW_KEYS])
-def test_a_lesson_file_has_a_version_that_ftweb_1_3_refuses_only_if_it_must(school, script, draft):
+def test_a_lesson_file_keeps_refusals_and_forms(school, script, draft):
     poll_id = ask(school, draft)
     school.do("rename_lesson", lesson_id="l0", title="Mixed")
     file = school.page("saveLessonFile", "l0")
-    assert unpack(file)["ftweb-lesson.json"]["version"] == 1 + (draft in NEW_KEYS)
+    assert unpack(file)["ftweb-lesson.json"]["version"] == 2
     with Laptop(script, key="other") as other:
         assert other.page("addFile", file) == []
         *_, lesson = other.room.state["lessons"].values()
         assert other.page("toDraft", lesson["_order"][0]) == school.page("toDraft", poll_id)
 
 
-@pytest.mark.parametrize("rules, refused, version", [(2, [], 1), (2, ["Mutter"], 2), (3, [], 2)])
-def test_a_term_file_keeps_a_refusal(school, script, rules, refused, version):
+@pytest.mark.parametrize("rules, refused", [(2, []), (2, ["Mutter"]), (3, [])])
+def test_a_term_file_keeps_a_refusal(school, script, rules, refused):
     poll_id = prepare(school, PLURAL)
     run = teach(school, "a", poll_id, "Mutter", "Mütter")
     set_rules(school, poll_id, rules)
     school.start("")
     school.page("refuse", run, poll_id, refused, True)
     file = school.page("saveTermFile", list(school.room.state["_classes"]), True)
-    assert unpack(file)["ftweb-term.json"]["version"] == version
+    assert unpack(file)["ftweb-term.json"]["version"] == 2
     with Laptop(script, key="other") as other:
         assert other.page("addFile", file) == []
         assert other.list_marks("a") == {"s0": [0 if refused else 1], "s1": [1]}

@@ -83,7 +83,7 @@ def test_a_setting_goes_from_the_form_to_phones_files_and_other_laptops(case, st
     school.page("editForm", poll_id, {"question": "How?"})
     assert case.list_stored(school) == [case.value]
 
-    run_id = ask(school, poll_id)
+    ask(school, poll_id)
     assert school.phone("ben").state["polls"][poll_id][case.name] == case.value
     if case.choice:
         school.tap(school.desks["Ada"], "vote", poll_id=poll_id, choice=case.choice)
@@ -104,11 +104,6 @@ def test_a_setting_goes_from_the_form_to_phones_files_and_other_laptops(case, st
         ]
         [first, *_] = laptop.read(added)["polls"].values()
         assert first[case.name] == case.value
-
-    if case.kind != "questions":
-        assert school.page("catchUp", run_id, True) is None
-        caught_up = school.room.state["polls"][poll_id].get(case.name)
-        assert caught_up == (None if case.effect == "timing" else case.value)
 
 
 def test_a_corrected_setting_reaches_the_class_and_is_joined_with_another_edit(

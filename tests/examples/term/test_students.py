@@ -2,13 +2,12 @@
 
 import pytest
 
-from ftweb.testing import play
 from tests.examples.conftest import refused
 from tests.examples.term.page import School
-from tests.examples.test_voting_app import create, vote
+from tests.examples.test_voting_app import vote
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
-from tests.examples.test_voting_lessons import do, name
-from tests.versions.releases import unpack_app
+from tests.examples.test_voting_lessons import name
+from tests.versions.releases import read_scene
 
 CODE = "BCD234"
 
@@ -173,23 +172,17 @@ def test_the_largest_list_fits(school):
 
 
 def test_classes_of_1_1_have_students_and_a_term(script):
-    with play(unpack_app("1.1-final", "voting")) as room:
-        for phone in ("first", "second", "third"):
-            do(room, "start_run", lesson_id="l0", name="9a")
-            room.join(phone).send({"type": "set_name", "name": "Anna"})
-            quiz(room, **{phone: RIGHT})
-        vote(room, written := create(room, kind="text", options=[]), "6,90")
-        do(room, "moderate", poll_id=written, answer="6,90", show=False)
-        state, files = room.state, dict(room.archived)
-    with School(script, state, version=3) as school:
-        school.files |= files
+    saved = read_scene("1.1-final", "one name on three phones")
+    written = saved.result
+    with School(script, saved.state, version=saved.version) as school:
+        school.files |= saved.files
         vote(school.room, written, "6,90", "ben")
         assert school.do("tally", poll_id=written)["counts"] == {}
         school.page("rename", "9a", "Anna", "Anna B.")
         school.start("9a")
         quiz(school.room, second=RIGHT)
         assert points(school) == {"Anna B.": 4000}
-        school.page("reopen", next(iter(files)))
+        school.page("reopen", next(iter(saved.files)))
         school.page("sendList")
         assert school.sees("first")["names"]["mine"] == "Anna B."
         assert points(school) == {"Anna B.": 4000}

@@ -285,8 +285,7 @@ def test_a_roll_of_1_2_gets_the_same_seats(compare, server):
         return roll, {"p1": {"_of": pick_some(draw, dict.fromkeys("abc", "0"))}}
 
     def add_seats(roll, polls):
-        state = {"lesson": "l0", "lessons": {"l0": {"names": roll}}, "polls": polls}
-        server("migrations.roll_upgrade._add_seats")(state, 3)
+        server("migrations.roll_upgrade.add_seats")(roll, polls, 3)
         return roll | ({"cards": {"_of": {}}} if "cards" in roll else {})  # the server deals these
 
     compare("upgradeRoll", add_seats, draw_input)

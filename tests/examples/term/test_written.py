@@ -5,6 +5,7 @@ import json
 import pytest
 
 from ftweb.errors import RequestError
+from tests.examples.term.catch_ups import open_sample
 from tests.examples.term.gradebooks import import_into_canvas, import_into_moodle
 from tests.examples.term.laptops import Laptop
 
@@ -15,7 +16,6 @@ ACCOUNTS = {name: {"email": f"{name.lower()}@s.example"} for name in TEXTS}
 @pytest.fixture
 def laptop(script):
     with Laptop(script) as made:
-        made.do("settings", mark_written=True)  # as the page does when it opens
         yield made
 
 
@@ -68,6 +68,13 @@ def test_an_open_question_is_named_in_a_quiz(laptop, keyed, members, is_named):
     quick = laptop.do("quick_poll", kind="text", question="How was it?")["poll_id"]
     polls = laptop.phone(laptop.desks["Ana"]).state["polls"]
     assert [polls[one]["named"] for one in (poll_id, again, quick)] == [is_named, is_named, False]
+
+
+@pytest.mark.parametrize("is_on", [False, True])
+def test_a_switch_for_written_answers_is_refused(laptop, is_on):
+    with pytest.raises(RequestError, match="weight: 0") as caught:
+        laptop.do("settings", names=True, mark_written=is_on)
+    assert (caught.value.code, laptop.room.state["settings"]["names"]) == ("bad_message", False)
 
 
 def test_an_anonymous_answer_gets_no_name_when_its_lesson_becomes_a_quiz(laptop):
@@ -169,12 +176,9 @@ def test_marks_follow_the_corrections(laptop):
     assert read_term(laptop)["Dua"] == (1, 1)
 
 
-def test_who_answers_later_is_marked_with_the_class(laptop):
-    run, poll_id = teach(laptop, {"Ana": TEXTS["Ana"]})
-    mark(laptop, run, Ana=1)
-    laptop.page("add", "9a", ["Cem"])
-    laptop.end()
-    laptop.page("catchUp", run)
+def test_who_answers_later_is_marked_with_the_class(script, stack):
+    laptop = stack.enter_context(open_sample(script, "written"))
+    run, poll_id = laptop.notes.missed, laptop.notes.written
     laptop.tap("later", "set_name", name="Cem")
     laptop.tap("later", "vote", poll_id=poll_id, choice=TEXTS["Cem"])
     assert laptop.page("listWaiting", run) == [{"answers": 1, "counts": True}]

@@ -212,6 +212,13 @@ export function listRounds(polls, id) {
 }
 
 /**
+ * Whether a round is the only one to be marked from its first vote on, as those of ftweb 1.2 are.
+ *
+ * @param {Poll | undefined} poll
+ */
+export const replacesEarlierRounds = (poll) => !!poll?.first && poll.practice === undefined;
+
+/**
  * Returns the ids of the rounds whose answers count, the earliest first. Of these, a student's last
  * answer is marked.
  *
@@ -228,9 +235,8 @@ export function listMarkedRounds(polls, id, chosen) {
   /** @type {string[]} */
   let marked = [];
   for (const one of all) {
-    const { first, practice, voters } = polls[one] ?? {};
-    // ftweb 1.2 made this round.
-    if (first && practice === undefined) marked = voters ? [one] : marked;
+    const { practice, voters } = polls[one] ?? {};
+    if (replacesEarlierRounds(polls[one])) marked = voters ? [one] : marked;
     else if (!practice) marked.push(one);
   }
   return marked;

@@ -7,7 +7,7 @@ interface Paced {
 }
 
 interface Names {
-  /** In a catch-up, the id of the run that its students have missed (records/catch_up.py). */
+  /** In a catch-up, the id of the run that its students have missed (web/results/catch-up-marks.ts). */
   _catch_up?: string;
 }
 

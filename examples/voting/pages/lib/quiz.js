@@ -5,7 +5,7 @@ import { loadStyles } from "/ftweb/client.js";
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { closeIfAnswered } from "./earlier.js";
 import { describeScore, LastScreen } from "./last-screen.js";
-import { hasWrongForm, listMarkedRounds, rightAnswer } from "./marks.js";
+import { hasWrongForm, listMarkedRounds, replacesEarlierRounds, rightAnswer } from "./marks.js";
 import { describePairs } from "./matching.js";
 import { createName } from "./name.js";
 import { Pace, verdictOf } from "./paced.js";
@@ -51,9 +51,8 @@ export async function addQuiz(connection, page) {
  */
 function findStanding(polls, id, scores) {
   const marked = listMarkedRounds(polls, id, scores?.chosen ?? {});
-  const { commitment, first, practice, mine } = polls[id] ?? {};
-  // A round that ftweb 1.2 made is marked from its first vote on.
-  const counts = !commitment || marked.includes(id) || (!!first && practice === undefined);
+  const { commitment, mine } = polls[id] ?? {};
+  const counts = !commitment || marked.includes(id) || replacesEarlierRounds(polls[id]);
   const before = mine ? [] : marked.slice(0, Math.max(0, marked.indexOf(id)));
   return { counts, earlier: before.map((one) => polls[one]).filter((poll) => poll?.commitment && poll.mine).pop() };
 }

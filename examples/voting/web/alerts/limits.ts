@@ -90,9 +90,9 @@ const countFiles = memoize((lessons: VotingState["lessons"]) =>
   Object.values(lessons).reduce((sum, { _files = {} }) => sum + countKeys(_files), 0),
 );
 
-/** Counts the runs that are archived, paused, or both. */
+/** Counts the runs that are archived or paused. */
 const countPastRuns = ({ _archive, _paused }: VotingState): number =>
-  countKeys(_archive) + Object.values(_paused).filter(({ id }) => !(id in _archive)).length;
+  countKeys(_archive) + countKeys(_paused);
 
 /** Counts the names that phones have given, or the students on the list if those are more. */
 function countNames({ lessons, lesson }: VotingState): number {

@@ -4,7 +4,6 @@ import { explain, t } from "/lib/words.js";
 import { prepareClassFor } from "../handover/handover";
 import { sealDraft } from "../model/drafts";
 import type { SealedDraft } from "../model/drafts";
-import { setLocalFlags } from "../model/flags";
 import { isLive, abbreviateQuestion, countVotes } from "../model/lessons";
 import { goTo, place } from "../model/place";
 import { isRevealed } from "../model/rounds";
@@ -43,7 +42,6 @@ export async function saveDraft(ask: boolean): Promise<void> {
     )
       return;
     const stayed = openedDraft.value.id === id;
-    setLocalFlags([[id, ""]]);
     dropDraft({ id, lesson }, !!stored);
     if (stayed && ask) goToStage();
     else if (stayed && place.value === "edit") questionField.current?.focus();

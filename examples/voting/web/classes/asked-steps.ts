@@ -34,14 +34,11 @@ function isWorthAsking({ polls }: ArchivedRun, id: string, poll: Poll): boolean 
 }
 
 /** Returns the first round of what the class was asked, without its answers. */
-export function listAskedSteps(
-  run: ArchivedRun,
-  withSlides: boolean,
-): [id: string, step: object][] {
+export function listAskedSteps(run: ArchivedRun): [id: string, step: object][] {
   return run.order.flatMap((id): [string, object][] => {
     const poll = run.polls[id];
     if (!poll || poll.first || poll.page) return [];
-    if (!(poll.kind === "slide" ? withSlides : isWorthAsking(run, id, poll))) return [];
+    if (!isWorthAsking(run, id, poll)) return [];
     const members = Object.entries(poll).filter(([name]) => COPIED_MEMBERS.has(name));
     return [[id, Object.fromEntries(members)]];
   });

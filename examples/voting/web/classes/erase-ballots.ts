@@ -60,7 +60,7 @@ function subtract(counts: Poll["counts"], change: [string, number][]): void {
   }
 }
 
-/** The widest fold, since a verdict may have been saved with that of any release. */
+/** The widest fold, since a verdict may have been saved under any marking rules. */
 const foldWidely = (text: string): string => fold(text, { kind: "short" });
 
 /** Drops the verdicts on answers that no ballot has, such as one that was hidden and rewritten. */

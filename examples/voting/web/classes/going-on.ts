@@ -30,7 +30,7 @@ export async function restoreQuestions(columnId: string): Promise<void> {
   for (const id of listSittingIds(columnId).filter((one) => one in state.peek()._archive)) {
     const run = await loadRun(id);
     const { lessons, _questions } = state.peek();
-    const steps = listAskedSteps(run, false).filter(([one]) => run.polls[one]?.weight !== 0);
+    const steps = listAskedSteps(run).filter(([one]) => run.polls[one]?.weight !== 0);
     const lost = new Map(steps.filter(([one]) => !_questions[one]));
     for (const [one, step] of lost)
       Object.assign(step, pickSettings(run.polls[one] ?? {}, TIMING_SETTINGS));

@@ -29,10 +29,9 @@ export function findRunInState(now: VotingState, lesson_id: string): ArchivedRun
       ? { id, lesson_id, name, class_id, date, polls: now.polls, names: lesson.names }
       : now._paused[lesson_id];
   if (!run) return undefined;
-  const names = upgradeRoll(run.names, run.polls);
   // Until a run is archived, its order has the pages that were not shown, too.
   const order = lesson._order.filter((one) => one in run.polls || !now._questions[one]?.page);
-  return { ...run, names, title: lesson._title, order };
+  return { ...run, title: lesson._title, order };
 }
 
 export function summarizeRun({
@@ -71,11 +70,8 @@ export function listPastRuns(now: VotingState): RunSummary[] {
   const paused = Object.keys(now._paused)
     .flatMap((id) => findRunInState(now, id) ?? [])
     .map((run) => Object.assign(summarizeRun(run), { paused: true as const }));
-  // A paused run may have a copy in the archive.
   const archived = Object.entries(now._archive).flatMap(([id, item]) =>
-    item.about.unused || paused.some((run) => run.id === id)
-      ? []
-      : Object.assign({ id }, item.about),
+    item.about.unused ? [] : Object.assign({ id }, item.about),
   );
   const all: RunSummary[] = [...archived, ...paused];
   all.reverse();

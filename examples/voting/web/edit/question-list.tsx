@@ -154,10 +154,7 @@ function QuestionItem({
         {...tool(t("toProjector"))}
         data-testid="select-poll"
         onPress={() => showOnProjector(id, lesson)}
-      >
-        {/* Scripts find a question's button by its text. */}
-        <span class="unseen">{text}</span>
-      </Button>
+      />
       <Button {...tool(t("up"))} data-testid="up-poll" onPress={() => moveQuestion(id, lesson, -1)}>
         ↑
       </Button>

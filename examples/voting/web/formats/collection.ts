@@ -9,7 +9,7 @@ declare global {
   interface Lesson {
     /** A mark for each of its last edits, in one string (editing/versions.py). */
     _versions?: string;
-    /** What was changed with each of those marks. Earlier releases did not note that. */
+    /** What was changed with each of those marks. A file need not say so for each. */
     _edits?: Record<string, LessonEdit>;
     /** Adding it from elsewhere was interrupted. */
     _unfinished?: true;

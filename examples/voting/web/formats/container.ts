@@ -9,10 +9,12 @@ import type { Manifest } from "/ftweb/files.js";
 import { FILE_MB } from "../rules/generated";
 import type { Collection, ReportProgress } from "./collection";
 import { FileProblem } from "./file-problem";
+import { HALF_CHARACTER, mendText } from "./half-characters";
+import { parseAndUpgradeNotes } from "./note-upgrade";
 import { normalizePath, readMember, ZipWriter } from "./zip";
 import type { Bytes, ZipMember } from "./zip";
 
-/** The latest. A file has the earliest version that can hold it (`ContainerWriter.version`). */
+/** The version that files are written in. Every lower one is read too. */
 export const FORMAT_VERSION = 2;
 export const FILES_FOLDER = "ftweb-files/";
 
@@ -81,15 +83,10 @@ export function checkDocument<Schema extends v.GenericSchema>(
   throw new FileProblem("packWrongValue", where);
 }
 
-/** No text with half a surrogate pair can be sent. */
-const HALF_CHARACTER = /\p{Cs}/u;
-/** These are only ever sent sealed, so earlier releases may have saved them with one. */
-const SEALED_NOTE = /^_?(flag|explanation)$/;
-
 /** Refuses what no schema looks for: a prototype's name, half a character, and endless nesting. */
 function checkValues(value: unknown, place: (string | number)[]): void {
   if (typeof value === "string") {
-    if (HALF_CHARACTER.test(value) && !SEALED_NOTE.test(String(place[place.length - 1])))
+    if (HALF_CHARACTER.test(value))
       throw new FileProblem("packHalfCharacter", describePlace(...place));
   } else if (value && typeof value === "object") {
     if (place.length > MOST_LEVELS)
@@ -109,8 +106,7 @@ function parseJson(bytes: Bytes, path: string): unknown {
   const encoding = { 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0] ?? 0] ?? "utf-8";
   let document: unknown;
   try {
-    // With a reviver, parsing would take many times as long.
-    document = JSON.parse(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+    document = parseAndUpgradeNotes(new TextDecoder(encoding, { fatal: true }).decode(bytes));
   } catch (error) {
     if (error instanceof TypeError) throw new FileProblem("packNotUtf8", path);
     throw new FileProblem("packNotJson", path, (error as Error).message);
@@ -118,10 +114,6 @@ function parseJson(bytes: Bytes, path: string): unknown {
   checkValues(document, [path]);
   return document;
 }
-
-/** Mends a text that was cut inside a character, since the file could not be read otherwise. */
-const mendText = (_: string, value: unknown): unknown =>
-  typeof value === "string" ? value.replace(/\p{Cs}/gu, "\ufffd") : value;
 
 export interface ReadOptions {
   /** A text that stays the same on this laptop, and that no phone knows. */
@@ -270,8 +262,6 @@ const describeFile = (name: string, type: string, size: number, hash: string): M
 
 /** Writes a collection's documents and files. What two lessons share is written once. */
 export class ContainerWriter {
-  /** The version that what has been written so far needs. */
-  version = 1;
   readonly #source: Collection;
   readonly #zip = new ZipWriter();
   /** By the hash of the file as the collection has it. */
@@ -289,6 +279,7 @@ export class ContainerWriter {
   }
 
   async addDocument(path: string, document: object, indent = 2): Promise<void> {
+    // A text with half a character would make the file unreadable.
     this.#zip.addDeflated(path, utf8ToBytes(`${JSON.stringify(document, mendText, indent)}\n`));
     await yieldToPage();
   }

@@ -1,5 +1,5 @@
-// What the edits of a file's lessons have changed, as a document of its own. Earlier releases skip
-// it, whereas they would refuse a further member in a lesson. docs/reference/lesson-files.md describes it.
+// What the edits of a file's lessons have changed, as an optional document of its own.
+// docs/reference/lesson-files.md describes it.
 
 /* oxlint-disable no-await-in-loop -- one key at a time keeps the page responsive */
 

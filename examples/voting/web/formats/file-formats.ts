@@ -77,7 +77,7 @@ export async function writeFile(
       ? await writeTerm(writer, collection, (done) => report?.(done * 0.7))
       : lesson && (await writeLesson(writer, lesson));
   const format = `ftweb-${kind}`;
-  await writer.addDocument(`${format}.json`, { format, version: writer.version, ...body });
+  await writer.addDocument(`${format}.json`, { format, version: FORMAT_VERSION, ...body });
   await writeEdits(writer, collection.lessons);
   const written = writer.finish();
   await readFile(new File([written], `new.${format}`), {

@@ -1,7 +1,7 @@
 // A question as a lesson file has it: with its right answers as the texts that students see.
 
 import * as v from "valibot";
-import { hasForms, isRefusal, splitEntry } from "/lib/marks.js";
+import { splitEntry } from "/lib/marks.js";
 import { parseRightAnswers } from "../model/corrections";
 import { findKey } from "../model/draft-key";
 import { addSalt, formatKey } from "../model/key-text";
@@ -192,22 +192,6 @@ function formatKeyOf({ options = [], right = [], ...entry }: QuestionEntry): str
   return key && formatKey(key);
 }
 
-/**
- * Makes a file one of version 2 if ftweb 1.3 would mark a question otherwise, so that it refuses
- * the file. `key` is opened.
- */
-export function noteMarking(
-  writer: ContainerWriter,
-  question: Pick<Poll, "kind" | "strict" | "rules">,
-  key = "",
-): void {
-  if (!isTyped(question)) return;
-  const right = key.startsWith("[") ? parseRightAnswers(key) : [];
-  const hasForm =
-    question.kind === "number" && (question.strict || right.some((one) => one.includes("/")));
-  if (hasForm || hasForms(question) || right.some(isRefusal)) writer.version = 2;
-}
-
 /** Makes the entry of a stored question. `title` is its lesson's, for errors. */
 export async function writeQuestion(
   writer: ContainerWriter,
@@ -218,7 +202,6 @@ export async function writeQuestion(
     sealed ? ((await writer.open(sealed, title)) as string) : undefined;
   const { kind, question, options, targets, picture, page } = stored;
   const key = await open(stored._sealed);
-  noteMarking(writer, stored, key);
   return {
     id,
     kind,

@@ -1,6 +1,6 @@
 // A run as a term file has it: as in the archive, but with nothing sealed.
 //
-// The schemas check every member that the page reads, and let others through. So a release can
+// The schemas check every member that the page reads, and let others through. So the app can
 // note more about a run without a new version of the format.
 
 /* oxlint-disable no-await-in-loop -- only one file at a time is in memory */
@@ -15,7 +15,7 @@ import type { RunDocument } from "./collection";
 import { checkDocument, describePlace, FileReference } from "./container";
 import type { ContainerReader, ContainerWriter } from "./container";
 import { FileProblem } from "./file-problem";
-import { Id, limitText, noteMarking } from "./question-entry";
+import { Id, limitText } from "./question-entry";
 
 const SEALED_MEMBERS = ["_sealed", "_explanation", "_flag"] as const;
 type WithSealed = Partial<Record<(typeof SEALED_MEMBERS)[number], string>>;
@@ -209,13 +209,10 @@ export async function writeRun(
       ...(await convertSealed(poll, open)),
       ...(file && { picture: { file, alt: picture.alt } }),
     };
-    noteMarking(writer, poll, filed.run.polls[id]._sealed);
   }
   for (const [id, { at, sealed }] of Object.entries(corrections)) {
     const to = (await open(sealed)) as Correction | null;
     filed.corrections[id] = { at, to: to && (await convertSealed(to, open)) };
-    const poll = run.polls[id];
-    if (poll && to) noteMarking(writer, { ...poll, ...to }, filed.corrections[id].to?._sealed);
   }
   return filed;
 }

@@ -28,8 +28,8 @@ const TermEntry = v.strictObject({
 });
 
 /**
- * The runs' verdicts, by their ids. Earlier releases skip this document. Inside a run they would
- * store it and write it out again, even after changes that nobody has checked.
+ * The runs' verdicts, by their ids. They are not inside the runs, whose further members are stored
+ * and written out again, even after changes that nobody has checked.
  */
 const VERDICTS_PATH = "ftweb-verdicts.json";
 

@@ -40,7 +40,7 @@ export const followsOtherClass = (name: string): boolean => hasOtherClass(listLa
 
 /**
  * Returns the choice to suggest for a class. Without a name it is a plain restart, after which
- * scripts and links go on working.
+ * the phones stay in and the links go on working.
  */
 export function suggestCode(name: string, forSameClass: CodeChoice): CodeChoice {
   if (!name) return "same";

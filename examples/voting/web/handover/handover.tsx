@@ -61,7 +61,7 @@ const ArchiveNote = (): VNode | null =>
 
 interface StartOptions {
   name?: string;
-  /** The teacher has said that the class goes on with the lesson. Scripts count on a new column. */
+  /** The column that the teacher has chosen to go on with. Without one, a new one is suggested. */
   column?: string | undefined;
 }
 
@@ -214,7 +214,7 @@ export async function goOnWithRun(id: string): Promise<boolean> {
 }
 
 /** Asks, and then makes an earlier run the one in progress again. Resolves to whether it did. */
-export async function reopenClass(listed: RunSummary): Promise<boolean> {
+async function reopenClass(listed: RunSummary): Promise<boolean> {
   const run = await loadRun(listed.id);
   const title = t("reopenTitle", describeRun(listed));
   if (listed.paused) {

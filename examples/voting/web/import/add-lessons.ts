@@ -62,11 +62,11 @@ export interface ImportOutcome {
   replaced?: true;
 }
 
-/** Reads question files. The revision tells ftweb which flags and keys this page understands. */
+/** Reads question files. */
 export const readReports = async (files: File[], picked: Picked[] = []): Promise<Report[]> =>
-  (
-    await (await loadReader()).readQuestions(files, picked, { revision: 3, limits: READER_LIMITS })
-  ).map(applyStrictDefaults);
+  (await (await loadReader()).readQuestions(files, picked, { limits: READER_LIMITS })).map(
+    applyStrictDefaults,
+  );
 
 export const describeNote = ({ code, values }: Note): string => t(`read_${code}`, ...values);
 

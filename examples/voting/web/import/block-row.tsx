@@ -190,7 +190,7 @@ const QuestionButtons = ({
       onPress={() => openQuestion(id, findLessonId(id))}
     >
       {t("reviewOpen")}
-      {/* Scripts find this button by its question. */}
+      {/* A screen reader tells the buttons apart by their questions. */}
       <span class="unseen">: {question}</span>
     </Button>
     <Button

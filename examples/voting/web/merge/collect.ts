@@ -84,7 +84,7 @@ function finishRun(run: ArchivedRun, questions: Record<string, Question>): Archi
 export function listRunLabels(now: VotingState): (RunLabel & { isUsed: boolean })[] {
   const unfinished = findUnfinishedRuns(now);
   const archived = Object.entries(now._archive).flatMap(([id, { about }]) =>
-    unfinished.has(id) || about.unused ? [] : Object.assign({ id, isUsed: true }, about),
+    about.unused ? [] : Object.assign({ id, isUsed: true }, about),
   );
   const others = Array.from(unfinished.values(), (run) => {
     const isUsed = Object.keys({ ...run.polls, ...run.names._of }).length > 0;

@@ -67,7 +67,7 @@ export async function joinKeys(
     if (!stored || !poll) continue;
     const opened = await Promise.all([ownReader.open(stored.sealed), collection.open(sealed)]);
     const [mine, other] = opened as (Correction | null)[];
-    // An undoing, or a correction of an earlier release, counts as a whole.
+    // An undoing counts as a whole. So does a correction without times, which a file need not give.
     if (!mine?.changed || !other?.changed) continue;
     const joined = at > stored.at ? joinParts(poll, mine, other) : joinParts(poll, other, mine);
     // A later time matters even with the same value: it keeps a lesson's correction from the class.

@@ -47,7 +47,7 @@ function findNewMarks(one: LessonDocument, other: LessonDocument): string[] | un
   return one.versions.slice(Math.max(remembered, 0)).filter((at) => !other.versions.includes(at));
 }
 
-/** Returns a side, unless one of its edits is unknown, as those of earlier releases are. */
+/** Returns a side, unless one of its edits is unknown, as one made in a file by hand is. */
 function describeSide({ lesson, open }: LessonSource, other: LessonDocument): Side | undefined {
   const marks = findNewMarks(lesson, other) ?? [];
   const news = marks.flatMap((mark): MarkedEdit[] => {

@@ -266,7 +266,7 @@ export async function planCorrections(
   const [plans, problems] = [[] as CorrectionPlan[], [] as string[]];
   for (const candidate of listCandidates(now, collection, runs)) {
     const { label } = candidate;
-    // Earlier releases filed some results under a second version that was never added.
+    // Results outlive the second version of a lesson that they were filed under.
     const versions = sources.get(label.lesson_id) ?? sources.get(getStem(label.lesson_id)) ?? [];
     const edits = versions.flatMap(({ lesson }) => Object.values(lesson.edits ?? {}));
     if (edits.every(({ correction }) => correction?.runs.includes(getRunKey(label)) ?? true))

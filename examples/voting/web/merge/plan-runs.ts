@@ -30,7 +30,7 @@ function fileRun({ run, corrections }: RunDocument, group: ClassPlan | undefined
   return { run: { ...run, name: group.entry.name, class_id: group.entry.id, names }, corrections };
 }
 
-/** A run of ftweb 1.0 may have no date, so its questions must tell. */
+/** Whether two runs with one key are the same. A run need not have a date: then its questions tell. */
 const isSameRun = ({ run: one }: RunDocument, { run: other }: RunDocument): boolean =>
   one.date !== null ||
   one.order.some((id) =>

@@ -7,17 +7,8 @@ import { t } from "/lib/words.js";
 import { viewedLessonId } from "./place";
 import { connection, send, state } from "./server";
 
-const KEY = "voting-flags";
 /** A request may have 64 KiB. */
 const BATCH_IDS = 1000;
-
-/** The flags that ftweb 1.1 stored in the browser, by question. */
-const localFlags = signal<Record<string, string>>({});
-try {
-  localFlags.value = { ...(JSON.parse(localStorage.getItem(KEY) ?? "{}") as object) };
-} catch {
-  // Without storage there are none.
-}
 
 /** The opened reasons, by sealed text. `learned` counts them, so that the page follows. */
 const [reasons, learned] = [new Map<string, string>(), signal(0)];
@@ -34,9 +25,8 @@ const FACT_LINE = /^#(\w+)$/gm;
 
 function getStoredReason(id: string): string {
   void learned.value;
-  const question = questions.value[id];
-  if (question?._flag) return reasons.get(question._flag) || t("flagUnknown");
-  return (question && localFlags.value[id]) ?? "";
+  const sealed = questions.value[id]?._flag;
+  return sealed ? reasons.get(sealed) || t("flagUnknown") : "";
 }
 
 export function getFlagParts(id: string): FlagParts {
@@ -92,21 +82,9 @@ export async function sealFlag({ own, facts }: FlagParts): Promise<string | null
   return sealed;
 }
 
-/** Changes the flags in the browser. An empty reason ends one. */
-export function setLocalFlags(changed: [id: string, why: string][]): void {
-  const all = new Map([...Object.entries(localFlags.value), ...changed]);
-  localFlags.value = Object.fromEntries([...all].filter(([, why]) => why));
-  try {
-    localStorage.setItem(KEY, JSON.stringify(localFlags.value));
-  } catch {
-    // as above
-  }
-}
-
 export async function clearFlags(ids: string[]): Promise<void> {
   const batches = Array.from({ length: Math.ceil(ids.length / BATCH_IDS) }, (_, at) =>
     ids.slice(at * BATCH_IDS, (at + 1) * BATCH_IDS),
   );
   await Promise.all(batches.map((poll_ids) => send("clear_flags", { poll_ids })));
-  setLocalFlags(ids.map((id) => [id, ""]));
 }

@@ -15,7 +15,7 @@ import { useHandle } from "./handles";
 import { Turnout } from "./progress";
 import { pressStep } from "./stepping";
 
-/** The buttons' handles, by label. The other buttons have their step as their handle. */
+/** The buttons' handles, by label. */
 const HANDLES: Record<string, string> = {
   closeVoting: "close-poll",
   reopen: "reopen-poll",
@@ -25,10 +25,18 @@ const HANDLES: Record<string, string> = {
   undoReveal: "undo-reveal",
 };
 
-export function StepButton({ step, look = "plain" }: { step: Step; look?: string }): VNode {
+interface StepProps {
+  step: Step;
+  look?: string;
+  /** The button's handle under a label that has none. */
+  handle?: string;
+}
+
+export function StepButton({ step, look = "plain", handle: usual }: StepProps): VNode {
   const [button, handle] = [useRef<HTMLButtonElement>(null), useHandle()];
   const action = actions.value[step];
   const label = action?.label ?? step;
+  const testId = HANDLES[label] ?? usual;
   const working = busySteps.value.includes(step) || undefined;
   // Next stays in the finale, or Back would move under the pointer.
   const stays = step === "next" && inFinale.value;
@@ -41,7 +49,7 @@ export function StepButton({ step, look = "plain" }: { step: Step; look?: string
       ref={button}
       id={handle(step)}
       class={action ? look : "plain"}
-      data-testid={handle(HANDLES[label] ?? step)}
+      data-testid={testId && handle(testId)}
       data-repeat={isPage(state.value, action?.messages[0]?.poll_id) || undefined}
       hidden={!action && !stays}
       disabled={!action}
@@ -93,13 +101,13 @@ export const Controls = (): VNode => (
     <div id="controls" class="controls">
       <Turnout />
       <ResultsButton />
-      <StepButton step="skip" />
+      <StepButton step="skip" handle="skip" />
       <StepButton step="again" />
       <StepButton step="close" />
     </div>
     <div class="steps">
-      <StepButton step="previous" />
-      <StepButton step="next" look="primary" />
+      <StepButton step="previous" handle="previous" />
+      <StepButton step="next" handle="next" look="primary" />
       <PacedButtons />
     </div>
   </>

@@ -63,26 +63,23 @@ export function Finale(): VNode {
   );
 }
 
-/** Scripts look for the final scores under either handle. */
 function Podium(): VNode {
   const handle = useHandle();
   return (
-    <div data-testid={handle("board")}>
-      <ol class="podium" data-testid={handle("podium")}>
-        {leaders.value.map((one) => (
-          <li key={one.place} data-place={one.place}>
-            <p class="winners">
-              {listLabels(one, NAMES_ON_A_STEP).map((label) => (
-                <b dir="auto">{label}</b>
-              ))}
-            </p>
-            <p class="step">
-              <b>{one.place}</b>
-              <span>{t("points", one.points)}</span>
-            </p>
-          </li>
-        ))}
-      </ol>
-    </div>
+    <ol class="podium" data-testid={handle("podium")}>
+      {leaders.value.map((one) => (
+        <li key={one.place} data-place={one.place}>
+          <p class="winners">
+            {listLabels(one, NAMES_ON_A_STEP).map((label) => (
+              <b dir="auto">{label}</b>
+            ))}
+          </p>
+          <p class="step">
+            <b>{one.place}</b>
+            <span>{t("points", one.points)}</span>
+          </p>
+        </li>
+      ))}
+    </ol>
   );
 }

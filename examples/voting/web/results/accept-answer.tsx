@@ -51,7 +51,7 @@ export function forgetAccepted(): void {
 
 /**
  * Returns the right answers without those that accept `answer`. The teacher's own answers stay.
- * ftweb 1.2 did not mark those that were accepted, so in its polls only the first and ranges do.
+ * The first marking rules (no `rules`) do not tell them apart, so there only the first and ranges do.
  */
 const removeAnswer = (poll: Poll, right: string[], answer: string): string[] =>
   right.filter(
@@ -173,9 +173,8 @@ function ShareButton({
 export function AcceptButton({
   answer,
   handle,
-  alias,
   ...target
-}: Props & { handle: string | undefined; alias?: string | undefined }): VNode | null {
+}: Props & { handle: string | undefined }): VNode | null {
   const { poll } = target;
   if (!poll.right || !isTyped(poll) || (poll.kind === "number" && answer.includes("±")))
     return null;
@@ -193,7 +192,7 @@ export function AcceptButton({
         aria-label={`${label}: ${answer}`}
         onPress={() => acceptAnswer(target, answer, !accepted)}
       >
-        <span data-testid={alias}>{label}</span>
+        {label}
       </Button>
       <ShareButton {...target} answer={answer} handle={handle && "accept-elsewhere"} />
     </>

@@ -8,15 +8,13 @@ import { describeRun, formatDate } from "../classes/runs";
 import type { RunSummary } from "../classes/runs";
 import { GoOnButton } from "./go-on-button";
 import { listSittingIds, listSittings } from "../classes/column-links";
-import { reopenClass } from "../handover/handover";
 import { send, state } from "../model/server";
 import { TITLE_CHARS } from "../rules/generated";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
-import { ForScripts, MoreButtons } from "../ui/more";
+import { MoreButtons } from "../ui/more";
 import { useSearch } from "../ui/search";
 import { describeExcessLength } from "../ui/text";
-import { CatchUpButton } from "./catch-up";
 import { CatchUpResults } from "./catch-up-results";
 import { fileWithCatchUps, findOriginalId, listCatchUpIds } from "./catch-up-runs";
 import { SaveButtons } from "./export";
@@ -82,28 +80,15 @@ function RunButtons({ run, isCatchUp }: { run: RunSummary; isCatchUp: boolean })
     </>
   );
   return (
-    <>
-      <MoreButtons first={first} row={row}>
-        <SaveButtons id={run.id} handles="archive" row={row} />
-        <Button class="quiet" data-testid="move-run" row={row} onPress={move}>
-          {t("changeClass")}
-        </Button>
-        <Button class="quiet" data-testid="delete-run" row={row} onPress={() => askToDelete(run)}>
-          {t("delete")}
-        </Button>
-      </MoreButtons>
-      <ForScripts>
-        <Button
-          class="quiet"
-          data-testid="reopen-run"
-          tabIndex={-1}
-          onPress={() => reopenClass(run)}
-        >
-          {t("reopenClass")}
-        </Button>
-        {!isCatchUp && <CatchUpButton run={run} />}
-      </ForScripts>
-    </>
+    <MoreButtons first={first} row={row}>
+      <SaveButtons id={run.id} handles="archive" row={row} />
+      <Button class="quiet" data-testid="move-run" row={row} onPress={move}>
+        {t("changeClass")}
+      </Button>
+      <Button class="quiet" data-testid="delete-run" row={row} onPress={() => askToDelete(run)}>
+        {t("delete")}
+      </Button>
+    </MoreButtons>
   );
 }
 

@@ -10,9 +10,7 @@ import { describeRun } from "../classes/runs";
 import { attendees } from "../rules/roll";
 import { Button, Problems } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
-import { ForScripts } from "../ui/more";
 import { parseMark, returnAnswers, saveCell, setHandMark } from "./amend-cell";
-import { CatchUpButton } from "./catch-up";
 import { describeHandMark, findCellChanges } from "./cell-changes";
 import type { CellChanges } from "./cell-changes";
 import { translateHeadings } from "./export";
@@ -81,14 +79,9 @@ function CellFields({ run, id }: Cell): VNode {
             {t("giveAway")}
           </button>
         )}
-        {!devices && (
+        {!devices && run.name && !isInState(listSittingIds(run.id).at(-1) ?? "") && (
           <Problems>
-            {run.name && !isInState(listSittingIds(run.id).at(-1) ?? "") && (
-              <GoOnButton id={run.id} />
-            )}
-            <ForScripts>
-              <CatchUpButton run={run} />
-            </ForScripts>
+            <GoOnButton id={run.id} />
           </Problems>
         )}
       </div>

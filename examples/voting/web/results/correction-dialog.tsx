@@ -41,7 +41,7 @@ export async function askCorrection(run: ArchivedRun, id: string, poll: Poll): P
 const canBeMarked = ({ named, kind, right }: Poll): boolean =>
   !!named && (isChoice({ kind }) || canBeMarkedByHand({ kind }) || !!right);
 
-/** Older ballots have only a number's value, so its form cannot count. */
+/** Under marking rules whose ballots have only a number's value, its form cannot count. */
 const canBeStrict = (poll: Poll): boolean =>
   poll.kind === "short" || (poll.kind === "number" && hasForms(poll));
 

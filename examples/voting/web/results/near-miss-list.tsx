@@ -27,13 +27,7 @@ function Offer({
   );
 }
 
-/** `alias` is a further handle of Accept. */
-export function NearMissList({
-  near,
-  lenient,
-  run,
-  alias,
-}: OfferedAnswers & { run?: Run; alias?: string }): VNode {
+export function NearMissList({ near, lenient, run }: OfferedAnswers & { run?: Run }): VNode {
   return (
     <>
       {near.length > 0 && (
@@ -42,13 +36,7 @@ export function NearMissList({
           <ul>
             {near.map((row) => (
               <Offer key={row.id} row={row} sign={!!credit(row.round.poll, row.id) && "✓"}>
-                <AcceptButton
-                  {...row.round}
-                  run={run}
-                  answer={row.id}
-                  handle="accept-near-miss"
-                  alias={alias}
-                />
+                <AcceptButton {...row.round} run={run} answer={row.id} handle="accept-near-miss" />
               </Offer>
             ))}
           </ul>

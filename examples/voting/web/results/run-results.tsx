@@ -143,7 +143,7 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
           {t("votesAfterReveal")}
         </p>
       )}
-      <NearMissList {...offered} run={run} alias="accept-result" />
+      <NearMissList {...offered} run={run} />
       <div class="side-by-side">
         {rounds.map((one) => (
           <AnswerTable key={one.id} run={run} question={one} near={offered.near} />

@@ -55,7 +55,7 @@ export function upgradeRoll(saved: Names, polls: Record<string, Poll>): Names {
 
 /**
  * Takes another class's list out of a roll, and leaves the names of those who came. That is for a
- * run that a script or ftweb 1.2 has filed, without saying who its students are in the new class.
+ * run that was filed under a class by a `rename_run` that did not say who its students are there.
  */
 export function detachRoll(saved: Names): Names {
   const { _listed, cards: _, ...roll } = saved;

@@ -3,18 +3,16 @@
 import { RULES } from "/lib/marks.js";
 import { canBeMarkedByHand, canBeModerated, hasRules, isSolved } from "./generated";
 
-type Sources = Pick<VotingState, "_questions" | "lessons"> & {
-  settings: VotingState["settings"] & { mark_written?: boolean };
-};
+type Sources = Pick<VotingState, "_questions" | "lessons" | "settings">;
 
 /** Whether a question is an open one in a lesson with right answers. */
 function isMarkedByHand(
-  { _questions, lessons, settings }: Sources,
+  { _questions, lessons }: Sources,
   { lesson_id, polls }: Pick<Run, "lesson_id" | "polls">,
   id: string,
   question: Question,
 ): boolean {
-  if (!settings.mark_written || !canBeMarkedByHand(question) || question.weight === 0) return false;
+  if (!canBeMarkedByHand(question) || question.weight === 0) return false;
   const [first, order] = [question.first ?? id, lessons[lesson_id]?._order ?? []];
   if (!order.includes(first) || _questions[first]?.quick || polls[first]?.named === false)
     return false;

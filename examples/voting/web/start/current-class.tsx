@@ -72,7 +72,7 @@ export const CurrentClass = (): VNode => (
 
 /**
  * The class's name as a title that can be corrected in place. Before a class there is nothing to
- * correct, so it shows only with the focus, which a script may give it.
+ * correct, so it is hidden.
  */
 function ClassNameField(): VNode {
   const [typed, setTyped] = useState<string | undefined>(undefined);
@@ -88,7 +88,7 @@ function ClassNameField(): VNode {
     <label
       class="rename"
       title={t("renameClass")}
-      data-idle={!(name || runHasBegun.value) || undefined}
+      hidden={typed === undefined && !name && !runHasBegun.value}
     >
       <span class="soft" aria-hidden="true">
         ✎

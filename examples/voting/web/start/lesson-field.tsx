@@ -66,13 +66,12 @@ const SampleOffer = (): VNode => (
 export const LessonField = (): VNode => (
   <>
     {!hasLesson.value && <SampleOffer />}
-    <label class="labelled" data-idle={!hasLesson.value || undefined}>
+    <label class="labelled" hidden={!hasLesson.value}>
       {t("lesson")}
       <select
         id="today-lesson"
         class="field"
         data-testid="today-lesson"
-        tabIndex={hasLesson.value ? undefined : -1}
         value={viewedLessonId.value}
         onChange={(event) => chooseLesson(event.currentTarget.value)}
       >

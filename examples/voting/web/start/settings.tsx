@@ -9,7 +9,7 @@ import { send, state } from "../model/server";
 import { Switch } from "../ui/controls";
 import { OwnDevices } from "./own-devices";
 
-/** Each setting with the key of its label. Scripts may count on the order of the first three. */
+/** Each setting with the key of its label. */
 const LABELS = [
   ["names", "names"],
   ["board", "board"],

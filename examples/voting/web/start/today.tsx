@@ -29,7 +29,6 @@ import { state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
 import { Button, useAttempt } from "../ui/controls";
-import { ForScripts } from "../ui/more";
 import { LessonField, waitForLesson } from "./lesson-field";
 
 const lessons = computed(() => state.value.lessons);
@@ -64,17 +63,16 @@ const proposeClass = (): string =>
 const chooseJoinCode = async (): Promise<boolean> =>
   startClass(await waitForLesson(), { name: proposeClass() });
 
-/** Browser scripts count on the dialog with the join code, so this takes no short cut. */
+/** Starts self-paced work. A class that has yet to start gets the dialog with the join code first. */
 async function startSelfPaced(): Promise<void> {
   const isFresh = !runHasBegun.value && !proposeClass() && viewedLessonId.value === runLesson.value;
   if (goesOn.value || isFresh || (await chooseJoinCode())) await startPaced();
 }
 
-const PacedButton = ({ tabIndex }: { tabIndex: number }): VNode => (
+const PacedButton = (): VNode => (
   <Button
     class="quiet"
     data-testid="today-paced"
-    tabIndex={tabIndex}
     hidden={goesOn.value && !!paced.value}
     disabled={!lessons.value[viewedLessonId.value]?._order.length}
     onPress={startSelfPaced}
@@ -118,21 +116,17 @@ export function TodayForm(): VNode {
             <Button data-testid="start-now" onPress={() => startToday("")}>
               {t("anewChoice")}
             </Button>
-            <ForScripts>
-              <PacedButton tabIndex={-1} />
-            </ForScripts>
           </>
         ) : (
           <>
             <button class="primary" data-testid={goesOn.value ? "go-on" : "start-now"} {...busy}>
               {t(goesOn.value ? "startGoOn" : runIsOver.value ? "startNext" : "startClass")}
             </button>
-            <PacedButton tabIndex={0} />
+            <PacedButton />
           </>
         )}
-        {/* Scripts know this button by both handles. */}
         <Button class="quiet" data-testid="start-class" onPress={chooseJoinCode}>
-          <span data-testid="restart">{t(goesOn.value ? "startAgain" : "startWithCode")}</span>
+          {t(goesOn.value ? "startAgain" : "startWithCode")}
         </Button>
       </div>
       <StartStatus />

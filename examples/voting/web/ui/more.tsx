@@ -1,4 +1,4 @@
-// Keeps rarely used buttons out of sight. Scripts reach them by scrolling, as they reach a place.
+// Keeps rarely used buttons out of sight. Tab and the browser's search still reach them.
 
 import type { ComponentChildren, VNode } from "preact";
 import { useState } from "preact/hooks";
@@ -41,10 +41,3 @@ export function MoreButtons({ first, children, row }: MoreProps): VNode {
     </div>
   );
 }
-
-/** Holds buttons that the page no longer offers, and whose handles released scripts press. */
-export const ForScripts = ({ children }: { children: ComponentChildren }): VNode => (
-  <span class="for-scripts" aria-hidden="true">
-    {children}
-  </span>
-);
