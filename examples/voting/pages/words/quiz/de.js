@@ -75,4 +75,13 @@ export default {
   earlierCounts: "Deine Antwort aus Runde {} zählt.",
   notListed:
     "Dieser Name steht nicht auf der Liste. Wenn du darauf stehst, tippe auf „Das bin ich nicht“ und schreib ihn wie dort.",
+  earlierUnseen: "Früher beantwortet. Diese Antwort gilt, aber dieses Handy zeigt sie nicht.",
+  earlierDraft:
+    "Deine frühere Antwort wurde unfertig abgegeben. Sie gilt, wenn du keine andere sendest.",
+  earlierTold:
+    "Dir wurde die Lösung gezeigt. Eine neue Antwort zählt nur, wenn deine Lehrkraft es sagt.",
+  stepUnfinished: "Unfertig",
+  stepTold: "Lösung gesehen",
+  notCounted: "Zählt nicht",
+  stepsTold: "Es ist nichts mehr offen, was zählen würde.",
 };

@@ -71,4 +71,12 @@ export default {
   earlierCounts: "Cuenta tu respuesta de la ronda {}.",
   notListed:
     "Este nombre no está en la lista. Si tú estás, pulsa «No soy yo» y escríbelo como aparece allí.",
+  earlierUnseen: "Respondida antes. Vale esa respuesta, pero este teléfono no la muestra.",
+  earlierDraft: "Tu respuesta anterior se entregó sin terminar. Vale, salvo que envíes otra.",
+  earlierTold:
+    "Ya se te mostró la solución. Una respuesta nueva solo cuenta si tu docente lo decide.",
+  stepUnfinished: "Sin terminar",
+  stepTold: "Solución ya vista",
+  notCounted: "No cuenta",
+  stepsTold: "No queda nada que cuente.",
 };

@@ -72,4 +72,13 @@ export default {
   earlierCounts: "Votre réponse du tour {} compte.",
   notListed:
     "Ce nom n’est pas sur la liste. Si vous y figurez, appuyez sur « Ce n’est pas moi » et écrivez-le comme sur la liste.",
+  earlierUnseen: "Déjà répondu. Cette réponse compte, mais ce téléphone ne l’affiche pas.",
+  earlierDraft:
+    "Votre réponse précédente a été remise inachevée. Elle compte, sauf si vous en envoyez une autre.",
+  earlierTold:
+    "La bonne réponse vous a été montrée. Une nouvelle réponse ne compte que si l’enseignant le décide.",
+  stepUnfinished: "Inachevée",
+  stepTold: "Réponse déjà vue",
+  notCounted: "Ne compte pas",
+  stepsTold: "Il ne reste rien qui puisse compter.",
 };
