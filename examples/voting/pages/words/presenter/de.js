@@ -1,7 +1,14 @@
-import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT, OPTIONS } from "../../lib/generated.js";
+import {
+  LEAST_SECONDS,
+  LINK_CHARS,
+  MOST_SECONDS,
+  MOST_WEIGHT,
+  OPTIONS,
+} from "../../lib/generated.js";
 
 export default {
-  advice: "Lasst alle Seiten offen. Damit andere beitreten können, starte ftweb auf dem Laptop neu.",
+  advice:
+    "Lasst alle Seiten offen. Damit andere beitreten können, starte ftweb auf dem Laptop neu.",
   // Presenting
   pageRange: "{}–{} von {}",
   pageBack: "Vorige Seite",
@@ -28,7 +35,8 @@ export default {
   wifiTitle: "WLAN-Code",
   wifiName: "Name des WLANs",
   wifiPassword: "Passwort, falls es eins gibt",
-  wifiHow: "Wer den Code scannt, bekommt das Passwort. Es bleibt in diesem Browser. Ein leerer Name entfernt den Code. Netze mit Benutzernamen wie eduroam können keinen haben.",
+  wifiHow:
+    "Wer den Code scannt, bekommt das Passwort. Es bleibt in diesem Browser. Ein leerer Name entfernt den Code. Netze mit Benutzernamen wie eduroam können keinen haben.",
   wifiSave: "Speichern",
   wifiFirst: "Geh ins WLAN",
   wifiThen: "Scanne dann diesen Code",
@@ -61,7 +69,8 @@ export default {
   moderated: "Namen und Textantworten erst freigeben",
   remote: "Handy als Fernbedienung",
   remoteHint: "Damit geht es weiter, falls der Laptop ausfällt.",
-  remoteWarning: "Wer diesen Code scannt, kann die Stunde steuern und die richtigen Antworten sehen. Schalte erst den Beamer aus.",
+  remoteWarning:
+    "Wer diesen Code scannt, kann die Stunde steuern und die richtigen Antworten sehen. Schalte erst den Beamer aus.",
   newQuestion: "Neue Frage",
   kind: "Art der Frage",
   singleKind: "Eine Antwort",
@@ -109,7 +118,8 @@ export default {
   draftKept: "Entwurf bleibt in diesem Browser",
   discardDraft: "Verwerfen",
   restoreDraft: "Entwurf zurückholen",
-  draftsNotKept: "Dieser Browser kann keine Entwürfe ablegen. Speichere sie, bevor du die Seite schließt.",
+  draftsNotKept:
+    "Dieser Browser kann keine Entwürfe ablegen. Speichere sie, bevor du die Seite schließt.",
   newLineHint: "Umschalt+Enter: neue Zeile.",
   boldText: "fett",
   textTooLong: "Dieser Text hat {} Zeichen. Kürze ihn auf {}.",
@@ -117,7 +127,8 @@ export default {
   timerAndPicture: "Zeitlimit, Bild, Erklärung",
   pictureHow: "Bild: wählen, einfügen oder hierher ziehen",
   removePicture: "Bild entfernen",
-  heicPicture: "Dieser Browser liest keine HEIC-Fotos. Exportiere das Foto als JPEG, oder füge ein Bildschirmfoto davon ein.",
+  heicPicture:
+    "Dieser Browser liest keine HEIC-Fotos. Exportiere das Foto als JPEG, oder füge ein Bildschirmfoto davon ein.",
   hugePicture: "Ein Bild darf bis zu {} MB haben.",
   hugeMoving: "Ein GIF oder anderes bewegtes Bild darf bis zu {} MB haben, da jedes Handy es lädt.",
   onScreenPreview: "Vorschau: Beamer",
@@ -125,7 +136,8 @@ export default {
   backup: "Sicherung herunterladen",
   backupHint: "Alle Stunden, Ergebnisse und Schlüssel. Gib die Datei nicht weiter.",
   backupLacks: "Die Sicherung ist gespeichert, aber darin fehlt: {}",
-  backupHere: "Eine Sicherung enthält deine Schlüssel und geht deshalb nicht durchs WLAN. Lade sie am Laptop herunter, während ftweb dort läuft.",
+  backupHere:
+    "Eine Sicherung enthält deine Schlüssel und geht deshalb nicht durchs WLAN. Lade sie am Laptop herunter, während ftweb dort läuft.",
 
   // Classes and results
   classNow: "Laufende Klasse",
@@ -142,12 +154,15 @@ export default {
   codeKeepWhy: "Der alte Code lässt niemanden mehr herein. Gerade online: {}.",
   codeSame: "Derselbe Code",
   codeSameWhy: "Wer den Code oder den Link hat, kann beitreten.",
-  codeOwed: "Der Beitrittscode ist noch der alte. Er ändert sich, sobald der Laptop die bisherigen Ergebnisse gespeichert hat.",
-  codeOwedShut: "Der Beitrittscode ist noch der alte, und die vorige Klasse kommt noch herein. Ihn zu ändern braucht den Laptop und sperrt alle Handys aus.",
+  codeOwed:
+    "Der Beitrittscode ist noch der alte. Er ändert sich, sobald der Laptop die bisherigen Ergebnisse gespeichert hat.",
+  codeOwedShut:
+    "Der Beitrittscode ist noch der alte, und die vorige Klasse kommt noch herein. Ihn zu ändern braucht den Laptop und sperrt alle Handys aus.",
   codeNow: "Jetzt ändern",
   endClass: "Klasse beenden",
   classSaved: "✓ Die Klasse ist beendet. Ihre Stunde ist unter Ergebnisse gespeichert.",
-  endSure: "Diese Klasse beenden? Die Ergebnisse verschwinden von den Handys und kommen ins Archiv. Dort lassen sie sich exportieren und wieder öffnen.",
+  endSure:
+    "Diese Klasse beenden? Die Ergebnisse verschwinden von den Handys und kommen ins Archiv. Dort lassen sie sich exportieren und wieder öffnen.",
   archive: "Archiv",
   archiveEmpty: "Eine Klasse erscheint hier, wenn sie endet oder die nächste beginnt.",
   findRun: "Lektion, Klasse oder Datum suchen",
@@ -192,13 +207,15 @@ export default {
   cellNotEnrolled: "noch nicht dabei",
   deleteRunSure: "Die Ergebnisse von {} endgültig löschen?",
   runNeedsLaptop: "Das Archiv liegt auf dem Laptop. Dort ftweb starten und noch einmal versuchen.",
-  runUnreadable: "Die Datei dieser Klasse lässt sich nicht öffnen: Sie ist beschädigt oder für einen anderen Präsentationslink versiegelt.",
+  runUnreadable:
+    "Die Datei dieser Klasse lässt sich nicht öffnen: Sie ist beschädigt oder für einen anderen Präsentationslink versiegelt.",
   viewResults: "Ansehen",
   saveXlsx: "Excel (xlsx)",
   saveLessonXlsx: "Stunde für Excel",
   saveTermXlsx: "Halbjahr für Excel",
   csvQuestions: "Pro Frage (CSV)",
-  xlsxNeedsLaptop: "Das Speichern für Excel braucht den Laptop. Dort ftweb starten und diese Seite neu laden, oder als CSV speichern.",
+  xlsxNeedsLaptop:
+    "Das Speichern für Excel braucht den Laptop. Dort ftweb starten und diese Seite neu laden, oder als CSV speichern.",
   perQuestion: "Pro Frage",
   perStudent: "Pro Person",
   nothingAsked: "Es wurde keine Frage gestellt.",
@@ -229,7 +246,8 @@ export default {
   cellRemoved: "Name entfernt",
   claims: "{} Personen möchten ihren Namen zurück",
   claims1: "1 Person möchte ihren Namen zurück",
-  claimWhy: "Erlauben überträgt den Namen samt Antworten und Punkten auf dieses Handy. Fragen kann jeder, also prüfen, wer es ist.",
+  claimWhy:
+    "Erlauben überträgt den Namen samt Antworten und Punkten auf dieses Handy. Fragen kann jeder, also prüfen, wer es ist.",
   claimPhone: "Handy {}",
   claimNow: "heißt jetzt „{}“",
   claimRemoved: "dieser Name wurde entfernt",
@@ -241,7 +259,8 @@ export default {
   findName: "Namen suchen",
   removeName: "Den Namen entfernen. Die Person wählt einen anderen.",
   removePhone: "Aussperren",
-  removePhoneSure: "Das Handy von „{}“ aus dieser Klasse aussperren? Die Antworten bleiben in den Ergebnissen. Ein privates Fenster zählt als anderes Handy, also auch die Tür abschließen.",
+  removePhoneSure:
+    "Das Handy von „{}“ aus dieser Klasse aussperren? Die Antworten bleiben in den Ergebnissen. Ein privates Fenster zählt als anderes Handy, also auch die Tür abschließen.",
   findAnswer: "Antwort suchen",
   filterAnswers: "Welche Antworten",
   filterAll: "Alle",
@@ -253,18 +272,30 @@ export default {
   warnings: "{} Warnungen",
   warnings1: "1 Warnung",
   dismissWarning: "Ausblenden",
-  nearStorage: "Der Speicher ist zu {} % voll. Ist er voll, lässt sich keine Frage mehr anlegen oder stellen. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
-  nearAnswers: "Die geschriebenen Antworten belegen {} % des Platzes einer offenen Frage. Für weitere eine neue Frage stellen.",
-  nearArchive: "Das Archiv enthält {} von höchstens {} Klassen. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
-  nearNames: "Diese Klasse hat {} von höchstens {} Namen. Sind Streiche darunter, die Tür abschließen und sie entfernen.",
-  nearLessons: "Es gibt {} von höchstens {} Lektionen. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
-  nearQuestions: "Diese Lektion hat {} von höchstens {} Fragen, Schnellumfragen mitgezählt. Für weitere eine neue Lektion anlegen.",
-  stuckLaptop: "Eine frühere Klasse ist noch nicht im Archiv, weil der Laptop fehlt. Nichts ist verloren: dort ftweb wieder starten.",
-  stuckDisk: "Der Laptop hat eine frühere Klasse noch nicht im Archiv gespeichert. Ist seine Festplatte voll? Nichts ist verloren; mehr steht im Fenster von ftweb.",
-  no_room: "Der Speicher ist fast voll. Diese Klasse beenden, um ihre Ergebnisse zu archivieren, oder ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
-  archive_full: "Das Archiv ist voll. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
-  unknown_run: "Diese Klasse ist nicht im Archiv. Vielleicht wurde sie gelöscht oder wieder geöffnet.",
-  bad_run: "Die Klasse ließ sich nicht öffnen; vielleicht öffnet gerade eine andere Seite eine. Sie ist noch im Archiv, also noch einmal versuchen.",
+  nearStorage:
+    "Der Speicher ist zu {} % voll. Ist er voll, lässt sich keine Frage mehr anlegen oder stellen. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
+  nearAnswers:
+    "Die geschriebenen Antworten belegen {} % des Platzes einer offenen Frage. Für weitere eine neue Frage stellen.",
+  nearArchive:
+    "Das Archiv enthält {} von höchstens {} Klassen. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
+  nearNames:
+    "Diese Klasse hat {} von höchstens {} Namen. Sind Streiche darunter, die Tür abschließen und sie entfernen.",
+  nearLessons:
+    "Es gibt {} von höchstens {} Lektionen. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
+  nearQuestions:
+    "Diese Lektion hat {} von höchstens {} Fragen, Schnellumfragen mitgezählt. Für weitere eine neue Lektion anlegen.",
+  stuckLaptop:
+    "Eine frühere Klasse ist noch nicht im Archiv, weil der Laptop fehlt. Nichts ist verloren: dort ftweb wieder starten.",
+  stuckDisk:
+    "Der Laptop hat eine frühere Klasse noch nicht im Archiv gespeichert. Ist seine Festplatte voll? Nichts ist verloren; mehr steht im Fenster von ftweb.",
+  no_room:
+    "Der Speicher ist fast voll. Diese Klasse beenden, um ihre Ergebnisse zu archivieren, oder ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
+  archive_full:
+    "Das Archiv ist voll. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
+  unknown_run:
+    "Diese Klasse ist nicht im Archiv. Vielleicht wurde sie gelöscht oder wieder geöffnet.",
+  bad_run:
+    "Die Klasse ließ sich nicht öffnen; vielleicht öffnet gerade eine andere Seite eine. Sie ist noch im Archiv, also noch einmal versuchen.",
 
   // Importing. A key `read_CODE` is a reason in the report
   importFiles: "Import: Fragendateien und ihre Bilder wählen oder hierher ziehen",
@@ -300,10 +331,13 @@ export default {
   read_tooLong: "Die Frage ist länger als {} Zeichen, lange Optionen mitgezählt.",
   read_pictureOptions: "Optionen können keine Bilder haben.",
   read_unreadable: "„{}“ ist nicht lesbar. Prüfe Klammern, Anführungs- und Gleichheitszeichen.",
-  read_extraCells: "Die Zeile hat mehr Zellen als die Kopfzeile. Setze Text mit Trennzeichen in Anführungszeichen.",
+  read_extraCells:
+    "Die Zeile hat mehr Zellen als die Kopfzeile. Setze Text mit Trennzeichen in Anführungszeichen.",
   read_cutOff: "Die Datei bricht hier ab.",
-  read_unclearMark: "Die Markierung der richtigen Antwort ist unklar und wurde entfernt. Hake die richtige Antwort an.",
-  read_guessedMark: "Die richtige Antwort ist geraten, nach Fettdruck, Farbe, Stern oder Ähnlichem.",
+  read_unclearMark:
+    "Die Markierung der richtigen Antwort ist unklar und wurde entfernt. Hake die richtige Antwort an.",
+  read_guessedMark:
+    "Die richtige Antwort ist geraten, nach Fettdruck, Farbe, Stern oder Ähnlichem.",
   read_noAnswer: "Keine richtige Antwort gefunden, daher ist es eine Umfrage.",
   read_noOptions: "Keine Optionen gefunden, daher wird frei geantwortet.",
   read_sameOptions: "Zwei Optionen waren gleich. Eine wurde behalten.",
@@ -314,21 +348,27 @@ export default {
   read_ignored: "Weggelassen: „{}“",
   read_feedback: "Rückmeldung oder Erklärung weggelassen.",
   read_answerDropped: "Antworten, die nicht zu dieser Art von Frage passen, wurden weggelassen.",
-  read_lettered: "Eine Option ist lang. Daher stehen alle in der Frage, und man wählt einen Buchstaben.",
+  read_lettered:
+    "Eine Option ist lang. Daher stehen alle in der Frage, und man wählt einen Buchstaben.",
   read_shuffled: "Die Optionen wurden gemischt, da ihre Reihenfolge die Antwort verriet.",
   read_unmarked: "Die Hervorhebung der richtigen Antwort wurde entfernt.",
   read_partialCredit: "Antworten mit Teilpunkten zählen als falsch.",
   read_onePicture: "Eine Frage hat ein Bild. Das erste wurde behalten.",
-  read_encoding: "Die Kodierung ist geraten: {}. Sehen Buchstaben falsch aus, speichere die Datei als UTF-8.",
+  read_encoding:
+    "Die Kodierung ist geraten: {}. Sehen Buchstaben falsch aus, speichere die Datei als UTF-8.",
   read_column: "Die Spalte „{}“ wurde weggelassen.",
   read_sheet: "Das Blatt „{}“ ist ausgeblendet oder hat nur eine Spalte und wurde weggelassen.",
   read_fromZero: "Die richtigen Antworten werden ab 0 gezählt.",
-  read_noQuestions: "Diese Datei enthält keine Fragen. Nummeriere jede Frage, und setze die Optionen mit „a)“ oder „-“ darunter.",
-  read_noHeader: "Diese Tabelle hat keine Kopfzeile, die ftweb kennt. Wähle, was in jeder Spalte steht.",
-  read_otherFile: "Das ist eine Datei vom Typ {}, keine Fragendatei. Enthält sie Fragen, kopiere den Text und füge ihn hier ein.",
+  read_noQuestions:
+    "Diese Datei enthält keine Fragen. Nummeriere jede Frage, und setze die Optionen mit „a)“ oder „-“ darunter.",
+  read_noHeader:
+    "Diese Tabelle hat keine Kopfzeile, die ftweb kennt. Wähle, was in jeder Spalte steht.",
+  read_otherFile:
+    "Das ist eine Datei vom Typ {}, keine Fragendatei. Enthält sie Fragen, kopiere den Text und füge ihn hier ein.",
   read_saveAs: "Das ist eine Datei vom Typ {}. Speichere sie in einem dieser Formate: {}.",
   read_onlyPictures: "Das ist ein Bild. Wähle es zusammen mit seiner Fragendatei.",
-  read_locked: "Diese Datei hat ein Passwort oder ein altes Format. Speichere eine neue Kopie ohne Passwort.",
+  read_locked:
+    "Diese Datei hat ein Passwort oder ein altes Format. Speichere eine neue Kopie ohne Passwort.",
   read_damaged: "Diese Datei ist beschädigt. Speichere oder lade sie erneut.",
   read_tooLarge: "Diese Datei ist zu groß. Die Grenze liegt bei {} MB.",
   read_unpacksTooLarge: "Das ist zu groß. Entpackt liegt die Grenze bei {} MB.",
@@ -343,7 +383,8 @@ export default {
   coverLaptop: "Die Klasse braucht den Laptop",
   coverBoth: "Die Klasse braucht den Laptop und diesen Tab",
   coverTab: "Die Klasse braucht diesen Tab",
-  coverHow: "Als Reserve für den Laptop: dein Handy als Fernbedienung (reicht für etwa 90) oder ein zweiter Laptop mit „ftweb bridge“.",
+  coverHow:
+    "Als Reserve für den Laptop: dein Handy als Fernbedienung (reicht für etwa 90) oder ein zweiter Laptop mit „ftweb bridge“.",
   sampleWhy: "Du hast noch keine Stunde vorbereitet.",
   sampleTry: "Beispielstunde ausprobieren",
   sampleOwn: "Eigene schreiben oder importieren",
@@ -398,10 +439,12 @@ kind: rating
   approveName: "Freigeben",
   claimNameOnly: "Nur den Namen",
   claimNameOnlyWhy: "Hatte jemand anderes den Namen eingetippt, wähle „Nur den Namen“.",
-  listLacking: "Dieser Stunde fehlt die aktuelle Liste von „{}“. Sie erkennt die Handys daher vielleicht nicht wieder.",
+  listLacking:
+    "Dieser Stunde fehlt die aktuelle Liste von „{}“. Sie erkennt die Handys daher vielleicht nicht wieder.",
   listUse: "Liste verwenden",
   listAfterCode: "Zuerst muss der Code geändert werden.",
-  listPrivate: "Beigetretene Handys können die Namen dieser Liste erhalten. Sperre die einer anderen Klasse vorher aus.",
+  listPrivate:
+    "Beigetretene Handys können die Namen dieser Liste erhalten. Sperre die einer anderen Klasse vorher aus.",
   askAgain: "Noch einmal fragen",
   undoReveal: "Auflösung zurücknehmen",
   roundNumber: "Runde {}",
@@ -428,7 +471,8 @@ kind: rating
   editLeftOut: "Nicht werten",
   editPartial: "Teilpunkte",
   notMarked: "nicht gewertet",
-  emptyLessonHint: "Noch keine Fragen. Schreibe eine, oder ziehe eine Datei mit Fragen auf diese Seite.",
+  emptyLessonHint:
+    "Noch keine Fragen. Schreibe eine, oder ziehe eine Datei mit Fragen auf diese Seite.",
   colRound: "Runde",
   colWeight: "Gewicht",
   colPartly: "Teilweise richtig",
@@ -450,14 +494,17 @@ kind: rating
   correctWhy: "Alle Stimmen bleiben und werden neu gewertet.",
   correctWeight: "Gewicht",
   correctLesson: "Die Stunde, für spätere Klassen",
-  correctInPlace: "Jede Option braucht einen eigenen Text und muss an ihrem Platz bleiben, wie ihre Stimmen.",
-  correctNeedsKey: "Kreuze eine richtige Antwort an. Du kannst die Frage trotzdem aus der Wertung nehmen.",
+  correctInPlace:
+    "Jede Option braucht einen eigenen Text und muss an ihrem Platz bleiben, wie ihre Stimmen.",
+  correctNeedsKey:
+    "Kreuze eine richtige Antwort an. Du kannst die Frage trotzdem aus der Wertung nehmen.",
   remarkLeftOut: "Nicht gewertet",
   remarkWeight: "Gewicht {}",
   remarkPartial: "Teilpunkte",
   remarkMarked: "diese Runde zählt",
   remarkUnrevealed: "nicht aufgelöst",
-  unrevealedCount: "Nicht aufgelöste Fragen zählen hier mit. Handys bekommen diese Punkte mit dem Siegerpodest.",
+  unrevealedCount:
+    "Nicht aufgelöste Fragen zählen hier mit. Handys bekommen diese Punkte mit dem Siegerpodest.",
   term: "Halbjahr",
   termLacks: "Es fehlt: {}",
   termNameless: "Handys, die ohne Namen geantwortet haben: {}. Ordne ihre Antworten zu:",
@@ -467,12 +514,15 @@ kind: rating
   addToList: "Namen hinzufügen",
   showCodes: "Persönliche Codes zeigen",
   saveCodes: "Codes speichern (xlsx)",
-  listWhy: "Der Name kann in beliebiger Reihenfolge eingegeben werden, und die Handys werden beim nächsten Mal erkannt. Der persönliche Code klärt, wem ein Name gehört.",
+  listWhy:
+    "Der Name kann in beliebiger Reihenfolge eingegeben werden, und die Handys werden beim nächsten Mal erkannt. Der persönliche Code klärt, wem ein Name gehört.",
   listNeedsName: "Nur eine Klasse mit Namen behält ihre Liste von Stunde zu Stunde.",
   deleteClass: "Diese Klasse löschen",
-  deleteClassSure: "Die Liste von „{}“ und die Ergebnisse aller ihrer Stunden ({}) endgültig löschen?",
+  deleteClassSure:
+    "Die Liste von „{}“ und die Ergebnisse aller ihrer Stunden ({}) endgültig löschen?",
   renewCode: "Neuer Code",
-  renewCodeSure: "„{}“ einen neuen Code geben? Der alte gilt dann nicht mehr, und die Handys werden nicht mehr erkannt.",
+  renewCodeSure:
+    "„{}“ einen neuen Code geben? Der alte gilt dann nicht mehr, und die Handys werden nicht mehr erkannt.",
   deletedUntil: "Gelöscht. Bis zur nächsten Stunde kannst du das zurücknehmen.",
   neverJoined: "noch nicht beigetreten",
   restoreStudent: "Zurückholen",
@@ -480,7 +530,8 @@ kind: rating
   renameStudent: "Umbenennen",
   mergeStudent: "Zusammenführen",
   mergeWho: "„{}“ ist dieselbe Person wie",
-  mergeWhy: "Wen du wählst, behält den Namen und, wo beide geantwortet haben, die Antwort. Du kannst sie wieder trennen.",
+  mergeWhy:
+    "Wen du wählst, behält den Namen und, wo beide geantwortet haben, die Antwort. Du kannst sie wieder trennen.",
   nameMissing: "Schreib einen Namen.",
   nameOnList: "„{}“ steht schon auf der Liste. Ist es dieselbe Person, führe beide zusammen.",
   listFull: "Eine Klasse hat bis zu {} Namen.",
@@ -494,8 +545,10 @@ kind: rating
   listAdd: "Hinzufügen",
   listPaste: "Namen einfügen, einen pro Zeile, oder Zellen",
   listFile: "Oder eine Tabelle wählen (xlsx, CSV)",
-  listOtherFile: "Diese Dateiart ist nicht lesbar. Speichere sie als xlsx oder CSV, oder kopiere die Namen hierher.",
-  listQuote: "Zeile {} hat ein überzähliges Anführungszeichen. Entferne es, oder füge die Namen hier ein.",
+  listOtherFile:
+    "Diese Dateiart ist nicht lesbar. Speichere sie als xlsx oder CSV, oder kopiere die Namen hierher.",
+  listQuote:
+    "Zeile {} hat ein überzähliges Anführungszeichen. Entferne es, oder füge die Namen hier ein.",
   listEmpty: "Diese Datei ist leer.",
   listTooMany: "Diese Liste hat {} Zeilen. Eine Klasse hat bis zu {} Namen; füge nur ihre ein.",
   listNoneNew: "Es gibt keinen neuen Namen.",
@@ -518,8 +571,10 @@ kind: rating
   list_odd: "Ist das ein Name?",
   useShortName: "„{}“ verwenden",
   lobbyClosed: "Im Moment kann niemand neu beitreten.",
-  reopenWaits: "Die vorige Klasse ist noch nicht ausgesperrt, und ihre Handys könnten diese Ergebnisse bekommen. Versuch es wieder, sobald der Code gewechselt hat.",
-  read_badPairs: "Zuordnen und Ordnen brauchen 2 bis {} verschiedene, vollständige Einträge mit bis zu {} Zeichen.",
+  reopenWaits:
+    "Die vorige Klasse ist noch nicht ausgesperrt, und ihre Handys könnten diese Ergebnisse bekommen. Versuch es wieder, sobald der Code gewechselt hat.",
+  read_badPairs:
+    "Zuordnen und Ordnen brauchen 2 bis {} verschiedene, vollständige Einträge mit bis zu {} Zeichen.",
   read_allRight: "Alle Optionen sind als richtig markiert.",
   read_telling: "Der Fragetext verrät vielleicht die Antwort: „{}“",
   read_oddOption: "Eine Option verrät vielleicht die Antwort: „{}“",
@@ -527,7 +582,8 @@ kind: rating
   read_unsureList: "„{}“ kann eine Antwortmöglichkeit sein oder mehrere.",
   read_gap: "Das ist Nummer {}, erwartet war {}. Vielleicht fehlt eine Frage.",
   read_noKey: "In dieser Datei wurde keine richtige Antwort gefunden, daher ist dies eine Umfrage.",
-  read_samePlace: "Die richtige Antwort steht in allen oder fast allen Fragen an derselben Stelle. Gemischte Optionen verhindern das.",
+  read_samePlace:
+    "Die richtige Antwort steht in allen oder fast allen Fragen an derselben Stelle. Gemischte Optionen verhindern das.",
   read_badKey: "„{}“ passt hier nicht als richtige Antwort und wurde weggelassen.",
   read_guessedKind: "Die Art der Frage ist aus ihrem Aufbau geraten.",
   read_longExplanation: "Die Erklärung wurde auf {} Zeichen gekürzt.",
@@ -535,10 +591,12 @@ kind: rating
   pacedStart: "Im eigenen Tempo starten",
   pacedNow: "Im eigenen Tempo",
   pacedTitle: "„{}“ selbstständig bearbeiten lassen",
-  pacedHow: "Alle geben einen Namen an und bekommen alle Fragen auf einmal, ohne Zeitlimit. Lösungen und Bewertung kommen, wenn du beendest.",
+  pacedHow:
+    "Alle geben einen Namen an und bekommen alle Fragen auf einmal, ohne Zeitlimit. Lösungen und Bewertung kommen, wenn du beendest.",
   pacedNoPages: "Sonst werden die Seiten deines PDFs ausgelassen.",
   pacedNames: "Namen auch bei Fragen ohne richtige Antwort erfassen",
-  pacedFlagged: "Eine markierte Frage geht erst an die Klasse, wenn du sie angesehen hast. Markiert: {}",
+  pacedFlagged:
+    "Eine markierte Frage geht erst an die Klasse, wenn du sie angesehen hast. Markiert: {}",
   pacedToEdit: "Ansehen",
   pacedStop: "Unterbrechen",
   pacedStopSure:
@@ -567,7 +625,8 @@ kind: rating
   matchingHint: "Die richtigen Paare eintragen. Die Klasse bekommt sie gemischt.",
   orderingHint: "In der richtigen Reihenfolge eintragen. Die Klasse bekommt sie gemischt.",
   shortHint: "Für eine Lücke ___ in die Frage schreiben.",
-  numberHint: "Die Toleranz ist eine Zahl oder ein Prozentwert. Ohne richtige Antwort schätzt die Klasse.",
+  numberHint:
+    "Die Toleranz ist eine Zahl oder ein Prozentwert. Ohne richtige Antwort schätzt die Klasse.",
   strictBecause: "„{}“ aus der Frage wäre richtig, daher zählen Großschreibung und Akzente.",
   strictNumberBecause: "„{}“ aus der Frage wäre richtig, daher zählt die Schreibweise der Zahl.",
   giveawayCounts: "„{}“ aus der Frage gilt als richtig, solange dieses Häkchen fehlt.",
@@ -592,7 +651,8 @@ kind: rating
   slidesReady: "{} Folien hinzugefügt. Mit + kommt eine Frage hinter eine Folie.",
   slidesReady1: "{} Folie hinzugefügt. Mit + kommt eine Frage dahinter.",
   material: "Folien und Material",
-  materialLimits: "Bis zu {} Folien und {} Materialien, {} MB je Datei. Die Klasse sieht das Material, solange sie in dieser Stunde ist.",
+  materialLimits:
+    "Bis zu {} Folien und {} Materialien, {} MB je Datei. Die Klasse sieht das Material, solange sie in dieser Stunde ist.",
   addSlides: "Folien aus einem PDF hinzufügen",
   handOutFiles: "Dateien austeilen",
   handOutLink: "Link austeilen",
@@ -611,20 +671,28 @@ kind: rating
   fileWaiting: "Warten auf den Laptop …",
   fileEmpty: "Diese Datei ist leer.",
   fileHuge: "Diese Datei hat {} MB, erlaubt sind {} MB. Bitte kleiner oder in Teilen speichern.",
-  filesMany: "Die Stunden haben {} PDFs und andere Dateien, mehr geht nicht. Bitte eine alte entfernen.",
+  filesMany:
+    "Die Stunden haben {} PDFs und andere Dateien, mehr geht nicht. Bitte eine alte entfernen.",
   pdfChecking: "Die Seiten werden geprüft …",
-  pdfNoReader: "Die PDF-Anzeige konnte nicht geladen werden. Sie braucht den Laptop und einen aktuellen Browser.",
+  pdfNoReader:
+    "Die PDF-Anzeige konnte nicht geladen werden. Sie braucht den Laptop und einen aktuellen Browser.",
   pdfRemoved: "Das PDF dieser Folie wurde entfernt.",
-  pdfLong: "Das wären {} Folien, eine Stunde hat bis zu {}. Bitte weniger Seiten als PDF speichern.",
-  pdfFlawed: "Die Folien wurden hinzugefügt, aber diese Seiten sind beschädigt und vielleicht unvollständig: {}.",
-  pdfSaveAs: "Bitte die Präsentation als PDF speichern (Datei → Exportieren) und diese Datei wählen.",
+  pdfLong:
+    "Das wären {} Folien, eine Stunde hat bis zu {}. Bitte weniger Seiten als PDF speichern.",
+  pdfFlawed:
+    "Die Folien wurden hinzugefügt, aber diese Seiten sind beschädigt und vielleicht unvollständig: {}.",
+  pdfSaveAs:
+    "Bitte die Präsentation als PDF speichern (Datei → Exportieren) und diese Datei wählen.",
   pdfOther: "Das ist kein PDF. Bitte im zugehörigen Programm öffnen und als PDF speichern.",
-  pdfDamaged: "Dieses PDF ist beschädigt oder unvollständig. Bitte neu speichern oder herunterladen.",
-  pdfLocked: "Dieses PDF ist verschlüsselt. Bitte eine Kopie ohne Passwort speichern und diese wählen.",
+  pdfDamaged:
+    "Dieses PDF ist beschädigt oder unvollständig. Bitte neu speichern oder herunterladen.",
+  pdfLocked:
+    "Dieses PDF ist verschlüsselt. Bitte eine Kopie ohne Passwort speichern und diese wählen.",
   gridRight: "Richtig",
   gridPartly: "Teilweise richtig",
   pacedResume: "Im eigenen Tempo fortsetzen",
-  flagged: "Eine importierte Frage muss erst geprüft werden. Dazu ohne Projektor unter „Bearbeiten“ auf „Jetzt prüfen“ drücken.",
+  flagged:
+    "Eine importierte Frage muss erst geprüft werden. Dazu ohne Projektor unter „Bearbeiten“ auf „Jetzt prüfen“ drücken.",
   flagUnknown: "Bitte diese Frage prüfen.",
   flagCount: "{} Fragen dieser Stunde müssen vor dem Stellen geprüft werden.",
   flagCount1: "1 Frage dieser Stunde muss vor dem Stellen geprüft werden.",
@@ -681,11 +749,14 @@ kind: rating
   factAsWritten: "Nein, so stellen wie in der Datei",
   replaceLesson: "„{}“ durch diese Datei ersetzen",
   replaceCounts: "Fragen unverändert: {}. Korrigiert: {}. Neu: {}. Gelöscht: {}.",
-  replaceKeeps: "Die Stunde behält PDF-Folien, Materialien und archivierte Ergebnisse. Ist sie voll, kommt eine neue Frage in einen späteren Teil.",
+  replaceKeeps:
+    "Die Stunde behält PDF-Folien, Materialien und archivierte Ergebnisse. Ist sie voll, kommt eine neue Frage in einen späteren Teil.",
   replaceIt: "Ersetzen",
   replaceDone: "Sie hat „{}“ ersetzt.",
-  replaceStopped: "Das Ersetzen wurde unterbrochen. Die importierte Kopie ist noch da; ein neuer Versuch ist möglich.",
-  replaceOvertaken: "Eine Stunde oder Frage wurde inzwischen gelöscht. Bitte die Datei neu importieren.",
+  replaceStopped:
+    "Das Ersetzen wurde unterbrochen. Die importierte Kopie ist noch da; ein neuer Versuch ist möglich.",
+  replaceOvertaken:
+    "Eine Stunde oder Frage wurde inzwischen gelöscht. Bitte die Datei neu importieren.",
   columnsPick: "Spalten zuordnen",
   columnsNeed: "Genau eine Spalte muss „Frage“ sein.",
   columnsNone: "Diese Spalten ergeben keine Frage.",
@@ -707,20 +778,27 @@ kind: rating
   exportFlagged: "Die Datei vermerkt nicht, welche Fragen noch zu prüfen sind ({}).",
   reviewShuffle: "Ja, mischen",
   reviewShuffled: "Die Optionen werden gemischt.",
-  read_ownSamePlace: "Die richtige Antwort steht in allen oder fast allen Fragen an derselben Stelle. Gemischte Optionen verhindern das.",
-  read_wildcard: "Die Antwort „{}“ stand auch für ähnliche. Hier muss sie genau stimmen; ergänze die anderen richtigen.",
+  read_ownSamePlace:
+    "Die richtige Antwort steht in allen oder fast allen Fragen an derselben Stelle. Gemischte Optionen verhindern das.",
+  read_wildcard:
+    "Die Antwort „{}“ stand auch für ähnliche. Hier muss sie genau stimmen; ergänze die anderen richtigen.",
   read_unit: "Eine Zahl hat eine Einheit. „{}“ wurde weggelassen.",
-  read_bank: "Dieses Quiz zieht Fragen aus einer Fragensammlung, die eine eigene Stunde wird. Fehlt sie, exportiere den ganzen Kurs.",
+  read_bank:
+    "Dieses Quiz zieht Fragen aus einer Fragensammlung, die eine eigene Stunde wird. Fehlt sie, exportiere den ganzen Kurs.",
   read_part: "Dateien des Pakets, die kein Quiz sind, wurden nicht gelesen ({}), etwa „{}“.",
-  read_moodleGrade: "Moodle hat keine Bewertung für {} richtige Optionen und lehnt die Datei ab, wenn du beim Import nicht die nächstliegende Bewertung erlaubst.",
-  read_moodleDiffers: "Moodle stellt oder bewertet diese Frage anders; prüfe sie dort. ftweb liest sie unverändert wieder ein.",
+  read_moodleGrade:
+    "Moodle hat keine Bewertung für {} richtige Optionen und lehnt die Datei ab, wenn du beim Import nicht die nächstliegende Bewertung erlaubst.",
+  read_moodleDiffers:
+    "Moodle stellt oder bewertet diese Frage anders; prüfe sie dort. ftweb liest sie unverändert wieder ein.",
   read_unsureKey: "Es ist unklar, welcher Eintrag der Lösungen zu dieser Frage gehört.",
   read_letterGap: "Option {} fehlt oder steht nicht an ihrem Platz.",
   catchUpLabel: "Nachholtermin",
   catchUpEnd: "Nachholen beenden",
-  catchUpEndSure: "Der Nachholtermin kommt ins Archiv, und du siehst die Bewertung. Auf den Handys erscheinen weder Lösungen noch Bewertung.",
+  catchUpEndSure:
+    "Der Nachholtermin kommt ins Archiv, und du siehst die Bewertung. Auf den Handys erscheinen weder Lösungen noch Bewertung.",
   catchUpOf: "Diese Bewertung kommt in die Spalte von {}.",
-  catchUpOrphan: "Diese Bewertung zählt nirgends: Die versäumte Stunde wurde gelöscht, ist nicht lesbar oder gehört zu einer anderen Klasse.",
+  catchUpOrphan:
+    "Diese Bewertung zählt nirgends: Die versäumte Stunde wurde gelöscht, ist nicht lesbar oder gehört zu einer anderen Klasse.",
   catchUpPresent: "Zählt nicht, da schon in der Stunde geantwortet: {}",
   catchUpRepeated: "Zählt nicht, da schon einmal nachgeholt: {}",
   catchUpOverruled: "Zählt nicht, da du die Bewertung dieser Stunde von Hand korrigiert hast: {}",
@@ -728,16 +806,22 @@ kind: rating
   catchUpDeleteToo: "Auch was nachgeholt wurde, zählt dann nirgends mehr.",
   eraseStudent: "Endgültig löschen",
   eraseSure: "„{}“ endgültig löschen?",
-  eraseWhat: "Der Name und alle Antworten werden aus der Liste der Klasse und aus ihren Stunden ({}) entfernt. Die Ergebnisse der anderen bleiben. Das lässt sich nicht zurücknehmen.",
-  eraseCopies: "Die eigenen Kopien des Laptops verschwinden binnen 30 Tagen. Frühere Sicherungen und Exporte musst du selbst löschen.",
+  eraseWhat:
+    "Der Name und alle Antworten werden aus der Liste der Klasse und aus ihren Stunden ({}) entfernt. Die Ergebnisse der anderen bleiben. Das lässt sich nicht zurücknehmen.",
+  eraseCopies:
+    "Die eigenen Kopien des Laptops verschwinden binnen 30 Tagen. Frühere Sicherungen und Exporte musst du selbst löschen.",
   eraseEnds: "Dabei wird die Klasse beendet. Starte sie danach neu.",
-  eraseUnreadable: "Nichts wurde gelöscht, denn eine Stunde ist nicht lesbar. {} Stelle diese Stunde wieder her oder lösche sie, und versuche es noch einmal.",
+  eraseUnreadable:
+    "Nichts wurde gelöscht, denn eine Stunde ist nicht lesbar. {} Stelle diese Stunde wieder her oder lösche sie, und versuche es noch einmal.",
   eraseNameless: "(gelöschte Person)",
   eraseNotDeleted: "Diese Person ist nicht mehr unter den Gelöschten. Nichts wurde geändert.",
   class_in_use: "Beende zuerst die Klasse. Endgültig löschen geht nur zwischen den Stunden.",
-  archive_unsaved: "Der Laptop hat die letzte Stunde noch nicht gespeichert. Versuche es gleich noch einmal.",
-  erasing_overtaken: "Die Klasse oder das Archiv hat sich inzwischen geändert, daher wurde nichts gelöscht. Versuche es noch einmal.",
-  eraseElsewhere: "Eine Person dieses Namens ist auch in {}. Wenn es dieselbe ist, lösche sie auch dort endgültig.",
+  archive_unsaved:
+    "Der Laptop hat die letzte Stunde noch nicht gespeichert. Versuche es gleich noch einmal.",
+  erasing_overtaken:
+    "Die Klasse oder das Archiv hat sich inzwischen geändert, daher wurde nichts gelöscht. Versuche es noch einmal.",
+  eraseElsewhere:
+    "Eine Person dieses Namens ist auch in {}. Wenn es dieselbe ist, lösche sie auch dort endgültig.",
   gradebookTitle: "Bewertungen für {}",
   gradebookSave: "Datei speichern",
   gradebookNoMarks: "Keine Stunde dieser Klasse hat eine Bewertung.",
@@ -745,11 +829,14 @@ kind: rating
   gradebookPercent: "In Prozent, denn ein neues Bewertungselement geht bis 100",
   gradebookComplete: "Alle haben eine Kennung.",
   gradebookShared: "{} (Kennung doppelt)",
-  gradebookAddIds: "Die Kennungen kommen aus dem Export der Lernplattform: Lade ihn in der Klassenliste hinzu.",
-  moodleNeedsIds: "Moodle erkennt Personen an E-Mail-Adresse, ID-Nummer oder Anmeldename. Auf dieser Liste hat niemand eine eigene Kennung.",
+  gradebookAddIds:
+    "Die Kennungen kommen aus dem Export der Lernplattform: Lade ihn in der Klassenliste hinzu.",
+  moodleNeedsIds:
+    "Moodle erkennt Personen an E-Mail-Adresse, ID-Nummer oder Anmeldename. Auf dieser Liste hat niemand eine eigene Kennung.",
   moodleField: "Moodle erkennt Personen an",
   moodleLeftOut: "Ausgelassen, da Moodle sie nicht finden würde ({}):",
-  moodleSteps: "Öffne in Moodle Bewertungen, Import. Ordne die erste Spalte „{}“ zu und jede Stunde einem Bewertungselement. Werte über 100 lehnt Moodle unter Umständen ab.",
+  moodleSteps:
+    "Öffne in Moodle Bewertungen, Import. Ordne die erste Spalte „{}“ zu und jede Stunde einem Bewertungselement. Werte über 100 lehnt Moodle unter Umständen ab.",
   canvasByName: "Diese muss Canvas am Namen erkennen, sonst fragt es nach ({}):",
   canvasSteps: "Öffne in Canvas Noten, Importieren. Es zeigt die Änderungen vor dem Speichern.",
   ids_email: "E-Mail-Adresse",
@@ -767,8 +854,10 @@ kind: rating
   listKnownAs: "Schon als „{}“ in der Klasse.",
   list_updated: "„{}“ ist in der Klasse und erhält die Kennungen dieser Zeile.",
   list_namesake: "Die Klasse hat diesen Namen mit anderer Kennung. Ändere den Namen.",
-  list_rounded: "Die Tabelle hat diese Kennung gerundet, daher fehlt sie. Formatiere die Spalte als Text.",
-  listNeedsCodes: "In jeder Stunde kommt nur hinein, wer den persönlichen Code eingibt oder dich fragt.",
+  list_rounded:
+    "Die Tabelle hat diese Kennung gerundet, daher fehlt sie. Formatiere die Spalte als Text.",
+  listNeedsCodes:
+    "In jeder Stunde kommt nur hinein, wer den persönlichen Code eingibt oder dich fragt.",
   requireCodes: "Persönliche Codes verlangen",
   printSlips: "Zettel drucken",
   slipHow: "Tritt bei und gib diesen Code ein. Behalte ihn für dich.",
@@ -778,7 +867,8 @@ kind: rating
   notOnList: "nicht auf der Liste",
   correctLessonAnd: "{} (läuft) und die Stunde, für spätere Klassen",
   correctLessonAndClass: "Die laufende Klasse und die Stunde, für spätere Klassen",
-  correctSeveral: "{} Antworten sind angekreuzt. Gewählt wird eine, und jede davon gilt als richtig.",
+  correctSeveral:
+    "{} Antworten sind angekreuzt. Gewählt wird eine, und jede davon gilt als richtig.",
   otherClasses: "Ebenso korrigieren",
   otherOptions: "Dort sind die Optionen anders. Korrigiere die Frage dort einzeln.",
   otherWording: "Dort hat die Frage einen anderen Text oder ein anderes Bild.",
@@ -789,7 +879,8 @@ kind: rating
   acceptElsewhere: "Auch andere Klassen …",
   remarkCorrected: "Von dir korrigiert",
   correctionUndo: "Korrektur zurücknehmen",
-  correctionUndoWhy: "Die Frage bekommt wieder Text, richtige Antwort und Gewicht wie am Ende dieser Klasse. Andere Klassen und die Stunde bleiben, wie sie sind.",
+  correctionUndoWhy:
+    "Die Frage bekommt wieder Text, richtige Antwort und Gewicht wie am Ende dieser Klasse. Andere Klassen und die Stunde bleiben, wie sie sind.",
   roundCounting: "Es zählt",
   roundDefault: "Die jeweils letzte Antwort vor der Auflösung",
   roundLast: "Die letzte Runde mit Stimmen",
@@ -797,7 +888,8 @@ kind: rating
   remarkChosen: "Von dir gewählt",
   remarkFallback: "zählt ohne spätere Antwort",
   remarkPractice: "nach der Auflösung, zählt nicht",
-  votesAfterReveal: "Jemand hat geantwortet, nachdem die richtige Antwort schon auf deinem Bildschirm stand, weil das Netz geteilt war oder die Abstimmung wieder geöffnet wurde. Diese Antwort zählt. Unter „Korrigieren“ kannst du die Frage aus der Wertung nehmen.",
+  votesAfterReveal:
+    "Jemand hat geantwortet, nachdem die richtige Antwort schon auf deinem Bildschirm stand, weil das Netz geteilt war oder die Abstimmung wieder geöffnet wurde. Diese Antwort zählt. Unter „Korrigieren“ kannst du die Frage aus der Wertung nehmen.",
   startWithCode: "Beitrittscode wählen …",
   startAgain: "Neu starten …",
   startNoClass: "Ohne Klasse fehlt die Stunde im Halbjahr.",
@@ -809,7 +901,8 @@ kind: rating
   intentStay: "Mit „{}“ weitermachen",
   intentStayUnnamed: "Ohne Klasse weitermachen",
   intentGo: "Weiter",
-  filedWithoutList: "Diese Stunde ist unter „{}“ abgelegt. Die Liste wartet, weil noch Handys einer anderen Klasse da sein können. Dafür gibt es unter Start „Liste verwenden“.",
+  filedWithoutList:
+    "Diese Stunde ist unter „{}“ abgelegt. Die Liste wartet, weil noch Handys einer anderen Klasse da sein können. Dafür gibt es unter Start „Liste verwenden“.",
   endOpen: "Noch offen. Das lässt sich hier klären, kann aber auch so bleiben.",
   endNoClass: "Diese Stunde hat keine Klasse und fehlt im Halbjahr",
   fileUnder: "Unter „{}“ ablegen",
@@ -839,6 +932,10 @@ kind: rating
     "Drücke eine Ziffer für diese Wertung, + für die volle oder das Komma für die halbe. Gleiche Antworten werden gleich bewertet.",
   writtenNamed:
     "In einem Quiz trägt jede Antwort einen Namen, und du bewertest sie unter Ergebnisse. Um anonym zu fragen, wähle „Nicht werten“.",
+  gridDraft: "Früher unfertig abgegeben",
+  gridTold: "Hat die Lösung früher gesehen",
+  answeredToldUncounted:
+    "Sie haben eine Frage beantwortet, deren Lösung an einem früheren Tag in ihrer Anwesenheit gezeigt wurde. Das zählt nur, wenn du es entscheidest: {}",
   moodleErases:
     "Wo diese Datei keine Wertung hat, etwa bei Abwesenden, löscht Moodle die dort eingetragene. Um sie zu behalten, lass schon importierte Stunden auf „Ignorieren“.",
   cellCountedAbsent: "als fehlend gezählt",
@@ -864,13 +961,15 @@ kind: rating
   markBonus: "Mehr als die mögliche Wertung geben",
   markNoNumber: "Gib die Wertung als eine Zahl ein, etwa {}.",
   markOutOfRange: "Die Wertung muss zwischen 0 und {} liegen.",
-  markTooHigh: "{} ist mehr als die mögliche Wertung von {}. Wenn das Absicht ist, setze das Häkchen darunter.",
+  markTooHigh:
+    "{} ist mehr als die mögliche Wertung von {}. Wenn das Absicht ist, setze das Häkchen darunter.",
   answerNotCounted: "zählt nicht",
   giveTo: "Zuordnen…",
   giveAway: "Einer anderen Person zuordnen…",
   giveWhose: "Wessen Antworten sind das?",
   giveChoose: "Person wählen",
-  giveNobody: "Es gibt niemanden, dem du diese Antworten zuordnen kannst. Lege die Stunde unter einer Klasse ab, und trage die Person unter „Teilnehmende“ ein.",
+  giveNobody:
+    "Es gibt niemanden, dem du diese Antworten zuordnen kannst. Lege die Stunde unter einer Klasse ab, und trage die Person unter „Teilnehmende“ ein.",
   giveNoPhone: "Wähle mindestens ein Handy.",
   phoneNumber: "Handy {}",
   giveHasOwn: "„{}“ hat schon Antworten ({}). Jede Frage zählt einmal, das Ergebnis wäre also: {}.",
@@ -879,7 +978,8 @@ kind: rating
   doubtedCount: "Gerät gewechselt: {}",
   doubtedHow: "Die Antworten vom ersten Gerät zählen für sie. Wer hatte es in der Hand?",
   silentCount: "Erkannt, aber ohne Antwort: {}",
-  silentHow: "Sie zählen als anwesend. Ein offen liegendes Tablet wird aber für die Person gehalten, die es zuletzt hatte.",
+  silentHow:
+    "Sie zählen als anwesend. Ein offen liegendes Tablet wird aber für die Person gehalten, die es zuletzt hatte.",
   silentAbsent: "Als abwesend zählen",
   allowAll: "Alle erlauben",
   addFromLaptop: "Von einem anderen Laptop hinzufügen",
@@ -930,31 +1030,46 @@ kind: rating
   addStep_stopped: "Das Hinzufügen wurde abgebrochen. Was schon da ist, bleibt.",
   addDone: "Hinzugefügt. {}",
   addDonePartly: "Hinzugefügt: {} von {}.",
-  addDropAgain: "Ziehe die Datei noch einmal auf die Seite, um fortzufahren. Nichts kommt doppelt hinzu.",
-  addOpenAgain: "Öffne es unter „Ergebnisse“ noch einmal, um fortzufahren. Nichts kommt doppelt hinzu.",
+  addDropAgain:
+    "Ziehe die Datei noch einmal auf die Seite, um fortzufahren. Nichts kommt doppelt hinzu.",
+  addOpenAgain:
+    "Öffne es unter „Ergebnisse“ noch einmal, um fortzufahren. Nichts kommt doppelt hinzu.",
   addInterrupted: "Das Hinzufügen wurde unterbrochen: {}.",
   setAsideOn: "Beiseitegelegt am {}",
   setAsideNotice: "Auf diesem Laptop wurde am {} Arbeit beiseitegelegt.",
   setAsideSee: "Ansehen, was sich hinzufügen lässt",
   setAsideStays: "Es bleibt unter „Ergebnisse“ zu finden.",
-  backup_not_local: "Eine Sicherung enthält deine Schlüssel und geht deshalb nicht durchs WLAN. Füge sie am Laptop selbst hinzu, auf der Seite, die ftweb dort öffnet.",
-  backup_not_a_backup: "Das ist keine Sicherung, Stundendatei oder Halbjahresdatei von ftweb. Fragen und Folien importierst du unter „Bearbeiten“.",
-  backup_damaged: "Diese Daten sind beschädigt oder unvollständig. Kopiere die Datei noch einmal, oder nimm eine andere Sicherung.",
-  backup_other_app: "Diese Daten gehören zu einer anderen ftweb-App und enthalten keine Stunden oder Ergebnisse.",
-  backup_too_new: "Diese Daten stammen von einem neueren ftweb. Aktualisiere ftweb auf diesem Laptop, und versuche es noch einmal.",
-  backup_too_large: "Diese Sicherung ist zu groß, um sie hier zu öffnen. Übertrage stattdessen einzelne Stunden oder Halbjahre als Dateien.",
-  backup_no_room: "Auf diesem Laptop ist nicht genug Platz, um sie zu öffnen. Schaffe Platz, und versuche es noch einmal.",
-  backup_file_missing: "Die Datei oder der Ordner wurde verschoben, geändert oder gelöscht. Wähle noch einmal.",
-  backup_connect_failed: "ftweb antwortet auf diesem Laptop nicht. Starte es, und versuche es noch einmal.",
-  packNeedsLaptop: "Dateien mit Stunden lassen sich nur lesen und speichern, solange der Laptop verbunden ist.",
+  backup_not_local:
+    "Eine Sicherung enthält deine Schlüssel und geht deshalb nicht durchs WLAN. Füge sie am Laptop selbst hinzu, auf der Seite, die ftweb dort öffnet.",
+  backup_not_a_backup:
+    "Das ist keine Sicherung, Stundendatei oder Halbjahresdatei von ftweb. Fragen und Folien importierst du unter „Bearbeiten“.",
+  backup_damaged:
+    "Diese Daten sind beschädigt oder unvollständig. Kopiere die Datei noch einmal, oder nimm eine andere Sicherung.",
+  backup_other_app:
+    "Diese Daten gehören zu einer anderen ftweb-App und enthalten keine Stunden oder Ergebnisse.",
+  backup_too_new:
+    "Diese Daten stammen von einem neueren ftweb. Aktualisiere ftweb auf diesem Laptop, und versuche es noch einmal.",
+  backup_too_large:
+    "Diese Sicherung ist zu groß, um sie hier zu öffnen. Übertrage stattdessen einzelne Stunden oder Halbjahre als Dateien.",
+  backup_no_room:
+    "Auf diesem Laptop ist nicht genug Platz, um sie zu öffnen. Schaffe Platz, und versuche es noch einmal.",
+  backup_file_missing:
+    "Die Datei oder der Ordner wurde verschoben, geändert oder gelöscht. Wähle noch einmal.",
+  backup_connect_failed:
+    "ftweb antwortet auf diesem Laptop nicht. Starte es, und versuche es noch einmal.",
+  packNeedsLaptop:
+    "Dateien mit Stunden lassen sich nur lesen und speichern, solange der Laptop verbunden ist.",
   packCutOff: "Diese Datei bricht ab. Kopiere sie noch einmal oder lade sie neu herunter.",
   packForeign: "Das ist keine Stunde und kein Halbjahr aus ftweb.",
-  packSeveral: "Dieses Zip enthält mehrere Stunden oder Halbjahre. Jedes braucht eine eigene Datei.",
-  packTooNew: "Diese Datei hat Version {} des Formats, und dieses ftweb liest bis Version {}. Aktualisiere ftweb.",
+  packSeveral:
+    "Dieses Zip enthält mehrere Stunden oder Halbjahre. Jedes braucht eine eigene Datei.",
+  packTooNew:
+    "Diese Datei hat Version {} des Formats, und dieses ftweb liest bis Version {}. Aktualisiere ftweb.",
   packTooLarge: "Eine Datei mit einer Stunde oder einem Halbjahr fasst bis zu {} MB.",
   packBomb: "Diese Datei wäre entpackt viel größer, als eine Stunde oder ein Halbjahr es wäre.",
   packTooMany: "Diese Datei hat mehr als {} Teile.",
-  packLocked: "Dieses Zip hat ein Passwort oder eine unübliche Kompression. Packe es noch einmal ohne.",
+  packLocked:
+    "Dieses Zip hat ein Passwort oder eine unübliche Kompression. Packe es noch einmal ohne.",
   packPartDamaged: "Die Datei ist beschädigt: {} lässt sich nicht entpacken.",
   packPartMissing: "Die Datei ist unvollständig: {} fehlt oder ist leer.",
   packPartLarge: "{} hat mehr als {} MB.",
@@ -975,30 +1090,40 @@ kind: rating
   packNoDeck: "{} ist eine Folie aus einem PDF, das die Stunde nicht hat.",
   packWrongLink: "{} braucht entweder eine Datei oder eine http- oder https-Adresse.",
   packLongLesson: "Eine Stunde hat bis zu {} Fragen und {} Folien.",
-  packSealed: "Nichts wurde gespeichert: Eine richtige Antwort oder ein Schlüssel in „{}“ lässt sich mit diesem Link nicht öffnen.",
-  packFileAbsent: "Nichts wurde gespeichert: Die Datei {} aus „{}“ fehlt auf diesem Laptop oder ist beschädigt.",
+  packSealed:
+    "Nichts wurde gespeichert: Eine richtige Antwort oder ein Schlüssel in „{}“ lässt sich mit diesem Link nicht öffnen.",
+  packFileAbsent:
+    "Nichts wurde gespeichert: Die Datei {} aus „{}“ fehlt auf diesem Laptop oder ist beschädigt.",
   packIncomplete: "Nichts wurde gespeichert, denn die Datei wäre unvollständig. {}",
   saveLessonFile: "Als Datei speichern",
-  saveLessonHint: "Die ganze Stunde mit richtigen Antworten, Bildern, Folien und Material, für jedes andere ftweb. Ohne Teilnehmende.",
+  saveLessonHint:
+    "Die ganze Stunde mit richtigen Antworten, Bildern, Folien und Material, für jedes andere ftweb. Ohne Teilnehmende.",
   saveTerm: "Abgeschlossenes Halbjahr speichern",
   termNoClasses: "Es gibt noch keine Klasse.",
-  termChoose: "Wähle die Klassen, die mit Listen und Ergebnissen gespeichert werden. Danach kannst du sie herausnehmen, um Platz zu schaffen.",
+  termChoose:
+    "Wähle die Klassen, die mit Listen und Ergebnissen gespeichert werden. Danach kannst du sie herausnehmen, um Platz zu schaffen.",
   termEndFirst: "läuft: beende sie zuerst",
   termInProgress: "„{}“ läuft gerade. Beende zuerst die Klasse.",
   termRuns: "{} Ergebnisse",
   termRuns1: "1 Ergebnis",
   termWithLessons: "Auch die Stunden, die nur diese Klassen hatten ({})",
-  termPrivate: "Die Datei enthält Namen, Codes und Wertungen und hat kein Passwort. Halte sie vertraulich.",
+  termPrivate:
+    "Die Datei enthält Namen, Codes und Wertungen und hat kein Passwort. Halte sie vertraulich.",
   termSaved: "Dein Browser speichert {}.",
-  termPickWhy: "Um das Halbjahr von diesem Laptop zu nehmen, wähle zuerst hier diese Datei, damit ftweb sie prüft. Sonst schließe das Fenster einfach.",
+  termPickWhy:
+    "Um das Halbjahr von diesem Laptop zu nehmen, wähle zuerst hier diese Datei, damit ftweb sie prüft. Sonst schließe das Fenster einfach.",
   termPick: "Gespeicherte Datei wählen",
-  termOtherFile: "Das ist nicht die eben gespeicherte Datei, oder sie ist noch nicht vollständig. Nichts wurde herausgenommen.",
-  termChecked: "Die Datei ist vollständig. {} von diesem Laptop nehmen? Ergebnisse: {}. Stunden: {}. Bewahre die Datei dann gut auf.",
+  termOtherFile:
+    "Das ist nicht die eben gespeicherte Datei, oder sie ist noch nicht vollständig. Nichts wurde herausgenommen.",
+  termChecked:
+    "Die Datei ist vollständig. {} von diesem Laptop nehmen? Ergebnisse: {}. Stunden: {}. Bewahre die Datei dann gut auf.",
   termTakeOut: "Herausnehmen",
-  termChanged: "Das Halbjahr auf diesem Laptop stimmt nicht mehr mit der Datei überein. Behalte die Datei, schließe das Fenster und speichere noch einmal.",
+  termChanged:
+    "Das Halbjahr auf diesem Laptop stimmt nicht mehr mit der Datei überein. Behalte die Datei, schließe das Fenster und speichere noch einmal.",
   termOut: "Herausgenommen: {}. Um das Halbjahr wieder hinzuzufügen, ziehe {} auf diese Seite.",
   lateVotes: "Handys haben Antworten mitgebracht, die diesem Laptop fehlen",
-  lateHow: "Sie wurden gegeben, als der Laptop fehlte oder von der Klasse getrennt war, also bürgen nur die Handys dafür. Nimm das Häkchen bei allen weg, die nicht da waren.",
+  lateHow:
+    "Sie wurden gegeben, als der Laptop fehlte oder von der Klasse getrennt war, also bürgen nur die Handys dafür. Nimm das Häkchen bei allen weg, die nicht da waren.",
   lateAdded: "{} Antworten",
   lateAdded1: "1 Antwort",
   lateChanged: "ändert {} Antworten",
@@ -1016,22 +1141,33 @@ kind: rating
   adding_overtaken: "Inzwischen hat sich etwas geändert. Bitte die Datei noch einmal hinzufügen.",
   fileMissing: "Die Datei fehlt auf diesem Laptop oder ist beschädigt.",
   fileNeedsLaptop: "Die Datei liegt auf dem Laptop. Dort ftweb starten und noch einmal versuchen.",
-  filesComeBack: "Die Dateien kommen zurück, wenn du ftweb auf dem ersten Laptop in diesem Netz startest oder eine Sicherung auf diese Seite ziehst.",
-  lessonsMissing: "Die Ergebnisse von {} Stunden sind nicht lesbar. Solange hat diese Klasse weder Liste noch Halbjahrestabelle.",
-  lessonsMissing1: "Die Ergebnisse von {} Stunde sind nicht lesbar. Solange hat diese Klasse weder Liste noch Halbjahrestabelle.",
+  filesComeBack:
+    "Die Dateien kommen zurück, wenn du ftweb auf dem ersten Laptop in diesem Netz startest oder eine Sicherung auf diese Seite ziehst.",
+  lessonsMissing:
+    "Die Ergebnisse von {} Stunden sind nicht lesbar. Solange hat diese Klasse weder Liste noch Halbjahrestabelle.",
+  lessonsMissing1:
+    "Die Ergebnisse von {} Stunde sind nicht lesbar. Solange hat diese Klasse weder Liste noch Halbjahrestabelle.",
   lessonsLost: "Ist eine Stunde endgültig verloren, lösche sie im Archiv.",
   namesAsThen: "Die Namen sind die aus dieser Stunde.",
-  listAwaited: "Die Liste von „{}“ steht in Dateien, die dieser Laptop nicht lesen kann. Alle geben ihren Namen ein und werden der Liste zugeordnet, sobald die Dateien zurück sind.",
-  codesAwaited: "Die persönlichen Codes von „{}“ stehen in Dateien, die dieser Laptop nicht lesen kann. Mit einem Code kommt daher niemand hinein.",
+  listAwaited:
+    "Die Liste von „{}“ steht in Dateien, die dieser Laptop nicht lesen kann. Alle geben ihren Namen ein und werden der Liste zugeordnet, sobald die Dateien zurück sind.",
+  codesAwaited:
+    "Die persönlichen Codes von „{}“ stehen in Dateien, die dieser Laptop nicht lesen kann. Mit einem Code kommt daher niemand hinein.",
   admitByName: "Diesmal mit Namen hineinlassen",
   materialMissing: "Dateien dieser Stunde, die auf diesem Laptop fehlen: {}",
   pictureOf: "Bild: {}",
-  nearFiles: "Die Lektionen haben {} von höchstens {} PDFs und Materialien. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
-  lowFiles: "Platz für weitere Dateien auf dem Laptop: {}. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen. Sein Platz ist nach einer Woche frei.",
-  lowDisk: "Der Laptop hat nur noch Platz für {} MB an Folien, Bildern und Materialien. Platz auf der Festplatte schaffen, oder ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
-  nearRuns: "Die Antworten dieser Klasse belegen {} % ihres Platzes. Ist er voll, lässt sich keine Frage mehr anlegen oder stellen. Diese Klasse beenden, um ihre Ergebnisse zu archivieren.",
-  nearSlides: "Diese Lektion hat {} von höchstens {} Folien. Für weitere eine neue Lektion anlegen.",
-  nearHandouts: "Diese Lektion hat {} von höchstens {} Materialien. Für weitere mehrere in einer Datei zusammenfassen.",
+  nearFiles:
+    "Die Lektionen haben {} von höchstens {} PDFs und Materialien. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
+  lowFiles:
+    "Platz für weitere Dateien auf dem Laptop: {}. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen. Sein Platz ist nach einer Woche frei.",
+  lowDisk:
+    "Der Laptop hat nur noch Platz für {} MB an Folien, Bildern und Materialien. Platz auf der Festplatte schaffen, oder ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
+  nearRuns:
+    "Die Antworten dieser Klasse belegen {} % ihres Platzes. Ist er voll, lässt sich keine Frage mehr anlegen oder stellen. Diese Klasse beenden, um ihre Ergebnisse zu archivieren.",
+  nearSlides:
+    "Diese Lektion hat {} von höchstens {} Folien. Für weitere eine neue Lektion anlegen.",
+  nearHandouts:
+    "Diese Lektion hat {} von höchstens {} Materialien. Für weitere mehrere in einer Datei zusammenfassen.",
   nearMisses: "Fast richtig",
   toleratedHint: "Eine Antwort nach „{} “ gilt, wird der Klasse aber nicht gezeigt.",
   refusedHint: "Eine Antwort nach „{} “ ist abgelehnt: Sie zählt nicht.",
@@ -1043,24 +1179,35 @@ kind: rating
   editUnshuffled: "(hier nicht, da sich eine Antwort auf die anderen bezieht)",
   readFacts: "Zur ganzen Datei ({})",
   readKeyRemarks: "Geteilte oder gekürzte Lösungen ({})",
-  flagFile: "ftweb hat eine Frage zur Datei dieser Stunde. Sie muss vor dem Unterricht beantwortet werden.",
+  flagFile:
+    "ftweb hat eine Frage zur Datei dieser Stunde. Sie muss vor dem Unterricht beantwortet werden.",
   factConfirm: "Ja, für alle {} Fragen",
   factConfirm1: "Ja, für 1 Frage",
   factKeepOrder: "Nein, Reihenfolge behalten",
   factShow: "Einzeln prüfen",
   factHide: "Diese Fragen ausblenden",
-  fact_marks: "Zeigen Fettdruck, Farbe, ein Stern oder Ähnliches in dieser Datei die richtigen Antworten?",
-  fact_noKey: "Für diese Fragen wurden keine richtigen Antworten gefunden. Als Umfragen ohne Punkte stellen?",
-  fact_samePlace: "Die richtige Antwort steht in dieser Datei fast immer an derselben Stelle. Die Optionen mischen?",
-  fact_layout: "Optionen und Art dieser Fragen wurden nach dem Aufbau der Datei geraten. Stimmen sie?",
-  fact_written: "Einige Aufgaben dieser Datei haben weder Optionen noch eine Lösung. Soll die Klasse frei antworten?",
-  fact_answerColumn: "Die Spalte mit der Lösung steht vor den Optionen und lässt zwei Lesarten zu. Sind die richtigen Optionen angehakt?",
-  fact_fromZero: "Es ist unklar, wie diese Tabelle ihre Optionen zählt. Meint die Lösung 0 die erste Option?",
-  fact_fromOne: "Es ist unklar, wie diese Tabelle ihre Optionen zählt. Meint die Lösung 1 die erste Option?",
-  fact_quotes: "Die Zitate unter den Fragen wurden weggelassen. Sind es Hinweise, die die Klasse nicht braucht?",
+  fact_marks:
+    "Zeigen Fettdruck, Farbe, ein Stern oder Ähnliches in dieser Datei die richtigen Antworten?",
+  fact_noKey:
+    "Für diese Fragen wurden keine richtigen Antworten gefunden. Als Umfragen ohne Punkte stellen?",
+  fact_samePlace:
+    "Die richtige Antwort steht in dieser Datei fast immer an derselben Stelle. Die Optionen mischen?",
+  fact_layout:
+    "Optionen und Art dieser Fragen wurden nach dem Aufbau der Datei geraten. Stimmen sie?",
+  fact_written:
+    "Einige Aufgaben dieser Datei haben weder Optionen noch eine Lösung. Soll die Klasse frei antworten?",
+  fact_answerColumn:
+    "Die Spalte mit der Lösung steht vor den Optionen und lässt zwei Lesarten zu. Sind die richtigen Optionen angehakt?",
+  fact_fromZero:
+    "Es ist unklar, wie diese Tabelle ihre Optionen zählt. Meint die Lösung 0 die erste Option?",
+  fact_fromOne:
+    "Es ist unklar, wie diese Tabelle ihre Optionen zählt. Meint die Lösung 1 die erste Option?",
+  fact_quotes:
+    "Die Zitate unter den Fragen wurden weggelassen. Sind es Hinweise, die die Klasse nicht braucht?",
   fact_numbers: "Die Fragen dieser Datei sind nicht fortlaufend nummeriert. Sind alle da?",
   fact_times: `Die Zeitlimits dieser Datei liegen nicht zwischen ${LEAST_SECONDS} und ${MOST_SECONDS} Sekunden. Die Fragen ohne Zeitlimit stellen?`,
-  fact_kinds: "Die Fragearten in dieser Datei sind unbekannt oder passen nicht. Sollen Optionen und Lösungen entscheiden?",
+  fact_kinds:
+    "Die Fragearten in dieser Datei sind unbekannt oder passen nicht. Sollen Optionen und Lösungen entscheiden?",
   fact_blanks:
     "Wörter in Klammern, fette oder unterstrichene Wörter wurden zu Lücken. Sind das die Lösungen?",
   fact_instructions:
@@ -1070,44 +1217,53 @@ kind: rating
   read_joinedLine:
     "„{}“ wurde Teil der Frage oder einer Option, gehört aber vielleicht nicht dazu.",
   read_leftLine: "„{}“ steht direkt unter der Frage, wurde aber nicht verwendet. Fehlt etwas?",
-  read_missingList: "In der Frage steht „{}“, aber die gemeinten Optionen, Einträge oder Texte fehlen.",
+  read_missingList:
+    "In der Frage steht „{}“, aber die gemeinten Optionen, Einträge oder Texte fehlen.",
   read_missingFigure: "In der Frage steht „{}“, aber sie hat weder Bild noch Tabelle.",
   read_markupShown: "Die Klasse würde diesen Code so sehen: „{}“",
   read_unsureFormat: "Die Datei formatiert „{}“ so, dass sich die Bedeutung ändern kann.",
   read_keySplit: "Die richtige Antwort „{}“ wurde aufgeteilt: Jeder Teil zählt für sich.",
   read_keyCut: "Die richtige Antwort „{}“ wurde gekürzt: „{}“ genügt.",
-  read_signsDisagree: "Die Datei nennt „{}“ als richtige Antwort, weist aber auch auf „{}“ hin. Die erste wurde übernommen.",
+  read_signsDisagree:
+    "Die Datei nennt „{}“ als richtige Antwort, weist aber auch auf „{}“ hin. Die erste wurde übernommen.",
   check_checked: "Von diesem Laptop geprüft",
   check_pending: "Noch nicht geprüft: Der Laptop ist noch dabei",
   check_away: "Noch nicht geprüft: Der Laptop ist nicht da",
   check_off: "Nicht geprüft: Die Prüfung ist ausgeschaltet",
-  check_earlier: "Nicht geprüft: aus der Zeit, bevor dieser Laptop prüfte, oder ohne Prüfung übernommen",
+  check_earlier:
+    "Nicht geprüft: aus der Zeit, bevor dieser Laptop prüfte, oder ohne Prüfung übernommen",
   check_missed: "Nicht geprüft: Der Laptop hat nicht alles mitbekommen",
   check_failed: "Nicht geprüft: Der Laptop konnte den Code der App nicht erneut ausführen",
   check_mended: "Wich ab und wurde aus den signierten Antworten neu gezählt",
   check_differing: "Weicht von den signierten Antworten ab",
   checkCount: "Stunden: {} von {}",
   checkSheet: "Prüfung",
-  checkTryAgain: "Der Laptop hat noch nicht gesagt, ob diese Ergebnisse geprüft sind. Versuche es gleich noch einmal.",
+  checkTryAgain:
+    "Der Laptop hat noch nicht gesagt, ob diese Ergebnisse geprüft sind. Versuche es gleich noch einmal.",
   ownSwitch: "Nur meine Geräte führen die Stunde",
-  ownHow: "Die Handys der Klasse haben dann keine fremden Antworten. Schalte das ein, bevor die Klasse beitritt.",
+  ownHow:
+    "Die Handys der Klasse haben dann keine fremden Antworten. Schalte das ein, bevor die Klasse beitritt.",
   ownSurvivesNothing: "Im Moment ginge es weder ohne diesen Tab noch ohne den Laptop weiter.",
   ownSurvivesTab: "Im Moment ginge es ohne diesen Tab weiter, aber nicht ohne den Laptop.",
   ownSurvivesLaptop: "Im Moment ginge es ohne den Laptop weiter, aber nicht ohne diesen Tab.",
-  ownSurvivesPartly: "Im Moment ginge es ohne diesen Tab weiter, und auf {} von {} Seiten ohne den Laptop.",
+  ownSurvivesPartly:
+    "Im Moment ginge es ohne diesen Tab weiter, und auf {} von {} Seiten ohne den Laptop.",
   searching: "Klasse wird gesucht. Ist ein Handy wach?",
   ownSurvivesBoth: "Im Moment ginge es ohne diesen Tab und auch ohne den Laptop weiter.",
   ownSurvivesUnknown: "Im Moment ist unklar, welchen Ausfall die Stunde überstehen würde.",
-  ownCoverHow: "Dein Handy als Fernbedienung und ein zweiter Laptop stehen von selbst bereit. Als Reserve für den Laptop muss eines der beiden Geräte wach sein.",
+  ownCoverHow:
+    "Dein Handy als Fernbedienung und ein zweiter Laptop stehen von selbst bereit. Als Reserve für den Laptop muss eines der beiden Geräte wach sein.",
   ownLetIn: "Handys aus der Klasse zulassen",
   ownPhonesIn: "Zugelassene Handys aus der Klasse: {}",
-  ownLetInHow: "Ein zugelassenes Handy kann übernehmen und sieht alles: alle Antworten, persönlichen Codes und späteren Fragen. Wenn du es entfernst, behält es, was es gesehen hat.",
+  ownLetInHow:
+    "Ein zugelassenes Handy kann übernehmen und sieht alles: alle Antworten, persönlichen Codes und späteren Fragen. Wenn du es entfernst, behält es, was es gesehen hat.",
   ownNobody: "Noch niemand hat einen Namen angegeben.",
   ownOtherPhone: "Handy {}, ohne Namen in dieser Klasse",
   too_many_helpers: "Es sind zu viele Handys zugelassen. Entferne erst eines.",
 
   // What describing.py says in ftweb's notices, by its English
-  "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its lessons, classes and results.": "Nichts geht verloren: Auf dem Laptop, dessen Daten beiseitegelegt werden, bietet deine Seite an, seine Stunden, Klassen und Ergebnisse hinzuzufügen.",
+  "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its lessons, classes and results.":
+    "Nichts geht verloren: Auf dem Laptop, dessen Daten beiseitegelegt werden, bietet deine Seite an, seine Stunden, Klassen und Ergebnisse hinzuzufügen.",
   "the lesson {}": "die Stunde {}",
   "a lesson without a title": "eine Stunde ohne Titel",
   "the list of class {}": "die Liste der Klasse {}",

@@ -46,7 +46,8 @@ export default {
   moderated: "Approve names and written answers first",
   remote: "Use your phone as a remote",
   remoteHint: "With it, the class can go on if the laptop fails.",
-  remoteWarning: "Anyone who scans this code can run the lesson and see the right answers. Turn the projector off first.",
+  remoteWarning:
+    "Anyone who scans this code can run the lesson and see the right answers. Turn the projector off first.",
   newQuestion: "New question",
   kind: "Kind of question",
   singleKind: "One answer",
@@ -101,7 +102,8 @@ export default {
   timerAndPicture: "Time limit, picture, explanation",
   pictureHow: "Picture: choose, paste or drop one",
   removePicture: "Remove the picture",
-  heicPicture: "This browser can’t read HEIC photos. Export the photo as JPEG, or paste a screenshot of it.",
+  heicPicture:
+    "This browser can’t read HEIC photos. Export the photo as JPEG, or paste a screenshot of it.",
   hugePicture: "A picture can have up to {} MB.",
   hugeMoving: "A GIF or other moving picture can have up to {} MB, since every phone loads it.",
   onScreenPreview: "Preview: projector",
@@ -109,7 +111,8 @@ export default {
   backup: "Download a backup",
   backupHint: "All lessons, results and keys. Keep the file private.",
   backupLacks: "The backup was saved, but lacks: {}",
-  backupHere: "A backup holds your keys, so it does not cross the Wi-Fi. Download it on the laptop, while ftweb is running there.",
+  backupHere:
+    "A backup holds your keys, so it does not cross the Wi-Fi. Download it on the laptop, while ftweb is running there.",
 
   // Classes and results
   classNow: "Class in progress",
@@ -126,12 +129,15 @@ export default {
   codeKeepWhy: "The old code lets nobody else in. Online now: {}.",
   codeSame: "Same code",
   codeSameWhy: "Anybody who has the code or the link can join.",
-  codeOwed: "The join code is still the old one. It changes once the laptop has saved the earlier results.",
-  codeOwedShut: "The join code is still the old one, and the earlier class can still get in. Changing it needs the laptop, and shuts out all phones.",
+  codeOwed:
+    "The join code is still the old one. It changes once the laptop has saved the earlier results.",
+  codeOwedShut:
+    "The join code is still the old one, and the earlier class can still get in. Changing it needs the laptop, and shuts out all phones.",
   codeNow: "Change it now",
   endClass: "End class",
   classSaved: "✓ The class has ended, and its results are saved under Results.",
-  endSure: "End this class? Its results leave the phones and go to the archive, where you can export or reopen them.",
+  endSure:
+    "End this class? Its results leave the phones and go to the archive, where you can export or reopen them.",
   archive: "Archive",
   archiveEmpty: "A class appears here when it ends, or when the next one starts.",
   findRun: "Find a lesson, class or date",
@@ -176,20 +182,23 @@ export default {
   cellNotEnrolled: "not yet enrolled",
   deleteRunSure: "Delete the results of {} for good?",
   runNeedsLaptop: "The archive is on the laptop. Start ftweb there, and try again.",
-  runUnreadable: "The file of this class cannot be opened: it is damaged, or was sealed for another presenter’s link.",
+  runUnreadable:
+    "The file of this class cannot be opened: it is damaged, or was sealed for another presenter’s link.",
   viewResults: "View",
   saveXlsx: "Excel (xlsx)",
   saveLessonXlsx: "Lesson for Excel",
   saveTermXlsx: "Term for Excel",
   csvQuestions: "By question (CSV)",
-  xlsxNeedsLaptop: "Saving for Excel needs the laptop. Start ftweb there and reload this page, or save as CSV.",
+  xlsxNeedsLaptop:
+    "Saving for Excel needs the laptop. Start ftweb there and reload this page, or save as CSV.",
   perQuestion: "By question",
   perStudent: "By student",
   nothingAsked: "No question has been asked.",
   anonymousLeftOut: "Answers to anonymous questions are not listed by student.",
   claims: "{} students want their name back",
   claims1: "1 student wants their name back",
-  claimWhy: "Allowing moves the name, its answers and its points to that phone. Anybody can ask, so check who it is.",
+  claimWhy:
+    "Allowing moves the name, its answers and its points to that phone. Anybody can ask, so check who it is.",
   claimPhone: "phone {}",
   claimNow: "now called “{}”",
   claimRemoved: "you removed this name",
@@ -201,7 +210,8 @@ export default {
   findName: "Find a name",
   removeName: "Remove the name. The student chooses another.",
   removePhone: "Shut out",
-  removePhoneSure: "Shut the phone of “{}” out of this class? Its answers stay in the results. A private window counts as another phone, so lock the door too.",
+  removePhoneSure:
+    "Shut the phone of “{}” out of this class? Its answers stay in the results. A private window counts as another phone, so lock the door too.",
   findAnswer: "Find an answer",
   filterAnswers: "Which answers",
   filterAll: "All",
@@ -213,18 +223,29 @@ export default {
   warnings: "{} warnings",
   warnings1: "1 warning",
   dismissWarning: "Dismiss",
-  nearStorage: "The storage is {}% full. When it is full, no question can be added or asked. Under Results, save a finished term as a file, and take it out.",
-  nearAnswers: "The written answers fill {}% of an open question’s room. For more, ask a new question.",
-  nearArchive: "The archive has {} of at most {} classes. Under Results, save a finished term as a file, and take it out.",
-  nearNames: "This class has {} of at most {} names. If some are pranks, lock the door and remove them.",
-  nearLessons: "You have {} of at most {} lessons. Under Results, save a finished term as a file, and take it out.",
-  nearQuestions: "This lesson has {} of at most {} questions, quick polls included. For more, make a new lesson.",
-  stuckLaptop: "An earlier class is not in the archive yet, since the laptop is away. Nothing is lost: start ftweb there again.",
-  stuckDisk: "The laptop has not saved an earlier class to the archive yet. Is its disk full? Nothing is lost, and ftweb’s window says more.",
-  no_room: "The storage is nearly full. End this class to archive its results, or save a finished term as a file and take it out.",
-  archive_full: "The archive is full. Under Results, save a finished term as a file, and take it out.",
+  nearStorage:
+    "The storage is {}% full. When it is full, no question can be added or asked. Under Results, save a finished term as a file, and take it out.",
+  nearAnswers:
+    "The written answers fill {}% of an open question’s room. For more, ask a new question.",
+  nearArchive:
+    "The archive has {} of at most {} classes. Under Results, save a finished term as a file, and take it out.",
+  nearNames:
+    "This class has {} of at most {} names. If some are pranks, lock the door and remove them.",
+  nearLessons:
+    "You have {} of at most {} lessons. Under Results, save a finished term as a file, and take it out.",
+  nearQuestions:
+    "This lesson has {} of at most {} questions, quick polls included. For more, make a new lesson.",
+  stuckLaptop:
+    "An earlier class is not in the archive yet, since the laptop is away. Nothing is lost: start ftweb there again.",
+  stuckDisk:
+    "The laptop has not saved an earlier class to the archive yet. Is its disk full? Nothing is lost, and ftweb’s window says more.",
+  no_room:
+    "The storage is nearly full. End this class to archive its results, or save a finished term as a file and take it out.",
+  archive_full:
+    "The archive is full. Under Results, save a finished term as a file, and take it out.",
   unknown_run: "This class is not in the archive. It may have been deleted or reopened.",
-  bad_run: "The class could not be reopened; another page may be reopening one. It is still in the archive, so try again.",
+  bad_run:
+    "The class could not be reopened; another page may be reopening one. It is still in the archive, so try again.",
 
   // Importing. A key `read_CODE` is a reason in the report
   importFiles: "Import: choose or drop question files and their pictures",
@@ -260,10 +281,13 @@ export default {
   read_tooLong: "The question is longer than {} characters, with any long options.",
   read_pictureOptions: "Options cannot have pictures.",
   read_unreadable: "Can’t read “{}”. Check its braces, quotes and equals signs.",
-  read_extraCells: "The row has more cells than the header. Put quotes around a text that contains the separator.",
+  read_extraCells:
+    "The row has more cells than the header. Put quotes around a text that contains the separator.",
   read_cutOff: "The file breaks off here.",
-  read_unclearMark: "The mark of the right answer was not understood, and was removed. Tick the right answer.",
-  read_guessedMark: "The right answer is a guess, from bold type, a colour, a star or a similar mark.",
+  read_unclearMark:
+    "The mark of the right answer was not understood, and was removed. Tick the right answer.",
+  read_guessedMark:
+    "The right answer is a guess, from bold type, a colour, a star or a similar mark.",
   read_noAnswer: "No right answer was found, so this is a poll.",
   read_noOptions: "No options were found, so students write their answer.",
   read_sameOptions: "Two options were the same. One was kept.",
@@ -283,9 +307,11 @@ export default {
   read_column: "The column “{}” was left out.",
   read_sheet: "The sheet “{}” is hidden or has only one column, and was left out.",
   read_fromZero: "The right answers are counted from 0.",
-  read_noQuestions: "This file has no questions. Number each question, and put its options below it as “a)” or “-”.",
+  read_noQuestions:
+    "This file has no questions. Number each question, and put its options below it as “a)” or “-”.",
   read_noHeader: "This table has no header that ftweb knows. Choose what each column holds.",
-  read_otherFile: "This is a file of the type {}, not a question file. If it has questions, copy their text and paste it here.",
+  read_otherFile:
+    "This is a file of the type {}, not a question file. If it has questions, copy their text and paste it here.",
   read_saveAs: "This is a file of the type {}. Save it as one of these, and import that: {}.",
   read_onlyPictures: "This is a picture. Choose it together with its question file.",
   read_locked: "This file has a password or an old format. Save a new copy without a password.",
@@ -306,7 +332,8 @@ export default {
   coverLaptop: "The class needs the laptop",
   coverBoth: "The class needs the laptop and this tab",
   coverTab: "The class needs this tab",
-  coverHow: "In case the laptop fails, keep the remote open on your phone (enough for about 90), or run “ftweb bridge” on a second laptop.",
+  coverHow:
+    "In case the laptop fails, keep the remote open on your phone (enough for about 90), or run “ftweb bridge” on a second laptop.",
   sampleWhy: "You have no lesson yet.",
   sampleTry: "Try the sample lesson",
   sampleOwn: "Write or import your own",
@@ -361,10 +388,12 @@ kind: rating
   approveName: "Approve",
   claimNameOnly: "Only the name",
   claimNameOnlyWhy: "If somebody else had typed the name, choose “Only the name”.",
-  listLacking: "This lesson does not have the latest list of “{}”, so it may not recognise the students’ phones.",
+  listLacking:
+    "This lesson does not have the latest list of “{}”, so it may not recognise the students’ phones.",
   listUse: "Use the list",
   listAfterCode: "The join code has to change first.",
-  listPrivate: "Phones that have joined can get the names on this list. Shut out those of another class first.",
+  listPrivate:
+    "Phones that have joined can get the names on this list. Shut out those of another class first.",
   askAgain: "Ask again",
   undoReveal: "Undo the reveal",
   roundNumber: "Round {}",
@@ -399,14 +428,16 @@ kind: rating
   correctWhy: "All votes are kept, and marked again.",
   correctWeight: "Weight",
   correctLesson: "The lesson, for later classes",
-  correctInPlace: "Each option needs a text of its own, and must stay in its place, since its votes do.",
+  correctInPlace:
+    "Each option needs a text of its own, and must stay in its place, since its votes do.",
   correctNeedsKey: "Tick a right answer. You can still leave the question out.",
   remarkLeftOut: "Left out of the marks",
   remarkWeight: "Weight {}",
   remarkPartial: "Partial credit",
   remarkMarked: "this round counts",
   remarkUnrevealed: "not revealed",
-  unrevealedCount: "Questions that were not revealed count here. Phones get those points with the podium.",
+  unrevealedCount:
+    "Questions that were not revealed count here. Phones get those points with the podium.",
   term: "Term",
   termLacks: "Left out: {}",
   termNameless: "Phones that answered without a name: {}. Give their answers to students:",
@@ -416,12 +447,14 @@ kind: rating
   addToList: "Add students",
   showCodes: "Show personal codes",
   saveCodes: "Save codes (xlsx)",
-  listWhy: "Students type their name in any order, and their phones are recognised next time. A personal code settles who a name belongs to.",
+  listWhy:
+    "Students type their name in any order, and their phones are recognised next time. A personal code settles who a name belongs to.",
   listNeedsName: "Only a class with a name keeps its list from lesson to lesson.",
   deleteClass: "Delete this class",
   deleteClassSure: "Delete the list of “{}” and the results of all its lessons ({}) for good?",
   renewCode: "New code",
-  renewCodeSure: "Give “{}” a new code? The old one stops working, and their phones are not recognised any more.",
+  renewCodeSure:
+    "Give “{}” a new code? The old one stops working, and their phones are not recognised any more.",
   deletedUntil: "Deleted. You can undo that until the next lesson.",
   neverJoined: "has not joined yet",
   restoreStudent: "Bring back",
@@ -429,7 +462,8 @@ kind: rating
   renameStudent: "Rename",
   mergeStudent: "Merge",
   mergeWho: "“{}” is the same student as",
-  mergeWhy: "The one whom you choose keeps the name, and the answer where both gave one. You can separate them again.",
+  mergeWhy:
+    "The one whom you choose keeps the name, and the answer where both gave one. You can separate them again.",
   nameMissing: "Write a name.",
   nameOnList: "“{}” is on the list already. If it is the same student, merge the two.",
   listFull: "A class has up to {} students.",
@@ -443,7 +477,8 @@ kind: rating
   listAdd: "Add",
   listPaste: "Paste names, one on each line, or cells",
   listFile: "Or choose a spreadsheet (xlsx, CSV)",
-  listOtherFile: "This kind of file can’t be read. Save it as xlsx or CSV, or copy the names and paste them here.",
+  listOtherFile:
+    "This kind of file can’t be read. Save it as xlsx or CSV, or copy the names and paste them here.",
   listQuote: "Row {} has a stray quotation mark. Remove it, or paste the names here.",
   listEmpty: "This file is empty.",
   listTooMany: "This list has {} rows. A class has up to {} students, so paste only its own.",
@@ -467,8 +502,10 @@ kind: rating
   list_odd: "Is this a student’s name?",
   useShortName: "Use “{}”",
   lobbyClosed: "Nobody new can join at the moment.",
-  reopenWaits: "The earlier class is not shut out yet, and its phones could get these results. Try again once the join code has changed.",
-  read_badPairs: "Matching and ordering need 2 to {} different, complete items of up to {} characters.",
+  reopenWaits:
+    "The earlier class is not shut out yet, and its phones could get these results. Try again once the join code has changed.",
+  read_badPairs:
+    "Matching and ordering need 2 to {} different, complete items of up to {} characters.",
   read_allRight: "All options are marked as right.",
   read_telling: "The question’s text may give the answer away: “{}”",
   read_oddOption: "An option may give the answer away: “{}”",
@@ -476,7 +513,8 @@ kind: rating
   read_unsureList: "“{}” may be one option or several.",
   read_gap: "This is number {}, where {} was expected. A question may be missing.",
   read_noKey: "No right answer was found in this file, so this is a poll.",
-  read_samePlace: "The right answer is in the same place in all or nearly all questions. Shuffle the options.",
+  read_samePlace:
+    "The right answer is in the same place in all or nearly all questions. Shuffle the options.",
   read_badKey: "“{}” does not fit as a right answer here, and was left out.",
   read_guessedKind: "The kind of question is a guess, from its layout.",
   read_longExplanation: "The explanation was cut to {} characters.",
@@ -484,7 +522,8 @@ kind: rating
   pacedStart: "Start self-paced",
   pacedNow: "Self-paced",
   pacedTitle: "Let students work through “{}”",
-  pacedHow: "They give a name and get all questions at once, without time limits. Right answers and marks come when you end it.",
+  pacedHow:
+    "They give a name and get all questions at once, without time limits. Right answers and marks come when you end it.",
   pacedNoPages: "Otherwise the pages of your PDF are left out.",
   pacedNames: "Ask for names also in questions without a right answer",
   pacedFlagged: "Students get a flagged question only after you have looked at it. Flagged: {}",
@@ -516,7 +555,8 @@ kind: rating
   matchingHint: "Write the right pairs. Students get them mixed.",
   orderingHint: "Write them in the right order. Students get them mixed.",
   shortHint: "For a blank, write ___ in the question.",
-  numberHint: "The tolerance is a number or a percentage. Without a right answer, the class estimates.",
+  numberHint:
+    "The tolerance is a number or a percentage. Without a right answer, the class estimates.",
   strictBecause: "“{}” from the question would count, so capitals and accents count.",
   strictNumberBecause: "“{}” from the question would count, so the form of the number counts.",
   giveawayCounts: "“{}” from the question counts as right, unless you tick this box.",
@@ -541,7 +581,8 @@ kind: rating
   slidesReady: "Added {} slides. Press + to put a question after one.",
   slidesReady1: "Added {} slide. Press + to put a question after it.",
   material: "Slides and handouts",
-  materialLimits: "Up to {} slides and {} handouts, and {} MB for each file. Students see the handouts while they are in this lesson.",
+  materialLimits:
+    "Up to {} slides and {} handouts, and {} MB for each file. Students see the handouts while they are in this lesson.",
   addSlides: "Add slides from a PDF",
   handOutFiles: "Hand out files",
   handOutLink: "Hand out a link",
@@ -573,7 +614,8 @@ kind: rating
   gridRight: "Right",
   gridPartly: "Partly right",
   pacedResume: "Continue self-paced",
-  flagged: "An imported question needs your check first. Away from the projector, go to Edit and press “Check now”.",
+  flagged:
+    "An imported question needs your check first. Away from the projector, go to Edit and press “Check now”.",
   flagUnknown: "Please check this question.",
   flagCount: "{} questions of this lesson need your check before they are asked.",
   flagCount1: "1 question of this lesson needs your check before it is asked.",
@@ -630,10 +672,12 @@ kind: rating
   factAsWritten: "No, ask them as the file has them",
   replaceLesson: "Replace “{}” with this file",
   replaceCounts: "Questions unchanged: {}. Corrected: {}. New: {}. Deleted: {}.",
-  replaceKeeps: "The lesson keeps its PDF slides, handouts and archived results. A new question that finds its lesson full goes to a later part.",
+  replaceKeeps:
+    "The lesson keeps its PDF slides, handouts and archived results. A new question that finds its lesson full goes to a later part.",
   replaceIt: "Replace",
   replaceDone: "It has replaced “{}”.",
-  replaceStopped: "Replacing stopped partway. The imported copy is still there, and you can try again.",
+  replaceStopped:
+    "Replacing stopped partway. The imported copy is still there, and you can try again.",
   replaceOvertaken: "A lesson or question has been deleted since. Import the file again.",
   columnsPick: "Choose the columns",
   columnsNeed: "Choose “Question” for exactly one column.",
@@ -656,20 +700,27 @@ kind: rating
   exportFlagged: "The file does not say which questions still need your check ({}).",
   reviewShuffle: "Yes, shuffle them",
   reviewShuffled: "The options are shuffled.",
-  read_ownSamePlace: "The right answer is in the same place in all or nearly all questions. Shuffle the options.",
-  read_wildcard: "The answer “{}” also stood for similar ones. Here it must be met exactly, so add the others that are right.",
+  read_ownSamePlace:
+    "The right answer is in the same place in all or nearly all questions. Shuffle the options.",
+  read_wildcard:
+    "The answer “{}” also stood for similar ones. Here it must be met exactly, so add the others that are right.",
   read_unit: "A number has one unit. “{}” was left out.",
-  read_bank: "This quiz draws questions from a question bank, which is a lesson of its own. If it is missing, export the whole course.",
+  read_bank:
+    "This quiz draws questions from a question bank, which is a lesson of its own. If it is missing, export the whole course.",
   read_part: "Files of the package that are no quizzes were not read ({}), such as “{}”.",
-  read_moodleGrade: "Moodle has no grade for {} right options, and refuses the file unless you let its import use the nearest grade.",
-  read_moodleDiffers: "Moodle will ask or mark this question differently, so check it there. ftweb reads it back unchanged.",
+  read_moodleGrade:
+    "Moodle has no grade for {} right options, and refuses the file unless you let its import use the nearest grade.",
+  read_moodleDiffers:
+    "Moodle will ask or mark this question differently, so check it there. ftweb reads it back unchanged.",
   read_unsureKey: "It is unclear which entry of the answer key belongs to this question.",
   read_letterGap: "Option {} is missing, or is not in its place.",
   catchUpLabel: "Catch-up",
   catchUpEnd: "End the catch-up",
-  catchUpEndSure: "The catch-up goes to the archive, and you see its marks. Students see neither right answers nor marks.",
+  catchUpEndSure:
+    "The catch-up goes to the archive, and you see its marks. Students see neither right answers nor marks.",
   catchUpOf: "These marks go into the column of {}.",
-  catchUpOrphan: "These marks count nowhere: the lesson that was missed has been deleted, cannot be read, or belongs to another class.",
+  catchUpOrphan:
+    "These marks count nowhere: the lesson that was missed has been deleted, cannot be read, or belongs to another class.",
   catchUpPresent: "Not counted, since they answered in the lesson itself: {}",
   catchUpRepeated: "Not counted, since they have caught up before: {}",
   catchUpOverruled: "Not counted, since you have corrected their marks for that lesson by hand: {}",
@@ -677,16 +728,21 @@ kind: rating
   catchUpDeleteToo: "The marks of those who caught up on it then count nowhere.",
   eraseStudent: "Delete for good",
   eraseSure: "Delete “{}” for good?",
-  eraseWhat: "The name and all answers are taken out of the class’s list and its lessons ({}). The others keep their marks. This cannot be undone.",
-  eraseCopies: "The laptop’s own copies go within 30 days. Delete your earlier backups and exports yourself.",
+  eraseWhat:
+    "The name and all answers are taken out of the class’s list and its lessons ({}). The others keep their marks. This cannot be undone.",
+  eraseCopies:
+    "The laptop’s own copies go within 30 days. Delete your earlier backups and exports yourself.",
   eraseEnds: "This also ends the class, so start it again afterwards.",
-  eraseUnreadable: "Nothing was deleted, since a lesson cannot be read. {} Restore or delete that lesson, and try again.",
+  eraseUnreadable:
+    "Nothing was deleted, since a lesson cannot be read. {} Restore or delete that lesson, and try again.",
   eraseNameless: "(deleted student)",
   eraseNotDeleted: "This student is not among the deleted ones any more. Nothing was changed.",
   class_in_use: "End the class first. A student can be deleted for good only between lessons.",
   archive_unsaved: "The laptop has not saved the last lesson yet. Try again in a moment.",
-  erasing_overtaken: "The class or the archive changed meanwhile, so nothing was deleted. Try again.",
-  eraseElsewhere: "A student of that name is also in {}. If it is the same person, delete them for good there too.",
+  erasing_overtaken:
+    "The class or the archive changed meanwhile, so nothing was deleted. Try again.",
+  eraseElsewhere:
+    "A student of that name is also in {}. If it is the same person, delete them for good there too.",
   gradebookTitle: "Marks for {}",
   gradebookSave: "Save the file",
   gradebookNoMarks: "No lesson of this class has marks.",
@@ -694,11 +750,14 @@ kind: rating
   gradebookPercent: "In percent, since a new grade item is out of 100",
   gradebookComplete: "Every student has an ID.",
   gradebookShared: "{} (same ID as another)",
-  gradebookAddIds: "To give students their IDs, add the gradebook’s own export under Students, Add students.",
-  moodleNeedsIds: "Moodle finds students by email address, ID number or username. Nobody on this list has one of their own.",
+  gradebookAddIds:
+    "To give students their IDs, add the gradebook’s own export under Students, Add students.",
+  moodleNeedsIds:
+    "Moodle finds students by email address, ID number or username. Nobody on this list has one of their own.",
   moodleField: "Moodle finds students by",
   moodleLeftOut: "Left out, since Moodle could not find them ({}):",
-  moodleSteps: "In Moodle, open Grades, Import. Map the first column to “{}”, and each lesson to a grade item. Moodle may refuse marks above 100.",
+  moodleSteps:
+    "In Moodle, open Grades, Import. Map the first column to “{}”, and each lesson to a grade item. Moodle may refuse marks above 100.",
   canvasByName: "Canvas must find these by name, or will ask you who they are ({}):",
   canvasSteps: "In Canvas, open Grades, Import. It shows the changes before it saves them.",
   ids_email: "Email address",
@@ -716,8 +775,10 @@ kind: rating
   listKnownAs: "Already in the class as “{}”.",
   list_updated: "“{}” is in the class, and gets this row’s IDs.",
   list_namesake: "The class has this name with another ID. Tell them apart.",
-  list_rounded: "The spreadsheet has rounded this ID, so it is left out. Format its column as text.",
-  listNeedsCodes: "In every lesson, students get in only with their personal code, or by asking you.",
+  list_rounded:
+    "The spreadsheet has rounded this ID, so it is left out. Format its column as text.",
+  listNeedsCodes:
+    "In every lesson, students get in only with their personal code, or by asking you.",
   requireCodes: "Require personal codes",
   printSlips: "Print slips",
   slipHow: "Join the class, then type this code. Keep it to yourself.",
@@ -738,7 +799,8 @@ kind: rating
   acceptElsewhere: "Other classes too…",
   remarkCorrected: "Corrected by you",
   correctionUndo: "Undo the correction",
-  correctionUndoWhy: "The question gets the wording, right answer and weight that it had when this class ended. Other classes and the lesson stay as they are.",
+  correctionUndoWhy:
+    "The question gets the wording, right answer and weight that it had when this class ended. Other classes and the lesson stay as they are.",
   roundCounting: "What counts",
   roundDefault: "Each student’s last answer before the reveal",
   roundLast: "The last round with votes",
@@ -746,7 +808,8 @@ kind: rating
   remarkChosen: "Chosen by you",
   remarkFallback: "counts without a later answer",
   remarkPractice: "after the reveal, does not count",
-  votesAfterReveal: "Somebody answered after the right answer had been on your screen, because the network was split or the voting was opened again. That answer counts. You can leave the question out in a correction.",
+  votesAfterReveal:
+    "Somebody answered after the right answer had been on your screen, because the network was split or the voting was opened again. That answer counts. You can leave the question out in a correction.",
   startWithCode: "Choose the join code…",
   startAgain: "Start again…",
   startNoClass: "Without a class, the lesson is in no term.",
@@ -758,7 +821,8 @@ kind: rating
   intentStay: "Go on with “{}”",
   intentStayUnnamed: "Go on without a class",
   intentGo: "Continue",
-  filedWithoutList: "This lesson is filed under “{}”. Its list is held back, since phones of another class may be here. Under Start, press “Use the list”.",
+  filedWithoutList:
+    "This lesson is filed under “{}”. Its list is held back, since phones of another class may be here. Under Start, press “Use the list”.",
   endOpen: "Still open. You can settle it here, or go on as it is.",
   endNoClass: "This lesson has no class, so it is in no term",
   fileUnder: "File under “{}”",
@@ -800,10 +864,12 @@ kind: rating
   giveAway: "Give to another student…",
   giveWhose: "Whose answers are these?",
   giveChoose: "Choose a student",
-  giveNobody: "There is no student to give these answers to. File the lesson under a class, and add the student under Students.",
+  giveNobody:
+    "There is no student to give these answers to. File the lesson under a class, and add the student under Students.",
   giveNoPhone: "Tick at least one phone.",
   phoneNumber: "Phone {}",
-  giveHasOwn: "“{}” has answers already ({}). Each question counts once, so the result would be: {}.",
+  giveHasOwn:
+    "“{}” has answers already ({}). Each question counts once, so the result would be: {}.",
   giveReplaces: "This replaces your correction “{}”.",
   whoIsUnlisted: "This name was not on the list. Who is it?",
   doubtedCount: "Students who changed phones: {}",
@@ -867,12 +933,15 @@ kind: rating
   setAsideNotice: "Work was set aside on this laptop on {}.",
   setAsideSee: "See what can be added",
   setAsideStays: "It stays listed under Results.",
-  backup_not_local: "A backup holds your keys, so it does not cross the Wi-Fi. Add it on the laptop itself, on the page that ftweb opens there.",
-  backup_not_a_backup: "This is not a backup, a lesson file or a term file from ftweb. Questions and slides are imported under Edit.",
+  backup_not_local:
+    "A backup holds your keys, so it does not cross the Wi-Fi. Add it on the laptop itself, on the page that ftweb opens there.",
+  backup_not_a_backup:
+    "This is not a backup, a lesson file or a term file from ftweb. Questions and slides are imported under Edit.",
   backup_damaged: "This data is damaged or incomplete. Copy the file again, or use another backup.",
   backup_other_app: "This data belongs to another ftweb app, so it has no lessons or results.",
   backup_too_new: "This data comes from a newer ftweb. Update ftweb on this laptop, and try again.",
-  backup_too_large: "This backup is too large to open here. Carry single lessons or terms as files instead.",
+  backup_too_large:
+    "This backup is too large to open here. Carry single lessons or terms as files instead.",
   backup_no_room: "This laptop’s disk has no room to open it. Free some space, and try again.",
   backup_file_missing: "The file or folder was moved, changed or deleted. Choose it again.",
   backup_connect_failed: "ftweb on this laptop does not answer. Start it, and try again.",
@@ -880,7 +949,8 @@ kind: rating
   packCutOff: "This file breaks off. Copy or download it again.",
   packForeign: "This is no lesson or term that was saved by ftweb.",
   packSeveral: "This zip holds several lessons or terms. Each needs a file of its own.",
-  packTooNew: "This file has version {} of the format, and this ftweb reads up to version {}. Update ftweb.",
+  packTooNew:
+    "This file has version {} of the format, and this ftweb reads up to version {}. Update ftweb.",
   packTooLarge: "A lesson or term file can hold up to {} MB.",
   packBomb: "This file would unpack to far more than a lesson or term of its size does.",
   packTooMany: "This file has more than {} parts.",
@@ -905,14 +975,17 @@ kind: rating
   packNoDeck: "{} is a slide of a PDF that the lesson does not have.",
   packWrongLink: "{} needs either a file or an http or https address.",
   packLongLesson: "A lesson has up to {} questions and {} slides.",
-  packSealed: "Nothing was saved: a right answer or key in “{}” cannot be opened with this presenter’s link.",
+  packSealed:
+    "Nothing was saved: a right answer or key in “{}” cannot be opened with this presenter’s link.",
   packFileAbsent: "Nothing was saved: the file {} of “{}” is missing or damaged on this laptop.",
   packIncomplete: "Nothing was saved, since the file would not be whole. {}",
   saveLessonFile: "Save as a file",
-  saveLessonHint: "The whole lesson, with right answers, pictures, slides and handouts, for any other ftweb. It has no student.",
+  saveLessonHint:
+    "The whole lesson, with right answers, pictures, slides and handouts, for any other ftweb. It has no student.",
   saveTerm: "Save a finished term",
   termNoClasses: "There is no class yet.",
-  termChoose: "Choose the classes to save, with their lists and results. You can take them out afterwards, to make room.",
+  termChoose:
+    "Choose the classes to save, with their lists and results. You can take them out afterwards, to make room.",
   termEndFirst: "in progress: end it first",
   termInProgress: "“{}” is in progress. End the class first.",
   termRuns: "{} results",
@@ -920,15 +993,20 @@ kind: rating
   termWithLessons: "Also the lessons that only these classes have had ({})",
   termPrivate: "The file has students’ names, codes and marks, and no password. Keep it private.",
   termSaved: "Your browser is saving {}.",
-  termPickWhy: "To take the term out of this laptop, first choose that file here, so that ftweb can check it. Otherwise just close this.",
+  termPickWhy:
+    "To take the term out of this laptop, first choose that file here, so that ftweb can check it. Otherwise just close this.",
   termPick: "Choose the saved file",
-  termOtherFile: "That is not the file that was just saved, or it is not whole yet. Nothing was taken out.",
-  termChecked: "The file is whole. Take {} out of this laptop? Results: {}. Lessons: {}. Keep the file safe.",
+  termOtherFile:
+    "That is not the file that was just saved, or it is not whole yet. Nothing was taken out.",
+  termChecked:
+    "The file is whole. Take {} out of this laptop? Results: {}. Lessons: {}. Keep the file safe.",
   termTakeOut: "Take out",
-  termChanged: "The term on this laptop is not what the file has any more. Keep that file, close this, and save what is here again.",
+  termChanged:
+    "The term on this laptop is not what the file has any more. Keep that file, close this, and save what is here again.",
   termOut: "Taken out: {}. To add the term again, drop {} on this page.",
   lateVotes: "Phones have brought answers that this laptop lacks",
-  lateHow: "They were given while the laptop was away or cut off from the class, so only the phones vouch for them. Untick anybody who was not there.",
+  lateHow:
+    "They were given while the laptop was away or cut off from the class, so only the phones vouch for them. Untick anybody who was not there.",
   lateAdded: "{} answers",
   lateAdded1: "1 answer",
   lateChanged: "changes {} answers",
@@ -946,20 +1024,29 @@ kind: rating
   adding_overtaken: "Something changed meanwhile. Add the file again.",
   fileMissing: "The file is missing or damaged on this laptop.",
   fileNeedsLaptop: "The file is on the laptop. Start ftweb there, and try again.",
-  filesComeBack: "To bring files back, start ftweb on the first laptop in this network, or drop a backup on this page.",
-  lessonsMissing: "The results of {} lessons cannot be read, so this class has no list or term for now.",
-  lessonsMissing1: "The results of {} lesson cannot be read, so this class has no list or term for now.",
+  filesComeBack:
+    "To bring files back, start ftweb on the first laptop in this network, or drop a backup on this page.",
+  lessonsMissing:
+    "The results of {} lessons cannot be read, so this class has no list or term for now.",
+  lessonsMissing1:
+    "The results of {} lesson cannot be read, so this class has no list or term for now.",
   lessonsLost: "If a lesson is lost for good, delete it under Archive.",
   namesAsThen: "The names are as they were in this lesson.",
-  listAwaited: "The list of “{}” is in files that this laptop cannot read. Students type their names, and are matched with the list when the files are back.",
-  codesAwaited: "The personal codes of “{}” are in files that this laptop cannot read, so nobody can get in with one.",
+  listAwaited:
+    "The list of “{}” is in files that this laptop cannot read. Students type their names, and are matched with the list when the files are back.",
+  codesAwaited:
+    "The personal codes of “{}” are in files that this laptop cannot read, so nobody can get in with one.",
   admitByName: "Let them in by name this time",
   materialMissing: "Files of this lesson that this laptop lacks: {}",
   pictureOf: "Picture: {}",
-  nearFiles: "Your lessons have {} of at most {} PDFs and handouts. Under Results, save a finished term as a file, and take it out.",
-  lowFiles: "Room for further files on the laptop: {}. Under Results, save a finished term as a file, and take it out. Its room is free after a week.",
-  lowDisk: "The laptop has room for only {} MB more of slides, pictures and handouts. Free some space on its disk, or save a finished term as a file and take it out.",
-  nearRuns: "This class’s answers fill {}% of their room. When it is full, no question can be added or asked. End this class to archive its results.",
+  nearFiles:
+    "Your lessons have {} of at most {} PDFs and handouts. Under Results, save a finished term as a file, and take it out.",
+  lowFiles:
+    "Room for further files on the laptop: {}. Under Results, save a finished term as a file, and take it out. Its room is free after a week.",
+  lowDisk:
+    "The laptop has room for only {} MB more of slides, pictures and handouts. Free some space on its disk, or save a finished term as a file and take it out.",
+  nearRuns:
+    "This class’s answers fill {}% of their room. When it is full, no question can be added or asked. End this class to archive its results.",
   nearSlides: "This lesson has {} of at most {} slides. For more, make a new lesson.",
   nearHandouts: "This lesson has {} of at most {} handouts. For more, put several into one file.",
   nearMisses: "Nearly right",
@@ -979,18 +1066,27 @@ kind: rating
   factKeepOrder: "No, keep the order",
   factShow: "Check them one by one",
   factHide: "Hide these questions",
-  fact_marks: "Does bold type, a colour, a star or a similar mark show the right answers in this file?",
+  fact_marks:
+    "Does bold type, a colour, a star or a similar mark show the right answers in this file?",
   fact_noKey: "No right answers were found for these questions. Ask them as polls, without marks?",
-  fact_samePlace: "The right answer is nearly always in the same place in this file. Shuffle the options?",
-  fact_layout: "The options and kinds of these questions were guessed from the file’s layout. Were they read rightly?",
-  fact_written: "Some tasks in this file have no options and no right answer. Should students write their answers?",
-  fact_answerColumn: "The column with the right answer stands before the options, and can be read in two ways. Are the right options ticked?",
-  fact_fromZero: "It is unclear how this table counts its options. Does the right answer 0 mean the first option?",
-  fact_fromOne: "It is unclear how this table counts its options. Does the right answer 1 mean the first option?",
-  fact_quotes: "The quotes below the questions were left out. Are they hints, which the class does not need?",
+  fact_samePlace:
+    "The right answer is nearly always in the same place in this file. Shuffle the options?",
+  fact_layout:
+    "The options and kinds of these questions were guessed from the file’s layout. Were they read rightly?",
+  fact_written:
+    "Some tasks in this file have no options and no right answer. Should students write their answers?",
+  fact_answerColumn:
+    "The column with the right answer stands before the options, and can be read in two ways. Are the right options ticked?",
+  fact_fromZero:
+    "It is unclear how this table counts its options. Does the right answer 0 mean the first option?",
+  fact_fromOne:
+    "It is unclear how this table counts its options. Does the right answer 1 mean the first option?",
+  fact_quotes:
+    "The quotes below the questions were left out. Are they hints, which the class does not need?",
   fact_numbers: "The questions in this file are not numbered in sequence. Are all of them here?",
   fact_times: `This file’s time limits are not from ${LEAST_SECONDS} to ${MOST_SECONDS} seconds. Ask the questions without one?`,
-  fact_kinds: "The kinds of question that this file names are unknown or do not fit. Let the options and answers decide?",
+  fact_kinds:
+    "The kinds of question that this file names are unknown or do not fit. Let the options and answers decide?",
   fact_blanks:
     "Words in brackets, bold or underlined were turned into blanks. Are they the answers?",
   fact_instructions:
@@ -1001,13 +1097,15 @@ kind: rating
   read_joinedLine: "“{}” became a part of the question or of an option, but may not belong there.",
   read_leftLine:
     "“{}” stands right below the question, but was not used. Check that nothing is missing.",
-  read_missingList: "The question says “{}”, but the options, items or text that it means are missing.",
+  read_missingList:
+    "The question says “{}”, but the options, items or text that it means are missing.",
   read_missingFigure: "The question says “{}”, but has no picture or table.",
   read_markupShown: "The class would see this code as it stands: “{}”",
   read_unsureFormat: "The file formats “{}” in a way that may change its meaning.",
   read_keySplit: "The right answer “{}” was split: each part counts by itself.",
   read_keyCut: "The right answer “{}” was shortened: “{}” is enough.",
-  read_signsDisagree: "The file gives “{}” as the right answer, but also points to “{}”. The first was taken.",
+  read_signsDisagree:
+    "The file gives “{}” as the right answer, but also points to “{}”. The first was taken.",
   check_checked: "Checked by this laptop",
   check_pending: "Not checked yet: the laptop is still at it",
   check_away: "Not checked yet: the laptop is away",
@@ -1019,20 +1117,26 @@ kind: rating
   check_differing: "Differs from the signed answers",
   checkCount: "Lessons: {} of {}",
   checkSheet: "Check",
-  checkTryAgain: "The laptop has not said yet whether these results are checked. Try again in a moment.",
+  checkTryAgain:
+    "The laptop has not said yet whether these results are checked. Try again in a moment.",
   ownSwitch: "Only my devices run the class",
   ownHow: "Students’ phones then hold nobody else’s answers. Switch it on before the class joins.",
-  ownSurvivesNothing: "Right now the class would survive neither this tab closing nor the laptop failing.",
+  ownSurvivesNothing:
+    "Right now the class would survive neither this tab closing nor the laptop failing.",
   ownSurvivesTab: "Right now the class would survive this tab closing, but not the laptop failing.",
-  ownSurvivesLaptop: "Right now the class would survive the laptop failing, but not this tab closing.",
-  ownSurvivesPartly: "Right now the class would survive this tab closing, and {} of {} pages the laptop failing.",
+  ownSurvivesLaptop:
+    "Right now the class would survive the laptop failing, but not this tab closing.",
+  ownSurvivesPartly:
+    "Right now the class would survive this tab closing, and {} of {} pages the laptop failing.",
   searching: "Looking for your class. Is a phone awake?",
   ownSurvivesBoth: "Right now the class would survive this tab closing or the laptop failing.",
   ownSurvivesUnknown: "Right now it is unknown what the class would survive.",
-  ownCoverHow: "Your phone as the remote and a second laptop stand by on their own. To survive the laptop, the class needs one of them, awake.",
+  ownCoverHow:
+    "Your phone as the remote and a second laptop stand by on their own. To survive the laptop, the class needs one of them, awake.",
   ownLetIn: "Let students’ phones in",
   ownPhonesIn: "Students’ phones let in: {}",
-  ownLetInHow: "A phone that you let in can take over, and sees everything: all answers, personal codes and later questions. It keeps what it has seen when you remove it.",
+  ownLetInHow:
+    "A phone that you let in can take over, and sees everything: all answers, personal codes and later questions. It keeps what it has seen when you remove it.",
   ownNobody: "No student has given a name yet.",
   ownOtherPhone: "Phone {}, without a name in this class",
   too_many_helpers: "Too many phones are let in. Remove one first.",
@@ -1047,6 +1151,10 @@ kind: rating
     "Press a digit for that many marks, + for all, or a point for half. Equal answers get the same mark.",
   writtenNamed:
     "In a quiz, each answer has its student's name, and you mark it under Results. To ask anonymously, leave it out of the marks.",
+  gridDraft: "Handed in unfinished earlier",
+  gridTold: "Was shown the right answer earlier",
+  answeredToldUncounted:
+    "They answered a question whose right answer was shown on an earlier day when they were there. That counts only if you say so: {}",
   moodleErases:
     "Where this file has no mark, as for an absent student, Moodle erases the one that you entered there. To keep those, leave the lessons that you have imported before on “Ignore”.",
 };

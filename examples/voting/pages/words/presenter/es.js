@@ -1,7 +1,14 @@
-import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT, OPTIONS } from "../../lib/generated.js";
+import {
+  LEAST_SECONDS,
+  LINK_CHARS,
+  MOST_SECONDS,
+  MOST_WEIGHT,
+  OPTIONS,
+} from "../../lib/generated.js";
 
 export default {
-  advice: "Hay que dejar todas las páginas abiertas. Para que entre más gente, reinicia ftweb en el portátil.",
+  advice:
+    "Hay que dejar todas las páginas abiertas. Para que entre más gente, reinicia ftweb en el portátil.",
   // Presenting
   pageRange: "{}–{} de {}",
   pageBack: "Página anterior",
@@ -28,7 +35,8 @@ export default {
   wifiTitle: "Código wifi",
   wifiName: "Nombre de la red",
   wifiPassword: "Contraseña, si tiene",
-  wifiHow: "Quien escanee el código obtiene la contraseña. Solo se guarda en este navegador. Un nombre vacío quita el código. Las redes con usuario, como eduroam, no pueden tenerlo.",
+  wifiHow:
+    "Quien escanee el código obtiene la contraseña. Solo se guarda en este navegador. Un nombre vacío quita el código. Las redes con usuario, como eduroam, no pueden tenerlo.",
   wifiSave: "Guardar",
   wifiFirst: "Conéctate al wifi",
   wifiThen: "Luego escanea este",
@@ -61,7 +69,8 @@ export default {
   moderated: "Aprobar antes nombres y respuestas escritas",
   remote: "Usar el móvil como mando",
   remoteHint: "Así la clase puede seguir si falla el portátil.",
-  remoteWarning: "Quien escanee este código podrá dirigir la lección y ver las respuestas correctas. Apaga primero el proyector.",
+  remoteWarning:
+    "Quien escanee este código podrá dirigir la lección y ver las respuestas correctas. Apaga primero el proyector.",
   newQuestion: "Nueva pregunta",
   kind: "Tipo de pregunta",
   singleKind: "Una respuesta",
@@ -95,7 +104,8 @@ export default {
   onProjector: "Ahora en el proyector",
   stopPresenting: "Dejar de presentar",
   smallWindow: "Ventana pequeña",
-  popupBlocked: "El navegador ha bloqueado la ventana. Permite las ventanas emergentes en esta página.",
+  popupBlocked:
+    "El navegador ha bloqueado la ventana. Permite las ventanas emergentes en esta página.",
   keepOpen: "Aceptar preguntas toda la clase",
   anyQuestions: "¿Qué quieres preguntar?",
   classIsIn: "El grupo está en otra lección:",
@@ -109,7 +119,8 @@ export default {
   draftKept: "Borrador en este navegador",
   discardDraft: "Descartar",
   restoreDraft: "Recuperar el borrador",
-  draftsNotKept: "Este navegador no puede conservar borradores. Guárdalos antes de cerrar la página.",
+  draftsNotKept:
+    "Este navegador no puede conservar borradores. Guárdalos antes de cerrar la página.",
   newLineHint: "Mayús+Intro: nueva línea.",
   boldText: "negrita",
   textTooLong: "Este texto tiene {} caracteres. Redúcelo a {}.",
@@ -117,15 +128,18 @@ export default {
   timerAndPicture: "Tiempo, imagen, explicación",
   pictureHow: "Imagen: elige, pega o arrastra una",
   removePicture: "Quitar la imagen",
-  heicPicture: "Este navegador no lee fotos HEIC. Exporta la foto como JPEG o pega una captura de pantalla.",
+  heicPicture:
+    "Este navegador no lee fotos HEIC. Exporta la foto como JPEG o pega una captura de pantalla.",
   hugePicture: "Una imagen puede tener hasta {} MB.",
-  hugeMoving: "Un GIF u otra imagen animada puede tener hasta {} MB, porque cada móvil la descarga.",
+  hugeMoving:
+    "Un GIF u otra imagen animada puede tener hasta {} MB, porque cada móvil la descarga.",
   onScreenPreview: "Vista previa: proyector",
   onPhonePreview: "Móvil",
   backup: "Descargar una copia",
   backupHint: "Todas las lecciones, resultados y claves. No compartas el archivo.",
   backupLacks: "La copia se guardó, pero le falta: {}",
-  backupHere: "La copia contiene tus claves, así que no pasa por el wifi. Descárgala en el portátil, con ftweb en marcha.",
+  backupHere:
+    "La copia contiene tus claves, así que no pasa por el wifi. Descárgala en el portátil, con ftweb en marcha.",
 
   // Classes and results
   classNow: "Clase en curso",
@@ -142,12 +156,15 @@ export default {
   codeKeepWhy: "El código anterior ya no deja entrar a nadie. En línea ahora: {}.",
   codeSame: "El mismo código",
   codeSameWhy: "Puede entrar cualquiera que tenga el código o el enlace.",
-  codeOwed: "El código sigue siendo el anterior. Cambiará cuando el portátil haya guardado los resultados anteriores.",
-  codeOwedShut: "El código sigue siendo el anterior y la clase anterior aún puede entrar. Cambiarlo requiere el portátil y deja fuera a todos los teléfonos.",
+  codeOwed:
+    "El código sigue siendo el anterior. Cambiará cuando el portátil haya guardado los resultados anteriores.",
+  codeOwedShut:
+    "El código sigue siendo el anterior y la clase anterior aún puede entrar. Cambiarlo requiere el portátil y deja fuera a todos los teléfonos.",
   codeNow: "Cambiarlo ahora",
   endClass: "Terminar la clase",
   classSaved: "✓ La clase ha terminado y está guardada en Resultados.",
-  endSure: "¿Terminar esta clase? Sus resultados salen de los teléfonos y pasan al archivo, donde se pueden exportar o reabrir.",
+  endSure:
+    "¿Terminar esta clase? Sus resultados salen de los teléfonos y pasan al archivo, donde se pueden exportar o reabrir.",
   archive: "Archivo",
   archiveEmpty: "Una clase aparece aquí cuando termina o cuando empieza la siguiente.",
   findRun: "Buscar lección, clase o fecha",
@@ -192,13 +209,15 @@ export default {
   cellNotEnrolled: "aún sin inscribir",
   deleteRunSure: "¿Eliminar para siempre los resultados de {}?",
   runNeedsLaptop: "El archivo está en el portátil. Inicia ftweb allí y vuelve a intentarlo.",
-  runUnreadable: "No se puede abrir el fichero de esta clase: está dañado o se selló para otro enlace de presentador.",
+  runUnreadable:
+    "No se puede abrir el fichero de esta clase: está dañado o se selló para otro enlace de presentador.",
   viewResults: "Ver",
   saveXlsx: "Excel (xlsx)",
   saveLessonXlsx: "Lección para Excel",
   saveTermXlsx: "Trimestre para Excel",
   csvQuestions: "Por pregunta (CSV)",
-  xlsxNeedsLaptop: "Guardar para Excel requiere el portátil. Inicia ftweb allí y recarga esta página, o guarda como CSV.",
+  xlsxNeedsLaptop:
+    "Guardar para Excel requiere el portátil. Inicia ftweb allí y recarga esta página, o guarda como CSV.",
   perQuestion: "Por pregunta",
   perStudent: "Por estudiante",
   nothingAsked: "No se ha hecho ninguna pregunta.",
@@ -229,7 +248,8 @@ export default {
   cellRemoved: "nombre eliminado",
   claims: "{} estudiantes quieren recuperar su nombre",
   claims1: "1 estudiante quiere recuperar su nombre",
-  claimWhy: "Al permitirlo, el nombre, sus respuestas y sus puntos pasan a ese teléfono. Cualquiera puede pedirlo: comprueba quién es.",
+  claimWhy:
+    "Al permitirlo, el nombre, sus respuestas y sus puntos pasan a ese teléfono. Cualquiera puede pedirlo: comprueba quién es.",
   claimPhone: "teléfono {}",
   claimNow: "ahora se llama «{}»",
   claimRemoved: "eliminaste este nombre",
@@ -241,7 +261,8 @@ export default {
   findName: "Buscar un nombre",
   removeName: "Eliminar el nombre. El estudiante elige otro.",
   removePhone: "Expulsar",
-  removePhoneSure: "¿Expulsar de esta clase el teléfono de «{}»? Sus respuestas siguen en los resultados. Una ventana privada cuenta como otro teléfono, así que cierra también la puerta.",
+  removePhoneSure:
+    "¿Expulsar de esta clase el teléfono de «{}»? Sus respuestas siguen en los resultados. Una ventana privada cuenta como otro teléfono, así que cierra también la puerta.",
   findAnswer: "Buscar una respuesta",
   filterAnswers: "Qué respuestas",
   filterAll: "Todas",
@@ -253,18 +274,29 @@ export default {
   warnings: "{} avisos",
   warnings1: "1 aviso",
   dismissWarning: "Descartar",
-  nearStorage: "El almacenamiento está al {} %. Cuando se llene, no se podrán añadir ni hacer preguntas. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
-  nearAnswers: "Las respuestas escritas ocupan el {} % del espacio de una pregunta abierta. Para recibir más, haz una pregunta nueva.",
-  nearArchive: "El archivo tiene {} clases de un máximo de {}. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
-  nearNames: "Esta clase tiene {} nombres de un máximo de {}. Si algunos son bromas, cierra la puerta y elimínalos.",
-  nearLessons: "Tienes {} lecciones de un máximo de {}. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
-  nearQuestions: "Esta lección tiene {} preguntas de un máximo de {}, contando las encuestas rápidas. Para más, crea otra lección.",
-  stuckLaptop: "Una clase anterior aún no está en el archivo porque falta el portátil. No se ha perdido nada: vuelve a iniciar ftweb allí.",
-  stuckDisk: "El portátil aún no ha guardado una clase anterior en el archivo. ¿Tiene el disco lleno? No se ha perdido nada; la ventana de ftweb da más detalles.",
-  no_room: "El almacenamiento está casi lleno. Termina esta clase para archivar sus resultados, o guarda un trimestre terminado como archivo y retíralo.",
-  archive_full: "El archivo está lleno. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
+  nearStorage:
+    "El almacenamiento está al {} %. Cuando se llene, no se podrán añadir ni hacer preguntas. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
+  nearAnswers:
+    "Las respuestas escritas ocupan el {} % del espacio de una pregunta abierta. Para recibir más, haz una pregunta nueva.",
+  nearArchive:
+    "El archivo tiene {} clases de un máximo de {}. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
+  nearNames:
+    "Esta clase tiene {} nombres de un máximo de {}. Si algunos son bromas, cierra la puerta y elimínalos.",
+  nearLessons:
+    "Tienes {} lecciones de un máximo de {}. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
+  nearQuestions:
+    "Esta lección tiene {} preguntas de un máximo de {}, contando las encuestas rápidas. Para más, crea otra lección.",
+  stuckLaptop:
+    "Una clase anterior aún no está en el archivo porque falta el portátil. No se ha perdido nada: vuelve a iniciar ftweb allí.",
+  stuckDisk:
+    "El portátil aún no ha guardado una clase anterior en el archivo. ¿Tiene el disco lleno? No se ha perdido nada; la ventana de ftweb da más detalles.",
+  no_room:
+    "El almacenamiento está casi lleno. Termina esta clase para archivar sus resultados, o guarda un trimestre terminado como archivo y retíralo.",
+  archive_full:
+    "El archivo está lleno. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
   unknown_run: "Esta clase no está en el archivo. Puede que se haya eliminado o reabierto.",
-  bad_run: "No se pudo reabrir la clase; puede que otra página esté reabriendo una. Sigue en el archivo: vuelve a intentarlo.",
+  bad_run:
+    "No se pudo reabrir la clase; puede que otra página esté reabriendo una. Sigue en el archivo: vuelve a intentarlo.",
 
   // Importing. A key `read_CODE` is a reason in the report
   importFiles: "Importar: elige o arrastra archivos de preguntas y sus imágenes",
@@ -277,7 +309,8 @@ export default {
   undoImport: "Deshacer la importación",
   undoUsed: "Las lecciones importadas ya se han usado o cambiado. ¿Eliminarlas?",
   undone: "Se ha deshecho la importación.",
-  no_reader: "Importar y exportar necesitan el portátil. ¿Está ftweb en marcha? Luego recarga esta página.",
+  no_reader:
+    "Importar y exportar necesitan el portátil. ¿Está ftweb en marcha? Luego recarga esta página.",
   readComma: ", ",
   readQuestions: "{} preguntas",
   readQuestions1: "1 pregunta",
@@ -300,10 +333,13 @@ export default {
   read_tooLong: "La pregunta supera los {} caracteres, con sus opciones largas.",
   read_pictureOptions: "Las opciones no pueden tener imágenes.",
   read_unreadable: "No se puede leer «{}». Revisa llaves, comillas y signos igual.",
-  read_extraCells: "La fila tiene más celdas que el encabezado. Pon entre comillas el texto que contenga el separador.",
+  read_extraCells:
+    "La fila tiene más celdas que el encabezado. Pon entre comillas el texto que contenga el separador.",
   read_cutOff: "El archivo se corta aquí.",
-  read_unclearMark: "No se entendió la marca de la respuesta correcta y se quitó. Marca la respuesta correcta.",
-  read_guessedMark: "La respuesta correcta se dedujo de una negrita, un color, un asterisco o algo parecido.",
+  read_unclearMark:
+    "No se entendió la marca de la respuesta correcta y se quitó. Marca la respuesta correcta.",
+  read_guessedMark:
+    "La respuesta correcta se dedujo de una negrita, un color, un asterisco o algo parecido.",
   read_noAnswer: "No se encontró la respuesta correcta, así que es una encuesta.",
   read_noOptions: "No se encontraron opciones, así que se responde por escrito.",
   read_sameOptions: "Dos opciones eran iguales. Se conservó una.",
@@ -319,16 +355,21 @@ export default {
   read_unmarked: "Se quitó el resaltado de la respuesta correcta.",
   read_partialCredit: "Las respuestas con puntuación parcial cuentan como incorrectas.",
   read_onePicture: "Una pregunta tiene una sola imagen. Se conservó la primera.",
-  read_encoding: "Se dedujo la codificación: {}. Si las letras se ven mal, guarda el archivo como UTF-8.",
+  read_encoding:
+    "Se dedujo la codificación: {}. Si las letras se ven mal, guarda el archivo como UTF-8.",
   read_column: "Se descartó la columna «{}».",
   read_sheet: "La hoja «{}» está oculta o tiene una sola columna y se descartó.",
   read_fromZero: "Las respuestas correctas se cuentan desde 0.",
-  read_noQuestions: "Este archivo no tiene preguntas. Numera cada pregunta y pon debajo sus opciones con «a)» o «-».",
-  read_noHeader: "Esta tabla no tiene un encabezado que ftweb conozca. Elige qué contiene cada columna.",
-  read_otherFile: "Es un archivo de tipo {}, no de preguntas. Si contiene preguntas, copia su texto y pégalo aquí.",
+  read_noQuestions:
+    "Este archivo no tiene preguntas. Numera cada pregunta y pon debajo sus opciones con «a)» o «-».",
+  read_noHeader:
+    "Esta tabla no tiene un encabezado que ftweb conozca. Elige qué contiene cada columna.",
+  read_otherFile:
+    "Es un archivo de tipo {}, no de preguntas. Si contiene preguntas, copia su texto y pégalo aquí.",
   read_saveAs: "Es un archivo de tipo {}. Guárdalo en uno de estos formatos: {}.",
   read_onlyPictures: "Es una imagen. Elígela junto con su archivo de preguntas.",
-  read_locked: "Este archivo tiene contraseña o un formato antiguo. Guarda una copia nueva sin contraseña.",
+  read_locked:
+    "Este archivo tiene contraseña o un formato antiguo. Guarda una copia nueva sin contraseña.",
   read_damaged: "Este archivo está dañado. Vuelve a guardarlo o descargarlo.",
   read_tooLarge: "Este archivo es demasiado grande. El límite es de {} MB.",
   read_unpacksTooLarge: "Es demasiado grande. Descomprimido, el límite es de {} MB.",
@@ -343,7 +384,8 @@ export default {
   coverLaptop: "La clase necesita el portátil",
   coverBoth: "La clase necesita el portátil y esta pestaña",
   coverTab: "La clase necesita esta pestaña",
-  coverHow: "Por si falla el portátil, deja el mando abierto en tu móvil (basta para unos 90) o ejecuta «ftweb bridge» en otro portátil.",
+  coverHow:
+    "Por si falla el portátil, deja el mando abierto en tu móvil (basta para unos 90) o ejecuta «ftweb bridge» en otro portátil.",
   sampleWhy: "Aún no tienes ninguna lección.",
   sampleTry: "Probar la lección de ejemplo",
   sampleOwn: "Escribir o importar la tuya",
@@ -398,10 +440,12 @@ kind: rating
   approveName: "Aprobar",
   claimNameOnly: "Solo el nombre",
   claimNameOnlyWhy: "Si otra persona había escrito el nombre, elige «Solo el nombre».",
-  listLacking: "Esta lección no tiene la lista actual de «{}», así que quizá no reconozca los móviles.",
+  listLacking:
+    "Esta lección no tiene la lista actual de «{}», así que quizá no reconozca los móviles.",
   listUse: "Usar la lista",
   listAfterCode: "Antes tiene que cambiar el código.",
-  listPrivate: "Los móviles que se han unido pueden recibir los nombres de esta lista. Expulsa antes los de otra clase.",
+  listPrivate:
+    "Los móviles que se han unido pueden recibir los nombres de esta lista. Expulsa antes los de otra clase.",
   askAgain: "Preguntar de nuevo",
   undoReveal: "Deshacer la revelación",
   roundNumber: "Ronda {}",
@@ -428,7 +472,8 @@ kind: rating
   editLeftOut: "No contar para la nota",
   editPartial: "Puntuación parcial",
   notMarked: "sin nota",
-  emptyLessonHint: "Aún no hay preguntas. Escribe una o suelta un archivo de preguntas en esta página.",
+  emptyLessonHint:
+    "Aún no hay preguntas. Escribe una o suelta un archivo de preguntas en esta página.",
   colRound: "Ronda",
   colWeight: "Peso",
   colPartly: "Parcialmente correctas",
@@ -457,7 +502,8 @@ kind: rating
   remarkPartial: "Puntuación parcial",
   remarkMarked: "esta ronda cuenta",
   remarkUnrevealed: "sin revelar",
-  unrevealedCount: "Aquí cuentan las preguntas sin revelar. Los móviles reciben esos puntos con el podio.",
+  unrevealedCount:
+    "Aquí cuentan las preguntas sin revelar. Los móviles reciben esos puntos con el podio.",
   term: "Trimestre",
   termLacks: "Falta: {}",
   termNameless: "Móviles que respondieron sin nombre: {}. Asigna sus respuestas:",
@@ -467,12 +513,15 @@ kind: rating
   addToList: "Añadir estudiantes",
   showCodes: "Mostrar códigos personales",
   saveCodes: "Guardar códigos (xlsx)",
-  listWhy: "Los estudiantes escriben su nombre en cualquier orden, y sus móviles se reconocen la próxima vez. El código personal decide de quién es un nombre.",
+  listWhy:
+    "Los estudiantes escriben su nombre en cualquier orden, y sus móviles se reconocen la próxima vez. El código personal decide de quién es un nombre.",
   listNeedsName: "Solo una clase con nombre conserva su lista entre lecciones.",
   deleteClass: "Eliminar esta clase",
-  deleteClassSure: "¿Eliminar para siempre la lista de «{}» y los resultados de todas sus lecciones ({})?",
+  deleteClassSure:
+    "¿Eliminar para siempre la lista de «{}» y los resultados de todas sus lecciones ({})?",
   renewCode: "Código nuevo",
-  renewCodeSure: "¿Dar un código nuevo a «{}»? El anterior deja de valer y sus móviles ya no se reconocen.",
+  renewCodeSure:
+    "¿Dar un código nuevo a «{}»? El anterior deja de valer y sus móviles ya no se reconocen.",
   deletedUntil: "Eliminado. Puedes deshacerlo hasta la próxima lección.",
   neverJoined: "aún no se ha unido",
   restoreStudent: "Recuperar",
@@ -480,7 +529,8 @@ kind: rating
   renameStudent: "Renombrar",
   mergeStudent: "Unir",
   mergeWho: "«{}» es la misma persona que",
-  mergeWhy: "Quien elijas conserva el nombre y, si ambos respondieron, su respuesta. Puedes separarlos de nuevo.",
+  mergeWhy:
+    "Quien elijas conserva el nombre y, si ambos respondieron, su respuesta. Puedes separarlos de nuevo.",
   nameMissing: "Escribe un nombre.",
   nameOnList: "«{}» ya está en la lista. Si es la misma persona, únelos.",
   listFull: "Una clase tiene hasta {} estudiantes.",
@@ -494,10 +544,12 @@ kind: rating
   listAdd: "Añadir",
   listPaste: "Pega nombres, uno por línea, o celdas",
   listFile: "O elige una hoja de cálculo (xlsx, CSV)",
-  listOtherFile: "No se puede leer este tipo de archivo. Guárdalo como xlsx o CSV, o copia los nombres y pégalos aquí.",
+  listOtherFile:
+    "No se puede leer este tipo de archivo. Guárdalo como xlsx o CSV, o copia los nombres y pégalos aquí.",
   listQuote: "La fila {} tiene unas comillas sueltas. Quítalas o pega los nombres aquí.",
   listEmpty: "Este archivo está vacío.",
-  listTooMany: "Esta lista tiene {} filas. Un grupo tiene hasta {} estudiantes: pega solo los suyos.",
+  listTooMany:
+    "Esta lista tiene {} filas. Un grupo tiene hasta {} estudiantes: pega solo los suyos.",
   listNoneNew: "No hay ningún nombre nuevo.",
   listSheet: "Hoja (una de {})",
   listColumns: "Columnas que forman el nombre",
@@ -518,16 +570,20 @@ kind: rating
   list_odd: "¿Es el nombre de un estudiante?",
   useShortName: "Usar «{}»",
   lobbyClosed: "Por ahora no puede unirse nadie más.",
-  reopenWaits: "La clase anterior sigue dentro y sus móviles podrían recibir estos resultados. Reinténtalo cuando cambie el código.",
-  read_badPairs: "Para emparejar u ordenar hacen falta de 2 a {} elementos distintos y completos de hasta {} caracteres.",
+  reopenWaits:
+    "La clase anterior sigue dentro y sus móviles podrían recibir estos resultados. Reinténtalo cuando cambie el código.",
+  read_badPairs:
+    "Para emparejar u ordenar hacen falta de 2 a {} elementos distintos y completos de hasta {} caracteres.",
   read_allRight: "Todas las opciones están marcadas como correctas.",
   read_telling: "El texto de la pregunta puede delatar la respuesta: «{}»",
   read_oddOption: "Una opción puede delatar la respuesta: «{}»",
   read_twoReadings: "La respuesta correcta «{}» se puede leer de dos maneras.",
   read_unsureList: "«{}» puede ser una opción o varias.",
   read_gap: "Este es el número {}, pero se esperaba el {}. Puede faltar una pregunta.",
-  read_noKey: "No se encontró ninguna respuesta correcta en este archivo, así que esto es una encuesta.",
-  read_samePlace: "La respuesta correcta está en el mismo lugar en todas o casi todas las preguntas. Conviene mezclar las opciones.",
+  read_noKey:
+    "No se encontró ninguna respuesta correcta en este archivo, así que esto es una encuesta.",
+  read_samePlace:
+    "La respuesta correcta está en el mismo lugar en todas o casi todas las preguntas. Conviene mezclar las opciones.",
   read_badKey: "«{}» no sirve aquí como respuesta correcta y se omitió.",
   read_guessedKind: "El tipo de pregunta se ha supuesto por su forma.",
   read_longExplanation: "La explicación se acortó a {} caracteres.",
@@ -535,7 +591,8 @@ kind: rating
   pacedStart: "Empezar a ritmo propio",
   pacedNow: "A ritmo propio",
   pacedTitle: "Dejar que trabajen «{}» a su ritmo",
-  pacedHow: "Dan un nombre y reciben todas las preguntas a la vez, sin límite de tiempo. Las soluciones y las notas llegan cuando termines.",
+  pacedHow:
+    "Dan un nombre y reciben todas las preguntas a la vez, sin límite de tiempo. Las soluciones y las notas llegan cuando termines.",
   pacedNoPages: "Si no, se omiten las páginas del PDF.",
   pacedNames: "Pedir nombres también en preguntas sin respuesta correcta",
   pacedFlagged: "Una pregunta señalada solo llega a la clase cuando la has revisado. Señaladas: {}",
@@ -567,7 +624,8 @@ kind: rating
   matchingHint: "Escribe las parejas correctas. La clase las verá mezcladas.",
   orderingHint: "Escríbelos en el orden correcto. La clase los verá mezclados.",
   shortHint: "Para un hueco, escribe ___ en la pregunta.",
-  numberHint: "La tolerancia es un número o un porcentaje. Sin respuesta correcta, la clase estima.",
+  numberHint:
+    "La tolerancia es un número o un porcentaje. Sin respuesta correcta, la clase estima.",
   strictBecause: "«{}», del enunciado, valdría; por eso cuentan las mayúsculas y las tildes.",
   strictNumberBecause: "«{}», del enunciado, valdría; por eso cuenta la forma del número.",
   giveawayCounts: "«{}», del enunciado, vale como correcta si no marcas esta casilla.",
@@ -592,7 +650,8 @@ kind: rating
   slidesReady: "Se han añadido {} diapositivas. Con + se pone una pregunta tras una de ellas.",
   slidesReady1: "Se ha añadido {} diapositiva. Con + se pone una pregunta tras ella.",
   material: "Diapositivas y materiales",
-  materialLimits: "Hasta {} diapositivas y {} materiales, y {} MB por archivo. La clase ve los materiales mientras está en esta lección.",
+  materialLimits:
+    "Hasta {} diapositivas y {} materiales, y {} MB por archivo. La clase ve los materiales mientras está en esta lección.",
   addSlides: "Añadir diapositivas de un PDF",
   handOutFiles: "Repartir archivos",
   handOutLink: "Repartir un enlace",
@@ -611,12 +670,16 @@ kind: rating
   fileWaiting: "Esperando al portátil…",
   fileEmpty: "Este archivo está vacío.",
   fileHuge: "Este archivo tiene {} MB y el límite es de {} MB. Hay que reducirlo o dividirlo.",
-  filesMany: "Las lecciones tienen {} PDF y otros archivos, que es el límite. Hay que quitar alguno.",
+  filesMany:
+    "Las lecciones tienen {} PDF y otros archivos, que es el límite. Hay que quitar alguno.",
   pdfChecking: "Comprobando las páginas…",
-  pdfNoReader: "No se ha podido cargar el lector de PDF. Necesita el portátil y un navegador reciente.",
+  pdfNoReader:
+    "No se ha podido cargar el lector de PDF. Necesita el portátil y un navegador reciente.",
   pdfRemoved: "Se ha quitado el PDF de esta diapositiva.",
-  pdfLong: "Serían {} diapositivas y una lección tiene hasta {}. Hay que guardar menos páginas en el PDF.",
-  pdfFlawed: "Se han añadido las diapositivas, pero estas páginas están dañadas y pueden estar incompletas: {}.",
+  pdfLong:
+    "Serían {} diapositivas y una lección tiene hasta {}. Hay que guardar menos páginas en el PDF.",
+  pdfFlawed:
+    "Se han añadido las diapositivas, pero estas páginas están dañadas y pueden estar incompletas: {}.",
   pdfSaveAs: "Hay que guardar la presentación como PDF (Archivo → Exportar) y elegir ese archivo.",
   pdfOther: "Esto no es un PDF. Hay que abrirlo en su programa y guardarlo como PDF.",
   pdfDamaged: "Este PDF está dañado o incompleto. Hay que guardarlo o descargarlo de nuevo.",
@@ -624,7 +687,8 @@ kind: rating
   gridRight: "Correcta",
   gridPartly: "Parcialmente correcta",
   pacedResume: "Seguir a ritmo propio",
-  flagged: "Antes hay que revisar una pregunta importada. Sin el proyector, ve a Editar y pulsa «Revisar ahora».",
+  flagged:
+    "Antes hay que revisar una pregunta importada. Sin el proyector, ve a Editar y pulsa «Revisar ahora».",
   flagUnknown: "Revisa esta pregunta.",
   flagCount: "Hay que revisar {} preguntas de esta lección antes de hacerlas.",
   flagCount1: "Hay que revisar 1 pregunta de esta lección antes de hacerla.",
@@ -681,10 +745,12 @@ kind: rating
   factAsWritten: "No, plantearlas como están en el archivo",
   replaceLesson: "Sustituir «{}» por este archivo",
   replaceCounts: "Preguntas sin cambios: {}. Corregidas: {}. Nuevas: {}. Eliminadas: {}.",
-  replaceKeeps: "La lección conserva sus diapositivas PDF, materiales y resultados archivados. Si está llena, una pregunta nueva pasa a una parte posterior.",
+  replaceKeeps:
+    "La lección conserva sus diapositivas PDF, materiales y resultados archivados. Si está llena, una pregunta nueva pasa a una parte posterior.",
   replaceIt: "Sustituir",
   replaceDone: "Ha sustituido a «{}».",
-  replaceStopped: "La sustitución quedó a medias. La copia importada sigue ahí y puedes reintentarlo.",
+  replaceStopped:
+    "La sustitución quedó a medias. La copia importada sigue ahí y puedes reintentarlo.",
   replaceOvertaken: "Se ha eliminado una lección o pregunta. Importa el archivo de nuevo.",
   columnsPick: "Elegir las columnas",
   columnsNeed: "Elige «Pregunta» para una sola columna.",
@@ -707,20 +773,27 @@ kind: rating
   exportFlagged: "El archivo no indica qué preguntas faltan por revisar ({}).",
   reviewShuffle: "Sí, mezclarlas",
   reviewShuffled: "Las opciones se mezclan.",
-  read_ownSamePlace: "La respuesta correcta está en el mismo lugar en todas o casi todas las preguntas. Conviene mezclar las opciones.",
-  read_wildcard: "La respuesta «{}» valía también para otras parecidas. Aquí debe ser exacta: añade las demás correctas.",
+  read_ownSamePlace:
+    "La respuesta correcta está en el mismo lugar en todas o casi todas las preguntas. Conviene mezclar las opciones.",
+  read_wildcard:
+    "La respuesta «{}» valía también para otras parecidas. Aquí debe ser exacta: añade las demás correctas.",
   read_unit: "Un número tiene una sola unidad. Se descartó «{}».",
-  read_bank: "Este cuestionario toma preguntas de un banco, que se importa aparte. Si falta, exporta el curso entero.",
+  read_bank:
+    "Este cuestionario toma preguntas de un banco, que se importa aparte. Si falta, exporta el curso entero.",
   read_part: "No se leyeron los archivos del paquete que no son cuestionarios ({}), como «{}».",
-  read_moodleGrade: "Moodle no tiene calificación para {} opciones correctas y rechaza el archivo, salvo que al importar permitas la más cercana.",
-  read_moodleDiffers: "Moodle planteará o calificará esta pregunta de otro modo; revísala allí. ftweb la vuelve a leer sin cambios.",
+  read_moodleGrade:
+    "Moodle no tiene calificación para {} opciones correctas y rechaza el archivo, salvo que al importar permitas la más cercana.",
+  read_moodleDiffers:
+    "Moodle planteará o calificará esta pregunta de otro modo; revísala allí. ftweb la vuelve a leer sin cambios.",
   read_unsureKey: "No está claro qué entrada de las soluciones corresponde a esta pregunta.",
   read_letterGap: "La opción {} falta o no está en su lugar.",
   catchUpLabel: "Recuperación",
   catchUpEnd: "Terminar la recuperación",
-  catchUpEndSure: "La recuperación pasa al archivo y verás sus notas. En los móviles no aparecen soluciones ni notas.",
+  catchUpEndSure:
+    "La recuperación pasa al archivo y verás sus notas. En los móviles no aparecen soluciones ni notas.",
   catchUpOf: "Estas notas van a la columna de {}.",
-  catchUpOrphan: "Estas notas no cuentan: la lección perdida se ha eliminado, no se puede leer o pertenece a otra clase.",
+  catchUpOrphan:
+    "Estas notas no cuentan: la lección perdida se ha eliminado, no se puede leer o pertenece a otra clase.",
   catchUpPresent: "No cuentan, porque ya respondieron en la lección: {}",
   catchUpRepeated: "No cuentan, porque ya la recuperaron antes: {}",
   catchUpOverruled: "No cuentan, porque has corregido a mano su nota de esa lección: {}",
@@ -728,16 +801,22 @@ kind: rating
   catchUpDeleteToo: "Las notas de quienes la recuperaron dejarán de contar.",
   eraseStudent: "Eliminar para siempre",
   eraseSure: "¿Eliminar a «{}» para siempre?",
-  eraseWhat: "El nombre y todas las respuestas se quitan de la lista de la clase y de sus lecciones ({}). Los demás conservan sus notas. No se puede deshacer.",
-  eraseCopies: "Las copias del propio portátil desaparecen en 30 días. Elimina tú las copias de seguridad y exportaciones anteriores.",
+  eraseWhat:
+    "El nombre y todas las respuestas se quitan de la lista de la clase y de sus lecciones ({}). Los demás conservan sus notas. No se puede deshacer.",
+  eraseCopies:
+    "Las copias del propio portátil desaparecen en 30 días. Elimina tú las copias de seguridad y exportaciones anteriores.",
   eraseEnds: "Esto también termina la clase: vuelve a empezarla después.",
-  eraseUnreadable: "No se eliminó nada, porque no se puede leer una lección. {} Restaura o elimina esa lección y vuelve a intentarlo.",
+  eraseUnreadable:
+    "No se eliminó nada, porque no se puede leer una lección. {} Restaura o elimina esa lección y vuelve a intentarlo.",
   eraseNameless: "(estudiante eliminado)",
   eraseNotDeleted: "Este estudiante ya no está entre los eliminados. No se cambió nada.",
   class_in_use: "Termina primero la clase. Solo se puede eliminar para siempre entre lecciones.",
-  archive_unsaved: "El portátil aún no ha guardado la última lección. Vuelve a intentarlo en un momento.",
-  erasing_overtaken: "La clase o el archivo cambiaron mientras tanto, así que no se eliminó nada. Vuelve a intentarlo.",
-  eraseElsewhere: "También hay alguien con ese nombre en {}. Si es la misma persona, elimínala definitivamente allí también.",
+  archive_unsaved:
+    "El portátil aún no ha guardado la última lección. Vuelve a intentarlo en un momento.",
+  erasing_overtaken:
+    "La clase o el archivo cambiaron mientras tanto, así que no se eliminó nada. Vuelve a intentarlo.",
+  eraseElsewhere:
+    "También hay alguien con ese nombre en {}. Si es la misma persona, elimínala definitivamente allí también.",
   gradebookTitle: "Notas para {}",
   gradebookSave: "Guardar el archivo",
   gradebookNoMarks: "Ninguna lección de este grupo tiene notas.",
@@ -745,11 +824,14 @@ kind: rating
   gradebookPercent: "En porcentaje, ya que un ítem nuevo se califica sobre 100",
   gradebookComplete: "Todos tienen un identificador.",
   gradebookShared: "{} (identificador repetido)",
-  gradebookAddIds: "Para darles sus identificadores, añade a la lista del grupo el archivo que exporta la plataforma.",
-  moodleNeedsIds: "Moodle reconoce a los estudiantes por su correo, número de ID o nombre de usuario. Nadie de esta lista tiene uno propio.",
+  gradebookAddIds:
+    "Para darles sus identificadores, añade a la lista del grupo el archivo que exporta la plataforma.",
+  moodleNeedsIds:
+    "Moodle reconoce a los estudiantes por su correo, número de ID o nombre de usuario. Nadie de esta lista tiene uno propio.",
   moodleField: "Moodle reconoce a los estudiantes por",
   moodleLeftOut: "Se omiten, porque Moodle no los encontraría ({}):",
-  moodleSteps: "En Moodle, abre Calificaciones, Importar. Asigna la primera columna a «{}» y cada lección a un ítem. Moodle puede rechazar notas de más de 100.",
+  moodleSteps:
+    "En Moodle, abre Calificaciones, Importar. Asigna la primera columna a «{}» y cada lección a un ítem. Moodle puede rechazar notas de más de 100.",
   canvasByName: "Canvas tendrá que reconocerlos por el nombre, o te preguntará quiénes son ({}):",
   canvasSteps: "En Canvas, abre Calificaciones, Importar. Verás los cambios antes de guardarlos.",
   ids_email: "Dirección de correo",
@@ -767,7 +849,8 @@ kind: rating
   listKnownAs: "Ya está en el grupo como «{}».",
   list_updated: "«{}» ya está en el grupo y recibe los identificadores de esta fila.",
   list_namesake: "El grupo tiene este nombre con otro identificador. Diferéncialos.",
-  list_rounded: "La hoja ha redondeado este identificador, así que se omite. Da formato de texto a su columna.",
+  list_rounded:
+    "La hoja ha redondeado este identificador, así que se omite. Da formato de texto a su columna.",
   listNeedsCodes: "En cada lección solo se entra con el código personal o pidiéndotelo a ti.",
   requireCodes: "Exigir códigos personales",
   printSlips: "Imprimir papeletas",
@@ -778,7 +861,8 @@ kind: rating
   notOnList: "no está en la lista",
   correctLessonAnd: "{} (en curso) y la lección, para otras clases",
   correctLessonAndClass: "La clase en curso y la lección, para otras clases",
-  correctSeveral: "Hay {} respuestas marcadas. Se elige una, y cualquiera de ellas cuenta como correcta.",
+  correctSeveral:
+    "Hay {} respuestas marcadas. Se elige una, y cualquiera de ellas cuenta como correcta.",
   otherClasses: "Hacer la misma corrección en",
   otherOptions: "Allí las opciones son distintas, así que hay que corregirla aparte.",
   otherWording: "Allí la pregunta tiene otro texto u otra imagen.",
@@ -789,7 +873,8 @@ kind: rating
   acceptElsewhere: "También otras clases…",
   remarkCorrected: "Corregida por ti",
   correctionUndo: "Deshacer la corrección",
-  correctionUndoWhy: "La pregunta recupera el texto, la respuesta correcta y el peso que tenía al terminar esta clase. Las demás clases y la lección no cambian.",
+  correctionUndoWhy:
+    "La pregunta recupera el texto, la respuesta correcta y el peso que tenía al terminar esta clase. Las demás clases y la lección no cambian.",
   roundCounting: "Qué cuenta",
   roundDefault: "La última respuesta de cada uno antes de revelar",
   roundLast: "La última ronda con votos",
@@ -797,7 +882,8 @@ kind: rating
   remarkChosen: "Elegida por ti",
   remarkFallback: "cuenta si no hay respuesta posterior",
   remarkPractice: "tras revelar, no cuenta",
-  votesAfterReveal: "Alguien respondió después de que la respuesta correcta apareciera en tu pantalla, porque la red estaba dividida o se reabrió la votación. Esa respuesta cuenta. Puedes excluir la pregunta con «Corregir».",
+  votesAfterReveal:
+    "Alguien respondió después de que la respuesta correcta apareciera en tu pantalla, porque la red estaba dividida o se reabrió la votación. Esa respuesta cuenta. Puedes excluir la pregunta con «Corregir».",
   startWithCode: "Elegir el código de acceso…",
   startAgain: "Empezar de nuevo…",
   startNoClass: "Sin una clase, la lección no cuenta en ningún trimestre.",
@@ -809,7 +895,8 @@ kind: rating
   intentStay: "Seguir con «{}»",
   intentStayUnnamed: "Seguir sin clase",
   intentGo: "Continuar",
-  filedWithoutList: "Esta lección se guarda en «{}». Su lista espera, porque puede haber teléfonos de otra clase. En Inicio, pulsa «Usar la lista».",
+  filedWithoutList:
+    "Esta lección se guarda en «{}». Su lista espera, porque puede haber teléfonos de otra clase. En Inicio, pulsa «Usar la lista».",
   endOpen: "Queda pendiente. Se puede resolver aquí o dejar así.",
   endNoClass: "Esta lección no tiene clase y no cuenta en ningún trimestre",
   fileUnder: "Guardar en «{}»",
@@ -839,6 +926,10 @@ kind: rating
     "Pulsa una cifra para dar esa nota, + para la máxima o la coma para la mitad. Las respuestas iguales reciben la misma nota.",
   writtenNamed:
     "En un cuestionario, cada respuesta lleva el nombre de su autor y la calificas en Resultados. Para preguntar de forma anónima, marca «No contar para la nota».",
+  gridDraft: "Entregada antes sin terminar",
+  gridTold: "Ya vio la solución antes",
+  answeredToldUncounted:
+    "Respondieron una pregunta cuya solución se mostró un día anterior en su presencia. Eso solo cuenta si tú lo decides: {}",
   moodleErases:
     "Donde este archivo no tiene nota, como en una ausencia, Moodle borra la que pusiste allí. Para conservarla, deja en «Ignorar» las lecciones ya importadas.",
   cellCountedAbsent: "cuenta como ausente",
@@ -864,22 +955,26 @@ kind: rating
   markBonus: "Dar más que la calificación máxima",
   markNoNumber: "Escribe la calificación como un solo número, por ejemplo {}.",
   markOutOfRange: "La calificación debe estar entre 0 y {}.",
-  markTooHigh: "{} supera la calificación máxima de {}. Si es a propósito, marca la casilla de debajo.",
+  markTooHigh:
+    "{} supera la calificación máxima de {}. Si es a propósito, marca la casilla de debajo.",
   answerNotCounted: "no cuenta",
   giveTo: "Asignar a…",
   giveAway: "Asignar a otro estudiante…",
   giveWhose: "¿De quién son estas respuestas?",
   giveChoose: "Elige un estudiante",
-  giveNobody: "No hay ningún estudiante al que asignar estas respuestas. Guarda la lección en una clase y añádelo en Estudiantes.",
+  giveNobody:
+    "No hay ningún estudiante al que asignar estas respuestas. Guarda la lección en una clase y añádelo en Estudiantes.",
   giveNoPhone: "Marca al menos un móvil.",
   phoneNumber: "Móvil {}",
-  giveHasOwn: "«{}» ya tiene respuestas ({}). Cada pregunta cuenta una vez, así que el resultado sería: {}.",
+  giveHasOwn:
+    "«{}» ya tiene respuestas ({}). Cada pregunta cuenta una vez, así que el resultado sería: {}.",
   giveReplaces: "Esto sustituye tu corrección «{}».",
   whoIsUnlisted: "Este nombre no estaba en la lista. ¿Quién es?",
   doubtedCount: "Estudiantes que cambiaron de móvil: {}",
   doubtedHow: "Las respuestas del primer móvil cuentan para ellos. ¿Quién lo tenía?",
   silentCount: "Reconocidos, pero sin respuesta: {}",
-  silentHow: "Cuentan como presentes. Pero una tableta que quedó abierta se toma por quien la usó la última vez.",
+  silentHow:
+    "Cuentan como presentes. Pero una tableta que quedó abierta se toma por quien la usó la última vez.",
   silentAbsent: "Contar como ausente",
   allowAll: "Permitir todas",
   addFromLaptop: "Añadir desde otro portátil",
@@ -937,24 +1032,37 @@ kind: rating
   setAsideNotice: "En este portátil se apartó trabajo el {}.",
   setAsideSee: "Ver qué se puede añadir",
   setAsideStays: "Seguirá en Resultados.",
-  backup_not_local: "La copia contiene tus claves, así que no pasa por el wifi. Añádela en el propio portátil, en la página que ftweb abre allí.",
-  backup_not_a_backup: "No es una copia ni un archivo de lección o de trimestre de ftweb. Las preguntas y las diapositivas se importan en Editar.",
-  backup_damaged: "Estos datos están dañados o incompletos. Copia de nuevo el archivo o usa otra copia.",
-  backup_other_app: "Estos datos son de otra aplicación de ftweb y no contienen lecciones ni resultados.",
-  backup_too_new: "Estos datos vienen de un ftweb más reciente. Actualiza ftweb en este portátil y vuelve a intentarlo.",
-  backup_too_large: "Esta copia es demasiado grande para abrirla aquí. Pasa lecciones o trimestres sueltos como archivos.",
-  backup_no_room: "No hay espacio en el disco de este portátil para abrirla. Libera espacio y vuelve a intentarlo.",
-  backup_file_missing: "El archivo o la carpeta se ha movido, cambiado o eliminado. Vuelve a elegirlo.",
+  backup_not_local:
+    "La copia contiene tus claves, así que no pasa por el wifi. Añádela en el propio portátil, en la página que ftweb abre allí.",
+  backup_not_a_backup:
+    "No es una copia ni un archivo de lección o de trimestre de ftweb. Las preguntas y las diapositivas se importan en Editar.",
+  backup_damaged:
+    "Estos datos están dañados o incompletos. Copia de nuevo el archivo o usa otra copia.",
+  backup_other_app:
+    "Estos datos son de otra aplicación de ftweb y no contienen lecciones ni resultados.",
+  backup_too_new:
+    "Estos datos vienen de un ftweb más reciente. Actualiza ftweb en este portátil y vuelve a intentarlo.",
+  backup_too_large:
+    "Esta copia es demasiado grande para abrirla aquí. Pasa lecciones o trimestres sueltos como archivos.",
+  backup_no_room:
+    "No hay espacio en el disco de este portátil para abrirla. Libera espacio y vuelve a intentarlo.",
+  backup_file_missing:
+    "El archivo o la carpeta se ha movido, cambiado o eliminado. Vuelve a elegirlo.",
   backup_connect_failed: "ftweb no responde en este portátil. Inícialo y vuelve a intentarlo.",
-  packNeedsLaptop: "Los archivos de lección solo se pueden leer y guardar con el portátil conectado.",
+  packNeedsLaptop:
+    "Los archivos de lección solo se pueden leer y guardar con el portátil conectado.",
   packCutOff: "Este archivo está incompleto. Cópialo o descárgalo de nuevo.",
   packForeign: "Esto no es una lección ni un trimestre guardado con ftweb.",
-  packSeveral: "Este zip contiene varias lecciones o trimestres. Cada uno necesita su propio archivo.",
-  packTooNew: "Este archivo tiene la versión {} del formato, y este ftweb lee hasta la versión {}. Actualiza ftweb.",
+  packSeveral:
+    "Este zip contiene varias lecciones o trimestres. Cada uno necesita su propio archivo.",
+  packTooNew:
+    "Este archivo tiene la versión {} del formato, y este ftweb lee hasta la versión {}. Actualiza ftweb.",
   packTooLarge: "Un archivo de lección o de trimestre admite hasta {} MB.",
-  packBomb: "Al descomprimirse, este archivo ocuparía mucho más que una lección o un trimestre de su tamaño.",
+  packBomb:
+    "Al descomprimirse, este archivo ocuparía mucho más que una lección o un trimestre de su tamaño.",
   packTooMany: "Este archivo tiene más de {} partes.",
-  packLocked: "Este zip tiene contraseña o una compresión poco habitual. Comprímelo de nuevo sin ellas.",
+  packLocked:
+    "Este zip tiene contraseña o una compresión poco habitual. Comprímelo de nuevo sin ellas.",
   packPartDamaged: "El archivo está dañado: no se puede descomprimir {}.",
   packPartMissing: "El archivo está incompleto: {} falta o está vacío.",
   packPartLarge: "{} ocupa más de {} MB.",
@@ -975,30 +1083,39 @@ kind: rating
   packNoDeck: "{} es una diapositiva de un PDF que la lección no tiene.",
   packWrongLink: "{} necesita un archivo o bien una dirección http o https.",
   packLongLesson: "Una lección tiene hasta {} preguntas y {} diapositivas.",
-  packSealed: "No se guardó nada: una respuesta correcta o una clave de «{}» no se puede abrir con este enlace.",
+  packSealed:
+    "No se guardó nada: una respuesta correcta o una clave de «{}» no se puede abrir con este enlace.",
   packFileAbsent: "No se guardó nada: el archivo {} de «{}» falta o está dañado en este portátil.",
   packIncomplete: "No se guardó nada, porque el archivo quedaría incompleto. {}",
   saveLessonFile: "Guardar como archivo",
-  saveLessonHint: "Toda la lección, con respuestas correctas, imágenes, diapositivas y materiales, para cualquier otro ftweb. No incluye estudiantes.",
+  saveLessonHint:
+    "Toda la lección, con respuestas correctas, imágenes, diapositivas y materiales, para cualquier otro ftweb. No incluye estudiantes.",
   saveTerm: "Guardar un trimestre terminado",
   termNoClasses: "Todavía no hay ninguna clase.",
-  termChoose: "Elige las clases que se guardarán con sus listas y resultados. Después podrás retirarlas para hacer sitio.",
+  termChoose:
+    "Elige las clases que se guardarán con sus listas y resultados. Después podrás retirarlas para hacer sitio.",
   termEndFirst: "en curso: termínala primero",
   termInProgress: "«{}» está en curso. Termina primero la clase.",
   termRuns: "{} resultados",
   termRuns1: "1 resultado",
   termWithLessons: "También las lecciones que solo han tenido estas clases ({})",
-  termPrivate: "El archivo contiene nombres, códigos y notas de estudiantes, y no tiene contraseña. Guárdalo en privado.",
+  termPrivate:
+    "El archivo contiene nombres, códigos y notas de estudiantes, y no tiene contraseña. Guárdalo en privado.",
   termSaved: "Tu navegador está guardando {}.",
-  termPickWhy: "Para retirar el trimestre de este portátil, elige primero aquí ese archivo, para que ftweb lo compruebe. Si no, cierra esta ventana.",
+  termPickWhy:
+    "Para retirar el trimestre de este portátil, elige primero aquí ese archivo, para que ftweb lo compruebe. Si no, cierra esta ventana.",
   termPick: "Elegir el archivo guardado",
-  termOtherFile: "No es el archivo que se acaba de guardar, o aún no está completo. No se retiró nada.",
-  termChecked: "El archivo está completo. ¿Retirar {} de este portátil? Resultados: {}. Lecciones: {}. Conserva bien el archivo.",
+  termOtherFile:
+    "No es el archivo que se acaba de guardar, o aún no está completo. No se retiró nada.",
+  termChecked:
+    "El archivo está completo. ¿Retirar {} de este portátil? Resultados: {}. Lecciones: {}. Conserva bien el archivo.",
   termTakeOut: "Retirar",
-  termChanged: "El trimestre de este portátil ya no coincide con el archivo. Conserva ese archivo, cierra esta ventana y guarda de nuevo.",
+  termChanged:
+    "El trimestre de este portátil ya no coincide con el archivo. Conserva ese archivo, cierra esta ventana y guarda de nuevo.",
   termOut: "Retirado: {}. Para añadir el trimestre de nuevo, arrastra {} a esta página.",
   lateVotes: "Los móviles han traído respuestas que faltan en este portátil",
-  lateHow: "Se dieron sin el portátil o con él separado de la clase, así que solo los móviles las avalan. Desmarca a quien no estuvo.",
+  lateHow:
+    "Se dieron sin el portátil o con él separado de la clase, así que solo los móviles las avalan. Desmarca a quien no estuvo.",
   lateAdded: "{} respuestas",
   lateAdded1: "1 respuesta",
   lateChanged: "cambia {} respuestas",
@@ -1016,22 +1133,32 @@ kind: rating
   adding_overtaken: "Algo ha cambiado entretanto. Vuelve a añadir el archivo.",
   fileMissing: "El fichero falta o está dañado en este portátil.",
   fileNeedsLaptop: "El fichero está en el portátil. Inicia ftweb allí y vuelve a intentarlo.",
-  filesComeBack: "Para recuperar los ficheros, inicia ftweb en el primer portátil en esta red, o suelta una copia de seguridad en esta página.",
-  lessonsMissing: "No se pueden leer los resultados de {} lecciones, así que por ahora esta clase no tiene lista ni tabla del trimestre.",
-  lessonsMissing1: "No se pueden leer los resultados de {} lección, así que por ahora esta clase no tiene lista ni tabla del trimestre.",
+  filesComeBack:
+    "Para recuperar los ficheros, inicia ftweb en el primer portátil en esta red, o suelta una copia de seguridad en esta página.",
+  lessonsMissing:
+    "No se pueden leer los resultados de {} lecciones, así que por ahora esta clase no tiene lista ni tabla del trimestre.",
+  lessonsMissing1:
+    "No se pueden leer los resultados de {} lección, así que por ahora esta clase no tiene lista ni tabla del trimestre.",
   lessonsLost: "Si una lección se ha perdido para siempre, elimínala en Archivo.",
   namesAsThen: "Los nombres son los de esta lección.",
-  listAwaited: "La lista de «{}» está en ficheros que este portátil no puede leer. Los alumnos escriben su nombre y se asocian a la lista cuando vuelvan los ficheros.",
-  codesAwaited: "Los códigos personales de «{}» están en ficheros que este portátil no puede leer, así que nadie puede entrar con el suyo.",
+  listAwaited:
+    "La lista de «{}» está en ficheros que este portátil no puede leer. Los alumnos escriben su nombre y se asocian a la lista cuando vuelvan los ficheros.",
+  codesAwaited:
+    "Los códigos personales de «{}» están en ficheros que este portátil no puede leer, así que nadie puede entrar con el suyo.",
   admitByName: "Dejar entrar con el nombre esta vez",
   materialMissing: "Ficheros de esta lección que faltan en este portátil: {}",
   pictureOf: "Imagen: {}",
-  nearFiles: "Tus lecciones tienen {} PDF y materiales de un máximo de {}. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
-  lowFiles: "Espacio para más archivos en el portátil: {}. En «Resultados», guarda un trimestre terminado como archivo y retíralo. Su espacio queda libre en una semana.",
-  lowDisk: "En el portátil solo caben {} MB más de diapositivas, imágenes y materiales. Libera espacio en su disco, o guarda un trimestre terminado como archivo y retíralo.",
-  nearRuns: "Las respuestas de esta clase ocupan el {} % de su espacio. Cuando se llene, no se podrán añadir ni hacer preguntas. Termina esta clase para archivar sus resultados.",
+  nearFiles:
+    "Tus lecciones tienen {} PDF y materiales de un máximo de {}. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
+  lowFiles:
+    "Espacio para más archivos en el portátil: {}. En «Resultados», guarda un trimestre terminado como archivo y retíralo. Su espacio queda libre en una semana.",
+  lowDisk:
+    "En el portátil solo caben {} MB más de diapositivas, imágenes y materiales. Libera espacio en su disco, o guarda un trimestre terminado como archivo y retíralo.",
+  nearRuns:
+    "Las respuestas de esta clase ocupan el {} % de su espacio. Cuando se llene, no se podrán añadir ni hacer preguntas. Termina esta clase para archivar sus resultados.",
   nearSlides: "Esta lección tiene {} diapositivas de un máximo de {}. Para más, crea otra lección.",
-  nearHandouts: "Esta lección tiene {} materiales de un máximo de {}. Para más, junta varios en un solo archivo.",
+  nearHandouts:
+    "Esta lección tiene {} materiales de un máximo de {}. Para más, junta varios en un solo archivo.",
   nearMisses: "Casi correctas",
   toleratedHint: "Una respuesta tras «{} » cuenta, pero no se muestra a la clase.",
   refusedHint: "Una respuesta tras «{} » está rechazada: no puntúa.",
@@ -1043,24 +1170,34 @@ kind: rating
   editUnshuffled: "(aquí no, porque una opción se refiere a las demás)",
   readFacts: "Sobre todo el archivo ({})",
   readKeyRemarks: "Respuestas divididas o recortadas ({})",
-  flagFile: "ftweb tiene una pregunta sobre el archivo de esta lección. Hay que responderla antes de la clase.",
+  flagFile:
+    "ftweb tiene una pregunta sobre el archivo de esta lección. Hay que responderla antes de la clase.",
   factConfirm: "Sí, para las {} preguntas",
   factConfirm1: "Sí, para 1 pregunta",
   factKeepOrder: "No, mantener el orden",
   factShow: "Revisarlas una a una",
   factHide: "Ocultar estas preguntas",
-  fact_marks: "¿Una negrita, un color, un asterisco o algo parecido señala las respuestas correctas en este archivo?",
-  fact_noKey: "No se encontraron respuestas correctas para estas preguntas. ¿Hacerlas como encuestas, sin puntos?",
-  fact_samePlace: "En este archivo, la respuesta correcta está casi siempre en el mismo lugar. ¿Mezclar las opciones?",
-  fact_layout: "Las opciones y el tipo de estas preguntas se dedujeron de la disposición del archivo. ¿Son correctos?",
-  fact_written: "Algunas tareas de este archivo no tienen opciones ni respuesta correcta. ¿Debe la clase escribir sus respuestas?",
-  fact_answerColumn: "La columna de la respuesta correcta va antes de las opciones y admite dos lecturas. ¿Están marcadas las opciones correctas?",
-  fact_fromZero: "No está claro cómo cuenta esta tabla sus opciones. ¿La respuesta 0 es la primera opción?",
-  fact_fromOne: "No está claro cómo cuenta esta tabla sus opciones. ¿La respuesta 1 es la primera opción?",
+  fact_marks:
+    "¿Una negrita, un color, un asterisco o algo parecido señala las respuestas correctas en este archivo?",
+  fact_noKey:
+    "No se encontraron respuestas correctas para estas preguntas. ¿Hacerlas como encuestas, sin puntos?",
+  fact_samePlace:
+    "En este archivo, la respuesta correcta está casi siempre en el mismo lugar. ¿Mezclar las opciones?",
+  fact_layout:
+    "Las opciones y el tipo de estas preguntas se dedujeron de la disposición del archivo. ¿Son correctos?",
+  fact_written:
+    "Algunas tareas de este archivo no tienen opciones ni respuesta correcta. ¿Debe la clase escribir sus respuestas?",
+  fact_answerColumn:
+    "La columna de la respuesta correcta va antes de las opciones y admite dos lecturas. ¿Están marcadas las opciones correctas?",
+  fact_fromZero:
+    "No está claro cómo cuenta esta tabla sus opciones. ¿La respuesta 0 es la primera opción?",
+  fact_fromOne:
+    "No está claro cómo cuenta esta tabla sus opciones. ¿La respuesta 1 es la primera opción?",
   fact_quotes: "Se omitieron las citas bajo las preguntas. ¿Son pistas que la clase no necesita?",
   fact_numbers: "Las preguntas de este archivo no tienen números consecutivos. ¿Están todas?",
   fact_times: `Los límites de tiempo de este archivo no están entre ${LEAST_SECONDS} y ${MOST_SECONDS} segundos. ¿Hacer las preguntas sin límite?`,
-  fact_kinds: "Los tipos de pregunta de este archivo son desconocidos o no encajan. ¿Dejar que decidan las opciones y las respuestas?",
+  fact_kinds:
+    "Los tipos de pregunta de este archivo son desconocidos o no encajan. ¿Dejar que decidan las opciones y las respuestas?",
   fact_blanks:
     "Las palabras entre corchetes o paréntesis, en negrita o subrayadas se convirtieron en huecos. ¿Son las respuestas?",
   fact_instructions:
@@ -1070,44 +1207,53 @@ kind: rating
   read_joinedLine:
     "«{}» pasó a formar parte de la pregunta o de una opción, pero quizá no le corresponde.",
   read_leftLine: "«{}» está justo debajo de la pregunta, pero no se ha usado. ¿Falta algo?",
-  read_missingList: "La pregunta dice «{}», pero faltan las opciones, los elementos o el texto a que se refiere.",
+  read_missingList:
+    "La pregunta dice «{}», pero faltan las opciones, los elementos o el texto a que se refiere.",
   read_missingFigure: "La pregunta dice «{}», pero no tiene imagen ni tabla.",
   read_markupShown: "La clase vería este código tal cual: «{}»",
   read_unsureFormat: "El archivo da a «{}» un formato que puede cambiar su significado.",
   read_keySplit: "La respuesta correcta «{}» se ha dividido: cada parte vale por sí sola.",
   read_keyCut: "La respuesta correcta «{}» se ha acortado: basta con «{}».",
-  read_signsDisagree: "El archivo da «{}» como respuesta correcta, pero también señala «{}». Se ha tomado la primera.",
+  read_signsDisagree:
+    "El archivo da «{}» como respuesta correcta, pero también señala «{}». Se ha tomado la primera.",
   check_checked: "Comprobada por este portátil",
   check_pending: "Aún sin comprobar: el portátil sigue en ello",
   check_away: "Aún sin comprobar: el portátil no está",
   check_off: "Sin comprobar: la comprobación está desactivada",
-  check_earlier: "Sin comprobar: es de antes de que este portátil comprobara, o llegó sin comprobación",
+  check_earlier:
+    "Sin comprobar: es de antes de que este portátil comprobara, o llegó sin comprobación",
   check_missed: "Sin comprobar: el portátil no vio todo lo que pasó",
   check_failed: "Sin comprobar: el portátil no pudo volver a ejecutar el código de la aplicación",
   check_mended: "Difería y se volvió a contar a partir de las respuestas firmadas",
   check_differing: "Difiere de las respuestas firmadas",
   checkCount: "Lecciones: {} de {}",
   checkSheet: "Comprobación",
-  checkTryAgain: "El portátil aún no ha dicho si estos resultados están comprobados. Inténtalo de nuevo en un momento.",
+  checkTryAgain:
+    "El portátil aún no ha dicho si estos resultados están comprobados. Inténtalo de nuevo en un momento.",
   ownSwitch: "Solo mis dispositivos llevan la clase",
-  ownHow: "Así los móviles de los estudiantes no guardan respuestas ajenas. Actívalo antes de que entre la clase.",
+  ownHow:
+    "Así los móviles de los estudiantes no guardan respuestas ajenas. Actívalo antes de que entre la clase.",
   ownSurvivesNothing: "Ahora mismo la clase no seguiría sin esta pestaña ni sin el portátil.",
   ownSurvivesTab: "Ahora mismo la clase seguiría sin esta pestaña, pero no sin el portátil.",
   ownSurvivesLaptop: "Ahora mismo la clase seguiría sin el portátil, pero no sin esta pestaña.",
-  ownSurvivesPartly: "Ahora mismo la clase seguiría sin esta pestaña, y {} de {} páginas sin el portátil.",
+  ownSurvivesPartly:
+    "Ahora mismo la clase seguiría sin esta pestaña, y {} de {} páginas sin el portátil.",
   searching: "Buscando tu clase. ¿Hay algún móvil activo?",
   ownSurvivesBoth: "Ahora mismo la clase seguiría sin esta pestaña o sin el portátil.",
   ownSurvivesUnknown: "Ahora mismo no se sabe qué fallo resistiría la clase.",
-  ownCoverHow: "Tu móvil como mando y un segundo portátil quedan de reserva por sí solos. Para seguir sin el portátil, uno de los dos debe estar activo.",
+  ownCoverHow:
+    "Tu móvil como mando y un segundo portátil quedan de reserva por sí solos. Para seguir sin el portátil, uno de los dos debe estar activo.",
   ownLetIn: "Admitir móviles de estudiantes",
   ownPhonesIn: "Móviles de estudiantes admitidos: {}",
-  ownLetInHow: "Un móvil admitido puede tomar el relevo y lo ve todo: todas las respuestas, los códigos personales y las preguntas siguientes. Si lo quitas, conserva lo que ha visto.",
+  ownLetInHow:
+    "Un móvil admitido puede tomar el relevo y lo ve todo: todas las respuestas, los códigos personales y las preguntas siguientes. Si lo quitas, conserva lo que ha visto.",
   ownNobody: "Nadie ha dado su nombre todavía.",
   ownOtherPhone: "Móvil {}, sin nombre en esta clase",
   too_many_helpers: "Hay demasiados móviles admitidos. Quita uno primero.",
 
   // What describing.py says in ftweb's notices, by its English
-  "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its lessons, classes and results.": "No se pierde nada: en el portátil cuyos datos se apartan, tu página ofrece añadir sus lecciones, clases y resultados.",
+  "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its lessons, classes and results.":
+    "No se pierde nada: en el portátil cuyos datos se apartan, tu página ofrece añadir sus lecciones, clases y resultados.",
   "the lesson {}": "la lección {}",
   "a lesson without a title": "una lección sin título",
   "the list of class {}": "la lista de la clase {}",

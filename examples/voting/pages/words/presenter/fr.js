@@ -1,7 +1,14 @@
-import { LEAST_SECONDS, LINK_CHARS, MOST_SECONDS, MOST_WEIGHT, OPTIONS } from "../../lib/generated.js";
+import {
+  LEAST_SECONDS,
+  LINK_CHARS,
+  MOST_SECONDS,
+  MOST_WEIGHT,
+  OPTIONS,
+} from "../../lib/generated.js";
 
 export default {
-  advice: "Gardez toutes les pages ouvertes. Pour accueillir d’autres élèves, relancez ftweb sur l’ordinateur.",
+  advice:
+    "Gardez toutes les pages ouvertes. Pour accueillir d’autres élèves, relancez ftweb sur l’ordinateur.",
   // Presenting
   pageRange: "{}–{} sur {}",
   pageBack: "Page précédente",
@@ -18,7 +25,8 @@ export default {
   laptopCovered: "La classe peut continuer sans l’ordinateur",
   laptopPartly: "Pages maintenues sans l’ordinateur : {} sur {}.",
   laptopSecond: "Pour toutes, lancez « ftweb bridge » sur un second",
-  joinHow: "Connectez-vous au Wi-Fi et scannez le code QR. Ou ouvrez cette adresse et saisissez le code :",
+  joinHow:
+    "Connectez-vous au Wi-Fi et scannez le code QR. Ou ouvrez cette adresse et saisissez le code :",
   joinAnywhere: "Scannez le code QR. Ou ouvrez cette adresse et saisissez le code :",
   joinClosed: "Personne ne peut rejoindre le vote pour le moment.",
   joinOther: "Essayer une autre adresse",
@@ -28,7 +36,8 @@ export default {
   wifiTitle: "Code Wi-Fi",
   wifiName: "Nom du réseau",
   wifiPassword: "Mot de passe, s’il y en a un",
-  wifiHow: "Quiconque scanne le code obtient le mot de passe. Il reste dans ce navigateur. Un nom vide retire le code. Les réseaux à identifiant, comme eduroam, ne peuvent pas en avoir.",
+  wifiHow:
+    "Quiconque scanne le code obtient le mot de passe. Il reste dans ce navigateur. Un nom vide retire le code. Les réseaux à identifiant, comme eduroam, ne peuvent pas en avoir.",
   wifiSave: "Enregistrer",
   wifiFirst: "Connectez-vous au Wi-Fi",
   wifiThen: "Puis scannez ce code",
@@ -60,7 +69,8 @@ export default {
   moderated: "Valider d’abord les noms et les réponses écrites",
   remote: "Piloter avec votre téléphone",
   remoteHint: "Ainsi, le cours continue si l’ordinateur lâche.",
-  remoteWarning: "Ce code permet de piloter la leçon et de voir les bonnes réponses. Éteignez d’abord le projecteur.",
+  remoteWarning:
+    "Ce code permet de piloter la leçon et de voir les bonnes réponses. Éteignez d’abord le projecteur.",
   newQuestion: "Nouvelle question",
   kind: "Type de question",
   singleKind: "Une réponse",
@@ -108,7 +118,8 @@ export default {
   draftKept: "Brouillon gardé dans ce navigateur",
   discardDraft: "Abandonner",
   restoreDraft: "Rétablir le brouillon",
-  draftsNotKept: "Ce navigateur ne peut pas garder de brouillons. Enregistrez-les avant de fermer la page.",
+  draftsNotKept:
+    "Ce navigateur ne peut pas garder de brouillons. Enregistrez-les avant de fermer la page.",
   newLineHint: "Maj+Entrée : nouvelle ligne.",
   boldText: "gras",
   textTooLong: "Ce texte a {} caractères. Réduisez-le à {}.",
@@ -116,15 +127,18 @@ export default {
   timerAndPicture: "Durée, image, explication",
   pictureHow: "Image : choisir, coller ou déposer",
   removePicture: "Retirer l’image",
-  heicPicture: "Ce navigateur ne lit pas les photos HEIC. Exportez la photo en JPEG, ou collez-en une capture d’écran.",
+  heicPicture:
+    "Ce navigateur ne lit pas les photos HEIC. Exportez la photo en JPEG, ou collez-en une capture d’écran.",
   hugePicture: "Une image peut faire jusqu’à {} Mo.",
-  hugeMoving: "Un GIF ou une autre image animée peut faire jusqu’à {} Mo, car chaque téléphone la charge.",
+  hugeMoving:
+    "Un GIF ou une autre image animée peut faire jusqu’à {} Mo, car chaque téléphone la charge.",
   onScreenPreview: "Aperçu : projecteur",
   onPhonePreview: "Téléphone",
   backup: "Télécharger une sauvegarde",
   backupHint: "Tous les cours, résultats et clés. Ne partagez pas ce fichier.",
   backupLacks: "La sauvegarde est enregistrée, mais il y manque : {}",
-  backupHere: "Une sauvegarde contient vos clés et ne passe donc pas par le Wi-Fi. Téléchargez-la sur l’ordinateur où ftweb tourne.",
+  backupHere:
+    "Une sauvegarde contient vos clés et ne passe donc pas par le Wi-Fi. Téléchargez-la sur l’ordinateur où ftweb tourne.",
 
   // Classes and results
   classNow: "Classe en cours",
@@ -141,12 +155,15 @@ export default {
   codeKeepWhy: "L’ancien code ne laisse plus entrer personne. En ligne : {}.",
   codeSame: "Même code",
   codeSameWhy: "Toute personne qui a le code ou le lien peut entrer.",
-  codeOwed: "Le code d’accès est encore l’ancien. Il changera quand l’ordinateur aura enregistré les résultats précédents.",
-  codeOwedShut: "Le code d’accès est encore l’ancien, et la classe précédente peut encore entrer. Le changer nécessite l’ordinateur et exclut tous les téléphones.",
+  codeOwed:
+    "Le code d’accès est encore l’ancien. Il changera quand l’ordinateur aura enregistré les résultats précédents.",
+  codeOwedShut:
+    "Le code d’accès est encore l’ancien, et la classe précédente peut encore entrer. Le changer nécessite l’ordinateur et exclut tous les téléphones.",
   codeNow: "Le changer maintenant",
   endClass: "Terminer la séance",
   classSaved: "✓ La séance est terminée, et enregistrée sous Résultats.",
-  endSure: "Terminer cette séance ? Ses résultats quittent les téléphones et vont dans les archives, où vous pourrez les exporter ou les rouvrir.",
+  endSure:
+    "Terminer cette séance ? Ses résultats quittent les téléphones et vont dans les archives, où vous pourrez les exporter ou les rouvrir.",
   archive: "Archives",
   archiveEmpty: "Une séance apparaît ici quand elle se termine ou quand la suivante commence.",
   findRun: "Chercher une leçon, une classe ou une date",
@@ -192,13 +209,15 @@ export default {
   cellNotEnrolled: "pas encore inscrit",
   deleteRunSure: "Supprimer définitivement les résultats de {} ?",
   runNeedsLaptop: "Les archives sont sur l’ordinateur. Lancez-y ftweb, puis réessayez.",
-  runUnreadable: "Impossible d’ouvrir le fichier de cette séance : il est endommagé, ou scellé pour un autre lien de présentation.",
+  runUnreadable:
+    "Impossible d’ouvrir le fichier de cette séance : il est endommagé, ou scellé pour un autre lien de présentation.",
   viewResults: "Voir",
   saveXlsx: "Excel (xlsx)",
   saveLessonXlsx: "Leçon pour Excel",
   saveTermXlsx: "Trimestre pour Excel",
   csvQuestions: "Par question (CSV)",
-  xlsxNeedsLaptop: "L’enregistrement pour Excel nécessite l’ordinateur. Lancez-y ftweb et rechargez cette page, ou enregistrez en CSV.",
+  xlsxNeedsLaptop:
+    "L’enregistrement pour Excel nécessite l’ordinateur. Lancez-y ftweb et rechargez cette page, ou enregistrez en CSV.",
   perQuestion: "Par question",
   perStudent: "Par élève",
   nothingAsked: "Aucune question n’a été posée.",
@@ -229,7 +248,8 @@ export default {
   cellRemoved: "nom retiré",
   claims: "{} élèves veulent récupérer leur nom",
   claims1: "1 élève veut récupérer son nom",
-  claimWhy: "Autoriser transfère le nom, ses réponses et ses points à ce téléphone. N’importe qui peut demander : vérifiez de qui il s’agit.",
+  claimWhy:
+    "Autoriser transfère le nom, ses réponses et ses points à ce téléphone. N’importe qui peut demander : vérifiez de qui il s’agit.",
   claimPhone: "téléphone {}",
   claimNow: "s’appelle maintenant « {} »",
   claimRemoved: "vous avez retiré ce nom",
@@ -241,7 +261,8 @@ export default {
   findName: "Chercher un nom",
   removeName: "Retirer le nom. L’élève en choisit un autre.",
   removePhone: "Exclure",
-  removePhoneSure: "Exclure le téléphone de « {} » de cette séance ? Ses réponses restent dans les résultats. Une fenêtre privée compte comme un autre téléphone : verrouillez aussi la porte.",
+  removePhoneSure:
+    "Exclure le téléphone de « {} » de cette séance ? Ses réponses restent dans les résultats. Une fenêtre privée compte comme un autre téléphone : verrouillez aussi la porte.",
   findAnswer: "Chercher une réponse",
   filterAnswers: "Quelles réponses",
   filterAll: "Toutes",
@@ -253,18 +274,30 @@ export default {
   warnings: "{} avertissements",
   warnings1: "1 avertissement",
   dismissWarning: "Ignorer",
-  nearStorage: "Le stockage est plein à {} %. Une fois plein, aucune question ne pourra être ajoutée ni posée. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
-  nearAnswers: "Les réponses écrites occupent {} % de la place d’une question ouverte. Pour en recevoir plus, posez une nouvelle question.",
-  nearArchive: "Les archives contiennent {} séances sur {} au plus. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
-  nearNames: "Cette séance compte {} noms sur {} au plus. Si certains sont des farces, verrouillez la porte et retirez-les.",
-  nearLessons: "Vous avez {} leçons sur {} au plus. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
-  nearQuestions: "Cette leçon compte {} questions sur {} au plus, sondages rapides compris. Pour en ajouter, créez une autre leçon.",
-  stuckLaptop: "Une séance précédente n’est pas encore archivée, car l’ordinateur est absent. Rien n’est perdu : relancez-y ftweb.",
-  stuckDisk: "L’ordinateur n’a pas encore archivé une séance précédente. Son disque est-il plein ? Rien n’est perdu, et la fenêtre de ftweb en dit plus.",
-  no_room: "Le stockage est presque plein. Terminez cette séance pour archiver ses résultats, ou enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
-  archive_full: "Les archives sont pleines. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
-  unknown_run: "Cette séance n’est pas dans les archives. Elle a peut-être été supprimée ou rouverte.",
-  bad_run: "La séance n’a pas pu être rouverte ; une autre page en rouvre peut-être une. Elle est toujours archivée : réessayez.",
+  nearStorage:
+    "Le stockage est plein à {} %. Une fois plein, aucune question ne pourra être ajoutée ni posée. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
+  nearAnswers:
+    "Les réponses écrites occupent {} % de la place d’une question ouverte. Pour en recevoir plus, posez une nouvelle question.",
+  nearArchive:
+    "Les archives contiennent {} séances sur {} au plus. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
+  nearNames:
+    "Cette séance compte {} noms sur {} au plus. Si certains sont des farces, verrouillez la porte et retirez-les.",
+  nearLessons:
+    "Vous avez {} leçons sur {} au plus. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
+  nearQuestions:
+    "Cette leçon compte {} questions sur {} au plus, sondages rapides compris. Pour en ajouter, créez une autre leçon.",
+  stuckLaptop:
+    "Une séance précédente n’est pas encore archivée, car l’ordinateur est absent. Rien n’est perdu : relancez-y ftweb.",
+  stuckDisk:
+    "L’ordinateur n’a pas encore archivé une séance précédente. Son disque est-il plein ? Rien n’est perdu, et la fenêtre de ftweb en dit plus.",
+  no_room:
+    "Le stockage est presque plein. Terminez cette séance pour archiver ses résultats, ou enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
+  archive_full:
+    "Les archives sont pleines. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
+  unknown_run:
+    "Cette séance n’est pas dans les archives. Elle a peut-être été supprimée ou rouverte.",
+  bad_run:
+    "La séance n’a pas pu être rouverte ; une autre page en rouvre peut-être une. Elle est toujours archivée : réessayez.",
 
   // Importing. A key `read_CODE` is a reason in the report
   importFiles: "Importer : choisissez ou déposez des fichiers de questions et leurs images",
@@ -277,7 +310,8 @@ export default {
   undoImport: "Annuler l’import",
   undoUsed: "Les leçons importées ont été utilisées ou modifiées depuis. Les supprimer ?",
   undone: "L’import a été annulé.",
-  no_reader: "L’import et l’export ont besoin de l’ordinateur. ftweb est-il lancé ? Rechargez ensuite cette page.",
+  no_reader:
+    "L’import et l’export ont besoin de l’ordinateur. ftweb est-il lancé ? Rechargez ensuite cette page.",
   readComma: ", ",
   readQuestions: "{} questions",
   readQuestions1: "1 question",
@@ -300,10 +334,13 @@ export default {
   read_tooLong: "La question dépasse {} caractères, options longues comprises.",
   read_pictureOptions: "Les options ne peuvent pas avoir d’images.",
   read_unreadable: "« {} » est illisible. Vérifiez accolades, guillemets et signes égal.",
-  read_extraCells: "La ligne a plus de cellules que l’en-tête. Mettez entre guillemets un texte qui contient le séparateur.",
+  read_extraCells:
+    "La ligne a plus de cellules que l’en-tête. Mettez entre guillemets un texte qui contient le séparateur.",
   read_cutOff: "Le fichier s’interrompt ici.",
-  read_unclearMark: "La marque de la bonne réponse n’a pas été comprise et a été retirée. Cochez la bonne réponse.",
-  read_guessedMark: "La bonne réponse a été devinée d’après du gras, une couleur, un astérisque ou une marque semblable.",
+  read_unclearMark:
+    "La marque de la bonne réponse n’a pas été comprise et a été retirée. Cochez la bonne réponse.",
+  read_guessedMark:
+    "La bonne réponse a été devinée d’après du gras, une couleur, un astérisque ou une marque semblable.",
   read_noAnswer: "Aucune bonne réponse trouvée : c’est donc un sondage.",
   read_noOptions: "Aucune option trouvée : la réponse est donc libre.",
   read_sameOptions: "Deux options étaient identiques. Une seule a été gardée.",
@@ -314,21 +351,27 @@ export default {
   read_ignored: "Écarté : « {} »",
   read_feedback: "Un commentaire ou une explication a été écarté.",
   read_answerDropped: "Des réponses qui ne conviennent pas à ce type de question ont été omises.",
-  read_lettered: "Une option est longue : toutes figurent dans la question, et on choisit une lettre.",
+  read_lettered:
+    "Une option est longue : toutes figurent dans la question, et on choisit une lettre.",
   read_shuffled: "Les options ont été mélangées, car leur ordre trahissait la réponse.",
   read_unmarked: "La mise en valeur de la bonne réponse a été retirée.",
   read_partialCredit: "Les réponses partiellement justes comptent comme fausses.",
   read_onePicture: "Une question n’a qu’une image. La première a été gardée.",
-  read_encoding: "L’encodage a été deviné : {}. Si des lettres sont fausses, enregistrez le fichier en UTF-8.",
+  read_encoding:
+    "L’encodage a été deviné : {}. Si des lettres sont fausses, enregistrez le fichier en UTF-8.",
   read_column: "La colonne « {} » a été écartée.",
   read_sheet: "La feuille « {} » est masquée ou n’a qu’une colonne, et a été écartée.",
   read_fromZero: "Les bonnes réponses sont comptées à partir de 0.",
-  read_noQuestions: "Ce fichier n’a pas de questions. Numérotez chaque question, et mettez ses options dessous avec « a) » ou « - ».",
-  read_noHeader: "Ce tableau n’a pas d’en-tête connu de ftweb. Choisissez ce que contient chaque colonne.",
-  read_otherFile: "C’est un fichier de type {}, pas un fichier de questions. S’il en contient, copiez leur texte et collez-le ici.",
+  read_noQuestions:
+    "Ce fichier n’a pas de questions. Numérotez chaque question, et mettez ses options dessous avec « a) » ou « - ».",
+  read_noHeader:
+    "Ce tableau n’a pas d’en-tête connu de ftweb. Choisissez ce que contient chaque colonne.",
+  read_otherFile:
+    "C’est un fichier de type {}, pas un fichier de questions. S’il en contient, copiez leur texte et collez-le ici.",
   read_saveAs: "C’est un fichier de type {}. Enregistrez-le dans l’un de ces formats : {}.",
   read_onlyPictures: "C’est une image. Choisissez-la avec son fichier de questions.",
-  read_locked: "Ce fichier a un mot de passe ou un ancien format. Enregistrez une copie sans mot de passe.",
+  read_locked:
+    "Ce fichier a un mot de passe ou un ancien format. Enregistrez une copie sans mot de passe.",
   read_damaged: "Ce fichier est endommagé. Enregistrez-le ou téléchargez-le à nouveau.",
   read_tooLarge: "Ce fichier est trop gros. La limite est de {} Mo.",
   read_unpacksTooLarge: "C’est trop gros. Décompressé, la limite est de {} Mo.",
@@ -343,7 +386,8 @@ export default {
   coverLaptop: "La classe a besoin de l’ordinateur",
   coverBoth: "La classe a besoin de l’ordinateur et de cet onglet",
   coverTab: "La classe a besoin de cet onglet",
-  coverHow: "En cas de panne de l’ordinateur, gardez la télécommande ouverte sur votre téléphone (assez pour environ 90), ou lancez « ftweb bridge » sur un autre.",
+  coverHow:
+    "En cas de panne de l’ordinateur, gardez la télécommande ouverte sur votre téléphone (assez pour environ 90), ou lancez « ftweb bridge » sur un autre.",
   sampleWhy: "Vous n’avez pas encore de leçon.",
   sampleTry: "Essayer la leçon d’exemple",
   sampleOwn: "Écrire ou importer la vôtre",
@@ -398,10 +442,12 @@ kind: rating
   approveName: "Valider",
   claimNameOnly: "Le nom seulement",
   claimNameOnlyWhy: "Si quelqu’un d’autre avait saisi ce nom, choisissez « Le nom seulement ».",
-  listLacking: "Cette leçon n’a pas la liste à jour de « {} » et risque de ne pas reconnaître les téléphones.",
+  listLacking:
+    "Cette leçon n’a pas la liste à jour de « {} » et risque de ne pas reconnaître les téléphones.",
   listUse: "Utiliser la liste",
   listAfterCode: "Le code doit d’abord changer.",
-  listPrivate: "Les téléphones connectés peuvent recevoir les noms de cette liste. Excluez d’abord ceux d’une autre classe.",
+  listPrivate:
+    "Les téléphones connectés peuvent recevoir les noms de cette liste. Excluez d’abord ceux d’une autre classe.",
   askAgain: "Reposer la question",
   undoReveal: "Annuler la révélation",
   roundNumber: "Tour {}",
@@ -428,7 +474,8 @@ kind: rating
   editLeftOut: "Ne pas noter",
   editPartial: "Points partiels",
   notMarked: "non notée",
-  emptyLessonHint: "Pas encore de questions. Écrivez-en une, ou déposez un fichier de questions sur cette page.",
+  emptyLessonHint:
+    "Pas encore de questions. Écrivez-en une, ou déposez un fichier de questions sur cette page.",
   colRound: "Tour",
   colWeight: "Coefficient",
   colPartly: "En partie justes",
@@ -450,14 +497,16 @@ kind: rating
   correctWhy: "Tous les votes sont conservés et notés à nouveau.",
   correctWeight: "Coefficient",
   correctLesson: "La leçon, pour les prochaines classes",
-  correctInPlace: "Chaque option doit avoir son propre texte et rester à sa place, comme ses votes.",
+  correctInPlace:
+    "Chaque option doit avoir son propre texte et rester à sa place, comme ses votes.",
   correctNeedsKey: "Cochez une bonne réponse. Vous pouvez tout de même exclure la question.",
   remarkLeftOut: "Exclue de la note",
   remarkWeight: "Coefficient {}",
   remarkPartial: "Points partiels",
   remarkMarked: "ce tour compte",
   remarkUnrevealed: "non révélée",
-  unrevealedCount: "Les questions non révélées comptent ici. Les téléphones reçoivent ces points avec le podium.",
+  unrevealedCount:
+    "Les questions non révélées comptent ici. Les téléphones reçoivent ces points avec le podium.",
   term: "Trimestre",
   termLacks: "Il manque : {}",
   termNameless: "Téléphones ayant répondu sans nom : {}. Attribuez leurs réponses :",
@@ -467,12 +516,15 @@ kind: rating
   addToList: "Ajouter des élèves",
   showCodes: "Afficher les codes personnels",
   saveCodes: "Enregistrer les codes (xlsx)",
-  listWhy: "Les élèves saisissent leur nom dans n’importe quel ordre, et leur téléphone est reconnu la fois suivante. Le code personnel établit à qui est un nom.",
+  listWhy:
+    "Les élèves saisissent leur nom dans n’importe quel ordre, et leur téléphone est reconnu la fois suivante. Le code personnel établit à qui est un nom.",
   listNeedsName: "Seule une classe nommée garde sa liste d’une leçon à l’autre.",
   deleteClass: "Supprimer cette classe",
-  deleteClassSure: "Supprimer définitivement la liste de « {} » et les résultats de toutes ses leçons ({}) ?",
+  deleteClassSure:
+    "Supprimer définitivement la liste de « {} » et les résultats de toutes ses leçons ({}) ?",
   renewCode: "Nouveau code",
-  renewCodeSure: "Donner un nouveau code à « {} » ? L’ancien ne vaudra plus, et ses téléphones ne seront plus reconnus.",
+  renewCodeSure:
+    "Donner un nouveau code à « {} » ? L’ancien ne vaudra plus, et ses téléphones ne seront plus reconnus.",
   deletedUntil: "Supprimé. Vous pouvez annuler jusqu’à la prochaine leçon.",
   neverJoined: "n’a pas encore participé",
   restoreStudent: "Rétablir",
@@ -480,7 +532,8 @@ kind: rating
   renameStudent: "Renommer",
   mergeStudent: "Fusionner",
   mergeWho: "« {} » est la même personne que",
-  mergeWhy: "La personne choisie garde son nom, et sa réponse si les deux ont répondu. Vous pourrez les séparer.",
+  mergeWhy:
+    "La personne choisie garde son nom, et sa réponse si les deux ont répondu. Vous pourrez les séparer.",
   nameMissing: "Écrivez un nom.",
   nameOnList: "« {} » figure déjà sur la liste. Si c’est la même personne, fusionnez-les.",
   listFull: "Une classe compte jusqu’à {} élèves.",
@@ -494,7 +547,8 @@ kind: rating
   listAdd: "Ajouter",
   listPaste: "Collez des noms, un par ligne, ou des cellules",
   listFile: "Ou choisissez un tableau (xlsx, CSV)",
-  listOtherFile: "Ce type de fichier est illisible. Enregistrez-le en xlsx ou CSV, ou collez les noms ici.",
+  listOtherFile:
+    "Ce type de fichier est illisible. Enregistrez-le en xlsx ou CSV, ou collez les noms ici.",
   listQuote: "La ligne {} a un guillemet en trop. Retirez-le, ou collez les noms ici.",
   listEmpty: "Ce fichier est vide.",
   listTooMany: "Cette liste a {} lignes. Une classe a au plus {} élèves : ne collez que les siens.",
@@ -518,8 +572,10 @@ kind: rating
   list_odd: "Est-ce le nom d’un élève ?",
   useShortName: "Utiliser « {} »",
   lobbyClosed: "Personne ne peut rejoindre pour le moment.",
-  reopenWaits: "La classe précédente est encore là, et ses téléphones pourraient recevoir ces résultats. Réessayez quand le code aura changé.",
-  read_badPairs: "Pour associer ou ordonner, il faut de 2 à {} éléments distincts et complets de {} caractères au plus.",
+  reopenWaits:
+    "La classe précédente est encore là, et ses téléphones pourraient recevoir ces résultats. Réessayez quand le code aura changé.",
+  read_badPairs:
+    "Pour associer ou ordonner, il faut de 2 à {} éléments distincts et complets de {} caractères au plus.",
   read_allRight: "Toutes les options sont marquées comme justes.",
   read_telling: "Le texte de la question trahit peut-être la réponse : « {} »",
   read_oddOption: "Une option trahit peut-être la réponse : « {} »",
@@ -527,7 +583,8 @@ kind: rating
   read_unsureList: "« {} » peut être un seul choix ou plusieurs.",
   read_gap: "C’est le numéro {}, au lieu du {} attendu. Il manque peut-être une question.",
   read_noKey: "Aucune bonne réponse n’a été trouvée dans ce fichier : c’est donc un sondage.",
-  read_samePlace: "La bonne réponse est à la même place dans toutes les questions ou presque. Mélangez les options.",
+  read_samePlace:
+    "La bonne réponse est à la même place dans toutes les questions ou presque. Mélangez les options.",
   read_badKey: "« {} » ne convient pas ici comme bonne réponse et a été omis.",
   read_guessedKind: "Le type de question est deviné d’après sa présentation.",
   read_longExplanation: "L’explication a été réduite à {} caractères.",
@@ -535,10 +592,12 @@ kind: rating
   pacedStart: "Lancer en autonomie",
   pacedNow: "En autonomie",
   pacedTitle: "Laisser les élèves parcourir « {} »",
-  pacedHow: "Ils donnent un nom et reçoivent toutes les questions, sans limite de temps. Les bonnes réponses et les notes arrivent quand vous terminez.",
+  pacedHow:
+    "Ils donnent un nom et reçoivent toutes les questions, sans limite de temps. Les bonnes réponses et les notes arrivent quand vous terminez.",
   pacedNoPages: "Sinon, les pages du PDF sont omises.",
   pacedNames: "Demander les noms aussi pour les questions sans bonne réponse",
-  pacedFlagged: "Une question signalée n’arrive aux élèves qu’après votre vérification. Signalées : {}",
+  pacedFlagged:
+    "Une question signalée n’arrive aux élèves qu’après votre vérification. Signalées : {}",
   pacedToEdit: "Les vérifier",
   pacedStop: "Interrompre",
   pacedStopSure:
@@ -590,10 +649,12 @@ kind: rating
   slideFlawed: "Une partie de cette diapositive ne peut pas être affichée.",
   slidesNotShared: "Les téléphones n’ont pas reçu la diapositive. {}",
   slidesOnPhones: "Afficher aussi les diapositives sur les téléphones",
-  slidesReady: "{} diapositives ajoutées. Appuyez sur + pour placer une question après l’une d’elles.",
+  slidesReady:
+    "{} diapositives ajoutées. Appuyez sur + pour placer une question après l’une d’elles.",
   slidesReady1: "{} diapositive ajoutée. Appuyez sur + pour placer une question après elle.",
   material: "Diapositives et documents",
-  materialLimits: "Jusqu’à {} diapositives et {} documents, et {} Mo par fichier. La classe voit les documents pendant cette leçon.",
+  materialLimits:
+    "Jusqu’à {} diapositives et {} documents, et {} Mo par fichier. La classe voit les documents pendant cette leçon.",
   addSlides: "Ajouter les diapositives d’un PDF",
   handOutFiles: "Distribuer des fichiers",
   handOutLink: "Distribuer un lien",
@@ -614,10 +675,13 @@ kind: rating
   fileHuge: "Ce fichier fait {} Mo, la limite est de {} Mo. Réduisez-le ou divisez-le.",
   filesMany: "Vos leçons ont {} PDF et autres fichiers, c’est la limite. Supprimez-en un ancien.",
   pdfChecking: "Vérification des pages…",
-  pdfNoReader: "Le lecteur de PDF n’a pas pu être chargé. Il lui faut l’ordinateur et un navigateur récent.",
+  pdfNoReader:
+    "Le lecteur de PDF n’a pas pu être chargé. Il lui faut l’ordinateur et un navigateur récent.",
   pdfRemoved: "Le PDF de cette diapositive a été supprimé.",
-  pdfLong: "Cela ferait {} diapositives, et une leçon en a au plus {}. Enregistrez moins de pages en PDF.",
-  pdfFlawed: "Les diapositives sont ajoutées, mais ces pages sont endommagées et peut-être incomplètes : {}.",
+  pdfLong:
+    "Cela ferait {} diapositives, et une leçon en a au plus {}. Enregistrez moins de pages en PDF.",
+  pdfFlawed:
+    "Les diapositives sont ajoutées, mais ces pages sont endommagées et peut-être incomplètes : {}.",
   pdfSaveAs: "Enregistrez la présentation en PDF (Fichier → Exporter), puis choisissez ce fichier.",
   pdfOther: "Ce n’est pas un PDF. Ouvrez-le dans son logiciel et enregistrez-le en PDF.",
   pdfDamaged: "Ce PDF est endommagé ou incomplet. Enregistrez-le ou téléchargez-le à nouveau.",
@@ -625,7 +689,8 @@ kind: rating
   gridRight: "Juste",
   gridPartly: "En partie juste",
   pacedResume: "Reprendre en autonomie",
-  flagged: "Une question importée doit d’abord être vérifiée. Hors projecteur, allez dans Modifier et appuyez sur « Vérifier ».",
+  flagged:
+    "Une question importée doit d’abord être vérifiée. Hors projecteur, allez dans Modifier et appuyez sur « Vérifier ».",
   flagUnknown: "Vérifiez cette question.",
   flagCount: "{} questions de cette leçon sont à vérifier avant d’être posées.",
   flagCount1: "1 question de cette leçon est à vérifier avant d’être posée.",
@@ -644,7 +709,8 @@ kind: rating
   reviewLines: "Modifier les lignes",
   reviewMake: "En faire une question",
   reviewOpen: "Ouvrir dans le formulaire",
-  reviewHow: "Commencez une question par « 1. », une option par « - », une bonne réponse par « - [x] ».",
+  reviewHow:
+    "Commencez une question par « 1. », une option par « - », une bonne réponse par « - [x] ».",
   reviewKeyKept: "Ces lignes ne donnent pas de bonne réponse : la précédente a été gardée.",
   reviewDone: "Rien n’est signalé",
   reviewAll: "Afficher toutes les lignes",
@@ -682,10 +748,12 @@ kind: rating
   factAsWritten: "Non, les poser comme dans le fichier",
   replaceLesson: "Remplacer « {} » par ce fichier",
   replaceCounts: "Questions inchangées : {}. Corrigées : {}. Nouvelles : {}. Supprimées : {}.",
-  replaceKeeps: "La leçon garde ses diapositives PDF, documents et résultats archivés. Si elle est pleine, une nouvelle question va dans une partie suivante.",
+  replaceKeeps:
+    "La leçon garde ses diapositives PDF, documents et résultats archivés. Si elle est pleine, une nouvelle question va dans une partie suivante.",
   replaceIt: "Remplacer",
   replaceDone: "Il a remplacé « {} ».",
-  replaceStopped: "Le remplacement s’est interrompu. La copie importée est toujours là, vous pouvez réessayer.",
+  replaceStopped:
+    "Le remplacement s’est interrompu. La copie importée est toujours là, vous pouvez réessayer.",
   replaceOvertaken: "Une leçon ou une question a été supprimée depuis. Réimportez le fichier.",
   columnsPick: "Choisir les colonnes",
   columnsNeed: "Choisissez « Question » pour une seule colonne.",
@@ -708,20 +776,28 @@ kind: rating
   exportFlagged: "Le fichier n’indique pas les questions qui restent à vérifier ({}).",
   reviewShuffle: "Oui, les mélanger",
   reviewShuffled: "Les options sont mélangées.",
-  read_ownSamePlace: "La bonne réponse est à la même place dans toutes les questions ou presque. Mélangez les options.",
-  read_wildcard: "La réponse « {} » en couvrait d’autres, proches. Ici elle doit être exacte : ajoutez les autres bonnes réponses.",
+  read_ownSamePlace:
+    "La bonne réponse est à la même place dans toutes les questions ou presque. Mélangez les options.",
+  read_wildcard:
+    "La réponse « {} » en couvrait d’autres, proches. Ici elle doit être exacte : ajoutez les autres bonnes réponses.",
   read_unit: "Un nombre n’a qu’une unité. « {} » a été écartée.",
-  read_bank: "Ce quiz tire des questions d’une banque, importée à part. Si elle manque, exportez tout le cours.",
-  read_part: "Les fichiers du paquet qui ne sont pas des quiz n’ont pas été lus ({}), comme « {} ».",
-  read_moodleGrade: "Moodle n’a pas de note pour {} bonnes options et refuse le fichier, sauf si vous autorisez la note la plus proche à l’import.",
-  read_moodleDiffers: "Moodle posera ou notera cette question autrement ; vérifiez-la dans Moodle. ftweb la relit telle quelle.",
+  read_bank:
+    "Ce quiz tire des questions d’une banque, importée à part. Si elle manque, exportez tout le cours.",
+  read_part:
+    "Les fichiers du paquet qui ne sont pas des quiz n’ont pas été lus ({}), comme « {} ».",
+  read_moodleGrade:
+    "Moodle n’a pas de note pour {} bonnes options et refuse le fichier, sauf si vous autorisez la note la plus proche à l’import.",
+  read_moodleDiffers:
+    "Moodle posera ou notera cette question autrement ; vérifiez-la dans Moodle. ftweb la relit telle quelle.",
   read_unsureKey: "On ne sait pas quelle entrée du corrigé correspond à cette question.",
   read_letterGap: "L’option {} manque ou n’est pas à sa place.",
   catchUpLabel: "Rattrapage",
   catchUpEnd: "Terminer le rattrapage",
-  catchUpEndSure: "Le rattrapage va dans les archives et vous en voyez les notes. Les élèves ne voient ni les bonnes réponses ni leurs notes.",
+  catchUpEndSure:
+    "Le rattrapage va dans les archives et vous en voyez les notes. Les élèves ne voient ni les bonnes réponses ni leurs notes.",
   catchUpOf: "Ces notes vont dans la colonne de {}.",
-  catchUpOrphan: "Ces notes ne comptent nulle part : la séance manquée a été supprimée, est illisible ou appartient à une autre classe.",
+  catchUpOrphan:
+    "Ces notes ne comptent nulle part : la séance manquée a été supprimée, est illisible ou appartient à une autre classe.",
   catchUpPresent: "Non comptés, car ils ont répondu pendant la séance : {}",
   catchUpRepeated: "Non comptés, car ils ont déjà rattrapé cette séance : {}",
   catchUpOverruled: "Non comptés, car vous avez corrigé à la main leur note de cette séance : {}",
@@ -729,16 +805,23 @@ kind: rating
   catchUpDeleteToo: "Les notes de ceux qui l’ont rattrapée ne compteront plus.",
   eraseStudent: "Supprimer définitivement",
   eraseSure: "Supprimer définitivement « {} » ?",
-  eraseWhat: "Le nom et toutes les réponses sont retirés de la liste de la classe et de ses leçons ({}). Les autres gardent leurs notes. Cette action est irréversible.",
-  eraseCopies: "Les copies de l’ordinateur disparaissent sous 30 jours. Supprimez vous-même vos anciennes sauvegardes et exportations.",
+  eraseWhat:
+    "Le nom et toutes les réponses sont retirés de la liste de la classe et de ses leçons ({}). Les autres gardent leurs notes. Cette action est irréversible.",
+  eraseCopies:
+    "Les copies de l’ordinateur disparaissent sous 30 jours. Supprimez vous-même vos anciennes sauvegardes et exportations.",
   eraseEnds: "Cela termine aussi la séance : relancez-la ensuite.",
-  eraseUnreadable: "Rien n’a été supprimé, car une leçon est illisible. {} Restaurez ou supprimez cette leçon, puis réessayez.",
+  eraseUnreadable:
+    "Rien n’a été supprimé, car une leçon est illisible. {} Restaurez ou supprimez cette leçon, puis réessayez.",
   eraseNameless: "(élève supprimé)",
   eraseNotDeleted: "Cet élève ne figure plus parmi les élèves supprimés. Rien n’a été modifié.",
-  class_in_use: "Terminez d’abord la séance. La suppression définitive n’est possible qu’entre deux leçons.",
-  archive_unsaved: "L’ordinateur n’a pas encore enregistré la dernière leçon. Réessayez dans un instant.",
-  erasing_overtaken: "La classe ou les archives ont changé entre-temps : rien n’a été supprimé. Réessayez.",
-  eraseElsewhere: "Un élève de ce nom figure aussi dans {}. Si c’est la même personne, supprimez-la définitivement là aussi.",
+  class_in_use:
+    "Terminez d’abord la séance. La suppression définitive n’est possible qu’entre deux leçons.",
+  archive_unsaved:
+    "L’ordinateur n’a pas encore enregistré la dernière leçon. Réessayez dans un instant.",
+  erasing_overtaken:
+    "La classe ou les archives ont changé entre-temps : rien n’a été supprimé. Réessayez.",
+  eraseElsewhere:
+    "Un élève de ce nom figure aussi dans {}. Si c’est la même personne, supprimez-la définitivement là aussi.",
   gradebookTitle: "Notes pour {}",
   gradebookSave: "Enregistrer le fichier",
   gradebookNoMarks: "Aucune leçon de cette classe n’est notée.",
@@ -746,13 +829,17 @@ kind: rating
   gradebookPercent: "En pourcentage, car un nouvel élément est noté sur 100",
   gradebookComplete: "Chaque élève a un identifiant.",
   gradebookShared: "{} (identifiant en double)",
-  gradebookAddIds: "Pour leur donner un identifiant, ajoutez l’export de la plateforme à la liste de la classe.",
-  moodleNeedsIds: "Moodle reconnaît les élèves par leur courriel, leur numéro d’identification ou leur nom d’utilisateur. Personne sur cette liste n’a le sien.",
+  gradebookAddIds:
+    "Pour leur donner un identifiant, ajoutez l’export de la plateforme à la liste de la classe.",
+  moodleNeedsIds:
+    "Moodle reconnaît les élèves par leur courriel, leur numéro d’identification ou leur nom d’utilisateur. Personne sur cette liste n’a le sien.",
   moodleField: "Moodle reconnaît les élèves par",
   moodleLeftOut: "Omis, car Moodle ne les trouverait pas ({}) :",
-  moodleSteps: "Dans Moodle, ouvrez Notes, Importer. Associez la première colonne à « {} » et chaque leçon à un élément d’évaluation. Moodle peut refuser les notes supérieures à 100.",
+  moodleSteps:
+    "Dans Moodle, ouvrez Notes, Importer. Associez la première colonne à « {} » et chaque leçon à un élément d’évaluation. Moodle peut refuser les notes supérieures à 100.",
   canvasByName: "Canvas devra les reconnaître par leur nom, ou vous demandera qui ils sont ({}) :",
-  canvasSteps: "Dans Canvas, ouvrez Notes, Importer. Les changements s’affichent avant l’enregistrement.",
+  canvasSteps:
+    "Dans Canvas, ouvrez Notes, Importer. Les changements s’affichent avant l’enregistrement.",
   ids_email: "Adresse de courriel",
   ids_sisId: "Numéro d’identification",
   ids_username: "Nom d’utilisateur",
@@ -768,7 +855,8 @@ kind: rating
   listKnownAs: "Déjà dans la classe sous le nom « {} ».",
   list_updated: "« {} » est dans la classe et reçoit les identifiants de cette ligne.",
   list_namesake: "La classe a ce nom avec un autre identifiant. Distinguez-les.",
-  list_rounded: "Le tableur a arrondi cet identifiant, qui est donc omis. Mettez sa colonne au format texte.",
+  list_rounded:
+    "Le tableur a arrondi cet identifiant, qui est donc omis. Mettez sa colonne au format texte.",
   listNeedsCodes: "À chaque leçon, on n’entre qu’avec son code personnel ou en vous le demandant.",
   requireCodes: "Exiger les codes personnels",
   printSlips: "Imprimer les coupons",
@@ -779,7 +867,8 @@ kind: rating
   notOnList: "hors liste",
   correctLessonAnd: "{} (en cours) et la leçon, pour les prochaines classes",
   correctLessonAndClass: "La classe en cours et la leçon, pour les prochaines classes",
-  correctSeveral: "{} réponses sont cochées. Les élèves en choisissent une, et chacune compte comme juste.",
+  correctSeveral:
+    "{} réponses sont cochées. Les élèves en choisissent une, et chacune compte comme juste.",
   otherClasses: "Faire la même correction dans",
   otherOptions: "Les options y sont différentes : corrigez-la séparément.",
   otherWording: "La question y a un autre texte ou une autre image.",
@@ -790,7 +879,8 @@ kind: rating
   acceptElsewhere: "Autres classes aussi…",
   remarkCorrected: "Corrigée par vous",
   correctionUndo: "Annuler la correction",
-  correctionUndoWhy: "La question retrouve le texte, la bonne réponse et le coefficient qu’elle avait à la fin de cette classe. Les autres classes et la leçon ne changent pas.",
+  correctionUndoWhy:
+    "La question retrouve le texte, la bonne réponse et le coefficient qu’elle avait à la fin de cette classe. Les autres classes et la leçon ne changent pas.",
   roundCounting: "Ce qui compte",
   roundDefault: "La dernière réponse de chacun avant la révélation",
   roundLast: "Le dernier tour avec des votes",
@@ -798,7 +888,8 @@ kind: rating
   remarkChosen: "Choisi par vous",
   remarkFallback: "compte sans réponse ultérieure",
   remarkPractice: "après la révélation, ne compte pas",
-  votesAfterReveal: "Quelqu’un a répondu après l’affichage de la bonne réponse sur votre écran, parce que le réseau était coupé en deux ou que le vote a été rouvert. Cette réponse compte. Vous pouvez exclure la question avec « Corriger ».",
+  votesAfterReveal:
+    "Quelqu’un a répondu après l’affichage de la bonne réponse sur votre écran, parce que le réseau était coupé en deux ou que le vote a été rouvert. Cette réponse compte. Vous pouvez exclure la question avec « Corriger ».",
   startWithCode: "Choisir le code d’accès…",
   startAgain: "Recommencer…",
   startNoClass: "Sans classe, la leçon ne compte dans aucun trimestre.",
@@ -810,7 +901,8 @@ kind: rating
   intentStay: "Continuer avec « {} »",
   intentStayUnnamed: "Continuer sans classe",
   intentGo: "Continuer",
-  filedWithoutList: "Cette leçon est classée sous « {} ». Sa liste attend, car des téléphones d’une autre classe sont peut-être là. Sous Accueil, appuyez sur « Utiliser la liste ».",
+  filedWithoutList:
+    "Cette leçon est classée sous « {} ». Sa liste attend, car des téléphones d’une autre classe sont peut-être là. Sous Accueil, appuyez sur « Utiliser la liste ».",
   endOpen: "Encore en suspens. Vous pouvez le régler ici, ou continuer ainsi.",
   endNoClass: "Cette leçon n’a pas de classe et ne compte dans aucun trimestre",
   fileUnder: "Classer sous « {} »",
@@ -840,6 +932,10 @@ kind: rating
     "Tapez un chiffre pour donner cette note, + pour le maximum ou la virgule pour la moitié. Les réponses identiques ont la même note.",
   writtenNamed:
     "Dans un quiz, chaque réponse porte le nom de l’élève, et vous la notez sous Résultats. Pour une question anonyme, cochez « Ne pas noter ».",
+  gridDraft: "Remise inachevée précédemment",
+  gridTold: "A déjà vu la bonne réponse",
+  answeredToldUncounted:
+    "Ces élèves ont répondu à une question dont le corrigé avait été montré un jour précédent, en leur présence. Cela ne compte que si vous le décidez : {}",
   moodleErases:
     "Là où ce fichier n’a pas de note, comme pour un absent, Moodle efface celle que vous y avez saisie. Pour la garder, laissez sur « Ignorer » les leçons déjà importées.",
   cellCountedAbsent: "compté absent",
@@ -871,16 +967,19 @@ kind: rating
   giveAway: "Attribuer à un autre élève…",
   giveWhose: "À qui sont ces réponses ?",
   giveChoose: "Choisissez un élève",
-  giveNobody: "Il n’y a aucun élève à qui attribuer ces réponses. Classez la leçon dans une classe, puis ajoutez l’élève dans Élèves.",
+  giveNobody:
+    "Il n’y a aucun élève à qui attribuer ces réponses. Classez la leçon dans une classe, puis ajoutez l’élève dans Élèves.",
   giveNoPhone: "Cochez au moins un téléphone.",
   phoneNumber: "Téléphone {}",
-  giveHasOwn: "« {} » a déjà des réponses ({}). Chaque question compte une fois, le résultat serait donc : {}.",
+  giveHasOwn:
+    "« {} » a déjà des réponses ({}). Chaque question compte une fois, le résultat serait donc : {}.",
   giveReplaces: "Cela remplace votre correction « {} ».",
   whoIsUnlisted: "Ce nom n’était pas sur la liste. Qui est-ce ?",
   doubtedCount: "Élèves qui ont changé de téléphone : {}",
   doubtedHow: "Les réponses du premier téléphone comptent pour eux. Qui l’avait en main ?",
   silentCount: "Reconnus, mais sans réponse : {}",
-  silentHow: "Ils comptent comme présents. Mais une tablette restée ouverte est attribuée à son dernier élève.",
+  silentHow:
+    "Ils comptent comme présents. Mais une tablette restée ouverte est attribuée à son dernier élève.",
   silentAbsent: "Compter comme absent",
   allowAll: "Tout autoriser",
   addFromLaptop: "Ajouter depuis un autre ordinateur",
@@ -931,31 +1030,44 @@ kind: rating
   addStep_stopped: "L’ajout s’est arrêté. Ce qui a déjà été ajouté reste.",
   addDone: "Ajouté. {}",
   addDonePartly: "Ajoutés : {} sur {}.",
-  addDropAgain: "Déposez de nouveau le fichier sur la page pour continuer. Rien n’est ajouté deux fois.",
+  addDropAgain:
+    "Déposez de nouveau le fichier sur la page pour continuer. Rien n’est ajouté deux fois.",
   addOpenAgain: "Rouvrez-le sous Résultats pour continuer. Rien n’est ajouté deux fois.",
   addInterrupted: "L’ajout a été interrompu : {}.",
   setAsideOn: "Travail mis de côté le {}",
   setAsideNotice: "Du travail a été mis de côté sur cet ordinateur le {}.",
   setAsideSee: "Voir ce qui peut être ajouté",
   setAsideStays: "Il reste accessible sous Résultats.",
-  backup_not_local: "Une sauvegarde contient vos clés et ne passe donc pas par le Wi-Fi. Ajoutez-la sur l’ordinateur même, dans la page que ftweb y ouvre.",
-  backup_not_a_backup: "Ce n’est ni une sauvegarde, ni un fichier de leçon ou de trimestre de ftweb. Les questions et les diapositives s’importent sous Modifier.",
-  backup_damaged: "Ces données sont endommagées ou incomplètes. Recopiez le fichier, ou prenez une autre sauvegarde.",
-  backup_other_app: "Ces données viennent d’une autre application ftweb et ne contiennent ni leçons ni résultats.",
-  backup_too_new: "Ces données viennent d’un ftweb plus récent. Mettez ftweb à jour sur cet ordinateur, puis réessayez.",
-  backup_too_large: "Cette sauvegarde est trop grande pour être ouverte ici. Transférez plutôt des leçons ou des trimestres sous forme de fichiers.",
-  backup_no_room: "Le disque de cet ordinateur manque de place pour l’ouvrir. Libérez de l’espace, puis réessayez.",
-  backup_file_missing: "Le fichier ou le dossier a été déplacé, modifié ou supprimé. Choisissez-le de nouveau.",
+  backup_not_local:
+    "Une sauvegarde contient vos clés et ne passe donc pas par le Wi-Fi. Ajoutez-la sur l’ordinateur même, dans la page que ftweb y ouvre.",
+  backup_not_a_backup:
+    "Ce n’est ni une sauvegarde, ni un fichier de leçon ou de trimestre de ftweb. Les questions et les diapositives s’importent sous Modifier.",
+  backup_damaged:
+    "Ces données sont endommagées ou incomplètes. Recopiez le fichier, ou prenez une autre sauvegarde.",
+  backup_other_app:
+    "Ces données viennent d’une autre application ftweb et ne contiennent ni leçons ni résultats.",
+  backup_too_new:
+    "Ces données viennent d’un ftweb plus récent. Mettez ftweb à jour sur cet ordinateur, puis réessayez.",
+  backup_too_large:
+    "Cette sauvegarde est trop grande pour être ouverte ici. Transférez plutôt des leçons ou des trimestres sous forme de fichiers.",
+  backup_no_room:
+    "Le disque de cet ordinateur manque de place pour l’ouvrir. Libérez de l’espace, puis réessayez.",
+  backup_file_missing:
+    "Le fichier ou le dossier a été déplacé, modifié ou supprimé. Choisissez-le de nouveau.",
   backup_connect_failed: "ftweb ne répond pas sur cet ordinateur. Lancez-le, puis réessayez.",
-  packNeedsLaptop: "Les fichiers de leçon ne peuvent être lus et enregistrés que si l’ordinateur est connecté.",
+  packNeedsLaptop:
+    "Les fichiers de leçon ne peuvent être lus et enregistrés que si l’ordinateur est connecté.",
   packCutOff: "Ce fichier est tronqué. Copiez-le ou téléchargez-le de nouveau.",
   packForeign: "Ce n’est ni une leçon ni un trimestre enregistré par ftweb.",
   packSeveral: "Ce zip contient plusieurs leçons ou trimestres. Il faut un fichier pour chacun.",
-  packTooNew: "Ce fichier a la version {} du format, et ce ftweb lit jusqu’à la version {}. Mettez ftweb à jour.",
+  packTooNew:
+    "Ce fichier a la version {} du format, et ce ftweb lit jusqu’à la version {}. Mettez ftweb à jour.",
   packTooLarge: "Un fichier de leçon ou de trimestre contient jusqu’à {} Mo.",
-  packBomb: "Décompressé, ce fichier serait bien plus gros qu’une leçon ou un trimestre de sa taille.",
+  packBomb:
+    "Décompressé, ce fichier serait bien plus gros qu’une leçon ou un trimestre de sa taille.",
   packTooMany: "Ce fichier a plus de {} parties.",
-  packLocked: "Ce zip a un mot de passe ou une compression inhabituelle. Compressez-le de nouveau sans cela.",
+  packLocked:
+    "Ce zip a un mot de passe ou une compression inhabituelle. Compressez-le de nouveau sans cela.",
   packPartDamaged: "Le fichier est endommagé : impossible de décompresser {}.",
   packPartMissing: "Le fichier est incomplet : {} manque ou est vide.",
   packPartLarge: "{} fait plus de {} Mo.",
@@ -977,30 +1089,40 @@ kind: rating
   packNoDeck: "{} est une diapositive d’un PDF que la leçon n’a pas.",
   packWrongLink: "{} demande soit un fichier, soit une adresse http ou https.",
   packLongLesson: "Une leçon a jusqu’à {} questions et {} diapositives.",
-  packSealed: "Rien n’a été enregistré : une bonne réponse ou une clé de « {} » ne s’ouvre pas avec ce lien.",
-  packFileAbsent: "Rien n’a été enregistré : le fichier {} de « {} » manque ou est endommagé sur cet ordinateur.",
+  packSealed:
+    "Rien n’a été enregistré : une bonne réponse ou une clé de « {} » ne s’ouvre pas avec ce lien.",
+  packFileAbsent:
+    "Rien n’a été enregistré : le fichier {} de « {} » manque ou est endommagé sur cet ordinateur.",
   packIncomplete: "Rien n’a été enregistré, car le fichier serait incomplet. {}",
   saveLessonFile: "Enregistrer dans un fichier",
-  saveLessonHint: "Toute la leçon, avec bonnes réponses, images, diapositives et documents, pour tout autre ftweb. Aucun élève n’y figure.",
+  saveLessonHint:
+    "Toute la leçon, avec bonnes réponses, images, diapositives et documents, pour tout autre ftweb. Aucun élève n’y figure.",
   saveTerm: "Enregistrer un trimestre terminé",
   termNoClasses: "Il n’y a pas encore de classe.",
-  termChoose: "Choisissez les classes à enregistrer avec leurs listes et leurs résultats. Vous pourrez ensuite les retirer pour faire de la place.",
+  termChoose:
+    "Choisissez les classes à enregistrer avec leurs listes et leurs résultats. Vous pourrez ensuite les retirer pour faire de la place.",
   termEndFirst: "en cours : terminez-la d’abord",
   termInProgress: "« {} » est en cours. Terminez d’abord la séance.",
   termRuns: "{} résultats",
   termRuns1: "1 résultat",
   termWithLessons: "Aussi les leçons que seules ces classes ont suivies ({})",
-  termPrivate: "Le fichier contient les noms, codes et notes des élèves, sans mot de passe. Gardez-le confidentiel.",
+  termPrivate:
+    "Le fichier contient les noms, codes et notes des élèves, sans mot de passe. Gardez-le confidentiel.",
   termSaved: "Votre navigateur enregistre {}.",
-  termPickWhy: "Pour retirer le trimestre de cet ordinateur, choisissez d’abord ce fichier ici, afin que ftweb le vérifie. Sinon, fermez cette fenêtre.",
+  termPickWhy:
+    "Pour retirer le trimestre de cet ordinateur, choisissez d’abord ce fichier ici, afin que ftweb le vérifie. Sinon, fermez cette fenêtre.",
   termPick: "Choisir le fichier enregistré",
-  termOtherFile: "Ce n’est pas le fichier qui vient d’être enregistré, ou il n’est pas encore complet. Rien n’a été retiré.",
-  termChecked: "Le fichier est complet. Retirer {} de cet ordinateur ? Résultats : {}. Leçons : {}. Conservez bien le fichier.",
+  termOtherFile:
+    "Ce n’est pas le fichier qui vient d’être enregistré, ou il n’est pas encore complet. Rien n’a été retiré.",
+  termChecked:
+    "Le fichier est complet. Retirer {} de cet ordinateur ? Résultats : {}. Leçons : {}. Conservez bien le fichier.",
   termTakeOut: "Retirer",
-  termChanged: "Le trimestre de cet ordinateur ne correspond plus au fichier. Gardez ce fichier, fermez cette fenêtre et enregistrez de nouveau.",
+  termChanged:
+    "Le trimestre de cet ordinateur ne correspond plus au fichier. Gardez ce fichier, fermez cette fenêtre et enregistrez de nouveau.",
   termOut: "Retiré : {}. Pour rajouter le trimestre, déposez {} sur cette page.",
   lateVotes: "Des téléphones ont apporté des réponses qui manquent sur cet ordinateur",
-  lateHow: "Elles ont été données alors que l’ordinateur était absent ou coupé de la classe : seuls les téléphones en répondent. Décochez les personnes absentes.",
+  lateHow:
+    "Elles ont été données alors que l’ordinateur était absent ou coupé de la classe : seuls les téléphones en répondent. Décochez les personnes absentes.",
   lateAdded: "{} réponses",
   lateAdded1: "1 réponse",
   lateChanged: "modifie {} réponses",
@@ -1018,22 +1140,33 @@ kind: rating
   adding_overtaken: "Quelque chose a changé entre-temps. Ajoutez de nouveau le fichier.",
   fileMissing: "Le fichier est absent ou endommagé sur cet ordinateur.",
   fileNeedsLaptop: "Le fichier est sur l’ordinateur. Lancez-y ftweb, puis réessayez.",
-  filesComeBack: "Pour retrouver les fichiers, lancez ftweb sur le premier ordinateur dans ce réseau, ou déposez une sauvegarde sur cette page.",
-  lessonsMissing: "Les résultats de {} leçons sont illisibles : pour l’instant, cette classe n’a ni liste ni tableau du trimestre.",
-  lessonsMissing1: "Les résultats de {} leçon sont illisibles : pour l’instant, cette classe n’a ni liste ni tableau du trimestre.",
+  filesComeBack:
+    "Pour retrouver les fichiers, lancez ftweb sur le premier ordinateur dans ce réseau, ou déposez une sauvegarde sur cette page.",
+  lessonsMissing:
+    "Les résultats de {} leçons sont illisibles : pour l’instant, cette classe n’a ni liste ni tableau du trimestre.",
+  lessonsMissing1:
+    "Les résultats de {} leçon sont illisibles : pour l’instant, cette classe n’a ni liste ni tableau du trimestre.",
   lessonsLost: "Si une leçon est perdue pour de bon, supprimez-la dans les Archives.",
   namesAsThen: "Les noms sont ceux de cette leçon.",
-  listAwaited: "La liste de « {} » est dans des fichiers que cet ordinateur ne peut pas lire. Les élèves tapent leur nom et seront rattachés à la liste au retour des fichiers.",
-  codesAwaited: "Les codes personnels de « {} » sont dans des fichiers que cet ordinateur ne peut pas lire : personne ne peut entrer avec le sien.",
+  listAwaited:
+    "La liste de « {} » est dans des fichiers que cet ordinateur ne peut pas lire. Les élèves tapent leur nom et seront rattachés à la liste au retour des fichiers.",
+  codesAwaited:
+    "Les codes personnels de « {} » sont dans des fichiers que cet ordinateur ne peut pas lire : personne ne peut entrer avec le sien.",
   admitByName: "Laisser entrer avec le nom cette fois",
   materialMissing: "Fichiers de cette leçon absents de cet ordinateur : {}",
   pictureOf: "Image : {}",
-  nearFiles: "Vos leçons comptent {} PDF et documents sur {} au plus. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
-  lowFiles: "Place pour d’autres fichiers sur l’ordinateur : {}. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le. Sa place se libère au bout d’une semaine.",
-  lowDisk: "L’ordinateur n’a plus que {} Mo pour les diapositives, images et documents. Libérez de la place sur son disque, ou enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
-  nearRuns: "Les réponses de cette séance occupent {} % de leur place. Une fois celle-ci pleine, aucune question ne pourra être ajoutée ni posée. Terminez cette séance pour archiver ses résultats.",
-  nearSlides: "Cette leçon compte {} diapositives sur {} au plus. Pour en ajouter, créez une autre leçon.",
-  nearHandouts: "Cette leçon compte {} documents sur {} au plus. Pour en ajouter, regroupez-en plusieurs dans un fichier.",
+  nearFiles:
+    "Vos leçons comptent {} PDF et documents sur {} au plus. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
+  lowFiles:
+    "Place pour d’autres fichiers sur l’ordinateur : {}. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le. Sa place se libère au bout d’une semaine.",
+  lowDisk:
+    "L’ordinateur n’a plus que {} Mo pour les diapositives, images et documents. Libérez de la place sur son disque, ou enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
+  nearRuns:
+    "Les réponses de cette séance occupent {} % de leur place. Une fois celle-ci pleine, aucune question ne pourra être ajoutée ni posée. Terminez cette séance pour archiver ses résultats.",
+  nearSlides:
+    "Cette leçon compte {} diapositives sur {} au plus. Pour en ajouter, créez une autre leçon.",
+  nearHandouts:
+    "Cette leçon compte {} documents sur {} au plus. Pour en ajouter, regroupez-en plusieurs dans un fichier.",
   nearMisses: "Presque juste",
   toleratedHint: "Une réponse précédée de « {} » compte, mais n’est pas montrée aux élèves.",
   refusedHint: "Une réponse précédée de « {} » est refusée : elle ne compte pas.",
@@ -1051,18 +1184,29 @@ kind: rating
   factKeepOrder: "Non, garder l’ordre",
   factShow: "Les vérifier une à une",
   factHide: "Masquer ces questions",
-  fact_marks: "Le gras, une couleur, un astérisque ou une marque semblable signale-t-il les bonnes réponses dans ce fichier ?",
-  fact_noKey: "Aucune bonne réponse n’a été trouvée pour ces questions. Les poser comme sondages, sans points ?",
-  fact_samePlace: "Dans ce fichier, la bonne réponse est presque toujours à la même place. Mélanger les options ?",
-  fact_layout: "Les options et le type de ces questions ont été devinés d’après la mise en page. Sont-ils justes ?",
-  fact_written: "Certaines consignes de ce fichier n’ont ni options ni bonne réponse. Les élèves doivent-ils rédiger leur réponse ?",
-  fact_answerColumn: "La colonne de la bonne réponse précède les options et peut se lire de deux façons. Les bonnes options sont-elles cochées ?",
-  fact_fromZero: "La façon dont ce tableau compte ses options n’est pas claire. La réponse 0 désigne-t-elle la première option ?",
-  fact_fromOne: "La façon dont ce tableau compte ses options n’est pas claire. La réponse 1 désigne-t-elle la première option ?",
-  fact_quotes: "Les citations sous les questions ont été omises. Sont-elles des indices dont la classe n’a pas besoin ?",
-  fact_numbers: "Les questions de ce fichier ne sont pas numérotées à la suite. Sont-elles toutes là ?",
+  fact_marks:
+    "Le gras, une couleur, un astérisque ou une marque semblable signale-t-il les bonnes réponses dans ce fichier ?",
+  fact_noKey:
+    "Aucune bonne réponse n’a été trouvée pour ces questions. Les poser comme sondages, sans points ?",
+  fact_samePlace:
+    "Dans ce fichier, la bonne réponse est presque toujours à la même place. Mélanger les options ?",
+  fact_layout:
+    "Les options et le type de ces questions ont été devinés d’après la mise en page. Sont-ils justes ?",
+  fact_written:
+    "Certaines consignes de ce fichier n’ont ni options ni bonne réponse. Les élèves doivent-ils rédiger leur réponse ?",
+  fact_answerColumn:
+    "La colonne de la bonne réponse précède les options et peut se lire de deux façons. Les bonnes options sont-elles cochées ?",
+  fact_fromZero:
+    "La façon dont ce tableau compte ses options n’est pas claire. La réponse 0 désigne-t-elle la première option ?",
+  fact_fromOne:
+    "La façon dont ce tableau compte ses options n’est pas claire. La réponse 1 désigne-t-elle la première option ?",
+  fact_quotes:
+    "Les citations sous les questions ont été omises. Sont-elles des indices dont la classe n’a pas besoin ?",
+  fact_numbers:
+    "Les questions de ce fichier ne sont pas numérotées à la suite. Sont-elles toutes là ?",
   fact_times: `Les durées de ce fichier ne sont pas comprises entre ${LEAST_SECONDS} et ${MOST_SECONDS} secondes. Poser les questions sans limite de temps ?`,
-  fact_kinds: "Les types de question de ce fichier sont inconnus ou ne conviennent pas. Laisser les options et les réponses en décider ?",
+  fact_kinds:
+    "Les types de question de ce fichier sont inconnus ou ne conviennent pas. Laisser les options et les réponses en décider ?",
   fact_blanks:
     "Des mots entre crochets ou parenthèses, en gras ou soulignés sont devenus des trous. Sont-ils les réponses ?",
   fact_instructions:
@@ -1073,44 +1217,56 @@ kind: rating
     "« {} » a été joint à la question ou à une option, mais n’en fait peut-être pas partie.",
   read_leftLine:
     "« {} » se trouve juste sous la question, mais n’a pas été utilisé. Manque-t-il quelque chose ?",
-  read_missingList: "La question dit « {} », mais les options, les éléments ou le texte visés manquent.",
+  read_missingList:
+    "La question dit « {} », mais les options, les éléments ou le texte visés manquent.",
   read_missingFigure: "La question dit « {} », mais n’a ni image ni tableau.",
   read_markupShown: "La classe verrait ce code tel quel : « {} »",
   read_unsureFormat: "Le fichier met en forme « {} » d’une façon qui peut en changer le sens.",
   read_keySplit: "La bonne réponse « {} » a été divisée : chaque partie compte à elle seule.",
   read_keyCut: "La bonne réponse « {} » a été raccourcie : « {} » suffit.",
-  read_signsDisagree: "Le fichier donne « {} » comme bonne réponse, mais désigne aussi « {} ». La première a été retenue.",
+  read_signsDisagree:
+    "Le fichier donne « {} » comme bonne réponse, mais désigne aussi « {} ». La première a été retenue.",
   check_checked: "Vérifiée par cet ordinateur",
   check_pending: "Pas encore vérifiée : l’ordinateur y travaille",
   check_away: "Pas encore vérifiée : l’ordinateur est absent",
   check_off: "Non vérifiée : la vérification est désactivée",
-  check_earlier: "Non vérifiée : antérieure aux vérifications de cet ordinateur, ou arrivée sans vérification",
+  check_earlier:
+    "Non vérifiée : antérieure aux vérifications de cet ordinateur, ou arrivée sans vérification",
   check_missed: "Non vérifiée : l’ordinateur n’a pas vu tout ce qui s’est passé",
   check_failed: "Non vérifiée : l’ordinateur n’a pas pu réexécuter le code de l’application",
   check_mended: "Différait, et a été recomptée d’après les réponses signées",
   check_differing: "Diffère des réponses signées",
   checkCount: "Leçons : {} sur {}",
   checkSheet: "Vérification",
-  checkTryAgain: "L’ordinateur n’a pas encore dit si ces résultats sont vérifiés. Réessayez dans un instant.",
+  checkTryAgain:
+    "L’ordinateur n’a pas encore dit si ces résultats sont vérifiés. Réessayez dans un instant.",
   ownSwitch: "Seuls mes appareils font tourner la classe",
-  ownHow: "Les téléphones des élèves n’ont alors pas les réponses des autres. Activez ce réglage avant l’arrivée de la classe.",
-  ownSurvivesNothing: "En ce moment, la classe ne continuerait ni sans cet onglet ni sans l’ordinateur.",
-  ownSurvivesTab: "En ce moment, la classe continuerait sans cet onglet, mais pas sans l’ordinateur.",
-  ownSurvivesLaptop: "En ce moment, la classe continuerait sans l’ordinateur, mais pas sans cet onglet.",
-  ownSurvivesPartly: "En ce moment, la classe continuerait sans cet onglet, et {} pages sur {} sans l’ordinateur.",
+  ownHow:
+    "Les téléphones des élèves n’ont alors pas les réponses des autres. Activez ce réglage avant l’arrivée de la classe.",
+  ownSurvivesNothing:
+    "En ce moment, la classe ne continuerait ni sans cet onglet ni sans l’ordinateur.",
+  ownSurvivesTab:
+    "En ce moment, la classe continuerait sans cet onglet, mais pas sans l’ordinateur.",
+  ownSurvivesLaptop:
+    "En ce moment, la classe continuerait sans l’ordinateur, mais pas sans cet onglet.",
+  ownSurvivesPartly:
+    "En ce moment, la classe continuerait sans cet onglet, et {} pages sur {} sans l’ordinateur.",
   searching: "Recherche de la classe. Un téléphone est-il actif ?",
   ownSurvivesBoth: "En ce moment, la classe continuerait sans cet onglet ou sans l’ordinateur.",
   ownSurvivesUnknown: "En ce moment, on ne sait pas à quelle panne la classe résisterait.",
-  ownCoverHow: "Votre téléphone en télécommande et un second ordinateur servent de secours d’eux-mêmes. Pour continuer sans l’ordinateur, l’un des deux doit rester allumé.",
+  ownCoverHow:
+    "Votre téléphone en télécommande et un second ordinateur servent de secours d’eux-mêmes. Pour continuer sans l’ordinateur, l’un des deux doit rester allumé.",
   ownLetIn: "Admettre des téléphones d’élèves",
   ownPhonesIn: "Téléphones d’élèves admis : {}",
-  ownLetInHow: "Un téléphone admis peut prendre le relais et voit tout : toutes les réponses, les codes personnels et les questions à venir. Si vous le retirez, il garde ce qu’il a vu.",
+  ownLetInHow:
+    "Un téléphone admis peut prendre le relais et voit tout : toutes les réponses, les codes personnels et les questions à venir. Si vous le retirez, il garde ce qu’il a vu.",
   ownNobody: "Aucun élève n’a encore donné son nom.",
   ownOtherPhone: "Téléphone {}, sans nom dans cette classe",
   too_many_helpers: "Trop de téléphones sont admis. Retirez-en un d’abord.",
 
   // What describing.py says in ftweb's notices, by its English
-  "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its lessons, classes and results.": "Rien n’est perdu : sur l’ordinateur dont les données sont mises de côté, votre page propose d’ajouter ses leçons, classes et résultats.",
+  "Nothing is lost: the presenter's page on the laptop whose data is set aside offers to add its lessons, classes and results.":
+    "Rien n’est perdu : sur l’ordinateur dont les données sont mises de côté, votre page propose d’ajouter ses leçons, classes et résultats.",
   "the lesson {}": "la leçon {}",
   "a lesson without a title": "une leçon sans titre",
   "the list of class {}": "la liste de la classe {}",
