@@ -162,7 +162,7 @@ export default {
   endClass: "Klasse beenden",
   classSaved: "✓ Die Klasse ist beendet. Ihre Stunde ist unter Ergebnisse gespeichert.",
   endSure:
-    "Diese Klasse beenden? Die Ergebnisse verschwinden von den Handys und kommen ins Archiv. Dort lassen sie sich exportieren und wieder öffnen.",
+    "Diese Klasse beenden? Die Ergebnisse verschwinden von den Handys und kommen ins Archiv. Dort kannst du sie exportieren oder die Stunde fortsetzen.",
   archive: "Archiv",
   archiveEmpty: "Eine Klasse erscheint hier, wenn sie endet oder die nächste beginnt.",
   findRun: "Lektion, Klasse oder Datum suchen",
@@ -293,9 +293,9 @@ export default {
   archive_full:
     "Das Archiv ist voll. Unter „Ergebnisse“ ein abgeschlossenes Halbjahr als Datei speichern und herausnehmen.",
   unknown_run:
-    "Diese Klasse ist nicht im Archiv. Vielleicht wurde sie gelöscht oder wieder geöffnet.",
+    "Diese Klasse ist nicht im Archiv. Vielleicht wurde sie gelöscht, oder sie läuft wieder.",
   bad_run:
-    "Die Klasse ließ sich nicht öffnen; vielleicht öffnet gerade eine andere Seite eine. Sie ist noch im Archiv, also noch einmal versuchen.",
+    "Das ging nicht; vielleicht ändert gerade eine andere Seite diese Klasse. Ihre Ergebnisse sind unverändert, also noch einmal versuchen.",
 
   // Importing. A key `read_CODE` is a reason in the report
   importFiles: "Import: Fragendateien und ihre Bilder wählen oder hierher ziehen",
@@ -826,7 +826,7 @@ kind: rating
   gradebookSave: "Datei speichern",
   gradebookNoMarks: "Keine Stunde dieser Klasse hat eine Bewertung.",
   gradebookZero: "Unentschuldigtes Fehlen zählt als 0",
-  gradebookPercent: "In Prozent, denn ein neues Bewertungselement geht bis 100",
+  gradebookPercent: "Prozent",
   gradebookComplete: "Alle haben eine Kennung.",
   gradebookShared: "{} (Kennung doppelt)",
   gradebookAddIds:
@@ -936,6 +936,32 @@ kind: rating
   gridTold: "Hat die Lösung früher gesehen",
   answeredToldUncounted:
     "Sie haben eine Frage beantwortet, deren Lösung an einem früheren Tag in ihrer Anwesenheit gezeigt wurde. Das zählt nur, wenn du es entscheidest: {}",
+  gradebookLessons: "Stunden",
+  gradebookAll: "Alle Stunden",
+  gradebookPick: "Kreuze die Stunden an, die in die Lernplattform sollen.",
+  gradebookEmpty: "Niemand in der Datei hätte für diese Stunden eine Wertung.",
+  gradebookScale: "Skala",
+  gradebookOwn: "Wie in der Stunde",
+  gradebookOutOf: "Maximum",
+  moodleNewItem: "Das passt zu einem neuen Bewertungselement, das in Moodle bis 100 geht.",
+  moodleOwnItem:
+    "Nur für Bewertungselemente, denen du dieses Maximum gegeben hast. Ein neues geht in Moodle bis 100.",
+  canvasScale:
+    "Eine neue Aufgabe bekommt dieses Maximum. Wähle für eine vorhandene das Maximum, das sie hat.",
+  gradebookUnmarked: "Wo jemand keine Wertung hat",
+  gradebookKeep: "Behalten, was in {} steht",
+  gradebookErase: "Löschen, was in {} steht",
+  gradebookKeepHow: "{} Dateien, da jede andere Personen auslässt.",
+  gradebookKeepHow1: "Eine Datei, die diese Personen auslässt.",
+  gradebookEraseHow: "Eine Datei. Sie schadet nicht, wenn diese Stunden dort neu sind.",
+  gradebookFiles: "Speichere jede dieser {} Dateien und importiere sie nacheinander.",
+  gradebookSaved: "Gespeichert",
+  eitherEarns: "Es wird eine gewählt, und jede der {} angekreuzten Antworten zählt als richtig",
+  oneAnswerTicks:
+    "Es lässt sich nur eine Antwort wählen. Lass ein Häkchen stehen, wähle „Mehrere“ oder bestätige, dass jede angekreuzte Antwort zählt.",
+  staysAnonymous:
+    "Diese Klasse wurde anonym gefragt. Ihre Antworten bleiben anonym und werden nicht gewertet.",
+  staysNamed: "Diese Klasse wurde mit Namen gefragt. Ihre Antworten behalten die Namen.",
   moodleErases:
     "Wo diese Datei keine Wertung hat, etwa bei Abwesenden, löscht Moodle die dort eingetragene. Um sie zu behalten, lass schon importierte Stunden auf „Ignorieren“.",
   cellCountedAbsent: "als fehlend gezählt",

@@ -137,7 +137,7 @@ export default {
   endClass: "End class",
   classSaved: "✓ The class has ended, and its results are saved under Results.",
   endSure:
-    "End this class? Its results leave the phones and go to the archive, where you can export or reopen them.",
+    "End this class? Its results leave the phones and go to the archive. You can export them there, or go on with the lesson.",
   archive: "Archive",
   archiveEmpty: "A class appears here when it ends, or when the next one starts.",
   findRun: "Find a lesson, class or date",
@@ -243,9 +243,9 @@ export default {
     "The storage is nearly full. End this class to archive its results, or save a finished term as a file and take it out.",
   archive_full:
     "The archive is full. Under Results, save a finished term as a file, and take it out.",
-  unknown_run: "This class is not in the archive. It may have been deleted or reopened.",
+  unknown_run: "This class is not in the archive. It may have been deleted, or be under way again.",
   bad_run:
-    "The class could not be reopened; another page may be reopening one. It is still in the archive, so try again.",
+    "That did not work, perhaps because another page is changing this class. Its results are unchanged, so try again.",
 
   // Importing. A key `read_CODE` is a reason in the report
   importFiles: "Import: choose or drop question files and their pictures",
@@ -747,7 +747,7 @@ kind: rating
   gradebookSave: "Save the file",
   gradebookNoMarks: "No lesson of this class has marks.",
   gradebookZero: "Absent without excuse counts as 0",
-  gradebookPercent: "In percent, since a new grade item is out of 100",
+  gradebookPercent: "Percent",
   gradebookComplete: "Every student has an ID.",
   gradebookShared: "{} (same ID as another)",
   gradebookAddIds:
@@ -1155,6 +1155,32 @@ kind: rating
   gridTold: "Was shown the right answer earlier",
   answeredToldUncounted:
     "They answered a question whose right answer was shown on an earlier day when they were there. That counts only if you say so: {}",
+  gradebookLessons: "Lessons",
+  gradebookAll: "All lessons",
+  gradebookPick: "Tick the lessons that go into the gradebook.",
+  gradebookEmpty: "Nobody in the file would have a mark for these lessons.",
+  gradebookScale: "Scale",
+  gradebookOwn: "The lesson’s own",
+  gradebookOutOf: "Out of",
+  moodleNewItem: "This fits a new grade item, which Moodle makes out of 100.",
+  moodleOwnItem:
+    "Only for grade items that you have given this maximum. Moodle makes a new one out of 100.",
+  canvasScale:
+    "A new assignment gets this maximum. For one that exists, choose the maximum that it has.",
+  gradebookUnmarked: "Where a student has no mark",
+  gradebookKeep: "Keep what {} has",
+  gradebookErase: "Erase what {} has",
+  gradebookKeepHow: "{} files, since each leaves out other students.",
+  gradebookKeepHow1: "One file, which leaves those students out.",
+  gradebookEraseHow: "One file. It does no harm if these lessons are new there.",
+  gradebookFiles: "Save each of these {} files, and import them one after another.",
+  gradebookSaved: "Saved",
+  eitherEarns: "Students choose one, and each of the {} ticked answers earns the mark",
+  oneAnswerTicks:
+    "Students can choose only one answer. Leave one tick, choose “Several”, or confirm that each ticked answer earns the mark.",
+  staysAnonymous:
+    "This class was asked anonymously, so its answers stay anonymous and get no marks.",
+  staysNamed: "This class was asked by name, so its answers keep their names.",
   moodleErases:
     "Where this file has no mark, as for an absent student, Moodle erases the one that you entered there. To keep those, leave the lessons that you have imported before on “Ignore”.",
 };

@@ -164,7 +164,7 @@ export default {
   endClass: "Terminar la clase",
   classSaved: "✓ La clase ha terminado y está guardada en Resultados.",
   endSure:
-    "¿Terminar esta clase? Sus resultados salen de los teléfonos y pasan al archivo, donde se pueden exportar o reabrir.",
+    "¿Terminar esta clase? Sus resultados salen de los teléfonos y pasan al archivo. Allí puedes exportarlos o continuar la lección.",
   archive: "Archivo",
   archiveEmpty: "Una clase aparece aquí cuando termina o cuando empieza la siguiente.",
   findRun: "Buscar lección, clase o fecha",
@@ -294,9 +294,10 @@ export default {
     "El almacenamiento está casi lleno. Termina esta clase para archivar sus resultados, o guarda un trimestre terminado como archivo y retíralo.",
   archive_full:
     "El archivo está lleno. En «Resultados», guarda un trimestre terminado como archivo y retíralo.",
-  unknown_run: "Esta clase no está en el archivo. Puede que se haya eliminado o reabierto.",
+  unknown_run:
+    "Esta clase no está en el archivo. Puede que se haya eliminado o que vuelva a estar en curso.",
   bad_run:
-    "No se pudo reabrir la clase; puede que otra página esté reabriendo una. Sigue en el archivo: vuelve a intentarlo.",
+    "No ha funcionado; puede que otra página esté cambiando esta clase. Sus resultados siguen igual: vuelve a intentarlo.",
 
   // Importing. A key `read_CODE` is a reason in the report
   importFiles: "Importar: elige o arrastra archivos de preguntas y sus imágenes",
@@ -821,7 +822,7 @@ kind: rating
   gradebookSave: "Guardar el archivo",
   gradebookNoMarks: "Ninguna lección de este grupo tiene notas.",
   gradebookZero: "Una falta sin justificar cuenta como 0",
-  gradebookPercent: "En porcentaje, ya que un ítem nuevo se califica sobre 100",
+  gradebookPercent: "Porcentaje",
   gradebookComplete: "Todos tienen un identificador.",
   gradebookShared: "{} (identificador repetido)",
   gradebookAddIds:
@@ -930,6 +931,32 @@ kind: rating
   gridTold: "Ya vio la solución antes",
   answeredToldUncounted:
     "Respondieron una pregunta cuya solución se mostró un día anterior en su presencia. Eso solo cuenta si tú lo decides: {}",
+  gradebookLessons: "Lecciones",
+  gradebookAll: "Todas las lecciones",
+  gradebookPick: "Marca las lecciones que van al libro de calificaciones.",
+  gradebookEmpty: "Nadie del archivo tendría nota en estas lecciones.",
+  gradebookScale: "Escala",
+  gradebookOwn: "La de la lección",
+  gradebookOutOf: "Sobre",
+  moodleNewItem: "Sirve para un ítem nuevo, que Moodle califica sobre 100.",
+  moodleOwnItem:
+    "Solo para ítems a los que hayas dado este máximo. Moodle califica uno nuevo sobre 100.",
+  canvasScale:
+    "Una tarea nueva recibe este máximo. Para una que ya existe, elige el máximo que tiene.",
+  gradebookUnmarked: "Donde alguien no tiene nota",
+  gradebookKeep: "Conservar lo que hay en {}",
+  gradebookErase: "Borrar lo que hay en {}",
+  gradebookKeepHow: "{} archivos, ya que cada uno omite a otros estudiantes.",
+  gradebookKeepHow1: "Un archivo, que omite a esos estudiantes.",
+  gradebookEraseHow: "Un archivo. No hace daño si estas lecciones son nuevas allí.",
+  gradebookFiles: "Guarda cada uno de estos {} archivos e impórtalos uno tras otro.",
+  gradebookSaved: "Guardado",
+  eitherEarns: "Se elige una, y cada una de las {} respuestas marcadas puntúa",
+  oneAnswerTicks:
+    "Solo se puede elegir una respuesta. Deja una marcada, elige «Varias» o confirma que cada respuesta marcada puntúa.",
+  staysAnonymous:
+    "A esta clase se le preguntó de forma anónima: sus respuestas siguen siendo anónimas y no se califican.",
+  staysNamed: "A esta clase se le preguntó con nombre: sus respuestas conservan los nombres.",
   moodleErases:
     "Donde este archivo no tiene nota, como en una ausencia, Moodle borra la que pusiste allí. Para conservarla, deja en «Ignorar» las lecciones ya importadas.",
   cellCountedAbsent: "cuenta como ausente",

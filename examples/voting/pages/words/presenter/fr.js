@@ -163,7 +163,7 @@ export default {
   endClass: "Terminer la séance",
   classSaved: "✓ La séance est terminée, et enregistrée sous Résultats.",
   endSure:
-    "Terminer cette séance ? Ses résultats quittent les téléphones et vont dans les archives, où vous pourrez les exporter ou les rouvrir.",
+    "Terminer cette séance ? Ses résultats quittent les téléphones et vont dans les archives. Vous pourrez les y exporter, ou continuer la leçon.",
   archive: "Archives",
   archiveEmpty: "Une séance apparaît ici quand elle se termine ou quand la suivante commence.",
   findRun: "Chercher une leçon, une classe ou une date",
@@ -295,9 +295,9 @@ export default {
   archive_full:
     "Les archives sont pleines. Dans « Résultats », enregistrez un trimestre terminé dans un fichier, puis retirez-le.",
   unknown_run:
-    "Cette séance n’est pas dans les archives. Elle a peut-être été supprimée ou rouverte.",
+    "Cette séance n’est pas dans les archives. Elle a peut-être été supprimée, ou elle est de nouveau en cours.",
   bad_run:
-    "La séance n’a pas pu être rouverte ; une autre page en rouvre peut-être une. Elle est toujours archivée : réessayez.",
+    "Cela n’a pas fonctionné ; une autre page modifie peut-être cette séance. Ses résultats sont inchangés : réessayez.",
 
   // Importing. A key `read_CODE` is a reason in the report
   importFiles: "Importer : choisissez ou déposez des fichiers de questions et leurs images",
@@ -826,7 +826,7 @@ kind: rating
   gradebookSave: "Enregistrer le fichier",
   gradebookNoMarks: "Aucune leçon de cette classe n’est notée.",
   gradebookZero: "Une absence non excusée vaut 0",
-  gradebookPercent: "En pourcentage, car un nouvel élément est noté sur 100",
+  gradebookPercent: "Pourcentage",
   gradebookComplete: "Chaque élève a un identifiant.",
   gradebookShared: "{} (identifiant en double)",
   gradebookAddIds:
@@ -936,6 +936,33 @@ kind: rating
   gridTold: "A déjà vu la bonne réponse",
   answeredToldUncounted:
     "Ces élèves ont répondu à une question dont le corrigé avait été montré un jour précédent, en leur présence. Cela ne compte que si vous le décidez : {}",
+  gradebookLessons: "Leçons",
+  gradebookAll: "Toutes les leçons",
+  gradebookPick: "Cochez les leçons à mettre dans le carnet de notes.",
+  gradebookEmpty: "Personne dans le fichier n’aurait de note pour ces leçons.",
+  gradebookScale: "Barème",
+  gradebookOwn: "Celui de la leçon",
+  gradebookOutOf: "Sur",
+  moodleNewItem: "Cela convient à un nouvel élément d’évaluation, que Moodle note sur 100.",
+  moodleOwnItem:
+    "Seulement pour des éléments auxquels vous avez donné ce maximum. Moodle note un nouvel élément sur 100.",
+  canvasScale:
+    "Un nouveau travail reçoit ce maximum. Pour un travail existant, choisissez le sien.",
+  gradebookUnmarked: "Là où un élève n’a pas de note",
+  gradebookKeep: "Garder ce qui est dans {}",
+  gradebookErase: "Effacer ce qui est dans {}",
+  gradebookKeepHow: "{} fichiers, car chacun omet d’autres élèves.",
+  gradebookKeepHow1: "Un fichier, qui omet ces élèves.",
+  gradebookEraseHow: "Un fichier. Il est sans danger si ces leçons y sont nouvelles.",
+  gradebookFiles: "Enregistrez chacun de ces {} fichiers, et importez-les l’un après l’autre.",
+  gradebookSaved: "Enregistré",
+  eitherEarns:
+    "Les élèves en choisissent une, et chacune des {} réponses cochées rapporte le point",
+  oneAnswerTicks:
+    "Les élèves ne peuvent choisir qu’une réponse. N’en cochez qu’une, choisissez « Plusieurs », ou confirmez que chaque réponse cochée rapporte le point.",
+  staysAnonymous:
+    "Cette classe a été interrogée anonymement : ses réponses restent anonymes et ne sont pas notées.",
+  staysNamed: "Cette classe a été interrogée nominativement : ses réponses gardent les noms.",
   moodleErases:
     "Là où ce fichier n’a pas de note, comme pour un absent, Moodle efface celle que vous y avez saisie. Pour la garder, laissez sur « Ignorer » les leçons déjà importées.",
   cellCountedAbsent: "compté absent",
