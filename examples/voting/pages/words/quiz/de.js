@@ -84,4 +84,7 @@ export default {
   stepTold: "Lösung gesehen",
   notCounted: "Zählt nicht",
   stepsTold: "Es ist nichts mehr offen, was zählen würde.",
+  markLacksQuestions:
+    "Nicht enthalten: noch nicht gewertete Fragen und Wertungen, die deine Lehrkraft von Hand vergibt.",
+  markLacksHand: "Wertungen, die deine Lehrkraft von Hand vergibt, sind nicht enthalten.",
 };

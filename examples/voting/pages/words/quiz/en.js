@@ -78,4 +78,7 @@ export default {
   stepTold: "Right answer seen",
   notCounted: "Does not count",
   stepsTold: "Nothing is left that would count.",
+  markLacksQuestions:
+    "Not included: questions that are not marked yet, and marks that your teacher gives by hand.",
+  markLacksHand: "Marks that your teacher gives by hand are not included.",
 };

@@ -79,4 +79,7 @@ export default {
   stepTold: "Solución ya vista",
   notCounted: "No cuenta",
   stepsTold: "No queda nada que cuente.",
+  markLacksQuestions:
+    "No incluye las preguntas aún sin calificar ni las notas que tu docente ponga a mano.",
+  markLacksHand: "No incluye las notas que tu docente ponga a mano.",
 };

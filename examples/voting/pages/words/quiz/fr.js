@@ -81,4 +81,7 @@ export default {
   stepTold: "Réponse déjà vue",
   notCounted: "Ne compte pas",
   stepsTold: "Il ne reste rien qui puisse compter.",
+  markLacksQuestions:
+    "Non compris : les questions pas encore notées et les notes que votre professeur saisit à la main.",
+  markLacksHand: "Les notes que votre professeur saisit à la main ne sont pas comprises.",
 };
