@@ -962,6 +962,14 @@ kind: rating
   staysAnonymous:
     "Diese Klasse wurde anonym gefragt. Ihre Antworten bleiben anonym und werden nicht gewertet.",
   staysNamed: "Diese Klasse wurde mit Namen gefragt. Ihre Antworten behalten die Namen.",
+  marksChange: "Diese Wertungen ändern sich",
+  marksStay: "Keine Wertung ändert sich.",
+  marksBefore: "Jetzt",
+  marksAfter: "Danach",
+  remarkBlank: "Ohne Antworten, wird gewertet",
+  endBlankCounts:
+    "Niemand hat geantwortet. Wenn du sie nicht zurücknimmst, zählt sie für alle als nicht gelöst.",
+  endTakeBack: "Zurücknehmen",
   moodleErases:
     "Wo diese Datei keine Wertung hat, etwa bei Abwesenden, löscht Moodle die dort eingetragene. Um sie zu behalten, lass schon importierte Stunden auf „Ignorieren“.",
   cellCountedAbsent: "als fehlend gezählt",

@@ -1181,6 +1181,14 @@ kind: rating
   staysAnonymous:
     "This class was asked anonymously, so its answers stay anonymous and get no marks.",
   staysNamed: "This class was asked by name, so its answers keep their names.",
+  marksChange: "These marks will change",
+  marksStay: "No student’s marks change.",
+  marksBefore: "Now",
+  marksAfter: "Afterwards",
+  remarkBlank: "Nobody answered, and it counts",
+  endBlankCounts:
+    "Nobody has answered it. Unless you take it back, it counts for everybody, with no marks.",
+  endTakeBack: "Take it back",
   moodleErases:
     "Where this file has no mark, as for an absent student, Moodle erases the one that you entered there. To keep those, leave the lessons that you have imported before on “Ignore”.",
 };

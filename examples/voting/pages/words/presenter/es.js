@@ -957,6 +957,13 @@ kind: rating
   staysAnonymous:
     "A esta clase se le preguntó de forma anónima: sus respuestas siguen siendo anónimas y no se califican.",
   staysNamed: "A esta clase se le preguntó con nombre: sus respuestas conservan los nombres.",
+  marksChange: "Estas notas cambiarán",
+  marksStay: "No cambia ninguna nota.",
+  marksBefore: "Ahora",
+  marksAfter: "Después",
+  remarkBlank: "Nadie respondió, y cuenta",
+  endBlankCounts: "Nadie la ha respondido. Si no la retiras, cuenta para todos con un cero.",
+  endTakeBack: "Retirarla",
   moodleErases:
     "Donde este archivo no tiene nota, como en una ausencia, Moodle borra la que pusiste allí. Para conservarla, deja en «Ignorar» las lecciones ya importadas.",
   cellCountedAbsent: "cuenta como ausente",

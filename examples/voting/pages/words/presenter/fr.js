@@ -963,6 +963,14 @@ kind: rating
   staysAnonymous:
     "Cette classe a été interrogée anonymement : ses réponses restent anonymes et ne sont pas notées.",
   staysNamed: "Cette classe a été interrogée nominativement : ses réponses gardent les noms.",
+  marksChange: "Ces notes vont changer",
+  marksStay: "Aucune note ne change.",
+  marksBefore: "Actuellement",
+  marksAfter: "Ensuite",
+  remarkBlank: "Sans réponse, mais comptée",
+  endBlankCounts:
+    "Personne n’y a répondu. Si vous ne la retirez pas, elle compte zéro pour tout le monde.",
+  endTakeBack: "La retirer",
   moodleErases:
     "Là où ce fichier n’a pas de note, comme pour un absent, Moodle efface celle que vous y avez saisie. Pour la garder, laissez sur « Ignorer » les leçons déjà importées.",
   cellCountedAbsent: "compté absent",
