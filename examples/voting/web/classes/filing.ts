@@ -10,8 +10,17 @@ import { connection, send } from "../model/server";
 import { isInState } from "./amending";
 import { editClass, loadClass } from "./class-store";
 import type { LoadedClass } from "./class-store";
+import { listSittingIds } from "./column-links";
 import type { ListEdit } from "./list";
 import { loadRun } from "./runs";
+
+/** Files all sittings of a run's column under a class. Apart, they would be two columns. */
+export async function fileColumn(runId: string, name: string): Promise<void> {
+  for (const id of listSittingIds(runId)) {
+    // oxlint-disable-next-line no-await-in-loop -- each may add students to the class's list
+    await fileRun(id, name);
+  }
+}
 
 /** Files a run under the class with this name, which may be new or blank. */
 export async function fileRun(runId: string, name: string): Promise<void> {
