@@ -34,6 +34,7 @@ export const wantsAnswer = matchKinds(
 export const isArranged = matchKinds("matching", "ordering");
 export const isWritten = matchKinds("short", "number", "text", "cloud", "questions");
 export const isTyped = matchKinds("short", "number");
+export const canBeMarkedByHand = matchKinds("text");
 
 /** @type {(keyof QuestionSettings)[]} */
 export const SHOWN_SETTINGS = ["unit", "shuffled"];

@@ -3,7 +3,8 @@
 
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { readEarlier } from "./earlier.js";
-import { sumOwnMarks } from "./own-marks.js";
+import { roundToHundredths } from "./marks.js";
+import { hasUnmarkedQuestions, sumOwnMarks } from "./own-marks.js";
 import { isGiven } from "./unsent.js";
 import { t } from "./words.js";
 
@@ -21,6 +22,7 @@ function summarise(state) {
   return {
     run: run.id,
     ...sumOwnMarks(polls, scores?.chosen ?? {}, run.withheld ? undefined : readEarlier(state)),
+    isPartial: hasUnmarkedQuestions(polls, scores?.chosen ?? {}, names?.earlier),
     score: run.withheld ? undefined : scores?.mine,
     hasAnswered: Object.values(polls).some(({ mine, named }) => named && isGiven(mine)),
     wasAsked: Object.keys(polls).length > 0,
@@ -43,6 +45,7 @@ export class LastScreen {
   #points = h("p");
   #title = h("h2", {}, t("yourMark"));
   #mark = h("p", { class: "own-mark", "data-testid": "my-mark" });
+  #lacks = h("p", { class: "soft mark-lacks", "data-testid": "mark-lacks" });
   #handedIn = h("p", { "data-testid": "handed-in" }, t("handedIn"));
   #missed = h("p", { class: "problem" }, t("notInTime"));
   element = h("div", { class: "card final", role: "status", "data-testid": "final-score" });
@@ -87,11 +90,12 @@ export class LastScreen {
     setText(this.#medal, score?.place ?? "");
     setAttribute(this.#medal, "data-place", score?.place);
     setText(this.#points, score ? describeScore(score) : "");
-    setText(this.#mark, t("markOf", Math.round(100 * marks) / 100, possible));
+    setText(this.#mark, t("markOf", roundToHundredths(marks), roundToHundredths(possible)));
+    setText(this.#lacks, t(summary?.isPartial ? "markLacksQuestions" : "markLacksHand"));
     setChildren(this.element, [
       ...(score?.place && score.points ? [this.#medal] : []),
       ...(score ? [this.#points] : []),
-      ...(isMarked ? [this.#title, this.#mark] : hasAnswered ? [this.#handedIn] : []),
+      ...(isMarked ? [this.#title, this.#mark, this.#lacks] : hasAnswered ? [this.#handedIn] : []),
       ...(hasUnsent ? [this.#missed] : []),
     ]);
   }

@@ -241,3 +241,25 @@ export function listMarkedRounds(polls, id, chosen) {
   }
   return marked;
 }
+
+/**
+ * Whether a question was put to the class, and so counts even if all left it blank. Polls from before
+ * ftweb 2.0 lack `given`, and their lessons keep their marks: there only a vote tells.
+ *
+ * @param {Poll | undefined} poll
+ */
+export const wasGiven = (poll) => !!poll?.given || !!poll?.voters;
+
+/**
+ * Rounds a half up, as on paper. Binary sums and quotients miss a half by a hair: 100 × 4.6 / 8 is
+ * 57.49999999999999. Twelve digits drop that error, and keep all that real marks can differ by.
+ *
+ * @param {number} value
+ */
+const roundExactly = (value) => Math.round(Number(value.toPrecision(12)));
+
+/** @param {number} value */
+export const roundToHundredths = (value) => roundExactly(100 * value) / 100;
+
+/** Returns a share as a whole percentage. @param {number} share */
+export const roundToPercent = (share) => roundExactly(100 * share);

@@ -1,5 +1,6 @@
 // Lists the questions of a run without their answers, so that they can be asked again.
 
+import { wasGiven } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { listRounds } from "../model/rounds";
 import {
@@ -30,7 +31,7 @@ const COPIED_MEMBERS = new Set<string>([
 function isWorthAsking({ polls }: ArchivedRun, id: string, poll: Poll): boolean {
   if (!poll.named || !wantsAnswer(poll)) return false;
   if (!poll._sealed && poll.question === t("quick")) return false;
-  return listRounds(polls, id).some((round) => polls[round]?.voters);
+  return listRounds(polls, id).some((round) => wasGiven(polls[round]));
 }
 
 /** Returns the first round of what the class was asked, without its answers. */

@@ -116,6 +116,7 @@ const PollEntry = describeObject(
     round: number,
     rules: number,
     named: flag,
+    given: flag,
     shown: flag,
     _counts: mapTo(number),
     _all: mapTo(number),

@@ -6,6 +6,7 @@
 
 /* oxlint-disable no-await-in-loop -- one run at a time keeps the page responsive */
 
+import { wasGiven } from "/lib/marks.js";
 import { explain } from "/lib/words.js";
 import { describeRun, ownReader } from "../classes/runs";
 import { applyCorrections } from "../model/corrections";
@@ -103,11 +104,11 @@ async function openAsked(
   id: string,
   open: Open,
 ): Promise<Asked | undefined> {
-  const isAnswered = Object.entries(run.polls).some(
-    ([key, one]) => (one.first ?? key) === id && one.named && one.voters,
+  const isGiven = Object.entries(run.polls).some(
+    ([key, one]) => (one.first ?? key) === id && one.named && wasGiven(one),
   );
   // A catch-up is marked by the key of the lesson that was missed.
-  if (!isAnswered || isCatchUpRun(run)) return undefined;
+  if (!isGiven || isCatchUpRun(run)) return undefined;
   const stored = corrections[id];
   const value = stored ? ((await open(stored.sealed)) as Correction | null) : null;
   const poll = applyCorrections(run, [[id, value]]).polls[id] as Poll;

@@ -1,6 +1,7 @@
 // Works out what the presenter's buttons do. Next alone steps through a lesson: ask, reveal, ask,
 // reveal, finale. The rounds of a question are one step, which shows the latest.
 
+import { wasGiven } from "/lib/marks.js";
 import { isSolved, ROUNDS } from "../rules/generated";
 import { findPlaceToGoOn } from "./earlier-work";
 import { listRounds } from "./rounds";
@@ -46,7 +47,7 @@ export const isPage = (state: VotingState, id?: string | null): boolean =>
 
 /** Returns the ids of the polls whose keys the finale needs. */
 export const listUnmarkedPolls = ({ polls }: VotingState): string[] =>
-  Object.entries(polls).flatMap(([id, poll]) => (lacksKey(poll) && poll.voters ? [id] : []));
+  Object.entries(polls).flatMap(([id, poll]) => (lacksKey(poll) && wasGiven(poll) ? [id] : []));
 
 /** Returns the action of each button that can be pressed in this state. */
 export function planActions(state: VotingState, lesson: Lesson): Actions {

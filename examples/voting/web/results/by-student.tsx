@@ -2,6 +2,7 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
+import { wasGiven } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { describeRun } from "../classes/runs";
 import { attendees } from "../rules/roll";
@@ -47,7 +48,7 @@ export function ResultsByStudent({ run }: { run: MarkedRun }): VNode {
   return (
     <>
       {(named.length < all.length || !rows.length) && <p class="soft">{t("anonymousLeftOut")}</p>}
-      {named.some(({ counts, poll }) => counts && poll.voters && poll.unrevealed) && (
+      {named.some(({ counts, poll }) => counts && wasGiven(poll) && poll.unrevealed) && (
         <p class="soft">{t("unrevealedCount")}</p>
       )}
       <WaitingNotice waiting={listWaitingAnswers(run, translateHeadings())} />

@@ -8,6 +8,7 @@ import {
   listMarkedRounds,
   listOwnAnswers,
   mark,
+  wasGiven,
 } from "/lib/marks.js";
 import { byVotes, describe, letter, listOf, rows } from "/lib/polls.js";
 import { listNamelessPhones } from "../classes/roll-call";
@@ -19,6 +20,8 @@ import { isArranged, isTyped, isWritten } from "../rules/generated";
 import type { Headings } from "./headings";
 import { digestAnswer, findWrittenAnswer, isMarkedByHand, readWrittenMarks } from "./written-marks";
 import type { WrittenMarks } from "./written-marks";
+
+export { roundToHundredths } from "/lib/marks.js";
 
 /** A run, and its class's list if that is newer than its own. */
 export type MarkedRun = ArchivedRun & { list?: StudentList };
@@ -40,6 +43,15 @@ export interface AskedQuestion {
   written: WrittenMarks | undefined;
 }
 
+/**
+ * Whether all left an open question blank in a lesson that has marks. It has no answer whose mark
+ * could make it count.
+ */
+const isBlankInQuiz = ({ polls, names }: Run, marked: Poll[]): boolean =>
+  marked.every(({ given, voters, quick, first }) => given && !voters && (!quick || first)) &&
+  (Object.values(polls).some(({ commitment }) => commitment) ||
+    Object.keys(names._amendments?.answers ?? {}).length > 0);
+
 export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
   const { order, polls, names } = run;
   const numbers = run.numbers ?? numberQuestions(order, polls);
@@ -51,8 +63,8 @@ export function listAskedQuestions(run: ArchivedRun): AskedQuestion[] {
       .flatMap((one) => polls[one] ?? [])
       .filter((one) => isMarkedByHand(one) || (one.right && one.weight !== 0));
     const written = isMarkedByHand(poll) ? readWrittenMarks(names, poll.first ?? id) : undefined;
-    const counts =
-      written?.size !== 0 && poll === (marked.findLast(({ voters }) => voters) ?? marked[0]);
+    const isMarked = written?.size !== 0 || isBlankInQuiz(run, marked);
+    const counts = isMarked && poll === (marked.findLast(({ voters }) => voters) ?? marked[0]);
     return { id, poll, number: numbers[poll.first ?? id] ?? 0, round, counts, marked, written };
   });
 }
@@ -184,7 +196,7 @@ export function markQuestion(
   const credit = text !== undefined && written.size ? written.get(digestAnswer(text)) : undefined;
   const waits = answered === poll && credit === undefined;
   // Phones and the podium have the points, and know nothing of these marks.
-  return { credit, points: 0, counts: isCounted && written.size > 0, waits };
+  return { credit, points: 0, counts: isCounted && (counts || written.size > 0), waits };
 }
 
 /** The answers in one round that wait to be marked. */
@@ -217,17 +229,17 @@ export function sumMarks(questions: AskedQuestion[], devices: string[]): Total {
   return sum;
 }
 
-/**
- * Adds up the marks that could be earned. A question that nobody answered was skipped, and is held
- * against nobody.
- */
-export const sumPossibleMarks = (questions: AskedQuestion[]): number =>
-  questions.reduce(
-    (sum, { poll, counts }) => sum + (counts && poll.voters ? (poll.weight ?? 1) : 0),
-    0,
+/** Returns the weights of the questions that count, by the id of each one's first round. */
+export const listWeights = (questions: AskedQuestion[]): Record<string, number> =>
+  Object.fromEntries(
+    questions.flatMap(({ id, poll, counts }) =>
+      counts && wasGiven(poll) ? [[poll.first ?? id, poll.weight ?? 1]] : [],
+    ),
   );
 
-export const roundToHundredths = (value: number): number => Math.round(100 * value) / 100;
+/** Adds up the marks that could be earned. */
+export const sumPossibleMarks = (questions: AskedQuestion[]): number =>
+  Object.values(listWeights(questions)).reduce((sum, weight) => sum + weight, 0);
 
 export function describeCredit({ credit, waits }: QuestionMark, w: Headings): string {
   if (credit === undefined) return waits ? w.cellWaiting : "";

@@ -1,7 +1,7 @@
 // Finds the other classes that had a question, and repeats a correction there. Only what the
 // correction changed is repeated, so each class keeps its own weight and accepted spellings.
 
-import { listAccepted } from "/lib/marks.js";
+import { listAccepted, wasGiven } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import { addRightAnswers, describeRun, listPastRuns, loadRun } from "../classes/runs";
@@ -98,11 +98,11 @@ async function inspectRun(source: CorrectionTarget, summary: RunSummary): Promis
     const run = await addRightAnswers(await loadRun(summary.id));
     const id = findPollId(run, source) ?? "";
     const poll = run.polls[id];
-    const isAnswered = Object.entries(run.polls).some(
-      ([key, one]) => (one.first ?? key) === id && one.named && one.voters,
+    const isGiven = Object.entries(run.polls).some(
+      ([key, one]) => (one.first ?? key) === id && one.named && wasGiven(one),
     );
     // A catch-up is marked by the key of the lesson that was missed.
-    if (!poll || !isAnswered || isCatchUpRun(run)) return [];
+    if (!poll || !isGiven || isCatchUpRun(run)) return [];
     return [{ ...entry, ...compareQuestion(source.poll, { run, id, poll }) }];
   } catch (error) {
     return [{ ...entry, remark: explain(error) }];

@@ -2,7 +2,7 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { findRow, listRounds, rightAnswer } from "/lib/marks.js";
+import { findRow, listRounds, rightAnswer, roundToPercent } from "/lib/marks.js";
 import { showRange } from "/lib/numbers.js";
 import { byVotes, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
@@ -114,6 +114,11 @@ function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionP
         {listRemarks(poll).map((remark) => (
           <span class="remark">{remark}</span>
         ))}
+        {rounds.some((one) => one.counts && one.poll.given && !one.poll.voters) && (
+          <span class="remark" data-testid="left-blank">
+            {t("remarkBlank")}
+          </span>
+        )}
         <MarkButton run={run} rounds={rounds} />
         {run.corrected?.includes(id) && (
           <span class="corrected">
@@ -221,7 +226,7 @@ function AnswerTable({ run, question, near }: TableProps): VNode {
               )}
             </th>
             <td>{ranking ? row.place : row.votes}</td>
-            <td>{ranking ? row.votes : `${Math.round(100 * share(poll, row))}%`}</td>
+            <td>{ranking ? row.votes : `${roundToPercent(share(poll, row))}%`}</td>
           </tr>
         ))}
       </tbody>

@@ -1,5 +1,6 @@
 // Builds a run's results as tables for spreadsheets. Columns that only some runs need come last.
 
+import { roundToPercent } from "/lib/marks.js";
 import { share } from "/lib/polls.js";
 import { compareNames } from "../model/compare-names";
 import { applyHandMark, describeChanges, findCellChanges, toCellValue } from "./cell-changes";
@@ -20,8 +21,11 @@ import {
 } from "./marks";
 import type { AskedQuestion, MarkedRun, Person } from "./marks";
 
-const hasDefaultMarking = ({ poll, round, written }: AskedQuestion): boolean =>
-  !round && !written?.size && !poll.partial && (!poll.named || (poll.weight ?? 1) === 1);
+const hasDefaultMarking = ({ poll, round, written, counts }: AskedQuestion): boolean =>
+  !round &&
+  !(written && (counts || written.size)) &&
+  !poll.partial &&
+  (!poll.named || (poll.weight ?? 1) === 1);
 
 /** Returns a table with a row for each option or written answer. */
 export function tabulateByQuestion(run: ArchivedRun, w = HEADINGS): Table {
@@ -42,7 +46,7 @@ export function tabulateByQuestion(run: ArchivedRun, w = HEADINGS): Table {
     if (all.length === 0) all.push({ id: "", mark: "", label: "", votes: 0 });
     return all.map((row) => [
       [number, poll.question, poll.kind, poll.status, row.mark, row.label],
-      [row.votes, Math.round(100 * share(poll, row)), poll.voters, row.right ? w.cellYes : ""],
+      [row.votes, roundToPercent(share(poll, row)), poll.voters, row.right ? w.cellYes : ""],
       [row.place ?? "", poll.kind === "ranking" ? row.votes : "", row.hidden ? w.cellYes : ""],
       [poll.round ?? 1, counts ? (poll.weight ?? 1) : 0],
     ]);
@@ -68,7 +72,7 @@ function listRows(run: MarkedRun, changes: Map<string, CellChanges>, w: Headings
  */
 export function tabulateByStudent(run: MarkedRun, w = HEADINGS): Table {
   const named = listAskedQuestions(run).filter(({ poll }) => poll.named);
-  const quiz = named.filter(({ poll, written }) => poll.right ?? written?.size);
+  const quiz = named.filter(({ poll, written, counts }) => poll.right ?? (counts || written?.size));
   const round = (one: AskedQuestion): string => (one.round ? ` (${w.colRound} ${one.round})` : "");
   const header = [w.colName, w.colPoints, ...named.map((one) => one.poll.question + round(one))];
   header.push(w.colRight, w.colWrong, w.colMissing);

@@ -231,7 +231,7 @@ function HardestQuestions({ term }: { term: Term }): VNode {
               <RichText text={text} /> <span class="soft small">{formatDate(run.date, DAY)}</span>
             </span>
             <span class="gauge" style={{ "--share": share }} />
-            <span>{t("percentRight", Math.round(100 * share))}</span>
+            <span>{t("percentRight", toPercent(share, 1))}</span>
           </li>
         ))}
       </ol>

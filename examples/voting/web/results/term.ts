@@ -1,5 +1,6 @@
 // Computes a class's marks for the term, as a table of students by lessons.
 
+import { roundToPercent } from "/lib/marks.js";
 import { resolveMergedId, attendees } from "../rules/roll";
 import { compareNames } from "../model/compare-names";
 import type { StudentList } from "../rules/roll";
@@ -162,7 +163,7 @@ export function buildTerm(all: LessonColumn[], list: StudentList): Term {
 }
 
 export const toPercent = (part: number, whole: number): number | "" =>
-  whole ? Math.round((100 * part) / whole) : "";
+  whole ? roundToPercent(part / whole) : "";
 
 export const rankByDifficulty = ({ columns }: Term): LessonColumn["questions"] =>
   columns.flatMap(({ questions }) => questions).sort((a, b) => a.share - b.share);

@@ -3,7 +3,7 @@
 // 1. A mark belongs to a question and a text, as an accepted spelling does. So it follows the answer
 //    to whichever student or phone has it, and an answer that is changed waits to be marked again.
 // 2. It is stored as a share of the question's weight, among the run's amendments.
-// 3. A question counts once one of its answers has a mark. So no stored lesson changes by itself.
+// 3. A question counts once one of its answers has a mark, or if all left it blank (marks.ts).
 
 import { getBallot, mark } from "/lib/marks.js";
 import { canBeMarkedByHand } from "../rules/generated";
