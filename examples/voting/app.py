@@ -21,7 +21,7 @@ import lessons
 import runs
 import scores
 from asking import ahead, collecting, digest, paced  # noqa: F401
-from asking.casting import begin_vote, withdraw_ballot
+from asking.casting import Voter, note_reveal, take_press
 from ballots import Choice
 from editing import corrections, preparing, slides  # noqa: F401
 from lessons import find_poll, lesson_of
@@ -30,9 +30,10 @@ from msgspec import Meta
 from people import attending, classes, erasing  # noqa: F401
 from questions import Explanation
 from records import adding, awaiting, filing, late_votes, lost_questions, sittings  # noqa: F401
-from rules import numerals, rounds
+from rules import numerals
 from rules.kinds import BY_HAND, WRITTEN
 from rules.limits import ANSWERS_PER_PAGE
+from rules.union import Ballot, Version
 from serving import (
     Answer,
     Reply,
@@ -54,40 +55,34 @@ from ftweb import Refusal, Source
 
 @server.on("vote")
 def vote(
-    source: Source, poll_id: str, choice: Choice, run: str | None = None, unfinished: bool = False
+    source: Source,
+    poll_id: str,
+    choice: Choice,
+    run: str | None = None,
+    unfinished: bool = False,
+    version: Version | None = None,
+    student: Voter | None = None,
 ) -> Reply:
     """Record a device's ballot, in place of its earlier one.
 
     One that is ``unfinished`` was sent by the phone, while its student may have been typing.
     """
+    ballot = Ballot(choice=choice, at=server.accepted_at())
+    if unfinished:
+        ballot["unfinished"] = True
     with server.change() as state:
-        poll = begin_vote(state, source, poll_id, run)
-        if source.replayed and run and server.accepted_at() < server.time():  # scripts name no run
-            corrections.check_unmoved(state, poll_id, server.accepted_at())
-        rounds.note_vote(poll, server.accepted_at(), is_change=source.device_id in poll["_of"])
-        ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice), unfinished)
-        tell_soon(poll_id, poll)
-        if "first" in poll and poll["voters"] == 1:
-            scores.publish(state)  # the question's points wait for this round's reveal
-        if "ends" in poll and "commitment" in poll:
-            share = max(0, 1 - max(0, server.accepted_at() - poll["_asked"]) / poll["seconds"])
-            poll.setdefault("_left", {})[source.device_id] = round(share, 3)
-        if "_opened_after_reveal" in poll:
-            scores.publish(state)  # no further reveal need follow
+        take_press(state, source, poll_id, ballot, run=run, version=version, student=student)
     return {"accepted": True}
 
 
 @server.on("withdraw_vote")
-def withdraw_vote(source: Source, poll_id: str, run: str | None = None) -> None:
+def withdraw_vote(
+    source: Source, poll_id: str, run: str | None = None, student: Voter | None = None
+) -> None:
     """Take a device's ballot back, for as long as it could be changed."""
+    ballot = Ballot(choice=None, at=server.accepted_at())
     with server.change() as state:
-        poll = begin_vote(state, source, poll_id, run)
-        if source.device_id in poll["_of"]:
-            withdraw_ballot(poll, source.device_id)
-            rounds.note_vote(poll, server.accepted_at(), is_change=True)
-            tell_soon(poll_id, poll)
-            if "first" in poll or "_opened_after_reveal" in poll:
-                scores.publish(state)
+        take_press(state, source, poll_id, ballot, run=run, student=student)
 
 
 @server.on("tally")
@@ -184,7 +179,7 @@ def reveal(poll_id: str, key: str = "", explanation: Explanation = "") -> Reply:
         if "commitment" in poll:
             poll["right"] = scores.right_options(poll, key)
             poll.pop("_skipped", None)
-            rounds.note_reveal(poll, server.accepted_at())
+            note_reveal(state, poll_id)
             scores.publish(state)
     return update(poll_id, status="closed", shown=True)
 
@@ -207,6 +202,7 @@ def show_finale(keys: dict[str, str] | None = None) -> None:
                     poll["_skipped"] = True  # the projector keeps its key hidden
                 right = scores.right_options(poll, key)
                 lessons.update(server, state, poll_id, status="closed", shown=True, right=right)
+                note_reveal(state, poll_id)
         state["run"]["finale"] = True
         scores.publish(state)
 

@@ -1,7 +1,7 @@
 """The ballot box of one poll.
 
-1. A ballot belongs to a device, so a reload or a second tab gives no second vote. A later ballot
-   replaces the earlier one.
+1. A ballot belongs to a device, so a reload or a second tab gives no second vote. Which of a
+   device's ballots stands is decided in ``rules/union.py``.
 2. ``_of`` holds the ballots. Presenters see them all; a phone sees its own, as ``mine``.
 3. Everybody sees ``counts``. A written answer is left out of them while it is hidden, or waits for
    approval, so it reaches no other student's page. A quiz is counted in ``_counts`` until its
@@ -33,6 +33,7 @@ from rules.limits import (
 )
 from rules.marking import find_row
 from rules.numerals import FRACTION
+from rules.union import UNMATCHED, move_records
 
 from ftweb import Refusal
 
@@ -45,9 +46,6 @@ LISTS: Final = {
     "questions": (SUPPORTED_QUESTIONS, ANSWER_CHARS),
 }
 """How many texts a ballot may list, and how many characters each may have."""
-
-UNMATCHED: Final = "-"
-"""In a matching ballot, an option that the student has not matched."""
 
 UNFINISHED: Final = "unfinished"
 """In ``_held``, a device that is held back for one ballot only."""
@@ -166,7 +164,10 @@ def counted_in(poll: Any) -> str:
 def hand_over(poll: Any, earlier: str, device_id: str) -> None:
     """Give a device the ballot of a student's earlier one. A student has one, and the first
     counts."""
-    if earlier == device_id or earlier not in poll["_of"]:
+    if earlier == device_id:
+        return
+    move_records(poll, earlier, device_id)
+    if earlier not in poll["_of"]:
         return
     twice = device_id in poll["_of"]
     if twice:

@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-import math
 from itertools import zip_longest
 from typing import Any, Final
 
 import lessons
 import scores
+from rules import union
 from rules.kinds import ARRANGED, ORDERED
-from rules.rounds import NOTED_SECONDS
 from rules.settings import list_settings
 
 from editing import versions
 from ftweb import Refusal
+
+KEPT_VERSIONS: Final = 8
+"""Of a poll. A late vote for an older one is shown to the teacher."""
 
 _SHOWN: Final = (
     *("question", "options", "picture", "targets"),
@@ -41,26 +43,6 @@ def _stay(old: list[str], new: list[str]) -> bool:
     changed = [(was, now) for was, now in zip_longest(old, new) if was != now]
     is_moved = any(was == now for was, _ in changed for _, now in changed)
     return not is_moved and len(new) >= len(old)
-
-
-def check_unmoved(state: Any, poll_id: str, since: float) -> None:
-    """Refuse a vote from an earlier time, if an edit may have moved the poll's options since.
-
-    It is set aside then, and the presenter's page looks closer (``web/late/late-edits.ts``).
-    """
-    poll = state["polls"][poll_id]
-    stem = versions.get_stem(poll.get("first", poll_id))
-    parts = {f"{stem} {one}" for one in ("kind", "options", "targets")}
-    last_vote = poll.get("_voted_at", math.inf) + (0 if "commitment" in poll else NOTED_SECONDS)
-    for edit in state["lessons"][state["lesson"]].get("_edits", {}).values():
-        if edit["at"] <= since or parts.isdisjoint(edit["parts"]):
-            continue
-        if known := edit.get("correction"):
-            is_harmless = fits({**known["before"].copy(), "voters": 1}, known["after"].copy())
-        else:  # an edit had to fit the ballots that were there
-            is_harmless = poll["voters"] > 0 and last_vote < edit["at"]
-        if not is_harmless:
-            raise Refusal("bad_choice", "The options have changed since this vote was cast.")
 
 
 def note_change(
@@ -123,6 +105,7 @@ def _correct_poll(poll: Any, question: dict[str, Any], opened: str) -> None:
         raise Refusal("ballots_differ", "The votes do not fit another kind, or these options.")
     if poll.get("_explanation") != question.get("_explanation"):
         poll.pop("explanation", None)  # until it is revealed again
+    _note_version(poll, question)
     _copy(question, poll, _SHOWN)
     if "commitment" in question and not poll["voters"]:
         poll["named"] = True
@@ -135,6 +118,27 @@ def _correct_poll(poll: Any, question: dict[str, Any], opened: str) -> None:
         poll["right"] = scores.right_options(poll, opened)
     elif not poll["shown"] and not poll.keys() & {"_counts", "_all"}:
         poll.update(_counts=poll["counts"].copy(), counts={})
+
+
+def _note_version(poll: Any, question: dict[str, Any]) -> None:
+    """Note what becomes of the ballots to a poll's version, also of those that are yet to come.
+
+    Only where there are votes has the teacher said that the options still mean the same.
+    """
+    old = union.read_version(poll)
+    if old == union.read_version(question):
+        return
+    if poll["voters"]:
+        known = [one for one in poll.get("_versions", []).copy() if one != old]
+        poll["_versions"] = [*known, old][-KEPT_VERSIONS:]
+        return
+    poll.pop("_versions", None)
+    for key in list(poll.get("_history", ())):
+        united = union.read_ballots(poll, key)
+        for ballot in united:
+            if ballot["choice"] is not None:
+                ballot.setdefault("version", old)
+        union.store_ballots(poll, key, union.unite(united, union.count_kept(poll)))
 
 
 def _copy(source: dict[str, Any], target: Any, members: tuple[str, ...]) -> None:

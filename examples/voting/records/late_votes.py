@@ -6,20 +6,20 @@ The presenter's page reads them from the bridge, and works out what the run lack
 
 from __future__ import annotations
 
-import math
-from typing import Annotated, Any, Final, NotRequired, TypedDict
+from typing import Annotated, Any, Final
 
 import ballots
 import lessons
 import runs
 import scores
 from asking import digest
-from asking.casting import withdraw_ballot
-from ballots import Choice
+from asking.casting import put_ballots
 from msgspec import Meta
 from people.cards import publish_names
 from people.roll import Id, Seat, ShortId, Student, copy_students, get_roll
 from people.students import put_students
+from rules import union
+from rules.union import Ballot
 from serving import apply_moderation, make_poll, server
 
 from ftweb import Refusal
@@ -27,18 +27,6 @@ from ftweb import Refusal
 REMEMBERED_LISTS: Final = 200
 _OF_POLL: Final = ("_asked", "ends", "_hidden", "_approved")
 """What a late question brings along for its poll only."""
-
-
-class LateBallot(TypedDict):
-    """A choice, when it was confirmed, and the share of the time that was left."""
-
-    choice: Choice | None
-    """None takes the ballot back."""
-    at: float
-    left: NotRequired[Annotated[float, Meta(ge=0, le=1)]]
-    unfinished: NotRequired[bool]
-    replaces: NotRequired[Choice]
-    """A late ballot that was sent before, and so is known to be older."""
 
 
 @server.on("add_late_seats", presenter=True)
@@ -83,18 +71,15 @@ def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> No
 
 
 @server.on("add_late_ballots", presenter=True)
-def add_late_ballots(run_id: str, poll_id: str, cast: dict[ShortId, LateBallot]) -> None:
-    """Put ballots into a poll, open or not. None replaces a ballot that may be newer."""
+def add_late_ballots(run_id: str, poll_id: str, cast: dict[ShortId, Ballot | list[Ballot]]) -> None:
+    """Unite ballots with those of a poll, open or not."""
     with server.change() as state:
         run = _find_run(state, run_id)
         poll = run["polls"].get(poll_id)
         if poll is None:
             raise Refusal("unknown_poll", "This class was not asked that question.")
-        for device_id, late in sorted(cast.items(), key=lambda one: one[1]["at"]):
-            may_be_newer = late["at"] < poll.get("_voted_at", math.inf)
-            if may_be_newer and poll["_of"].get(device_id) not in (None, late.get("replaces")):
-                continue
-            _cast_late(poll, device_id, late)
+        for device_id, late in cast.items():
+            _unite_late(poll, device_id, late if isinstance(late, list) else [late])
             if seat := run["names"].get("_seats", {}).get(device_id):
                 seat["answered"] = True
         publish_names(run["names"])
@@ -113,15 +98,14 @@ def settle_late_requests(list_id: ShortId, count: Annotated[int, Meta(ge=0)]) ->
             del seen[oldest]
 
 
-def _cast_late(poll: Any, device_id: str, late: LateBallot) -> None:
-    poll["_voted_at"] = max(late["at"], poll.get("_voted_at", 0))
-    if late["choice"] is not None:
-        choice = ballots.check_choice(poll, late["choice"])
-        ballots.cast(poll, device_id, choice, late.get("unfinished", False))
-        if "left" in late:
-            poll.setdefault("_left", {})[device_id] = late["left"]
-    elif device_id in poll["_of"]:
-        withdraw_ballot(poll, device_id)
+def _unite_late(poll: Any, key: str, late: list[Ballot]) -> None:
+    for ballot in late:
+        if ballot["choice"] is not None and "version" not in ballot:
+            ballot["choice"] = ballots.check_choice(poll, ballot["choice"])
+        if not ballot.get("unfinished"):
+            ballot.pop("unfinished", None)
+    if united := union.unite([*union.read_ballots(poll, key), *late], union.count_kept(poll)):
+        put_ballots(poll, key, united)
 
 
 def _find_run(state: Any, run_id: str) -> Any:

@@ -6,18 +6,15 @@
 3. ftweb 1.2 made rounds without that member. Such a round replaces all before it as soon as it has
    a vote, so that a finished lesson keeps the marks that its students were told.
 4. If the teacher has chosen a round, only that one is marked.
-5. Votes can follow the reveal in a round that is marked: across a network split, or because a round
-   with votes was opened again. These count, since their students were told so, but the teacher is
-   warned.
+5. A marked round takes no vote once its key has been shown (``union.py``).
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Final, NotRequired, TypedDict
+from typing import NotRequired, TypedDict
 
-NOTED_SECONDS: Final = 60.0
-"""Outside a quiz the time of a vote is noted this rarely, so that it stays a small change."""
+from ftweb import Refusal
 
 
 class Round(TypedDict):
@@ -30,10 +27,8 @@ class Round(TypedDict):
     practice: NotRequired[bool]
     right: NotRequired[list[str]]
     commitment: NotRequired[str]
-    _voted_at: NotRequired[float]
     _closed_at: NotRequired[float]
-    _opened_after_reveal: NotRequired[bool]
-    _voted_after_reveal: NotRequired[bool]
+    _revealed_at: NotRequired[float]
 
 
 type Rounds = Mapping[str, Round]
@@ -87,33 +82,19 @@ def is_settled(rounds: Iterable[Round]) -> bool:
 def prepare_opening(rounds: Rounds, poll_id: str) -> None:
     """Make a round without votes one for practice, if another has shown the right answer.
 
-    One with votes stays marked, or its earlier answers would lose their marks.
+    One with votes is refused, since its earlier answers would lose their marks.
     """
     poll = rounds[poll_id]
     follows_rule = any("practice" in one for one in rounds.values())
-    if follows_rule and not poll.get("practice") and is_settled(rounds.values()):
-        if poll["voters"]:
-            poll["_opened_after_reveal"] = True
-        else:
-            poll["practice"] = True
-
-
-def note_vote(poll: Round, at: float, *, is_change: bool = False) -> None:
-    """Remember when the latest vote was cast, so that no older ballot replaces a newer one."""
-    step = 0 if is_change or "commitment" in poll else NOTED_SECONDS
-    if "_voted_at" not in poll or at > poll["_voted_at"] + step:
-        poll["_voted_at"] = at
-    if "_opened_after_reveal" in poll:
-        poll["_voted_after_reveal"] = True
+    is_late = follows_rule and not poll.get("practice") and is_settled(rounds.values())
+    if poll["voters"] and (is_late or "_revealed_at" in poll):
+        raise Refusal("revealed", "The class has seen the right answer already.")
+    poll.pop("_revealed_at", None)
+    if is_late:
+        poll["practice"] = True
 
 
 def note_closing(poll: Round, at: float) -> None:
     """Remember when an open poll closes, since phones may yet bring votes from before that."""
     if poll.get("status") == "open":
         poll["_closed_at"] = at
-
-
-def note_reveal(poll: Round, at: float) -> None:
-    """Note if a vote was cast after the teacher showed the right answer, at this time."""
-    if poll.get("_voted_at", at) > at:
-        poll["_voted_after_reveal"] = True

@@ -27,6 +27,19 @@ function openBallot(connection, page, make, about) {
   /** @type {Mine} */
   const mine = { recorded: undefined, sending: undefined, problem: "" };
   let attempts = 0;
+  // A vote may be handed in days later, so it says what it answers and whose it is (rules/union.py).
+  const members = /** @type {const} */ ([
+    "kind",
+    "question",
+    "options",
+    "targets",
+    ...SHOWN_SETTINGS,
+  ]);
+  const version = Object.fromEntries(members.map((name) => [name, poll[name]]));
+  function describeVoter() {
+    const names = connection.state?.lessons[connection.state.lesson]?.names;
+    return names?.mine && { student: { name: names.mine, id: names.cards?.mine?.id } };
+  }
   /** @param {Choice} choice @param {object} message */
   async function request(choice, message) {
     const attempt = ++attempts;
@@ -35,7 +48,7 @@ function openBallot(connection, page, make, about) {
     note({ sending: choice, problem: "" });
     page.warn(""); // it would seem to be about this answer
     try {
-      await connection.send({ ...message, poll_id, run });
+      await connection.send({ ...message, poll_id, run, ...(poll.named && describeVoter()) });
       const edited = !!mine.edited && !same(choice, inputs.draft?.());
       note({ sending: undefined, recorded: choice, edited });
       setTimeout(() => note({ recorded: undefined }), REPLY_LEADS_MS);
@@ -48,7 +61,12 @@ function openBallot(connection, page, make, about) {
   }
   /** @param {Choice} choice */
   const vote = (choice) =>
-    request(choice, { type: "vote", choice, ...(mine.unfinished && { unfinished: true }) });
+    request(choice, {
+      type: "vote",
+      choice,
+      version,
+      ...(mine.unfinished && { unfinished: true }),
+    });
   /** @type {Inputs} */
   const inputs = make(poll, vote, { connection, poll_id });
   const ballot = createBallot(poll, inputs, image(poll), () => {

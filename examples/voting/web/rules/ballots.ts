@@ -15,17 +15,16 @@ import {
   isWritten,
 } from "./generated";
 import { cleanText } from "./questions";
+import { UNMATCHED } from "./union";
 
 /** In `_held`, a device that is held back for one ballot only. */
 const UNFINISHED = "unfinished";
 
 export type SavedPoll = Poll & {
-  _voted_at?: number;
   _approved?: string[];
   _held?: Record<string, true | typeof UNFINISHED>;
 };
 
-const UNMATCHED = "-";
 const FRACTION = /^-?(\d{1,15} )?\d{1,15}\/[1-9]\d{0,14}$/;
 const NUMBER = /^(?!-?[1-9]\d{0,2},\d{3}$)-?\d{1,30}([.,]\d{1,30})?(e[-+]?\d{1,3})?$/;
 

@@ -1,7 +1,8 @@
-// Takes a ballot back, and times a vote, as asking/casting.py and `vote` in app.py do.
+// Keeps a poll's box in step with the union, and times a vote, as asking/casting.py does.
 
-import { measureBallot } from "./ballots";
+import { castBallot, measureBallot } from "./ballots";
 import { isWritten } from "./generated";
+import { CLOCK_SECONDS, findStanding, listBallotKeys, readBallots, storeBallots } from "./union";
 
 /** A question whose timer has run. `_asked` is when it first began. */
 export type TimedQuestion = Question & { ends?: number; _asked?: number };
@@ -12,6 +13,34 @@ export function withdrawBallot(poll: Poll, device: string): void {
   poll.voters -= 1;
   if (isWritten(poll)) poll._bytes = (poll._bytes ?? 0) - measureBallot(poll._of[device]);
   for (const member of [poll._of, poll._left, poll._upvoted]) delete member?.[device];
+}
+
+/**
+ * Stores a union under a key, and puts the ballot that stands into the box. Returns false, with
+ * nothing changed, if there is no room. `recount` must follow.
+ */
+export function putBallots(poll: Poll, key: string, united: Ballot[]): boolean {
+  const { choice = null, unfinished, left } = findStanding(united, poll._revealed_at) ?? {};
+  if (choice === null) withdrawBallot(poll, key);
+  else if (!castBallot(poll, key, choice, unfinished)) return false;
+  if (left !== undefined && poll.ends !== undefined) (poll._left ??= {})[key] = left;
+  else delete poll._left?.[key];
+  storeBallots(poll, key, united);
+  return true;
+}
+
+/**
+ * Notes when a round's key was first shown, and takes the ballots from after that out of the box.
+ * `recount` must follow.
+ */
+export function dateReveal(poll: Poll, at: number): void {
+  if (poll.practice || (poll._revealed_at ?? Infinity) <= at) return;
+  poll._revealed_at = at;
+  for (const key of listBallotKeys(poll)) {
+    const united = readBallots(poll, key);
+    if (united.some((one) => !one.undated && one.at > at + CLOCK_SECONDS))
+      putBallots(poll, key, united);
+  }
 }
 
 /** Returns the share of the time that was left at a vote, if that matters for the points. */

@@ -31,6 +31,7 @@ export function createPoll(
     ...question,
     status: "closed",
     shown: false,
+    given: true,
     counts: {},
     voters: 0,
     _of: {},
