@@ -14,7 +14,7 @@ import upgrades
 from asking import digest
 from initial import server as server
 from lessons import lesson_of
-from migrations import roll_upgrade, state_upgrade
+from migrations import catch_up_upgrade, roll_upgrade, state_upgrade
 from msgspec import Meta
 from people import classes
 from rules.kinds import MODERATED, SOLVED
@@ -37,6 +37,7 @@ server.upgrade(4)(upgrades.to_numbers)
 server.upgrade(5)(upgrades.to_aliases)
 server.upgrade(6)(roll_upgrade.add_ids)
 server.upgrade(7)(state_upgrade.to_one_form)
+server.upgrade(8)(catch_up_upgrade.to_sittings)
 
 
 def bind_to_run[R](handler: Callable[..., R]) -> Callable[..., R]:

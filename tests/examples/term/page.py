@@ -12,7 +12,7 @@ from ftweb.testing import play
 from tests.examples.conftest import EXAMPLES
 
 VOTING = EXAMPLES / "voting"
-VERSION = 7
+VERSION = 8
 """That of the app's state."""
 
 
