@@ -970,6 +970,18 @@ kind: rating
   endBlankCounts:
     "Niemand hat geantwortet. Wenn du sie nicht zurücknimmst, zählt sie für alle als nicht gelöst.",
   endTakeBack: "Zurücknehmen",
+  lateAfterReveal: "nach der Auflösung gegeben",
+  lateOverrides: "ein anderes Handy hat unter diesem Namen geantwortet",
+  lateWaiting: "{} Antworten zu prüfen",
+  lateWaiting1: "1 Antwort zu prüfen",
+  uncounted: "Antworten, die nur zählen, wenn du es sagst",
+  uncountedVersion: "zu einer anderen Fassung der Frage gegeben",
+  uncountedTold: "gegeben, nachdem ein früherer Termin die Lösung gezeigt hatte",
+  uncountedRival: "aus einer anderen Kopie der Stunde, vielleicht später als die gezählte",
+  uncountedNow: "Zählt jetzt: {}",
+  uncountedCount: "Zählen",
+  uncountedPick: "Die Antwort war „{}“. Als was zählt sie?",
+  uncountedPickOne: "Wähle eine Option.",
   moodleErases:
     "Wo diese Datei keine Wertung hat, etwa bei Abwesenden, löscht Moodle die dort eingetragene. Um sie zu behalten, lass schon importierte Stunden auf „Ignorieren“.",
   cellCountedAbsent: "als fehlend gezählt",
@@ -1165,7 +1177,8 @@ kind: rating
   latePresent: "war da",
   lateUnproven: "Name auf neuem Handy getippt",
   lateAfterClose: "kam nach Ende der Abstimmung, vielleicht nach der Auflösung",
-  lateEdited: "Antworten auf „{}“ können nicht zählen, weil die Optionen geändert wurden.",
+  lateEdited:
+    "„{}“ wurde geändert. Die Antworten kommen zu den Ergebnissen, wo du festlegst, was gemeint war.",
   lateDeleted: "Antworten auf eine gelöschte Frage können nicht zählen.",
   lateNameless: "Ein Handy ohne Namen",
   lateAdd: "Diese Antworten zählen",

@@ -1014,7 +1014,7 @@ kind: rating
   latePresent: "was there",
   lateUnproven: "name typed on a new phone",
   lateAfterClose: "arrived after voting had closed, perhaps after the reveal",
-  lateEdited: "Answers to “{}” cannot be counted, because its options have changed.",
+  lateEdited: "“{}” has changed. Its answers go to Results, where you say what they meant.",
   lateDeleted: "Answers to a question that has been deleted cannot be counted.",
   lateNameless: "A phone without a name",
   lateAdd: "Count these answers",
@@ -1189,6 +1189,18 @@ kind: rating
   endBlankCounts:
     "Nobody has answered it. Unless you take it back, it counts for everybody, with no marks.",
   endTakeBack: "Take it back",
+  lateAfterReveal: "given after the reveal",
+  lateOverrides: "another phone has answered under this name",
+  lateWaiting: "{} answers to check",
+  lateWaiting1: "1 answer to check",
+  uncounted: "Answers that count only if you say so",
+  uncountedVersion: "given to another version of the question",
+  uncountedTold: "given after an earlier sitting had shown the right answer",
+  uncountedRival: "from another copy of the lesson, and perhaps later than the one that counts",
+  uncountedNow: "Counts now: {}",
+  uncountedCount: "Count",
+  uncountedPick: "The answer was “{}”. What does it count as?",
+  uncountedPickOne: "Choose an option.",
   moodleErases:
     "Where this file has no mark, as for an absent student, Moodle erases the one that you entered there. To keep those, leave the lessons that you have imported before on “Ignore”.",
 };

@@ -971,6 +971,18 @@ kind: rating
   endBlankCounts:
     "Personne n’y a répondu. Si vous ne la retirez pas, elle compte zéro pour tout le monde.",
   endTakeBack: "La retirer",
+  lateAfterReveal: "donnée après la révélation",
+  lateOverrides: "un autre téléphone a répondu sous ce nom",
+  lateWaiting: "{} réponses à vérifier",
+  lateWaiting1: "1 réponse à vérifier",
+  uncounted: "Réponses qui ne comptent que si vous le décidez",
+  uncountedVersion: "donnée à une autre version de la question",
+  uncountedTold: "donnée après qu’une séance précédente a montré la bonne réponse",
+  uncountedRival: "d’une autre copie de la séance, peut-être postérieure à celle qui compte",
+  uncountedNow: "Compte actuellement : {}",
+  uncountedCount: "Compter",
+  uncountedPick: "La réponse était « {} ». Comment la compter ?",
+  uncountedPickOne: "Choisissez une option.",
   moodleErases:
     "Là où ce fichier n’a pas de note, comme pour un absent, Moodle efface celle que vous y avez saisie. Pour la garder, laissez sur « Ignorer » les leçons déjà importées.",
   cellCountedAbsent: "compté absent",
@@ -1165,7 +1177,8 @@ kind: rating
   latePresent: "était là",
   lateUnproven: "nom saisi sur un nouveau téléphone",
   lateAfterClose: "arrivée après la fin du vote, peut-être après la correction",
-  lateEdited: "Les réponses à « {} » ne peuvent pas être comptées, car ses options ont changé.",
+  lateEdited:
+    "« {} » a changé. Ses réponses vont dans les résultats, où vous indiquez ce qu’elles voulaient dire.",
   lateDeleted: "Les réponses à une question supprimée ne peuvent pas être comptées.",
   lateNameless: "Un téléphone sans nom",
   lateAdd: "Compter ces réponses",
