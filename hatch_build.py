@@ -21,7 +21,7 @@ from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
-OLDEST_NODE = 18
+OLDEST_NODE = 26
 
 RUNTIME_NEEDS = ["pip>=23", "pyodide-lock[wheel]>=0.2"]
 """pip fetches the wheels for tabs, and uv's environments have none."""

@@ -123,7 +123,7 @@ class Scene:
         cast = [voter.cast for voter in self.voters]
 
         async def answered() -> bool:
-            return all(map(Voter.has_heard, self.voters, cast))
+            return all(map(Voter.has_heard, self.voters, cast, strict=True))
 
         await until(answered)
         return [vote.done - vote.sent for vote in self.votes() if began <= vote.sent < end]

@@ -47,7 +47,7 @@ def exists(module: str) -> bool:
     """Whether this Python has the module. The Python in tabs may be newer."""
     try:
         return find_spec(module) is not None
-    except (ImportError, ValueError):
+    except ImportError, ValueError:
         return False
 
 

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from compression.zstd import CompressionParameter, compress  # type: ignore[import-not-found]
+from compression.zstd import CompressionParameter, compress
 
 
 def pack(data: bytes, level: int) -> bytes:
     """One Zstandard frame, with its size and a checksum."""
-    options = {
+    options: dict[int, int] = {
         CompressionParameter.compression_level: level,
         CompressionParameter.window_log: 24,  # msgspec's binary is in the memory and in a file
         CompressionParameter.checksum_flag: 1,
     }
-    packed: bytes = compress(data, options=options)
-    return packed
+    return compress(data, options=options)

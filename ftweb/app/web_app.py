@@ -52,7 +52,7 @@ def read_web_app(folder: Path) -> WebApp | None:
     for path in (folder / SAVED_WEB_APP, folder / WEB_APP_FILE):
         try:
             return msgspec.json.decode(path.read_bytes(), type=WebApp)
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             continue
         except (OSError, ValueError) as error:
             raise AppLoadError(f"{path} cannot be read: {error}. Delete it.") from None

@@ -939,7 +939,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
     """Run the ``ftweb`` command and exit. ``arguments`` defaults to the process's own."""
     try:
         status = cli.main(args=arguments, prog_name="ftweb", standalone_mode=False)
-    except (click.Abort, KeyboardInterrupt):
+    except click.Abort, KeyboardInterrupt:
         status = 130  # the shell's status for SIGINT; a running server handles it itself
     except Exception as error:
         if is_debugging() and not isinstance(error, click.ClickException):

@@ -141,7 +141,7 @@ def read_health(host: str, port: int, seconds: float) -> dict[str, Any]:
     try:
         connection.request("GET", "/healthz")
         report = json.loads(connection.getresponse().read(64 * 1024))
-    except (OSError, http.client.HTTPException, ValueError):
+    except OSError, http.client.HTTPException, ValueError:
         return {}
     finally:
         connection.close()

@@ -57,7 +57,7 @@ def main() -> None:
     elif not _run_in_terminal():
         try:
             _vote()
-        except (KeyboardInterrupt, click.Abort):
+        except KeyboardInterrupt, click.Abort:
             pass
         except Exception as error:
             status = errors.report(error)

@@ -111,7 +111,7 @@ def _find_project(given: Path) -> tuple[Path, str]:
             if isinstance(call, ast.Call):
                 for argument in (*call.args, *(one.value for one in call.keywords)):
                     ast.literal_eval(argument)
-        except (SyntaxError, ValueError):
+        except SyntaxError, ValueError:
             raise click.UsageError(f"The arguments in {given} must be plain values.") from None
         return Path(), f"{found[1].removesuffix('.py')}:{found[2]}"
     if given.name == MANAGE and given.is_file():

@@ -75,7 +75,7 @@ async def _fetch_part(transfer: Transfer, wanted: Fetch, keep: Keep) -> None:
                     whole = transfer.take(wanted, piece, now())
                     if not transfer.alive(wanted):
                         break
-    except (OSError, http.client.HTTPException):
+    except OSError, http.client.HTTPException:
         pass
     finally:
         transfer.failed(wanted, now())  # does nothing if the chunk is complete

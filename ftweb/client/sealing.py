@@ -73,7 +73,7 @@ def key_of(device_id: str, key: str) -> str:
     try:
         if device_of(key) == device_id:
             return key
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         pass
     raise _no_key()
 
@@ -87,7 +87,7 @@ def seal(value: bytes, to: str) -> str:
     filled = value + b" " * (-len(value) % _BLOCK)
     try:
         return _SUITE.encrypt(filled, _to_x25519(bytes.fromhex(to)), _INFO).hex()
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise _no_key() from None
 
 
@@ -130,7 +130,7 @@ def open_sealed(sealed: Any, pairs: Iterable[KeyPair]) -> Any:
     for pair in pairs:
         try:
             return msgspec.json.decode(_SUITE.decrypt(bytes.fromhex(sealed), pair.opening, _INFO))
-        except (InvalidTag, TypeError, ValueError, RecursionError):
+        except InvalidTag, TypeError, ValueError, RecursionError:
             continue
     raise RequestError("This was sealed for somebody else, or damaged.", code="bad_seal")
 

@@ -124,7 +124,7 @@ class _Search:
         try:
             body = await _get(address, f"{PROOF_PATH}?key={key[:KEY_CHARS]}&nonce={nonce}")
             proof = msgspec.json.decode(body, type=AddressProof)
-        except (OSError, ValueError, RecursionError, msgspec.DecodeError):
+        except OSError, ValueError, RecursionError, msgspec.DecodeError:
             return
         if is_genuine(proof, key=key, nonce=nonce):
             self._origin = proof.origin

@@ -210,7 +210,7 @@ class Service:
 
         try:
             await self._app.run_function(name, call, send)
-        except (HostingEndedError, RetryOnAnotherHostError):
+        except HostingEndedError, RetryOnAnotherHostError:
             return HOST_CHANGED
         return response.body.decode()
 

@@ -196,6 +196,6 @@ def _read_path_bytes(scope: Scope) -> bytes:
 def _takes_arguments(app: Any, count: int, follow: bool) -> bool:
     try:
         inspect.signature(app, follow_wrapped=follow).bind(*range(count))
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return False
     return True

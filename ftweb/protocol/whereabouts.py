@@ -48,7 +48,7 @@ def is_genuine(proof: AddressProof, *, key: str, nonce: str) -> bool:
     try:
         words = _words(nonce, proof.origin, proof.collects)
         VerifyKey(bytes.fromhex(key)).verify(words, bytes.fromhex(proof.signature))
-    except (BadSignatureError, ValueError):
+    except BadSignatureError, ValueError:
         return False
     return True
 

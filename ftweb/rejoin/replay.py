@@ -379,7 +379,7 @@ class Replay:
         )
         try:
             payload.check(item.request)
-        except (LimitError, ValueError):
+        except LimitError, ValueError:
             return None
         return forward if len(codec.encode(forward)) <= COMMAND_BYTES else None
 

@@ -40,5 +40,5 @@ def _tab_modules(listed_in: str) -> frozenset[str]:
     """Empty if the browser runtime has not been built."""
     try:
         return frozenset((find_runtime() / "pyodide" / listed_in).read_text("ascii").split())
-    except (AppLoadError, OSError):
+    except AppLoadError, OSError:
         return frozenset()

@@ -35,7 +35,7 @@ await build({
   packages: "external",
   platform: "node",
   format: "esm",
-  target: "node20",
+  target: "node26",
   sourcemap: "inline",
   define: { FTWEB_ROOT: JSON.stringify(root) },
   logLevel: "warning",

@@ -46,7 +46,7 @@ OPERATIONS = st.one_of(
 def test_patches_agree_with_the_jsonpatch_library(state: Any, operations: Any) -> None:
     try:
         expected = jsonpatch.apply_patch(state, operations)
-    except (jsonpatch.JsonPatchException, jsonpointer.JsonPointerException):
+    except jsonpatch.JsonPatchException, jsonpointer.JsonPointerException:
         recorder = Recorder(copy.deepcopy(state))
         with pytest.raises(FtwebError) as caught:
             patch.perform(patch.check(operations), Scope(recorder))
@@ -73,7 +73,7 @@ LOGGED = OPERATIONS.filter(
 def test_patches_from_the_log_agree_with_the_jsonpatch_library(state: Any, operations: Any) -> None:
     try:
         expected = jsonpatch.apply_patch(state, operations)
-    except (jsonpatch.JsonPatchException, jsonpointer.JsonPointerException):
+    except jsonpatch.JsonPatchException, jsonpointer.JsonPointerException:
         before = json.dumps(state)
         with pytest.raises(FrameError) as caught:
             patch.apply(state, operations)

@@ -276,7 +276,7 @@ def test_damaged_input_crashes_no_parser(
         except FtwebError as refused:
             if refused.code not in CODES:
                 raise
-        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+        except msgspec.DecodeError, UnicodeDecodeError, RecursionError:
             assert read in (read_entry, read_manifest, read_stored_requests, read_patch), (
                 "not even JSON"
             )

@@ -61,7 +61,7 @@ class Holder:
         self._writers.add(writer)
         try:
             await self._answer(reader, writer)
-        except (ConnectionError, asyncio.IncompleteReadError):
+        except ConnectionError, asyncio.IncompleteReadError:
             pass
         finally:
             self._writers.discard(writer)

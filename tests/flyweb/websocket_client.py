@@ -254,7 +254,7 @@ class Talk:
                     await self._reader.readexactly(2 if size == 126 else 8),
                 )
             data = await self._reader.readexactly(size)
-        except (asyncio.IncompleteReadError, ConnectionError):
+        except asyncio.IncompleteReadError, ConnectionError:
             self._over = True
             return
         opcode = first & 0x8F

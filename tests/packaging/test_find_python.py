@@ -14,7 +14,7 @@ SCRIPT = Path(__file__).resolve().parent.parent.parent / "scripts" / "find_pytho
 
 GOOD = f'#!/bin/sh\nexec "{sys.executable}" "$@"\n'
 OLD = '#!/bin/sh\ncase "$2" in *version_info*) exit 1 ;; esac\necho "should not be asked"\n'
-SHIM = '#!/bin/sh\necho "pyenv: python3.13: command not found" >&2\nexit 127\n'
+SHIM = '#!/bin/sh\necho "pyenv: python3.15: command not found" >&2\nexit 127\n'
 NO_VENV = f'#!/bin/sh\ncase "$2" in *ensurepip*) exit 1 ;; esac\nexec "{sys.executable}" "$@"\n'
 
 type Find = Callable[..., subprocess.CompletedProcess[str]]
@@ -52,14 +52,12 @@ def find(tmp_path: Path) -> Find:
     "programs",
     [
         pytest.param({"bin/python3": GOOD}, id="only python3"),
-        pytest.param({"bin/python3": OLD, "bin/python3.12": GOOD}, id="python3 is too old"),
+        pytest.param({"bin/python3": OLD, "bin/python3.15": GOOD}, id="python3 is too old"),
         pytest.param(
-            {"bin/python3.13": SHIM, "home/.pyenv/versions/3.13.0/bin/python": GOOD},
+            {"bin/python3.15": SHIM, "home/.pyenv/versions/3.15.0/bin/python": GOOD},
             id="pyenv with shims that fail",
         ),
-        pytest.param(
-            {"bin/python3.13": NO_VENV, "bin/python3.12": GOOD}, id="the newest has no venv"
-        ),
+        pytest.param({"bin/python3.15": NO_VENV, "bin/python3": GOOD}, id="the first has no venv"),
     ],
 )
 def test_a_suitable_python_is_found(find: Find, programs: dict[str, str]) -> None:
@@ -69,7 +67,7 @@ def test_a_suitable_python_is_found(find: Find, programs: dict[str, str]) -> Non
 
 
 def test_pyenv_root_is_searched(find: Find, tmp_path: Path) -> None:
-    programs = {"elsewhere/versions/3.12.1/bin/python": GOOD}
+    programs = {"elsewhere/versions/3.15.1/bin/python": GOOD}
     assert find(programs).returncode == 1
     assert find(programs, PYENV_ROOT=str(tmp_path / "elsewhere")).returncode == 0
 
@@ -88,14 +86,14 @@ def test_all_lists_one_python_per_minor_version(find: Find, tmp_path: Path) -> N
 
     pyenv = "home/.pyenv/versions"
     programs = {
-        "bin/python3.14": SHIM,
-        "bin/python3": version("3.13"),
-        f"{pyenv}/3.13.0/bin/python": version("3.13"),
-        f"{pyenv}/3.12.7/bin/python": version("3.12"),
-        f"{pyenv}/3.12.1/bin/python": version("3.12"),
-        "mine": version("3.15"),
+        "bin/python3.15": SHIM,
+        "bin/python3": version("3.16"),
+        f"{pyenv}/3.16.0/bin/python": version("3.16"),
+        f"{pyenv}/3.15.7/bin/python": version("3.15"),
+        f"{pyenv}/3.15.1/bin/python": version("3.15"),
+        "mine": version("3.17"),
     }
-    expected = [str(tmp_path / name) for name in ("bin/python3", f"{pyenv}/3.12.7/bin/python")]
+    expected = [str(tmp_path / name) for name in ("bin/python3", f"{pyenv}/3.15.7/bin/python")]
     assert find(programs, "--all").stdout.split() == expected
     mine = str(tmp_path / "mine")
     assert find(programs, "--all", FTWEB_PYTHON=mine).stdout.split() == [mine, *expected]
@@ -104,9 +102,9 @@ def test_all_lists_one_python_per_minor_version(find: Find, tmp_path: Path) -> N
 @pytest.mark.parametrize(
     "programs, missing",
     [
-        ({}, "no Python >= 3.12"),
-        ({"bin/python3": OLD, "bin/python3.13": SHIM}, "no Python >= 3.12"),
-        ({"home/.pyenv/versions/3.11.7/bin/python": GOOD}, "no Python >= 3.12"),
+        ({}, "no Python >= 3.15"),
+        ({"bin/python3": OLD, "bin/python3.15": SHIM}, "no Python >= 3.15"),
+        ({"home/.pyenv/versions/3.14.8/bin/python": GOOD}, "no Python >= 3.15"),
         ({"bin/python3": NO_VENV}, "python3-venv"),
     ],
 )

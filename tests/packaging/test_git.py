@@ -96,4 +96,4 @@ def test_without_node_one_sentence_says_so(tmp_path):
         check=False,
     )
     assert (done.returncode, done.stderr.count("\n")) == (1, 1)
-    assert done.stderr.startswith("Installing ftweb from its source needs Node.js 18 or newer")
+    assert done.stderr.startswith("Installing ftweb from its source needs Node.js 26 or newer")

@@ -52,11 +52,11 @@ def setup(tree: Path, goal: str, programs: dict[str, str]) -> subprocess.Complet
 @pytest.mark.parametrize(
     "goal,programs,said",
     [
-        ("app", {}, "Node.js is missing: install Node.js 18 or newer"),
-        ("test", {}, "Node.js is missing: install Node.js 20 or newer"),
-        ("app", {"node": node(16)}, "Node.js v16.19.1 is too old: install Node.js 18"),
-        ("test", {"node": node(18)}, "Node.js v18.19.1 is too old: install Node.js 20"),
-        ("app", {"node": node(18)}, "npm is missing"),
+        ("app", {}, "Node.js is missing: install Node.js 26 or newer"),
+        ("test", {}, "Node.js is missing: install Node.js 26 or newer"),
+        ("app", {"node": node(24)}, "Node.js v24.19.1 is too old: install Node.js 26"),
+        ("test", {"node": node(25)}, "Node.js v25.19.1 is too old: install Node.js 26"),
+        ("app", {"node": node(26)}, "npm is missing"),
     ],
 )
 def test_a_missing_or_old_node_is_reported_in_one_line(
@@ -74,6 +74,6 @@ def test_the_first_set_up_without_a_network(tree: Path) -> None:
         (tree / name).parent.mkdir(parents=True, exist_ok=True)
         (tree / name).write_text(OFFLINE)
         (tree / name).chmod(0o755)
-    done = setup(tree, "app", {"node": node(20), "npm": "#!/bin/sh\n"})
+    done = setup(tree, "app", {"node": node(26), "npm": "#!/bin/sh\n"})
     assert done.returncode == 1
     assert "Is this machine online" in done.stderr.splitlines()[-1]

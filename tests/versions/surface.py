@@ -59,7 +59,7 @@ def python():
     for name, members in public_names().items():
         try:
             value = pkgutil.resolve_name(name)
-        except (ImportError, AttributeError):
+        except ImportError, AttributeError:
             continue
         yield f"python {name}"
         if name.rpartition(".")[2] not in MADE_BY_FTWEB:
@@ -84,7 +84,7 @@ def _members(cls):
 def _parameters(name, function):
     try:
         parameters = inspect.signature(function).parameters.values()
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return
     if inspect.iscoroutinefunction(function):
         yield f"python {name} is async"

@@ -1,7 +1,7 @@
 """Writes the pages' copy of the limits, kinds and settings in the server's ``rules/``.
 
 Run ``python web/generate.py`` after a change there, and then build the presenter's page.
-``--check`` only compares. This needs nothing but Python 3.12.
+``--check`` only compares. This needs nothing but Python 3.15.
 """
 
 from __future__ import annotations

@@ -178,7 +178,7 @@ def _look_up_static(name: str) -> Path | None:
         found = [import_module("django.contrib.staticfiles.finders").find(name)]
         found += [import_module("django.utils._os").safe_join(root, name)] if root else []
         return next((Path(one) for one in found if one and Path(one).is_file()), None)
-    except (OSError, ValueError, import_module("django.core.exceptions").SuspiciousOperation):
+    except OSError, ValueError, import_module("django.core.exceptions").SuspiciousOperation:
         return None
 
 
@@ -307,7 +307,7 @@ def _may_send_files(view: Any) -> bool:
     while waiting:
         try:
             source = inspect.getsource(waiting.pop())
-        except (OSError, TypeError):
+        except OSError, TypeError:
             return True
         if _SENDS_FILES.search(source):
             return True

@@ -254,7 +254,7 @@ def suppress_void_errors() -> Iterator[None]:
     """Drop a void attempt's error, in whatever a framework has wrapped it."""
     try:
         yield
-    except (Exception, HashWanted, BaseExceptionGroup):
+    except Exception, HashWanted, BaseExceptionGroup:
         if not is_void():
             raise
 

@@ -110,7 +110,7 @@ def decode_phrase(encoded: Any, english: str) -> Phrase:
     """Return the phrase in a JSON value. If that is none, return ``english`` as a plain text."""
     try:
         return _decode_nested(encoded, PHRASE_DEPTH)
-    except (TypeError, ValueError, KeyError):
+    except TypeError, ValueError, KeyError:
         return Phrase("{}", english)
 
 

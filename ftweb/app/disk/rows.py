@@ -57,7 +57,7 @@ def list_row_changes(
                 rows.append(row)
                 if (size := size + len(msgspec.json.encode(row))) > FOOTPRINT_CHARS:
                     return None
-    except (ValueError, LookupError):
+    except ValueError, LookupError:
         return None
     return rows
 
@@ -73,7 +73,7 @@ def has_same_targets(disk: DiskImage, rows: list[RowChange]) -> bool:
                 databases[database] = file, read_tables(file)
             if _checksum_target(*databases[database], name, key) != checksum:
                 return False
-    except (ValueError, LookupError):
+    except ValueError, LookupError:
         return False
     return True
 

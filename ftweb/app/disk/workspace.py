@@ -670,7 +670,7 @@ def locate(path: Any) -> tuple[Workspace, str] | None:
     """Return the workspace that contains a path, if any, and the path's name in it."""
     try:
         absolute = os.path.abspath(os.fsdecode(path))  # noqa: PTH100 (resolve() would ask the disk)
-    except (TypeError, OSError):  # a file descriptor, or no working directory
+    except TypeError, OSError:  # a file descriptor, or no working directory
         return None
     for reference in _workspaces.valuerefs():  # a copy, since any thread may get here
         if (workspace := reference()) and os.path.normcase(absolute).startswith(workspace.prefix):

@@ -210,7 +210,8 @@ class DraftDict(_Draft, MutableMapping[str, Any]):
             recorder.note("remove", f"{path}/{escape(key)}")
 
     def __iter__(self) -> Iterator[str]:
-        return iter(self._read())
+        keys: Iterator[str] = iter(self._read())
+        return keys
 
     def __reversed__(self) -> Iterator[str]:
         return iter(list(reversed(self._read())))

@@ -86,7 +86,7 @@ def outcome(state: Json, operations: Patch) -> bytes | None:
         for operation in operations:
             _apply(recorder, operation)
         return payload.encode(recorder.root)
-    except (KeyError, IndexError, TypeError, ValueError):
+    except KeyError, IndexError, TypeError, ValueError:
         return None
     finally:
         recorder.rollback()
@@ -414,7 +414,7 @@ def _equal(a: Json, b: Json) -> bool:
     if isinstance(a, dict) and isinstance(b, dict):
         return a.keys() == b.keys() and all(_equal(item, b[key]) for key, item in a.items())
     if isinstance(a, list) and isinstance(b, list):
-        return len(a) == len(b) and all(map(_equal, a, b))
+        return len(a) == len(b) and all(map(_equal, a, b, strict=True))
     return bool(a == b)
 
 

@@ -35,5 +35,5 @@ def has_other_version(hello_text: str) -> bool:
     """Return whether a ``hello`` or ``link_hello`` of any shape names another version."""
     try:
         return msgspec.json.decode(hello_text, type=_AnyHello).version != PROTOCOL_VERSION
-    except (msgspec.MsgspecError, RecursionError, UnicodeError):
+    except msgspec.MsgspecError, RecursionError, UnicodeError:
         return False

@@ -57,5 +57,5 @@ class Vouchers:
         try:
             plain = self._box.decrypt(sealed.encode(), encoder=URLSafeBase64Encoder)
             return msgspec.msgpack.decode(plain, type=Voucher)
-        except (CryptoError, ValueError):
+        except CryptoError, ValueError:
             return None

@@ -80,7 +80,7 @@ def _read_date(replaced: Path) -> float:
         return time.mktime(
             time.strptime(replaced.name.rpartition("-")[0], "replaced-%Y-%m-%d-%H%M")
         )
-    except (ValueError, OverflowError):  # somebody has renamed it
+    except ValueError, OverflowError:  # somebody has renamed it
         return replaced.stat().st_mtime
 
 

@@ -245,7 +245,7 @@ async def _read_body(request: Request) -> bytes:
                 body += piece
                 if len(body) > BODY_BYTES:
                     raise RequestError(f"This exceeds {BODY_BYTES:,} bytes.", code="too_large")
-    except (TimeoutError, ClientDisconnect):
+    except TimeoutError, ClientDisconnect:
         raise RequestError("The request broke off. Try again.", code="upload_stalled") from None
     return bytes(body)
 
@@ -253,5 +253,5 @@ async def _read_body(request: Request) -> bytes:
 async def _read_json(request: Request) -> object:
     try:
         return json.loads(await _read_body(request))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise RequestError("This is not JSON.", code="bad_message") from None

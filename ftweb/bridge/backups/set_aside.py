@@ -121,7 +121,7 @@ def read_set_aside_record(folder: Path) -> SetAsideRecord | None:
     """Return the record in a folder, or None if the folder has no complete one."""
     try:
         return msgspec.json.decode((folder / NOTICE_FILE).read_bytes(), type=SetAsideRecord)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 
@@ -360,7 +360,7 @@ def _has_write(folder: Path, write_id: str) -> bool:
     """Return whether the database in a record's folder has this write; True if that is unknown."""
     try:
         ancestry = msgspec.json.decode((folder / ANCESTRY_FILE).read_bytes(), type=Ancestry)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return True  # so that the database is not deleted
     return ancestry.has_merged(write_id)
 

@@ -181,7 +181,7 @@ class BackupSource:
         self.used = time.monotonic()
         try:
             return msgspec.Raw(msgspec.json.encode({"value": open_sealed(sealed, self._keys)}))
-        except (RequestError, RecursionError):
+        except RequestError, RecursionError:
             return msgspec.Raw(b"null")
 
     async def find_chunk(self, sha256: str) -> bytes | None:

@@ -32,7 +32,7 @@ def find_absent_files(app_dir: Path) -> tuple[str, ...]:
         statuses = ((name, path.stat()) for name, path in listing.files.items())
         stamps = frozenset((name, one.st_mtime_ns, one.st_size) for name, one in statuses)
         return _find_absent_files(app_dir, stamps, frozenset(listing.skipped))
-    except (AppLoadError, OSError):
+    except AppLoadError, OSError:
         return ()  # making the bundle reports it
 
 

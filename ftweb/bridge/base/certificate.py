@@ -62,7 +62,7 @@ def load_certificate(certfile: Path, keyfile: Path | None) -> Certificate:
             f"The key in {keyfile} has a password: give --keyfile a copy without one, made by"
             " `openssl pkey`."
         ) from None
-    except (ValueError, UnsupportedAlgorithm):
+    except ValueError, UnsupportedAlgorithm:
         raise refusal(
             f"{keyfile} holds no private key: --keyfile needs a PEM file with the line"
             " BEGIN PRIVATE KEY."

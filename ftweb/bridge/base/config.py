@@ -237,7 +237,7 @@ def parse_identity(content: bytes) -> Identity | None:
             join_token=str(found["join_token"]),
             presenter_token=str(found["presenter_token"]),
         )
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return None
     valid = (
         _HEX.fullmatch(identity.guid)

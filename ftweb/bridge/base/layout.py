@@ -439,7 +439,7 @@ def _expand(folder: Path, pattern: str) -> Iterator[Path]:
     regex = re.compile(_to_regex(first))
     try:
         paths = [path for path in folder.iterdir() if regex.fullmatch(path.name)]
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return
     for path in paths:
         with suppress(OSError):  # one unreadable folder must not prevent a backup of the rest

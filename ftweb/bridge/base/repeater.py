@@ -113,7 +113,7 @@ def stamp_files(folder: Path) -> int:
         others = (PAGES, *(name.removesuffix(IDENTITY_FILE) for name in data_dirs))
         statuses = ((name, files[name].stat()) for name in files if not name.startswith(others))
         return hash(frozenset((name, one.st_mtime_ns, one.st_size) for name, one in statuses))
-    except (FtwebError, OSError):
+    except FtwebError, OSError:
         return secrets.randbits(32)
 
 

@@ -12,5 +12,5 @@ def find_time_zone() -> str:
     try:
         with warnings.catch_warnings(action="ignore"):
             return tzlocal.get_localzone_name() or ""
-    except (LookupError, OSError, ValueError):
+    except LookupError, OSError, ValueError:
         return ""

@@ -84,7 +84,7 @@ def read_checked_database(data_dir: Path) -> Iterator[tuple[Database, bytes | No
 def _parse_ledger(encoded: bytes | None) -> Ledger | None:
     try:
         return msgspec.json.decode(encoded or b"", type=Ledger)
-    except (msgspec.MsgspecError, RecursionError):
+    except msgspec.MsgspecError, RecursionError:
         return None
 
 

@@ -35,7 +35,7 @@ def read_label(data_dir: Path) -> Label | None:
     """
     try:
         return msgspec.json.decode((data_dir / LABEL_FILE).read_bytes(), type=Label)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

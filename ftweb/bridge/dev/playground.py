@@ -312,7 +312,7 @@ class Playground:
                 return Response("Too much at once.", status_code=413)
         try:
             lines = msgspec.json.decode(body, type=list[str])
-        except (msgspec.DecodeError, UnicodeDecodeError):
+        except msgspec.DecodeError, UnicodeDecodeError:
             return Response("Expected a JSON list of lines.", status_code=400)
         device = (request.url.hostname or "").partition(".")[0]
         self._printed.show(device if device in _DEVICES else "host", lines, time.monotonic())

@@ -137,7 +137,7 @@ async def _has_missing(origin: str, manifest: Manifest, missing: set[int]) -> bo
     """Whether another bridge has anything that is missing here."""
     try:
         return bool(missing & await get_chunks(origin, manifest))
-    except (OSError, FileError):
+    except OSError, FileError:
         return False
 
 

@@ -105,7 +105,7 @@ class FileStore:
         for path in (self._folder / "manifests").glob("*.json"):
             try:
                 manifest = parse_manifest(json.loads(path.read_bytes()))
-            except (ValueError, FileError):
+            except ValueError, FileError:
                 manifest = None
             if manifest is None or f"{manifest.id}.json" != path.name:
                 _log.warning("%s is damaged, and is kept in %s.", path, self._folder / DAMAGED)

@@ -279,7 +279,7 @@ def load_bridges(data_dir: Path) -> tuple[str, ...]:
     raises."""
     try:
         found = json.loads((data_dir / BRIDGES_FILE).read_bytes())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ()
     if not isinstance(found, list):
         return ()
@@ -310,7 +310,7 @@ def _bundle_file(data_dir: Path, sha256: str) -> Path:
 def _load_saved_bundle(data_dir: Path, sha256: str) -> Bundle | None:
     try:
         return read_bundle(_bundle_file(data_dir, sha256).read_bytes(), sha256=sha256)
-    except (OSError, AppLoadError):
+    except OSError, AppLoadError:
         return None
 
 

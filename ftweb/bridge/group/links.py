@@ -231,7 +231,7 @@ async def greet(wire: TlsWire, hello: frames.LinkHello, where: str) -> frames.Li
             answer = codec.decode(await wire.read())
     except FrameError as error:
         raise ConnectError(error.message, code=error.code) from None
-    except (LinkEndedError, TimeoutError):
+    except LinkEndedError, TimeoutError:
         raise ConnectError(f"The bridge {where} did not link up.") from None
     if isinstance(answer, frames.Error):
         message = answer.message

@@ -71,7 +71,7 @@ class HttpJournal:
         """
         try:
             payload.check(sent.request)
-        except (TypeError, ValueError, LimitError):
+        except TypeError, ValueError, LimitError:
             raise FrameError("A withheld request is not JSON, or too large.") from None
         key = sent.id.client_id, sent.id.session, sent.id.serial
         if "piece" in sent.request:

@@ -149,7 +149,7 @@ class Endpoint:
             return
         try:
             packet: Beacon | Segment = self._decoder.decode(self._box.decrypt(message))
-        except (CryptoError, msgspec.DecodeError):
+        except CryptoError, msgspec.DecodeError:
             return
         self._nonces[nonce] = None
         if len(self._nonces) > RECENT_PACKETS:

@@ -113,7 +113,7 @@ class RecordFiles(Records):
         try:
             if self._upgrade is not None:
                 self._upgrade(machine)
-        except (AppLoadError, LimitError):
+        except AppLoadError, LimitError:
             self._has_failed = True
             raise
 
@@ -196,7 +196,7 @@ def _number(data_dir: Path, name: str) -> int:
 def _read(data_dir: Path, name: str) -> str:
     try:
         return (data_dir / name).read_text(encoding="ascii").strip()
-    except (OSError, UnicodeDecodeError):
+    except OSError, UnicodeDecodeError:
         return ""
 
 

@@ -77,7 +77,7 @@ def read_save_count(path: Path) -> SaveCount | None:
     """Read the count of saves beside a database. Return None if there is none."""
     try:
         return SaveCount(*map(int, _count_file(path).read_bytes().split()))
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return None
 
 

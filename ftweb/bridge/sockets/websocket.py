@@ -225,7 +225,7 @@ class SocketWire(asyncio.Protocol):
         except PayloadTooBig:
             self._say_too_large(self._deflate.most)
             self.close(1009)
-        except (zlib.error, UnicodeDecodeError):
+        except zlib.error, UnicodeDecodeError:
             self.close(1007)
         return {"type": "websocket.disconnect", "code": self.end_code or 1006}
 

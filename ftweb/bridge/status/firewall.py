@@ -73,7 +73,7 @@ def _ask(program: str, *arguments: str) -> str | None:
             timeout=ASK_SECONDS,
             check=True,
         )
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return None
     return done.stdout.decode(errors="replace")
 
@@ -225,7 +225,7 @@ def _linux(port: int) -> Firewall:
         return judge_nftables(
             port, json.loads(_ask("nft", "-j", "list", "ruleset") or "")["nftables"]
         )
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         text = "Neither ufw nor firewalld is on. Rules of nftables or iptables could not be read."
         return Firewall(state="unknown", text=text)
 

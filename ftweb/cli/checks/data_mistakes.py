@@ -35,7 +35,7 @@ def data_mistakes(
     try:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(source)
-    except (SyntaxError, ValueError, RecursionError):
+    except SyntaxError, ValueError, RecursionError:
         return []  # if the app imports this file, that reports it
     found: dict[str, int] = {}
     kept = {PurePosixPath(name).name for name in databases}

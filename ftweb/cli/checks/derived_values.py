@@ -34,7 +34,9 @@ def list_operands(node: ast.AST | None) -> list[ast.expr]:
         case ast.BinOp(left, ast.Add() | ast.BitOr(), right):
             return [left, right]
         case (
-            ast.GeneratorExp(item, loops) | ast.ListComp(item, loops) | ast.DictComp(_, item, loops)
+            ast.GeneratorExp(item, loops)
+            | ast.ListComp(item, loops)
+            | ast.DictComp(_, ast.expr() as item, loops)  # {**one for one in some} has no value
         ):
             return _list_iterated(item, loops)
     return []

@@ -50,7 +50,7 @@ from ftweb.cli.checks.uv import UvError, run_uv
 from ftweb.errors import AppLoadError
 from ftweb.native.folder import OWN_WHEELS, HostFolder
 
-_OLDEST_PYTHON: Final = "3.12"
+_OLDEST_PYTHON: Final = "3.15"
 """A further machine may have any Python that ftweb runs on."""
 
 _NEEDED_BY_HOST: Final = "msgspec>=0.20"

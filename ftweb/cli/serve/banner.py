@@ -181,6 +181,6 @@ def _reach(started: Started) -> str:
 def _can_print(out: TextIO, text: str) -> bool:
     try:
         text.encode(out.encoding or "ascii")
-    except (UnicodeEncodeError, LookupError):
+    except UnicodeEncodeError, LookupError:
         return False
     return True

@@ -280,7 +280,7 @@ def open_page(url: str) -> threading.Thread:
                 opened = False
             else:
                 opened = browser.open(url)
-        except (webbrowser.Error, OSError):
+        except webbrowser.Error, OSError:
             opened = False
         if not opened:
             _LOG.info("No browser could be opened here: open the presenter's address yourself.")

@@ -189,7 +189,7 @@ class Lies:
             kind = draw.choice(MESSAGES)
             message = msgspec.convert(self._make(_type_info(kind)), kind)
             return codec.encode_message(message, epoch=self._number("epoch"))
-        except (FrameError, msgspec.MsgspecError):
+        except FrameError, msgspec.MsgspecError:
             return None
 
     def _in_own_name(self, heard: frames.Frame) -> frames.Frame:

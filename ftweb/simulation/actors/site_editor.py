@@ -11,7 +11,7 @@ from ftweb.simulation.world.world import Process
 
 
 @types.coroutine
-def _yield_seconds(seconds: float) -> Generator[float, None, None]:
+def _yield_seconds(seconds: float) -> Generator[float]:
     yield seconds
 
 

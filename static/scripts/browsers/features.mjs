@@ -62,7 +62,7 @@ const METHODS = byName(
   [...owners].flatMap(([name, one]) => (!needs(one) || name.startsWith("HTML") ? inside(one) : [])),
 );
 // Too many objects have members of their own by these names.
-for (const name of "drop getPublicKey isValid role share show take".split(" "))
+for (const name of "browser drop getPublicKey isValid role share show take".split(" "))
   METHODS.delete(name);
 const OF_ELEMENTS = byName(["Element", "HTMLElement", "ShadowRoot"].flatMap((n) => inside(api[n])));
 const FUNCTIONS = byName(

@@ -219,7 +219,7 @@ class _Module:
         try:
             with warnings.catch_warnings(action="ignore"):
                 nodes = list(_walk_live_code(ast.parse(source)))
-        except (SyntaxError, ValueError, RecursionError):
+        except SyntaxError, ValueError, RecursionError:
             nodes = []  # the import reports it
         texts = {text for node in nodes for text in _spell(node)}
         dotted = {text for text in texts if not re.search(r"\s", text)}
