@@ -40,7 +40,7 @@ def test_an_unknown_name_is_refused():
     "name, value, shown",
     [
         ("STATE_BYTES_MOST", 12 * 2**20, "12 MiB"),
-        ("voting.RUNS_BYTES", 3584 * 1024, "3.5 MiB"),
+        ("voting.RUNS_BYTES", 5632 * 1024, "5.5 MiB"),
         ("voting.POLL_BYTES", 300_000, "300 kB"),
         ("ODD_BYTES", 1_234, "1,234 bytes"),
         ("INFLATED_BYTES_PER_SECOND", 12_500_000, "12.5 MB a second"),

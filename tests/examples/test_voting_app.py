@@ -61,6 +61,7 @@ def test_a_poll_is_open_and_on_the_screen_as_soon_as_it_is_created(
         "status": "open",
         "named": False,
         "shown": False,
+        "given": True,
         "counts": {},
         "voters": 0,
         "_of": {},
@@ -408,5 +409,8 @@ def test_a_ballot_is_small_in_the_state_and_in_the_log(voting: Room) -> None:
     before = len(json.dumps(voting.state))
     for number in range(30):
         vote(voting, poll_id, "1", f"device {number}")
-    per_ballot = (len(json.dumps(voting.state)) - before) / 30
-    assert per_ballot < 50  # 500 voters and 50 polls: 1.25 MB of the 4 MiB that are allowed
+    times = len(json.dumps(voting.state["polls"][poll_id]["_at"]))
+    per_choice = (len(json.dumps(voting.state)) - before - times) / 30
+    # 500 voters and 50 polls: 2.6 MB of the 5.5 MiB that are allowed
+    assert per_choice < 50
+    assert times / 30 < 55

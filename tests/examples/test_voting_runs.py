@@ -1,6 +1,7 @@
 """The voting app's handlers for many classes: runs, the archive, claims and the lesson's end."""
 
 import json
+import runpy
 
 import pytest
 
@@ -284,3 +285,14 @@ def test_the_largest_class_can_be_scored_and_archived():
         do(room, "select_lesson", lesson_id="l0")
         do(room, "start_run", lesson_id="l0")
         assert len(room.archived["r1"]["names"]["_of"]) == 1000
+
+
+def test_five_hundred_students_fit_with_fifty_timed_questions(voting):
+    """One question is played, in which every fifth student changes her mind."""
+    question = {"kind": "multiple", "options": [*"abcd"], "seconds": 60}
+    poll_id = create(voting, **question, key=committed("0101:salt"))
+    for number in [*range(500), *range(0, 500, 5)]:
+        voting.wait(0.037)
+        vote(voting, poll_id, ["1", "3"], f"student {number}")
+    size = len(json.dumps(voting.state["polls"][poll_id], separators=(",", ":")))
+    assert 50 * size < runpy.run_path(EXAMPLES / "voting/rules/limits.py")["RUNS_BYTES"]

@@ -45,6 +45,17 @@ def _stay(old: list[str], new: list[str]) -> bool:
     return not is_moved and len(new) >= len(old)
 
 
+def check_unanswered(state: Any, poll_id: str, question: dict[str, Any]) -> None:
+    """Refuse an edit from the other part of a split class that would reword answered rounds.
+
+    Its teacher could not see these votes, so she may have made another question of it.
+    """
+    polls = lessons.polls_of(state, lessons.lesson_of(state, poll_id))
+    for poll in (polls[one] for one in lessons.rounds(state, poll_id) if one in polls):
+        if poll["voters"] and union.read_version(poll) != union.read_version(question):
+            raise Refusal("ballots_differ", "Students have answered this question meanwhile.")
+
+
 def note_change(
     state: Any, poll_id: str, question: dict[str, Any], now: float, *, is_correction: bool
 ) -> None:
@@ -136,8 +147,10 @@ def _note_version(poll: Any, question: dict[str, Any]) -> None:
     for key in list(poll.get("_history", ())):
         united = union.read_ballots(poll, key)
         for ballot in united:
-            if ballot["choice"] is not None:
-                ballot.setdefault("version", old)
+            if ballot["choice"] is None or "version" in ballot:
+                continue
+            moved = union.carry_over(ballot["choice"], old, question)
+            ballot.update({"version": old} if moved is None else {"choice": moved})
         union.store_ballots(poll, key, union.unite(united, union.count_kept(poll)))
 
 

@@ -17,7 +17,7 @@ from rules.setting_members import accept_settings
 from serving import Reply, Tag, Title, bind_to_run, open_poll, server
 
 from editing import corrections, versions
-from ftweb import Refusal
+from ftweb import Refusal, Source
 
 type Place = Annotated[int, Meta(ge=0, lt=2 * LESSON_QUESTIONS * ROUNDS + LESSON_PAGES)]
 
@@ -124,6 +124,7 @@ def clear_flags(poll_ids: list[str]) -> None:
 @server.on("edit_poll", presenter=True)
 @accept_settings
 def edit_poll(
+    source: Source,
     poll_id: str,
     kind: Kind,
     question: str,
@@ -145,6 +146,8 @@ def edit_poll(
     checked = check(Draft(*basics, **settings))
     with server.change() as state:
         now = server.accepted_at()
+        if source.replayed and not is_correction:
+            corrections.check_unanswered(state, poll_id, checked)
         corrections.note_change(state, poll_id, checked, now, is_correction=is_correction)
         corrections.correct(state, poll_id, checked, opened or "")
         _tell_phones(state, lesson_of(state, poll_id), [poll_id])

@@ -15,7 +15,9 @@ from ftweb import Server
 from rules.limits import RUNS_BYTES, SPARE_BYTES
 
 PAUSED_MARGIN_BYTES: Final = 512 * 1024
-"""Paused runs are archived this far before either limit, before a question is refused."""
+"""Paused runs are archived this far before the state's limit, before a question is refused."""
+CROWDED_BYTES: Final = 3 * 1024 * 1024
+"""They are also archived beyond this size of all runs, since every standby has to load them."""
 
 
 def has_room(server: Server, size: int = 0) -> bool:
@@ -25,7 +27,7 @@ def has_room(server: Server, size: int = 0) -> bool:
 
 def is_crowded(server: Server) -> bool:
     """Return whether a paused run should be archived, to make room for the one in progress."""
-    if _measure_runs(server) + PAUSED_MARGIN_BYTES > RUNS_BYTES:
+    if _measure_runs(server) > min(CROWDED_BYTES, RUNS_BYTES - PAUSED_MARGIN_BYTES):
         return True
     wanted = SPARE_BYTES + PAUSED_MARGIN_BYTES
     return not (server.has_room(wanted) or server.has_room(wanted - _measure_leaving(server)))

@@ -12,7 +12,7 @@ from typing import Final
 LESSONS: Final = 500
 """As many as fit into ``STATE_BYTES``, with their results."""
 LESSON_QUESTIONS: Final = 50
-"""With 500 ballots each they fill a third of ``RUNS_BYTES``. A class may add as many quick ones."""
+"""With 500 ballots each they fill 40 % of ``RUNS_BYTES``. A class may add as many quick ones."""
 LESSON_PAGES: Final = 500
 """The pages of PDFs in a lesson. They take no ballots, so they do not count as questions."""
 LESSON_VERSIONS: Final = 64
@@ -96,7 +96,7 @@ STATE_BYTES: Final = 12 * 1024 * 1024
 """A lesson with slides, pictures and two classes' results takes about 17 kB of it."""
 SPARE_BYTES: Final = 512 * 1024
 """What the teacher leaves free, for the answers to the question that is open."""
-RUNS_BYTES: Final = 3584 * 1024
+RUNS_BYTES: Final = 5632 * 1024
 """Beyond this size of the runs in progress and paused, no question is added or asked."""
 ARCHIVED_RUNS: Final = 1_500
 """Three for each lesson."""

@@ -2,6 +2,7 @@
 
 import pytest
 
+from ftweb.errors import RequestError
 from tests.examples.term.page import School
 from tests.examples.test_voting_app import create
 
@@ -94,16 +95,13 @@ def test_back_does_not_forget_that_the_answer_was_shown(school, question):
     question.check(1, 0, 0)
 
 
-def test_a_round_that_a_script_opens_after_the_reveal_keeps_its_marks_and_warns(school, question):
+def test_a_round_with_votes_cannot_be_opened_after_the_reveal(school, question):
     question.answer(Ana=RIGHT, Ben=WRONG)
     question.ask_again(Ben=WRONG)
     question.reveal()
-    assert school.do("open_poll", poll_id="p1")["status"] == "open"
+    with pytest.raises(RequestError, match="has seen the right answer"):
+        school.do("open_poll", poll_id="p1")
     question.check(1, 0, 0)
-    assert "_voted_after_reveal" not in school.room.state["polls"]["p1"]
-    school.tap("Cleo", "vote", poll_id="p1", choice=RIGHT)
-    question.check(1, 0, 1)
-    assert "_voted_after_reveal" in school.room.state["polls"]["p1"]
 
 
 def test_next_passes_an_interrupted_round_whose_answer_was_shown(school, question):
@@ -191,19 +189,22 @@ def test_pages_that_were_not_shown_take_no_number(school):
         school.start("9b")
 
 
-@pytest.mark.parametrize("is_late", [False, True])
-def test_the_teacher_is_warned_of_a_vote_that_came_after_her_reveal(school, question, is_late):
+@pytest.mark.parametrize("is_change", [False, True])
+def test_a_vote_from_after_a_reveal_elsewhere_stops_counting(school, question, is_change):
     school.room.wait(5)
-    question.answer(Ana=RIGHT)
+    question.answer(Ana=RIGHT, **({"Ben": WRONG} if is_change else {}))
     school.room.wait(5)
     revealed_at = school.do("clock")
     school.room.wait(5)
-    if is_late:
-        question.answer(Ben=RIGHT)
+    question.answer(Ben=RIGHT)
     reveal = {"type": "reveal", "poll_id": "p1", "key": question.key["opened"]}
     school.teacher.send(reveal, replayed=True, accepted_at=revealed_at)
-    assert ("_voted_after_reveal" in school.room.state["polls"]["p1"]) == is_late
-    assert school.sees("Ben")["scores"]["mine"]["points"] == 1000 * is_late
+    assert school.sees("Ben")["scores"]["mine"]["points"] == 0
+    table = school.table("byStudent", "r1")
+    assert [(table[name]["Right"], table[name]["Wrong"]) for name in ("Ana", "Ben")] == [
+        (1, 0),
+        (0, is_change),
+    ]
 
 
 @pytest.mark.parametrize(

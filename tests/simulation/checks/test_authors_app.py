@@ -159,13 +159,13 @@ def test_the_voting_apps_invariants_hold() -> None:
     "line, broken, invariant",
     [
         (
-            "ballots.cast(poll, source.device_id,",
-            'source.device_id in poll["_of"] or ballots.cast(poll, source.device_id,',
+            "ballots.cast(poll, key,",
+            'key in poll["_of"] or ballots.cast(poll, key,',
             "the_last_ballot_counts",
         ),
         (
-            "ballots.cast(poll, source.device_id,",
-            'ballots.cast(poll, f"x{source.device_id}",',
+            "ballots.cast(poll, key,",
+            'ballots.cast(poll, f"x{key}",',
             "every_ballot_was_cast",
         ),
         (
@@ -174,8 +174,8 @@ def test_the_voting_apps_invariants_hold() -> None:
             "only_the_current_poll_is_open",
         ),
         (
-            "server.accepted_at())\n            scores.publish(state)",
-            "server.accepted_at())",
+            "note_reveal(state, poll_id)\n            scores.publish(state)",
+            "note_reveal(state, poll_id)",
             "points_follow_from_the_ballots",
         ),
     ],

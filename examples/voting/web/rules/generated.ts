@@ -38,7 +38,7 @@ export const DEVICES = 3;
 export const IDLE_SECONDS = 10800;
 export const STATE_BYTES = 12582912;
 export const SPARE_BYTES = 524288;
-export const RUNS_BYTES = 3670016;
+export const RUNS_BYTES = 5767168;
 export const ARCHIVED_RUNS = 1500;
 export const LARGEST_COUNT = 2000000000;
 
