@@ -35,8 +35,6 @@ _RANGE: Final = rf"({REFUSED}|{TOLERATED})?({FRACTION}|-?{_DIGITS})(±{_DIGITS})
 
 def right_options(poll: Any, key: str) -> list[str]:
     """Return the options that a key marks, or refuse if it does not match the commitment."""
-    if "_never_revealed" in poll:
-        raise Refusal("wrong_key", "A catch-up shows no right answers.")
     if hashlib.sha256(key.encode()).hexdigest() != poll["commitment"]:
         raise Refusal("wrong_key", "That is not the key of this question.")
     if poll["kind"] in SOLVED:
@@ -74,9 +72,9 @@ def points(marked: list[Any], devices: list[str]) -> int:
 
 
 def _score_today(marked: list[Any], student_id: str, devices: list[str], before: Earlier) -> int:
-    """Return a student's points in a question, unless her answer from an earlier sitting stands."""
+    """Return a student's points in a question, unless an earlier sitting has settled them."""
     first = marked[0].get("first", marked[0]["id"])
-    if earlier.has_answered(before, student_id, first):
+    if earlier.is_settled(before, student_id, first):
         return 0
     # A question keeps the weight of its first sitting.
     weight = {"weight": before["shown"][first]} if first in before["shown"] else {}

@@ -26,6 +26,7 @@ def publish_names(roll: Roll) -> None:
     owners = {device: key for device, key in owners.items() if key in students}
     names = _look_up_names(students, {one: seats[one]["student"] for one in seats} | owners)
     _update(roll["_of"], names, len(names))
+    _withdraw_earlier_answers(roll)
     if "cards" not in roll:
         return
     hints = {
@@ -77,6 +78,27 @@ def can_disown(roll: Roll, device_id: str, seat: Seat) -> bool:
         return True
     has_retyped = roll.get("_disowned", {}).get(device_id) == roll.get("_sitting", 0)
     return not seat.get("answered") and (seat["by"] == "device" or not has_retyped)
+
+
+def list_proven_students(roll: Roll) -> dict[str, str]:
+    """Return by device the student whose earlier answers it may show. A typed name is no proof."""
+    students, owners = copy_students(roll), copy_owners(roll)
+    proven = {
+        device: follow_merges(students, seat["student"])
+        for device, seat in copy_seats(roll).items()
+        if seat["by"] in ("code", "device") and "left" not in seat and device not in owners
+    }
+    return {device: key for device, key in proven.items() if not students[key].get("deleted")}
+
+
+def _withdraw_earlier_answers(roll: Roll) -> None:
+    """Take a student's earlier answers from each device that is no longer hers."""
+    if "earlier" not in roll or "answers" not in roll["earlier"]:
+        return
+    answers, proven = roll["earlier"]["answers"], list_proven_students(roll)
+    for device, student_id in answers["_students"].copy().items():
+        if proven.get(device) != student_id:
+            del answers["_of"][device], answers["_students"][device]
 
 
 def _make_card(roll: Roll, device_id: str, seat: Seat, name: str, students: Students) -> Card:

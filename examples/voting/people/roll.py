@@ -70,12 +70,25 @@ class Seat(TypedDict):
     """It came when the lesson was over, and may be early for the next class."""
 
 
+type Marks = Annotated[float, Meta(ge=0, le=100_000)]
+
+
+class GivenMarks(TypedDict):
+    """Marks that the teacher gave by hand (``web/results/hand-marks.ts``)."""
+
+    marks: Marks
+    of: dict[ShortId, Annotated[float, Meta(ge=0)]]
+    """The weights that the questions had for which they were given."""
+    beside: NotRequired[list[ShortId]]
+    """The sittings that were joined to the column since."""
+
+
 class Amendments(TypedDict, total=False):
     """The teacher's corrections on top of the ballots. In a message, None undoes one."""
 
     owners: dict[ShortId, Id | None]
     """By device, the student who gets its answers."""
-    marks: dict[Id, Annotated[float, Meta(ge=0, le=100_000)] | Literal["excused", "absent"] | None]
+    marks: dict[Id, GivenMarks | Marks | Literal["excused", "absent"] | None]
     rounds: dict[ShortId, ShortId | None]
     """By a question's first round, the one that counts."""
     answers: dict[ShortId, Annotated[float, Meta(ge=0, le=1)] | None]
@@ -121,19 +134,38 @@ class ColumnLink(TypedDict):
 class EarlierWork(TypedDict):
     """What a student has from the earlier sittings."""
 
-    answered: Annotated[str, Meta(pattern=rf"^[01]{{0,{_COLUMN_QUESTIONS}}}\Z")]
-    """For each earlier question, whether she has answered it."""
+    answered: Annotated[str, Meta(pattern=rf"^[0-3]{{0,{_COLUMN_QUESTIONS}}}\Z")]
+    """For each earlier question, one of the digits in ``rules/earlier.py``."""
     points: Annotated[int, Meta(ge=0)]
     marks: Annotated[float, Meta(ge=0)]
 
 
+class EarlierAnswer(TypedDict, total=False):
+    """A student's answer from an earlier sitting, as her phone shows it."""
+
+    choice: str | list[str]
+    text: str
+    """It stands in place of a choice that today's question could not show."""
+    credit: Annotated[float, Meta(ge=0, le=1)] | None
+    """What it has earned, if today's key cannot tell. It is None until that key is shown."""
+
+
+class OwnAnswers(TypedDict):
+    """The earlier answers of the students on some devices. Each phone gets only its own."""
+
+    _of: dict[str, dict[str, EarlierAnswer]]
+    _students: dict[str, str]
+    """By device, whose they are."""
+
+
 class Earlier(TypedDict):
-    """What a run has to know of its earlier sittings. It has no ballots."""
+    """What a run has to know of its earlier sittings."""
 
     questions: list[str]
     shown: dict[str, float]
     """The weights of the questions whose right answer is known. Only these have earned anything."""
     _work: dict[str, EarlierWork]
+    answers: NotRequired[OwnAnswers]
 
 
 class Roll(TypedDict, total=False):

@@ -2,23 +2,38 @@
 
 1. A later sitting is an ordinary run that names an earlier one. Pages fold them into one whenever
    they compute marks (``web/results/column-fold.ts``), so joining and separating change no ballot.
-2. Of a student's answers to a question, that of the earliest sitting stands.
+2. ``rules/union.py`` says which of a student's answers to a question counts.
 3. Only a presenter's page can read the earlier sittings. It tells the run in progress who has
-   answered what, and their totals. The answers stay out of the state, which standbys have too.
+   answered what, and their totals.
+4. Standbys have the whole state. So a student's earlier answers enter it only while she is on a
+   device that has proved to be hers, and they are never archived a second time.
 """
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, Final, TypedDict
 
+import msgspec
 import runs
 import scores
 from editing.versions import TICK
 from msgspec import Meta
-from people.roll import ColumnLink, EarlierWork, Id, ShortId, get_roll
+from people.cards import list_proven_students
+from people.roll import ColumnLink, EarlierAnswer, EarlierWork, Id, ShortId, get_roll
+from rules.limits import LESSON_QUESTIONS, RUNS_BYTES, SPARE_BYTES
 from serving import server
 
 from ftweb import Refusal
+
+STUDENT_BYTES: Final = 400 * LESSON_QUESTIONS
+"""The room that is left for each student's answers of today, before earlier ones are shown."""
+
+
+class StudentAnswers(TypedDict):
+    """A student's earlier answers, by question."""
+
+    student: Id
+    given: dict[ShortId, EarlierAnswer]
 
 
 @server.on("join_run", presenter=True)
@@ -59,3 +74,26 @@ def put_earlier(
             else:
                 earlier["_work"][student_id] = own
         scores.publish(state)
+
+
+@server.on("put_earlier_answers", presenter=True)
+@server.on("automatic:put_earlier_answers", presenter=True)
+def put_earlier_answers(run: str, answers: dict[ShortId, StudentAnswers | None]) -> None:
+    """Show some devices their students' earlier answers. None takes them away again.
+
+    A device gets none if it has changed hands meanwhile, or if today's answers may need the room.
+    """
+    size = len(msgspec.json.encode(answers))
+    with server.change() as state:
+        runs.check_current(state, run)
+        roll = get_roll(state)
+        if "earlier" not in roll:
+            raise Refusal("bad_run", "This run has no earlier sittings. Send put_earlier first.")
+        needed = min(RUNS_BYTES, STUDENT_BYTES * len(roll.get("_students", ())))
+        proven = list_proven_students(roll) if server.has_room(SPARE_BYTES + needed + size) else {}
+        shown = roll["earlier"].setdefault("answers", {"_of": {}, "_students": {}})
+        for device, own in answers.items():
+            if own and proven.get(device) == own["student"]:
+                shown["_of"][device], shown["_students"][device] = own["given"], own["student"]
+            elif device in shown["_of"]:
+                del shown["_of"][device], shown["_students"][device]

@@ -1,4 +1,8 @@
-"""Reads what the current run's students have from its earlier sittings (records/sittings.py)."""
+"""Reads what the current run's students have from its earlier sittings (records/sittings.py).
+
+A student's work has a digit for each question. With a 0 she has no answer, and with a 2 only a
+draft, which gives way to one of today. The other two are named below.
+"""
 
 from __future__ import annotations
 
@@ -8,20 +12,39 @@ from people.roll import Earlier, EarlierWork, Roll, follow_merges
 
 from ftweb import Refusal
 
+STANDS: Final = "1"
+"""Her finished answer counts, and she cannot give another."""
+TOLD: Final = "3"
+"""She has no finished answer, and was shown the right one. Today's earns nothing."""
+
 NO_WORK: Final = EarlierWork(answered="", points=0, marks=0)
 
 
 def copy_earlier(roll: Roll) -> Earlier:
-    """Return a copy of the earlier work, which is quicker to read than a draft."""
-    return (
-        roll["earlier"].copy() if "earlier" in roll else Earlier(questions=[], shown={}, _work={})
+    """Return a copy of the earlier work without answers, which is quicker to read than a draft."""
+    if "earlier" not in roll:
+        return Earlier(questions=[], shown={}, _work={})
+    earlier = roll["earlier"]
+    return Earlier(
+        questions=list(earlier["questions"]),
+        shown=earlier["shown"].copy(),
+        _work=earlier["_work"].copy(),
     )
 
 
 def has_answered(earlier: Earlier, student_id: str, question_id: str) -> bool:
-    """Return whether a student's answer to a question stands from an earlier sitting."""
+    """Return whether a student's finished answer to a question stands from an earlier sitting."""
+    return _find_standing(earlier, student_id, question_id) == STANDS
+
+
+def is_settled(earlier: Earlier, student_id: str, question_id: str) -> bool:
+    """Return whether nothing that a student answers to a question today would count."""
+    return _find_standing(earlier, student_id, question_id) in (STANDS, TOLD)
+
+
+def _find_standing(earlier: Earlier, student_id: str, question_id: str) -> str | None:
     work = earlier["_work"].get(student_id, NO_WORK)
-    return (question_id, "1") in zip(earlier["questions"], work["answered"], strict=False)
+    return dict(zip(earlier["questions"], work["answered"], strict=False)).get(question_id)
 
 
 def check_unanswered(roll: Roll, device_id: str, question_id: str) -> None:

@@ -189,6 +189,8 @@ def test_one_tablet_is_two_students_in_two_sittings(waves):
         runs.append(waves.hold({}, runs[0] if runs else None))
         if name:
             waves.tap("tablet", "set_name", name=name)
+        else:
+            waves.tap("tablet", "not_me")
         waves.desks = {name: "tablet"}
         waves.ask(waves.one, {name: choice})
     key = f"{waves.phone('tablet').device_id}@{runs[1]}"
@@ -271,7 +273,7 @@ def test_the_teacher_learns_who_had_seen_a_key_and_who_is_still_to_come(waves):
     first = waves.hold({waves.one: {"Ada": RIGHT}}, desks=["Ada", "Ben"])
     waves.page("take", "next")
     waves.hold({waves.one: {"Ben": RIGHT, "Cem": RIGHT}}, first)
-    assert waves.page("listForewarned", first) == ["Ben"]
+    assert waves.page("listForewarned", first) == [["Ben", False]]
     assert waves.page("listAbsent") == ["Dua"]
 
 

@@ -22,6 +22,9 @@ export const image = ({ picture }, source) => (picture || source ? h("img", { sr
 /** Whether this device's answer to a revealed quiz question is right. @param {Poll} poll */
 const isRight = ({ mine, right }) => (typeof mine === "string" ? !!right?.includes(mine) : same(mine, right));
 
+/** @type {Record<string, string>} */
+const LOOKS = { correct: "right", partly: "wrong", wrong: "wrong" };
+
 let ballots = 0;
 
 /** @param {Poll} poll @param {Inputs} inputs @param {() => void} [withdraw] */
@@ -61,24 +64,27 @@ export function createBallot(poll, inputs, picture = image(poll), withdraw) {
     };
     fields.disabled = poll.status !== "open";
     submit.hidden = fields.disabled || !inputs.send;
-    inputs.update(poll, mine.sending ?? mine.recorded);
-    const text = t("yourVote", (inputs.describe ?? describe)(poll, mine.recorded));
+    const { earlier, isAnsweredEarlier } = poll;
+    const choice = isAnsweredEarlier ? poll.mine : (mine.recorded ?? earlier?.answer?.choice);
+    inputs.update(poll, mine.sending ?? choice);
+    const text = t("yourVote", earlier?.answer?.text ?? (inputs.describe ?? describe)(poll, choice));
     if (text !== drawn) recorded.replaceChildren(...(isWritten(poll) ? [text] : rich(text)));
     drawn = text;
     if (!poll.explanation || !explanation.firstChild) explanation.replaceChildren(...(poll.explanation ? rich(poll.explanation, true) : []));
     sent = mine.problem ? undefined : (mine.sending ?? sent);
-    const voted = listOf(mine.recorded).length > 0;
+    const voted = listOf(choice ?? earlier?.answer?.text).length > 0;
     // Pressing an upvote again takes it back.
-    takeBack.hidden = fields.disabled || !voted || poll.kind === "questions";
+    takeBack.hidden = fields.disabled || !voted || !!earlier?.answer || poll.kind === "questions";
     const draft = edited && !fields.disabled && inputs.draft?.();
-    const unsent = voted && draft !== false && draft !== undefined && !same(draft, mine.recorded) && !same(draft, sent);
-    const next = poll.isAnsweredEarlier ? "earlierStandsToday" : poll.isKeySeen ? "keySeen" : fields.disabled ? "ended" : !voted ? "notVoted" : unsent ? "unsent" : poll.moderated ? "toApprove" : "canChange";
+    const unsent = voted && draft !== false && draft !== undefined && !same(draft, choice) && !same(draft, sent);
+    const next = earlier && !unsent && (!fields.disabled || earlier.standing !== "draft") ? earlier.hint : poll.isKeySeen ? "keySeen" : fields.disabled ? "ended" : !voted ? "notVoted" : unsent ? "unsent" : poll.moderated ? "toApprove" : "canChange";
     setText(hint, mine.problem || t(next));
-    hint.className = mine.problem || unsent ? "problem" : poll.isAnsweredEarlier ? "" : "soft";
+    hint.className = mine.problem || unsent ? "problem" : earlier ? "" : "soft";
     setAttribute(hint, "data-testid", unsent && "unsent");
     setChildren(words, mine.sending ? [sending] : voted ? [recorded, hint] : [hint]);
+    setAttribute(element, "data-unseen", fields.disabled && !!earlier && !choice);
     // In a quiz a tick would be read as "right".
-    setAttribute(element, "data-recorded", poll.isAnsweredEarlier ? "quiz" : voted && !mine.sending && !unsent && (poll.right ? ((inputs.isRight ?? isRight)(poll) ? "right" : "wrong") : poll.commitment ? "quiz" : true));
+    setAttribute(element, "data-recorded", (voted || !!isAnsweredEarlier) && !mine.sending && !unsent && (earlier ? (LOOKS[earlier.verdict] ?? "quiz") : poll.right ? ((inputs.isRight ?? isRight)(poll) ? "right" : "wrong") : poll.commitment ? "quiz" : true));
   }
 
   return { element, update };

@@ -91,7 +91,7 @@ function choose(poll, cast) {
 function write(poll, cast, source) {
   const cloud = poll.kind === "cloud";
   const fields = (cloud ? Array.from({ length: CLOUD_WORDS }, () => CLOUD_WORD_CHARS) : [ANSWER_CHARS]).map((most, index) =>
-    textField(most, { "data-testid": "text-answer", "aria-label": t(poll.kind), required: !index, value: listOf(poll.mine)[index] }),
+    textField(most, { "data-testid": "text-answer", "aria-label": t(poll.kind), value: listOf(poll.mine)[index] }),
   );
   const list = h("ol", { class: "answers" });
   const below = h("div", { class: "more", hidden: true });
@@ -103,6 +103,8 @@ function write(poll, cast, source) {
   }
   /** @param {Poll} poll */
   function update(poll) {
+    // A word in any field will do.
+    if (fields[0]) fields[0].required = !draft().length;
     draw ??= LATE.listAnswers?.(list, below, source);
     draw?.(poll);
   }

@@ -9,7 +9,7 @@ import { letter, listOf } from "./polls.js";
 import { rich } from "./rich.js";
 
 /** An option that has no match, as in ballots.py. */
-const UNMATCHED = "-";
+export const UNMATCHED = "-";
 /** What half a phone's width cannot hold: a long word, a sentence, a formula or code. */
 const LONG = /\S{12}|[^]{36}|[$`]/;
 
@@ -19,7 +19,9 @@ export const describePairs = ({ options, targets = [] }, choice) =>
 
 /** Ticks or crosses each part of a revealed answer. @param {Iterable<Element>} items @param {Poll} poll */
 export function markEach(items, poll) {
-  const parts = poll.mine && poll.right && listRightParts(poll, listOf(poll.mine));
+  // An earlier answer that comes with its credit had another key.
+  const hasKey = poll.earlier?.answer?.credit === undefined && poll.right;
+  const parts = poll.mine && hasKey && listRightParts(poll, listOf(poll.mine));
   [...items].forEach((item, at) => {
     setAttribute(item, "data-marked", parts && (parts.includes(at) ? "✓" : "✗"));
   });

@@ -2,7 +2,7 @@
 // voter.js draws the question, and keeps the ballots that have been on the screen.
 
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
-import { chooseFinishedWord, closeIfAnswered } from "./earlier.js";
+import { addEarlier, chooseFinishedWord, isSettled, nameCredit } from "./earlier.js";
 import { wantsAnswer } from "./generated.js";
 import { credit } from "./marks.js";
 import { same } from "./polls.js";
@@ -19,14 +19,15 @@ export const STORED = "voting-step";
 /** @param {Step} step */
 const isAsking = ({ poll }) => wantsAnswer(poll);
 
+/** A draft from an earlier sitting is still to be finished. @param {Step} step */
+const isDone = ({ poll }) => (poll.earlier ? isSettled(poll.earlier.standing) : isGiven(poll.mine));
+
 /** @param {Step} step */
-const isLeft = (step) => isAsking(step) && step.poll.status === "open" && !isGiven(step.poll.mine);
+const isLeft = (step) => isAsking(step) && step.poll.status === "open" && !isDone(step);
 
 /** The key of the word for this device's answer to a revealed question. @param {Poll} poll */
 export function verdictOf(poll) {
-  if (poll.isAnsweredEarlier) return "answeredEarlier";
-  const share = poll.mine ? credit(poll, poll.mine) : 0;
-  return share === 1 ? "correct" : share ? "partly" : poll.mine ? "wrong" : "noAnswer";
+  return poll.earlier?.verdict ?? (poll.mine ? nameCredit(credit(poll, poll.mine)) : "noAnswer");
 }
 
 /** @param {VotingState} state @returns {Step[]} */
@@ -36,7 +37,7 @@ function stepsOf(state) {
   return (run.paced?.order ?? (run.finale && run.review) ?? []).flatMap((id) => {
     const poll = polls[id];
     if (!poll) return [];
-    return [{ id, poll: closeIfAnswered(state, id, poll), number: poll.page ? number : ++number }];
+    return [{ id, poll: addEarlier(state, id, poll), number: poll.page ? number : ++number }];
   });
 }
 
@@ -181,6 +182,7 @@ export class Pace {
     if (poll.right ?? poll.isAnsweredEarlier) return verdictOf(poll);
     if (shown?.mine.sending) return "sending";
     if (shown && (shown.mine.problem || this.#unsent.has(shown))) return "notSent";
+    if (poll.earlier) return verdictOf(poll);
     return isGiven(shown?.mine.recorded ?? poll.mine) ? "answered" : "noAnswer";
   }
 

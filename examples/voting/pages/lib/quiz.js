@@ -3,7 +3,8 @@
 
 import { loadStyles } from "/ftweb/client.js";
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
-import { closeIfAnswered } from "./earlier.js";
+import { addEarlier } from "./earlier.js";
+import { fillEarlierAnswer } from "./earlier-answers.js";
 import { describeScore, LastScreen } from "./last-screen.js";
 import { hasWrongForm, listMarkedRounds, replacesEarlierRounds, rightAnswer } from "./marks.js";
 import { describePairs } from "./matching.js";
@@ -22,7 +23,7 @@ export async function addQuiz(connection, page) {
   await Promise.all(["/name.css", "/quiz.css", "/verdict.css"].map((path) => loadStyles(path).catch(() => {})));
   const closeIfSeen = watchKeys(connection);
   /** @type {Restrict} */
-  const restrict = (state, id, poll) => closeIfAnswered(state, id, closeIfSeen(state, id, poll));
+  const restrict = (state, id, poll) => addEarlier(state, id, closeIfSeen(state, id, poll));
   const unsent = new UnsentBallots(connection, page, restrict);
   const [verdict, pace, last] = [createVerdict(), new Pace(page, unsent), new LastScreen(page.render, unsent)];
   byId("quiz").append(unsent.note, verdict.element, verdict.note, last.element, createName(connection));
@@ -32,6 +33,8 @@ export async function addQuiz(connection, page) {
     step: (state) => pace.step(state),
     restrict,
     draw(state, current, shown, aside) {
+      const asked = shown && state.polls[shown.id];
+      if (asked && fillEarlierAnswer(shown, restrict(state, shown.id, asked))) return page.render();
       unsent.follow(state, current);
       verdict.draw(state, current);
       last.draw(state);
@@ -73,7 +76,7 @@ function createVerdict() {
   function draw(state, current) {
     const { polls, lessons, lesson } = state;
     const asked = polls[current ?? ""];
-    const poll = asked && closeIfAnswered(state, current ?? "", asked);
+    const poll = asked && addEarlier(state, current ?? "", asked);
     const { scores, gained } = lessons[lesson] ?? {};
     const { counts, earlier } = findStanding(polls, current ?? "", scores);
     const remark = earlier ? t(poll?.right ? "earlierCounts" : "earlierStands", earlier.round ?? 1) : counts ? "" : t("roundUnmarked");
@@ -85,9 +88,9 @@ function createVerdict() {
       const verdict = verdictOf(earlier?.mine ? { ...poll, mine: earlier.mine } : poll);
       lines = [
         t(verdict),
-        scores?.mine && gained?.poll_id === current && !poll.isAnsweredEarlier ? t("gained", gained.mine ?? 0) : "",
+        scores?.mine && gained?.poll_id === current && !poll.earlier ? t("gained", gained.mine ?? 0) : "",
         verdict === "correct" ? "" : `${t("rightAnswer")}:${describeKey(poll, poll.right)}`,
-        ...(verdict === "wrong" && hasWrongForm(poll, earlier?.mine ?? poll.mine) ? [t("wrongForm")] : []),
+        ...(verdict === "wrong" && poll.earlier?.answer?.credit === undefined && hasWrongForm(poll, earlier?.mine ?? poll.mine) ? [t("wrongForm")] : []),
         scores?.mine ? t("total", describeScore(scores.mine)) : "",
       ];
       setAttribute(element, "data-verdict", verdict);

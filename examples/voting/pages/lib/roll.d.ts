@@ -45,19 +45,23 @@ interface Seat {
   late?: boolean;
 }
 
+/** Marks that the teacher gave by hand (web/results/hand-marks.ts). */
+interface GivenMarks {
+  marks: number;
+  /** The weights that the questions had for which they were given. */
+  of: Record<string, number>;
+  /** The sittings that were joined to the column since. */
+  beside?: string[];
+}
+
 /** The teacher's corrections on top of the ballots. In a change, null undoes one. */
 interface Amendments {
   /** By device, the student who gets its answers. */
   owners?: Record<string, string | null>;
   /** By student, what stands in place of the lesson's marks. */
-  marks?: Record<string, number | "excused" | "absent" | null>;
+  marks?: Record<string, GivenMarks | number | "excused" | "absent" | null>;
   /** By a question's first round, the one that counts. */
   rounds?: Record<string, string | null>;
-}
-
-interface Poll {
-  /** The ballots of those who caught up, which no tally counts. Only results have them. */
-  caughtUp?: Record<string, Choice>;
 }
 
 /** A run's roll. */

@@ -1,6 +1,7 @@
 // Shows the options of a poll with their votes, as bars. Each round of a question has a column.
 
 import type { VNode } from "preact";
+import { roundToPercent } from "/lib/marks.js";
 import { byVotes, rows, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { RichText } from "../ui/text";
@@ -86,7 +87,7 @@ const Track = ({ poll, row }: { poll: Poll; row: Row }): VNode => (
 );
 
 function formatResult(poll: Poll, row: Row): string {
-  if (poll.kind !== "ranking") return `${Math.round(100 * share(poll, row))}%`;
+  if (poll.kind !== "ranking") return `${roundToPercent(share(poll, row))}%`;
   // The first place has as many points as there are options, and the last has one.
   const average = poll.options.length + 1 - row.votes / poll.voters;
   return poll.voters ? t("averagePlace", Math.round(10 * average) / 10) : "";

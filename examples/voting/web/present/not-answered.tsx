@@ -2,23 +2,17 @@
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { listOf } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { hasAnsweredEarlier } from "../rules/earlier";
 import { compareNames } from "../model/compare-names";
 import { shownPoll, students } from "../model/scene";
-import { lesson, state } from "../model/server";
+import { missingStudents } from "./awaited";
 
 /** Draws nothing for an anonymous poll, since the list would tell who has cast the latest vote. */
 export function NotAnswered(): VNode | null {
   const [open, setOpen] = useState(false);
   const poll = shownPoll.value;
   if (!poll?.named || poll.kind === "slide" || students.value.length === 0) return null;
-  const missing = students.value.filter(
-    ({ id, devices }) =>
-      devices.every((device) => listOf(poll._of?.[device]).length === 0) &&
-      !hasAnsweredEarlier(lesson.value.names, id, poll.first ?? state.value.current ?? ""),
-  );
+  const missing = missingStudents.value;
   const names = missing.filter(({ approved }) => approved).map(({ name }) => name);
   const held = missing.length - names.length;
   return (

@@ -3,6 +3,7 @@
 
 import type { VNode } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { isSettled } from "/lib/earlier.js";
 import { mark } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
@@ -10,10 +11,11 @@ import { openKey } from "../model/keys";
 import { compareNames } from "../model/compare-names";
 import type { PollWithId } from "../model/polls";
 import { students } from "../model/scene";
-import { send } from "../model/server";
+import { lesson, send } from "../model/server";
 import { describeFlagged } from "../paced/starting";
-import { flaggedIds, unsentSteps, pacedQuestions, wasAnswered } from "../paced/state";
+import { flaggedIds, unsentSteps, pacedQuestions } from "../paced/state";
 import { hasAnswered } from "../paced/steps";
+import { findEarlierStanding } from "../rules/earlier";
 import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
 import { usePages } from "./pager";
@@ -24,6 +26,8 @@ const ROWS = 50;
 const WORDS = {
   none: "gridNone",
   answered: "answered",
+  draft: "gridDraft",
+  told: "gridTold",
   anonymous: "gridAnonymous",
   right: "gridRight",
   partly: "gridPartly",
@@ -31,9 +35,14 @@ const WORDS = {
 };
 type Standing = keyof typeof WORDS;
 
-function getStanding(poll: Poll, devices: string[], marked: boolean): Standing {
+type Row = { id: string; devices: string[] };
+
+function getStanding({ id, poll }: PollWithId, student: Row, marked: boolean): Standing {
+  const { devices } = student;
+  const earlier = findEarlierStanding(lesson.value.names, student.id, poll.first ?? id);
+  if (earlier === "stands") return "answered";
   if (!poll.named) return "anonymous";
-  if (!hasAnswered(poll, devices)) return "none";
+  if (earlier === "told" || !hasAnswered(poll, devices)) return earlier ?? "none";
   const credit = marked ? mark(poll, devices).credit : undefined;
   if (credit === undefined) return "answered";
   return credit === 1 ? "right" : credit ? "partly" : "wrong";
@@ -91,9 +100,7 @@ export function PacedGrid(): VNode {
               <StudentRow
                 key={id}
                 name={label}
-                cells={asked.map((one) =>
-                  wasAnswered(one, id) ? "answered" : getStanding(one.poll, devices, marked),
-                )}
+                cells={asked.map((one) => getStanding(one, { id, devices }, marked))}
               />
             ))}
           </tbody>
@@ -119,9 +126,16 @@ const Notes = (): VNode => (
   </>
 );
 
-/** Counts today's answers to a question, and the earlier ones of the students in the grid. */
-const countAnswers = (one: PollWithId): number =>
-  one.poll.voters + students.value.filter(({ id }) => wasAnswered(one, id)).length;
+/** Counts today's answers to a question that count, and the earlier ones of those in the grid. */
+function countAnswers({ id, poll }: PollWithId): number {
+  let answers = poll.voters;
+  for (const student of students.value) {
+    const earlier = findEarlierStanding(lesson.value.names, student.id, poll.first ?? id);
+    if (isSettled(earlier))
+      answers += Number(earlier === "stands") - Number(hasAnswered(poll, student.devices));
+  }
+  return answers;
+}
 
 const Head = (): VNode => (
   <thead>
@@ -145,8 +159,8 @@ const Head = (): VNode => (
 /** One student's row. A vote redraws only its own. */
 function StudentRow({ name, cells }: { name: string; cells: Standing[] }): VNode {
   return useMemo(() => {
-    const named = cells.filter((cell) => cell !== "anonymous");
-    const done = named.filter((cell) => cell !== "none");
+    const named = cells.filter((cell) => cell !== "anonymous" && cell !== "told");
+    const done = named.filter((cell) => cell !== "none" && cell !== "draft");
     return (
       <tr data-testid="paced-student">
         <th scope="row">

@@ -5,11 +5,12 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { covered, inFinale, inRoom, shownPoll, students } from "../model/scene";
+import { covered, inFinale, shownPoll, students } from "../model/scene";
 import { connection, onlineCount, state } from "../model/server";
 import { OverallProgress } from "../paced/overall";
 import { paced } from "../paced/state";
 import { isWritten } from "../rules/generated";
+import { expectedVotes } from "./awaited";
 import { useHandle } from "./handles";
 
 const TICK_MS = 250;
@@ -29,8 +30,7 @@ function describeTurnout(poll: Poll | undefined): string {
   if (!poll) return inFinale.value ? "" : t("present", joined);
   const { kind, status, voters } = poll;
   if (kind === "slide") return "";
-  const text =
-    status === "open" ? t("voted", voters, Math.max(inRoom.value, voters)) : t("votes", voters);
+  const text = status === "open" ? t("voted", voters, expectedVotes.value) : t("votes", voters);
   if (kind !== "rating" || covered.value || !voters) return text;
   const sum = rows(poll).reduce((all, row) => all + Number(row.id) * row.votes, 0);
   return `${text} · ${t("average", Math.round((10 * sum) / voters) / 10)}`;

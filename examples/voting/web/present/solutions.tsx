@@ -3,7 +3,7 @@
 
 import type { VNode } from "preact";
 import { useContext } from "preact/hooks";
-import { credit, rightAnswer } from "/lib/marks.js";
+import { credit, rightAnswer, roundToPercent } from "/lib/marks.js";
 import { share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import type { PollWithId } from "../model/polls";
@@ -120,7 +120,7 @@ function SolutionParts({ poll }: { poll: Poll }): VNode {
           <RichText text={row.label} />
           <span class="track" style={{ "--share": share(poll, row) }} />
           <b class="votes">{row.votes}</b>
-          <span class="percent">{Math.round(100 * share(poll, row))}%</span>
+          <span class="percent">{roundToPercent(share(poll, row))}%</span>
         </li>
       ))}
     </ol>

@@ -1,25 +1,30 @@
 // Folds the sittings of a column into one run, for tables and exports. That run is never saved.
 //
-// 1. Of a student's answers to a question, that of the earliest sitting stands.
+// 1. Of a student's answers to a question, one counts (column-answers.ts). The others are left out.
 // 2. An answer is marked as it was asked. Where a sitting had other options or another key, its
 //    answers are a further round of the question, a *variant*.
-// 3. "Absent" and "excused" speak of one sitting. They give way if she answered in another.
+// 3. "Absent" and "excused" speak of one sitting. They give way to an answer that counts in another.
 // 4. Marks by hand replace those of the whole column.
 
-import { getBallot, listMarkedRounds, listRounds } from "/lib/marks.js";
+import { listMarkedRounds, listRounds } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { eraseBallots } from "../classes/erase-ballots";
 import { filterEntries } from "../classes/erase-traces";
 import { readAmendments } from "../model/amendments";
 import type { AppliedAmendments } from "../model/amendments";
 import { attendees, createIdFinder } from "../rules/roll";
-import type { StudentList } from "../rules/roll";
+import type { Attendee, StudentList } from "../rules/roll";
 import { numberQuestions } from "../model/rounds";
 import { canShareBallots } from "../classes/column-sharing";
-import { hasAnswered } from "./catch-up-marks";
+import { hasOnlyUncounted, traceAnswers } from "./column-answers";
+import type { ColumnHistory, GivenAnswer } from "./column-answers";
 import { toColumnKey } from "../classes/column-keys";
 import { canBeMarkedByHand, isArranged, MARKING_SETTINGS } from "../rules/generated";
 import { readSettings } from "../rules/settings";
+import { chooseAcrossSittings } from "../rules/union";
+
+/** An answer to a question whose right answer an earlier sitting had shown to that student. */
+export type ForewarnedAnswer = GivenAnswer & { counts: boolean };
 
 declare global {
   interface Run {
@@ -30,8 +35,8 @@ declare global {
   interface ArchivedRun {
     /** The students who answered a question again in a later sitting. */
     repeaters?: string[];
-    /** Those who answered a question whose right answer an earlier sitting of theirs had shown. */
-    forewarned?: string[];
+    /** Such answers count by the teacher's ruling, or if they were stored without a time. */
+    forewarned?: ForewarnedAnswer[];
     /** Its column has other sittings, which cannot be read now. */
     lacksSittings?: true;
   }
@@ -49,15 +54,21 @@ interface Folding {
   polls: Record<string, Poll>;
   rounds: Record<string, string>;
   numbers: Record<string, number>;
-  /** By question, the students whose answer stands. */
-  answered: Map<string, Set<string>>;
-  /** By question, the students who were there when its right answer was shown. */
-  told: Map<string, Set<string>>;
-  repeaters: Set<string>;
-  forewarned: Set<string>;
+  /** The questions that somebody has answered. */
+  answered: Set<string>;
 }
 
-const BY_DEVICE = ["_of", "_left", "_upvoted", "caughtUp"] as const;
+/** Which answers of a column count. */
+export interface Column {
+  history: ColumnHistory;
+  marks: AppliedAmendments["marks"];
+  /** By question and student. */
+  counted: Map<string, Map<string, GivenAnswer>>;
+  repeaters: Set<string>;
+  forewarned: ForewarnedAnswer[];
+}
+
+const BY_DEVICE = ["_of", "_left", "_upvoted", "_at", "_history"] as const;
 
 const mapKeys = <Value>(
   record: Record<string, Value> | undefined,
@@ -65,33 +76,75 @@ const mapKeys = <Value>(
 ): Record<string, Value> =>
   Object.fromEntries(Object.entries(record ?? {}).map(([key, value]) => [toKey(key), value]));
 
-const listVoters = (poll: Poll): string[] => Object.keys({ ...poll._of, ...poll.caughtUp });
+const listVoters = (poll: Poll): string[] => Object.keys(poll._of ?? {});
 
 function dropBallots(poll: Poll, devices: Set<string>): Poll {
   if (!poll.named || !listVoters(poll).some((one) => devices.has(one))) return poll;
   const rest = eraseBallots(poll, devices);
-  return {
-    ...rest,
-    caughtUp: filterEntries(rest.caughtUp ?? {}, (device) => !devices.has(device)),
-  };
+  // Without `given`, only its voters say that a question counts.
+  return poll.given ? { ...rest, voters: listVoters(rest).length } : rest;
 }
+
+/** Whether a student has answered anything with her name. Asking the teacher is no answer. */
+export const hasAnswered = ({ polls }: Run, { devices }: Attendee): boolean =>
+  Object.values(polls).some(
+    (poll) => poll.named && poll.kind !== "questions" && devices.some((one) => poll._of?.[one]),
+  );
 
 /** Marks outweigh an excuse, and that an absence. */
 const rankMark = (mark: unknown): number =>
   typeof mark === "number" ? 2 : Number(mark === "excused");
 
 /** Returns the marks by hand that hold for the column. */
-function combineHandMarks(runs: ArchivedRun[], list: StudentList): AppliedAmendments["marks"] {
+function combineHandMarks(
+  runs: ArchivedRun[],
+  list: StudentList,
+  history: ColumnHistory,
+): AppliedAmendments["marks"] {
   const found: AppliedAmendments["marks"] = {};
   const present = new Set<string>();
   for (const run of runs) {
     const { marks } = readAmendments(run, list);
     for (const one of attendees(run.names, list))
-      if (!(one.id in marks) && hasAnswered(run, one)) present.add(one.id);
+      if (!(one.id in marks) && hasAnswered(run, one) && !hasOnlyUncounted(history, run.id, one.id))
+        present.add(one.id);
     for (const [id, mark] of Object.entries(marks))
       if (rankMark(mark) >= rankMark(found[id])) found[id] = mark;
   }
   return filterEntries(found, (id, mark) => typeof mark === "number" || !present.has(id));
+}
+
+/** Whether a student's answers in a sitting with these marks give way to those of another. */
+const isVoid = (id: string, marks: Column["marks"], columnMarks: Column["marks"]): boolean =>
+  typeof marks[id] === "string" && typeof columnMarks[id] !== "string";
+
+/** Finds the answers that count in a column's runs, the earliest first. */
+export function judgeColumn(runs: ArchivedRun[], list: StudentList): Column {
+  const history = traceAnswers(runs, list);
+  const marks = combineHandMarks(runs, list, history);
+  const own = new Map(runs.map((run) => [run.id, readAmendments(run, list).marks]));
+  const column: Column = {
+    history,
+    marks,
+    counted: new Map(),
+    repeaters: new Set(),
+    forewarned: [],
+  };
+  for (const [first, { answers }] of history) {
+    const counted = new Map<string, GivenAnswer>();
+    column.counted.set(first, counted);
+    for (const [student, all] of answers) {
+      const valid = all.filter(({ run }) => !isVoid(student, own.get(run) ?? {}, marks));
+      const chosen = chooseAcrossSittings(valid);
+      if (chosen) counted.set(student, chosen);
+      // No ruling could make an answer count that follows a finished one.
+      const open = chosen && !chosen.ballot.unfinished ? valid.indexOf(chosen) + 1 : valid.length;
+      if (open < valid.length) column.repeaters.add(student);
+      for (const answer of valid.slice(0, open))
+        if (answer.isTold) column.forewarned.push({ ...answer, counts: answer === chosen });
+    }
+  }
+  return column;
 }
 
 /** Gives a run the column's keys and ids, and takes out who does not count in this sitting. */
@@ -103,9 +156,9 @@ function prepareSitting(
   const [toKey, find] = [toColumnKey.bind(null, run.id), createIdFinder(run.names, list)];
   const { marks, owners, rounds } = readAmendments(run, list);
   const came = attendees(run.names, list);
-  const isVoid = (id: string): boolean =>
-    typeof marks[id] === "string" && typeof columnMarks[id] !== "string";
-  const gone = new Set(came.flatMap(({ id, devices }) => (isVoid(id) ? devices : [])));
+  const gone = new Set(
+    came.flatMap(({ id, devices }) => (isVoid(id, marks, columnMarks) ? devices : [])),
+  );
   const keep = <Value>(record: Record<string, Value> = {}): Record<string, Value> =>
     mapKeys(
       filterEntries(record, (device) => !gone.has(device)),
@@ -132,7 +185,8 @@ function prepareSitting(
   return { run: { ...run, names, polls: Object.fromEntries(polls) }, students: new Map(students) };
 }
 
-function readMarking(poll: Poll): unknown {
+/** Returns what decides a ballot's credit in a poll that has its right answer. */
+export function readMarking(poll: Poll): unknown {
   const { named, right = [], rules } = poll;
   return [
     !!named,
@@ -155,6 +209,7 @@ function addBallots(poll: Poll, more: Poll): Poll {
   return {
     ...rest,
     ...(Object.fromEntries(joined) as Partial<Poll>),
+    ...(more.given && { given: true }),
     ...(unrevealed && more.unrevealed && { unrevealed }),
     ...(more._voted_after_reveal && { _voted_after_reveal: true }),
     _counts: counts,
@@ -185,35 +240,43 @@ function addRound({ polls, rounds }: Folding, first: string, poll: Poll, run: Ru
   };
 }
 
-/** Whether the class has seen a question's right answer. */
-export const wasRevealed = (polls: Run["polls"], first: string): boolean =>
-  listRounds(polls, first).some((id) => polls[id]?.right && !polls[id].unrevealed);
+/** Takes out of a sitting's marked rounds the answers of the students whose other answer counts. */
+function dropOutweighed(first: string, { run, students }: Sitting, column: Column): Run["polls"] {
+  const counted = column.counted.get(first);
+  const isOutweighed = (student: string): boolean => counted?.get(student)?.run !== run.id;
+  const devices = new Set([...students].flatMap(([key, id]) => (isOutweighed(id) ? key : [])));
+  const polls = { ...run.polls };
+  for (const id of listMarkedRounds(polls, first, run.names._amendments?.rounds ?? {}))
+    if (polls[id]) polls[id] = dropBallots(polls[id], devices);
+  return polls;
+}
 
-function addQuestion(folding: Folding, first: string, { run, students }: Sitting): void {
-  const { polls, answered, told, repeaters, forewarned } = folding;
-  const chosen = run.names._amendments?.rounds ?? {};
-  const marked = listMarkedRounds(run.polls, first, chosen).flatMap((id) => run.polls[id] ?? []);
-  const earlier = answered.get(first);
-  const settled = new Set(earlier);
-  marked.reverse(); // within a sitting, the last answer counts
-  for (const poll of marked) {
-    const voters = poll.named ? listVoters(poll) : [];
-    const late = voters.filter((device) => settled.has(students.get(device) ?? ""));
-    for (const id of voters.flatMap((device) => students.get(device) ?? [])) {
-      if (earlier?.has(id)) repeaters.add(id);
-      else if (told.get(first)?.has(id)) forewarned.add(id);
-      settled.add(id);
-    }
-    const rest = dropBallots(poll, new Set(late));
-    if (earlier && listVoters(rest).length > 0) addRound(folding, first, rest, run);
+/** Adds a later sitting's marked rounds, in which a student's last answer counts. */
+function addRounds(folding: Folding, first: string, marked: Poll[], sitting: Sitting): void {
+  const settled = new Set<string | undefined>();
+  for (const poll of [...marked].reverse()) {
+    const voters = listVoters(poll).filter((key) => sitting.students.has(key));
+    const replaced = voters.filter((key) => settled.has(sitting.students.get(key)));
+    if (poll.named) for (const key of voters) settled.add(sitting.students.get(key));
+    const rest = dropBallots(poll, new Set(replaced));
+    if (listVoters(rest).length > 0) addRound(folding, first, rest, sitting.run);
   }
-  if (marked.some(({ voters }) => voters)) answered.set(first, settled);
-  if (wasRevealed(run.polls, first))
-    told.set(first, new Set([...(told.get(first) ?? []), ...students.values()]));
-  if (earlier) return;
+}
+
+function addQuestion(folding: Folding, first: string, sitting: Sitting, column: Column): void {
+  const [{ polls, answered }, { run }] = [folding, sitting];
+  const chosen = run.names._amendments?.rounds ?? {};
+  const ids = listMarkedRounds(run.polls, first, chosen);
+  const asked = dropOutweighed(first, sitting, column);
+  if (answered.has(first)) {
+    const marked = ids.flatMap((id) => asked[id] ?? []);
+    addRounds(folding, first, marked, sitting);
+    return;
+  }
+  if (ids.some((id) => run.polls[id]?.voters)) answered.add(first);
   // Nobody has answered it so far, so it stands as this sitting has it, with all its rounds.
   for (const id of listRounds(polls, first)) delete polls[id];
-  for (const id of listRounds(run.polls, first)) if (run.polls[id]) polls[id] = run.polls[id];
+  for (const id of listRounds(run.polls, first)) if (asked[id]) polls[id] = asked[id];
   delete folding.rounds[first];
   if (chosen[first]) folding.rounds[first] = chosen[first];
 }
@@ -239,24 +302,17 @@ export function foldSittings(
   list: StudentList,
 ): ArchivedRun {
   if (runs.length === 1) return runs[0];
-  const marks = combineHandMarks(runs, list);
+  const column = judgeColumn(runs, list);
+  const { marks, repeaters, forewarned } = column;
   const sittings = runs.map((run) => prepareSitting(run, list, marks));
-  const folding: Folding = {
-    polls: {},
-    rounds: {},
-    numbers: {},
-    answered: new Map(),
-    told: new Map(),
-    repeaters: new Set(),
-    forewarned: new Set(),
-  };
-  const { polls, rounds, numbers, repeaters, forewarned } = folding;
+  const folding: Folding = { polls: {}, rounds: {}, numbers: {}, answered: new Set() };
+  const { polls, rounds, numbers } = folding;
   for (const sitting of sittings) {
     const { order, polls: asked } = sitting.run;
     const own = sitting.run.numbers ?? numberQuestions(order, asked);
     for (const id of order.filter((one) => asked[one] && !asked[one].first && one in own)) {
       numbers[id] ??= own[id] ?? 0;
-      addQuestion(folding, id, sitting);
+      addQuestion(folding, id, sitting, column);
     }
   }
   const firsts = Object.keys(numbers).sort((a, b) => (numbers[a] ?? 0) - (numbers[b] ?? 0));
@@ -276,13 +332,6 @@ export function foldSittings(
     corrected: runs.flatMap(({ corrected = [] }) => corrected),
     sittings: runs,
     repeaters: [...repeaters],
-    forewarned: [...forewarned],
+    forewarned,
   };
 }
-
-/** Whether a student's answer to a question stands in a run, by the id of its first round. */
-export const hasAnswer = ({ polls, names }: Run, first: string, devices: string[]): boolean =>
-  listMarkedRounds(polls, first, names._amendments?.rounds ?? {}).some((id) => {
-    const poll = polls[id];
-    return !!poll?.named && devices.some((device) => getBallot(poll, device) !== undefined);
-  });

@@ -1,6 +1,7 @@
 // Says which sittings a lesson's results are made of, and lets the teacher join or separate them.
 
 import type { VNode } from "preact";
+import { wasGiven } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { loadClass, MissingLessonsError } from "../classes/class-store";
 import { formatDate } from "../classes/runs";
@@ -26,7 +27,7 @@ const joinNames = (run: MarkedRun, ids: string[]): string =>
 
 /** Returns the students who took part, but in no sitting that had one of the marked questions. */
 function listUnasked(run: MarkedRun): string[] {
-  const marked = listAskedQuestions(run).filter(({ counts, poll }) => counts && poll.voters);
+  const marked = listAskedQuestions(run).filter(({ counts, poll }) => counts && wasGiven(poll));
   const sittings = (run.sittings ?? []).map(({ names, polls }) => ({
     polls,
     came: new Set(attendees(names, run.list).map(({ id }) => id)),
@@ -38,6 +39,11 @@ function listUnasked(run: MarkedRun): string[] {
   );
 }
 
+/** Returns the students who answered after its key, and whose answer counts, or does not. */
+const listForewarned = ({ forewarned = [] }: MarkedRun, isCounted: boolean): string[] => [
+  ...new Set(forewarned.flatMap(({ student, counts }) => (counts === isCounted ? student : []))),
+];
+
 async function askToJoin(run: MarkedRun, other: RunSummary): Promise<void> {
   const group = await loadClass(run.name);
   if (group.unread.length > 0) throw new MissingLessonsError(group.unread);
@@ -47,11 +53,13 @@ async function askToJoin(run: MarkedRun, other: RunSummary): Promise<void> {
     group,
   );
   const { repeaters = [] } = joined;
+  const uncounted = listForewarned(joined, false);
   const fields = (
     <>
       <h2>{t("joinTitle", formatDate(other.date))}</h2>
       <p>{t("joinHowColumns")}</p>
       {repeaters.length > 0 && <p>{t("answeredTwice", joinNames(joined, repeaters))}</p>}
+      {uncounted.length > 0 && <p>{t("answeredToldUncounted", joinNames(joined, uncounted))}</p>}
     </>
   );
   await showDialog(fields, t("joinColumns"), () => joinColumns(run.id, other.id));
@@ -75,8 +83,9 @@ function askToSeparate(sittings: RunSummary[]): Promise<boolean> {
 }
 
 function SittingNotes({ run }: { run: MarkedRun }): VNode {
-  const [{ repeaters = [], forewarned = [] }, unasked] = [run, listUnasked(run)];
+  const [{ repeaters = [] }, unasked] = [run, listUnasked(run)];
   const sittings = listSittings(run.id);
+  const [counted = [], uncounted = []] = [true, false].map((wanted) => listForewarned(run, wanted));
   return (
     <>
       <p>
@@ -86,8 +95,9 @@ function SittingNotes({ run }: { run: MarkedRun }): VNode {
         </Button>
       </p>
       {repeaters.length > 0 && <p>{t("answeredTwice", joinNames(run, repeaters))}</p>}
-      {forewarned.length > 0 && (
-        <p class="problem">{t("answeredTold", joinNames(run, forewarned))}</p>
+      {counted.length > 0 && <p>{t("answeredTold", joinNames(run, counted))}</p>}
+      {uncounted.length > 0 && (
+        <p class="problem">{t("answeredToldUncounted", joinNames(run, uncounted))}</p>
       )}
       {unasked.length > 0 && <p>{t("notAskedAll", joinNames(run, unasked))}</p>}
       {Object.values(run.polls).some(({ variant }) => variant !== undefined) && (
