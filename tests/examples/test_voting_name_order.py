@@ -18,6 +18,11 @@ REGISTERS = [
         "Müller, Anna", "Ben Müller-Lang", "Pupil 2", "Pupil 10", "Ana Roth (9a)", "Eva Roth",
         "Ali Van",
     ],
+    [
+        "d'ALEMBERT Zoé", "AJ Cole", "Gabriel GARCÍA MÁRQUEZ", "de GAULLE Ambre", "LI Wei",
+        "McKAY Ann", "TJ Miller", "NG Ada", "O'NEIL Bea", "ZOE PARK", "J. R. Quill",
+        "SAINT-ÉLOI Anne Marie", "STRAßER Jo", "TAVRIN Zoé", "DE LA TOUR Ava", "Zoé VALLIN",
+    ],
     ["يوسف أحمد", "سارة الحسن", "ليلى خالد", "محمد عبد الله", "أمل قاسم"],
     ["김 하늘", "박 민수", "이 가은"],
     ["李 明", "王 小明"],

@@ -9,13 +9,28 @@ const PARTICLES =
   /^(?:(?:v[ao]n|de[lnr]?|d[aiou]s?|l[aeo]s?|te[nr]?|zu|[ae]l|bin|ben) )*(?:d['’]|[ae]l-|ال(?=..))?/i;
 /** The last word, or the last two if they are one name, as in "عبد الله". */
 const LAST_WORD = /(?:^|\s)((?:(?:عبد|أبو|ابو)\s)?\S+)$/;
+/** A word in capitals, also after a prefix: "TAVRIN", "d'ALEMBERT", "McKAY", "STRAßER". */
+const IN_CAPITALS = /^(?:\p{L}{1,2}['’-]|Ma?c)?(?:\p{Lu}\p{M}*){2}[\p{Lu}\p{M}ß'’-]*$/u;
+/** Two capitals that are a first name, as in "TJ Miller" and "AJ Cole", unlike "LI" and "NG". */
+const INITIALS = /^(?!NG)(?:[B-DF-HJ-NP-TV-XZ]{2}|.J)$/;
+
+/** Returns the family name if capitals set it off: "TAVRIN Zoé", "Gabriel GARCÍA MÁRQUEZ". */
+function findNameInCapitals(name: string): string | undefined {
+  const words = name.split(/\s+/);
+  const family = words.filter((word) => IN_CAPITALS.test(word) && !INITIALS.test(word));
+  const isSetOff = words.some((word) => /\p{Ll}/u.test(word) && !family.includes(word));
+  return family.length > 0 && isSetOff ? family.join(" ") : undefined;
+}
 
 /** Returns the part of a name that a register sorts by: "Berg" for "Anna van der Berg". */
 function findLastName(name: string): string {
   const bare = name.trim().replace(AFTER_NAME, "");
   if (FAMILY_FIRST.test(bare)) return bare;
   const [beforeComma = "", given] = bare.split(/[,،]/);
-  const last = given === undefined ? (LAST_WORD.exec(bare)?.[1] ?? bare) : beforeComma;
+  const last =
+    given === undefined
+      ? (findNameInCapitals(bare) ?? LAST_WORD.exec(bare)?.[1] ?? bare)
+      : beforeComma;
   return last.replace(PARTICLES, "").trim() || last;
 }
 
