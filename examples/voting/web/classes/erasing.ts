@@ -29,6 +29,7 @@ import {
   translateTraces,
 } from "./erase-traces";
 import type { Traces } from "./erase-traces";
+import { countHeads } from "./head-counts";
 import { splitIntoParts } from "./reopen-parts";
 import { describeRun, hasBegun, loadRun, unsealChange } from "./runs";
 
@@ -101,8 +102,10 @@ export async function eraseStudent(
     checkCancelled(cancelled);
     const opened = await openRun(runId, item);
     const rewritten = await rewriteRun(opened, group, traces);
-    const { amendments: _, ...about } = item.about;
-    if (rewritten) archive[runId] = { about, file: await uploadRun(rewritten, opened.file) };
+    if (rewritten) {
+      const { amendments: _, ...about } = { ...item.about, students: countHeads(rewritten) };
+      archive[runId] = { about, file: await uploadRun(rewritten, opened.file) };
+    }
     onProgress?.((done + 1) / (items.length + 1));
   }
   const edits = await rewriteEdits(group, traces);
