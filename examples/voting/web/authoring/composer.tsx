@@ -39,6 +39,7 @@ import {
   MoreSettings,
   OpenMarkingFields,
   ScaleFields,
+  wasAskedByName,
 } from "./settings";
 import { TextField } from "./text-field";
 import { DistractorFields, NumberFields, SpellingFields } from "./typed-answers";
@@ -62,10 +63,11 @@ const KIND_FIELDS: Partial<Record<Kind, () => VNode>> = {
 const caution = computed(() => {
   const { id, lesson } = openedDraft.value;
   const votes = countVotes(state.value, lesson, id);
-  // Anonymous votes are never marked.
-  const marked = isQuiz(draft.value) && state.value.polls[id]?.named;
+  const marked = isQuiz(draft.value) && wasAskedByName.value;
   const kept = votes > 0 && t(marked ? "keepsAndMarks" : "keepsVotes", votes);
-  return [getFlag(id), isLive(state.value, id) && t("isLive"), kept].filter(Boolean).join(" ");
+  const unmarked = votes > 0 && isQuiz(draft.value) && !marked && t("staysAnonymous");
+  const live = isLive(state.value, id) && t("isLive");
+  return [getFlag(id), live, kept, unmarked].filter(Boolean).join(" ");
 });
 
 const formProblem = computed(() => {

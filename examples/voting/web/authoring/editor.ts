@@ -35,6 +35,8 @@ export const editing = computed(() => openedDraft.value.id in state.value._quest
 export const draft = computed(() =>
   editing.value ? written.value : applyStrictDefault(written.value),
 );
+/** Whether the teacher has confirmed that each of a One answer question's ticks earns the mark. */
+export const acceptsEachTick = signal(false);
 export const problem = signal("");
 export const discarded = signal<UnsavedDraft | undefined>(undefined);
 /** Whether a question is being saved. What is typed meanwhile would not be part of it. */
@@ -53,6 +55,10 @@ const isSameDraft = (a: EditedDraft, b: EditedDraft): boolean =>
 
 const isBlank = ({ question, options, picture, accepted, explanation }: EditedDraft): boolean =>
   !question.trim() && options.length === 0 && !picture && !accepted?.length && !explanation;
+
+/** Whether students can choose only one option, although several are ticked. */
+export const hasRivalTicks = ({ kind, options }: EditedDraft): boolean =>
+  kind === "single" && options.filter(({ right }) => right).length > 1;
 
 export function changeFields(changes: Partial<Fields>): void {
   fields.value = { ...fields.value, ...changes };
@@ -78,6 +84,7 @@ type FormContent = OpenedDraft & { draft: EditedDraft };
 function fillForm({ draft: content, ...which }: FormContent): void {
   openedDraft.value = which;
   fields.value = draftToFields(content);
+  acceptsEachTick.value = !!which.original && hasRivalTicks(which.original);
   problem.value = "";
   locked.value = false;
   discarded.value = latestPicture = undefined;

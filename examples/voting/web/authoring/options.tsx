@@ -7,7 +7,15 @@ import { t } from "/lib/words.js";
 import { makeOption, addSpareOption } from "../model/fields";
 import type { Option } from "../model/fields";
 import { isArranged, isChoice, OPTION_CHARS, OPTIONS } from "../rules/generated";
-import { changeFields, fields, locked, problem } from "./editor";
+import {
+  acceptsEachTick,
+  changeFields,
+  draft,
+  fields,
+  hasRivalTicks,
+  locked,
+  problem,
+} from "./editor";
 import { TextField } from "./text-field";
 
 const setOptions = (options: Option[]): void => changeFields({ options: addSpareOption(options) });
@@ -70,7 +78,8 @@ export function Options(): VNode {
               data-testid="new-option"
               aria-label={t("option", letter(at))}
               value={text}
-              required={kind === "matching" && !!match.trim()}
+              // An option without a text is not saved, and its tick or match would go with it.
+              required={kind === "matching" ? !!match.trim() : right && isChoice({ kind })}
               most={OPTION_CHARS}
               onText={(typed) => setOption(at, { text: typed })}
               onKeyDown={(event) =>
@@ -119,7 +128,27 @@ export function Options(): VNode {
           ))}
         {isChoice({ kind }) && <p id="quiz-hint">{t("quizHint")}</p>}
       </div>
+      {hasRivalTicks(draft.value) && <EachTickField />}
     </div>
+  );
+}
+
+/** A second tick may be a slip, or be meant for Several. So it is saved only once confirmed. */
+function EachTickField(): VNode {
+  function toggle(): void {
+    acceptsEachTick.value = !acceptsEachTick.value;
+    problem.value = "";
+  }
+  return (
+    <label class="switch edit-note">
+      <input
+        type="checkbox"
+        data-testid="new-either"
+        checked={acceptsEachTick.value}
+        onChange={toggle}
+      />
+      {t("eitherEarns", draft.value.options.filter(({ right }) => right).length)}
+    </label>
   );
 }
 

@@ -12,7 +12,16 @@ import { offerEditedKey } from "../results/offer-correction";
 import { showDialog } from "../ui/dialog";
 import { showNotice } from "../ui/notice";
 import { moveToPlannedPlace } from "./after-slide";
-import { draft, dropDraft, locked, openedDraft, pictureTaken, questionField } from "./editor";
+import {
+  acceptsEachTick,
+  draft,
+  dropDraft,
+  hasRivalTicks,
+  locked,
+  openedDraft,
+  pictureTaken,
+  questionField,
+} from "./editor";
 
 /** The questions that this page has changed. */
 export const correctedIds = new Set<string>();
@@ -31,6 +40,7 @@ export function goToStage(): void {
  * at once.
  */
 export async function saveDraft(ask: boolean): Promise<void> {
+  if (hasRivalTicks(draft.value) && !acceptsEachTick.value) throw new Error(t("oneAnswerTicks"));
   locked.value = true;
   try {
     await pictureTaken;

@@ -1,10 +1,12 @@
 // The smaller parts of the form: the kind of question, a rating's labels, the marking, and further
 // settings.
 
+import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { needsOrder } from "../model/fields";
+import { state } from "../model/server";
 import {
   DISPLAY_SETTINGS,
   EXPLANATION_CHARS,
@@ -76,11 +78,26 @@ function choosePicture({ currentTarget: input }: { currentTarget: HTMLInputEleme
   input.value = "";
 }
 
+/**
+ * Whether the class under way, or a paused one, was asked this question by name. No edit changes
+ * that for answers that were given. Undefined if it has not been asked.
+ */
+export const wasAskedByName = computed(() => {
+  const [{ id, lesson }, now] = [openedDraft.value, state.value];
+  const poll = (lesson === now.lesson ? now.polls : now._paused[lesson]?.polls)?.[id];
+  return poll && !!poll.named;
+});
+
+function describeNaming(): string {
+  if (wasAskedByName.value === false) return t("staysAnonymous");
+  return t(wasAskedByName.value ? "staysNamed" : "writtenNamed");
+}
+
 /** How an open question is marked. Other kinds have these fields once they have a right answer. */
 export const OpenMarkingFields = (): VNode => (
   <>
     <MarkingFields />
-    <p class="soft small">{t("writtenNamed")}</p>
+    <p class="soft small">{describeNaming()}</p>
   </>
 );
 
