@@ -74,7 +74,11 @@ class Term:
 
     async def start(self, name):
         await self.get("today-class").fill(name)
-        await self.press("start-class", "confirm-delete")
+        await self.press("start-class")
+        await expect(self.get("class-name")).to_be_visible()
+        if await self.get("choose-anew").count():
+            await self.press("choose-anew")
+        await self.press("confirm-delete")
         await expect(self.get("run-name")).to_have_value(name)
         await expect(self.get("start-class")).to_be_enabled()
 

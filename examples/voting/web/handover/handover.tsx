@@ -61,7 +61,7 @@ const ArchiveNote = (): VNode | null =>
 
 interface StartOptions {
   name?: string;
-  /** The column that the teacher has chosen to go on with. Without one, a new one is suggested. */
+  /** The column that the teacher has chosen for that class, or "" if she has chosen a new one. */
   column?: string | undefined;
 }
 
@@ -78,7 +78,7 @@ function StartFields({
     <>
       <ClassField label={t("className")} handle="class-name" name={name} onName={setTyped} />
       <ArchiveNote />
-      {had && <ColumnChoice had={had} anew={!column} />}
+      {had && <ColumnChoice had={had} anew={column === "" && isSameClass(name, proposed)} />}
       <CodeField suggested={suggestCode(name.trim(), goesOn ? "same" : "keep")} />
       <OpenItems />
     </>

@@ -10,7 +10,7 @@ import { abbreviateQuestion } from "../model/lessons";
 import { lesson, state } from "../model/server";
 import { PacedButtons } from "../paced/running";
 import { paced, progress } from "../paced/state";
-import { wantsAnswer } from "../rules/generated";
+import { canBeMarkedByHand, wantsAnswer } from "../rules/generated";
 import { Button, Problems } from "../ui/controls";
 import { RichText } from "../ui/text";
 import {
@@ -110,14 +110,25 @@ const MissingClass = (): VNode | null =>
 function OpenQuestion(): VNode | null {
   const poll_id = openPollId.value;
   const poll = state.value.polls[poll_id ?? ""];
-  if (!poll) return null;
+  if (!poll_id || !poll) return null;
+  const isMarked = !!poll.commitment || canBeMarkedByHand(poll);
+  const countsBlank = isMarked && !poll.voters && poll.named && poll.weight !== 0;
   return (
     <section class="fold doubt">
       <h3>{t("endOpenQuestion")}</h3>
       <p>
         <RichText text={abbreviateQuestion(poll.question)} />
       </p>
+      {countsBlank && <p>{t("endBlankCounts")}</p>}
       <div class="row">
+        {countsBlank && (
+          <Button
+            data-testid="take-back-open"
+            onPress={() => sendStepMessage({ type: "take_back", poll_id })}
+          >
+            {t("endTakeBack")}
+          </Button>
+        )}
         <Button
           data-testid="reveal-open"
           onPress={() => sendStepMessage({ type: "reveal", poll_id })}
