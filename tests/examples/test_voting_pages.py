@@ -338,7 +338,6 @@ TEST_ID_TEMPLATES = {
     'choose-${value.split(":")[0]}': [
         f"choose-{one}" for one in ("marks", "excused", "absent", "phone")
     ],
-    "gradebook-${word.toLowerCase()}": ["gradebook-zero", "gradebook-percent"],
     "to-${one}": ["to-start", "to-edit", "to-present", "to-results"],
     "${handles}-xlsx": ["export-xlsx", "archive-xlsx"],
     "${handles}-csv": ["export-csv", "archive-csv"],

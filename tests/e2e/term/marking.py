@@ -255,12 +255,12 @@ async def save_for_gradebooks(school):
     tally = school.notes["tally"]
     await school.press("view-term", "term-moodle")
     await expect(get("gradebook-missing").locator("li")).to_have_text([ADA, BEN, CLEO, DAN])
-    await school.press("gradebook-percent")
+    await school.press("gradebook-all")
     await school.check_access("gradebook-moodle")
     _, marks = import_into_moodle((await school.save("confirm-delete")).decode(), ACCOUNTS)
     assert marks == {"Zoë Müller": [50 * one for one in tally.list_marks(ZOE)]}
     await expect(get("confirm-delete")).to_have_count(0)
-    await school.press("term-canvas", "gradebook-zero")
+    await school.press("term-canvas", "gradebook-all", "gradebook-zero")
     _, marks = import_into_canvas((await school.save("confirm-delete")).decode(), ACCOUNTS)
     words = {"absent": 0, "excused": "EX"}
     assert marks == {
@@ -269,6 +269,10 @@ async def save_for_gradebooks(school):
         ]
         for name in tally.students
     }
+    await expect(get("confirm-delete")).to_have_count(0)
+    await school.confirm("term-canvas", "gradebook-all")  # each lesson lacks other students
+    await school.save("gradebook-file", school.dialog.locator("li").first)
+    await school.close_dialog()
     tally.check_table((await school.save_sheets("term-xlsx"))[0])
 
 
@@ -409,8 +413,7 @@ async def mark_open_answers(school):
     await expect(get("written-waiting")).to_contain_text("wait to be marked: 3")
     await school.press("term-moodle")
     await expect(school.dialog).to_contain_text("wait to be marked: 3")
-    await expect(get("moodle-erases")).to_be_visible()
-    await school.check_access("moodle-erases")
+    await school.check_access("gradebook-waiting")
     await school.close_dialog()
     await school.press("view-results", "mark-written")
     await expect(get("written-text")).to_have_text(texts[ADA])
@@ -426,3 +429,17 @@ async def mark_open_answers(school):
     await expect(get("written-waiting")).to_have_count(0)
     await school.press("other-view")
     await expect(get("results").locator("td:nth-of-type(3)")).to_have_text(["3/3", "1/3", "2/3"])
+
+
+@chapter.add_step
+async def take_back_a_question_at_the_bell(school):
+    first, second = await school.import_lesson(FORCES)
+    await school.start_class("9x")
+    await school.do("open_poll", poll_id=first)
+    await school.join(ADA, {first: JOULE})
+    await school.do("open_poll", poll_id=second)
+    await school.press("to-start", "end-class", "take-back-open")
+    await school.wait_for(f"!c.state.polls.{second}")
+    await school.confirm()
+    await school.show_class("view-term", "9x")
+    await expect(school.get("term-table").locator("tbody td").last).to_have_text("1/1")

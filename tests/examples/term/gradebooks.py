@@ -1,8 +1,9 @@
 """What Moodle and Canvas make of an imported file.
 
 The rules follow ``grade/import/csv/classes/load_data.php`` and ``lib/csvlib.class.php`` in Moodle,
-and ``lib/gradebook_importer.rb`` in Canvas. Whatever would stop an import, or lose or misplace a
-mark without a word, fails an assertion here.
+with ``grade/import/lib.php``, and ``lib/gradebook_importer.rb`` in Canvas, with the page that posts
+its result. Whatever would stop an import, or misplace a mark without a word, fails an
+assertion here.
 """
 
 import csv
@@ -66,3 +67,29 @@ def import_into_canvas(text, accounts):
         assert all(cell in ("", "EX") or NUMBER.fullmatch(cell) for cell in cells)
         marks[name] = [float(cell) if NUMBER.fullmatch(cell) else cell or None for cell in cells]
     return possible, marks
+
+
+class Gradebook:
+    """A course's items, which imports create or overwrite. A lesson is known by its last word.
+
+    Attributes:
+        maxima: what each item is out of.
+        marks: by item, and then by student.
+    """
+
+    def __init__(self, kind, accounts):
+        self.kind, self.accounts, self.maxima, self.marks = kind, accounts, {}, {}
+
+    def import_files(self, texts):
+        for text in texts:
+            if self.kind == "moodle":
+                titles, marks = import_into_moodle(text, self.accounts)
+                maxima = {title.rpartition(" (")[0]: 100 for title in titles}  # for a new item
+            else:
+                maxima, marks = import_into_canvas(text, self.accounts)
+            for at, (title, maximum) in enumerate(maxima.items()):
+                item = title.split()[-1]
+                self.maxima.setdefault(item, maximum)
+                # Both write a cell without a mark too.
+                merged = self.marks.get(item, {}) | {name: row[at] for name, row in marks.items()}
+                self.marks[item] = {name: one for name, one in merged.items() if one is not None}

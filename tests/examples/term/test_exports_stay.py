@@ -39,7 +39,7 @@ def exports(script):
             [
                 ("canvas", {}),
                 ("moodle", {"field": "sisId"}),
-                ("moodle", {"field": "username", "inPercent": True}),
+                ("moodle", {"field": "username", "outOf": 100}),
             ]
         ):
             text = laptop.page("saveGradebook", "9a", gradebook, options)["text"]

@@ -1,8 +1,11 @@
 """A gradebook's list goes into a class, and the term's marks go back."""
 
 import json
+import random
 
-from tests.examples.term.gradebooks import import_into_canvas, import_into_moodle
+import pytest
+
+from tests.examples.term.gradebooks import Gradebook, import_into_canvas, import_into_moodle
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
 
 ZOE = {"id": "90051", "sisId": "0017001", "username": "zmuel", "email": "zm@s.example"}
@@ -26,7 +29,10 @@ def list_ids(school):
 
 
 def make_term(lessons, *students):
-    """A lesson is (title, possible), and a student (name, ids, marks), with "EX" for excused."""
+    """A lesson is (title, possible), and a student (name, ids, marks).
+
+    A mark is None if she was absent, "EX" if she is excused, and "early" before she enrolled.
+    """
     return {
         "columns": [
             {"run": {"title": title, "date": 1_772_442_000}, "possible": possible}
@@ -37,8 +43,11 @@ def make_term(lessons, *students):
             {
                 "id": name,
                 "name": name,
-                "cells": [None if one in (None, "EX") else {"marks": one} for one in marks],
-                "excused": [one == "EX" for one in marks],
+                "cells": [
+                    None if one in (None, "EX", "early") else {"marks": one} for one in marks
+                ],
+                "excused": [one in ("EX", "early") for one in marks],
+                "early": [one == "early" for one in marks],
             }
             for name, _, marks in students
         ],
@@ -152,9 +161,82 @@ def test_absences_fractions_and_lessons_without_marks(school):
         return list(read(text, ACCOUNTS)[1].values())
 
     assert save("moodle") == [[3.33, None], [None, 2.5]]
-    assert save("moodle", absentIsZero=True, inPercent=True) == [[83.33, None], [0, 100]]
+    assert save("moodle", absentIsZero=True, outOf=100) == [[83.33, None], [0, 100]]
     assert save("canvas") == [[3.33, "EX"], [None, 2.5]]
     assert save("canvas", absentIsZero=True) == [[3.33, "EX"], [0, 2.5]]
+
+
+def export(school, term, book, **choices):
+    """Import what the dialog saves if the teacher changes only ``choices``. Return the files."""
+    texts = school.page("exportGradebook", term, book.kind, {"field": "email", **choices})["texts"]
+    book.import_files(texts)
+    return texts
+
+
+@pytest.fixture(params=["moodle", "canvas"])
+def book(request):
+    return Gradebook(request.param, ACCOUNTS)
+
+
+def test_a_new_item_gets_the_share_that_was_earned(school, book):
+    export(school, make_term([("Cells", 4)], ("Al Bo", AL, [3.5])), book)
+    assert book.marks["Cells"]["Al Bo"] / book.maxima["Cells"] == 3.5 / 4
+
+
+@pytest.mark.parametrize("out_of, marks", [(20, [17.5, 10]), (None, [3.5, 0.17])])
+def test_marks_are_scaled_to_the_chosen_maximum(school, book, out_of, marks):
+    term = make_term([("Cells", 4), ("Genes", 1 / 3)], ("Al Bo", AL, [3.5, 1 / 6]))
+    (text,) = export(school, term, book, lessons=[0, 1], outOf=out_of)
+    assert [one["Al Bo"] for one in book.marks.values()] == marks
+    stated = f"Cells (max. {out_of or 4})" if book.kind == "moodle" else f",,,,,{out_of or 4},"
+    assert stated in text
+
+
+def test_a_file_has_only_the_lessons_that_were_picked(school, book):
+    term = make_term([("Cells", 4), ("Survey", 0), ("Genes", 2)], ("Al Bo", AL, [3, 0, 1]))
+    assert export(school, term, book) == []
+    export(school, term, book, lessons=[2], outOf=2)
+    assert book.marks == {"Genes": {"Al Bo": 1}}
+
+
+def test_canvas_finds_a_lesson_again_whichever_others_are_picked(school):
+    term = make_term([("Cells", 4), ("Cells", 4)], ("Al Bo", AL, [3, 1]))
+    book = Gradebook("canvas", ACCOUNTS)
+    export(school, term, book, lessons=[0])
+    export(school, term, book, lessons=[1])
+    assert list(book.marks.values()) == [{"Al Bo": 3}, {"Al Bo": 1}]
+
+
+@pytest.mark.parametrize("gap", [None, "early"])
+def test_a_student_without_a_mark_keeps_the_one_in_the_gradebook(school, book, gap):
+    term = make_term([("Cells", 4)], ("Al Bo", AL, [gap]), ("Zoë Müller", ZOE, [3]))
+    book.marks["Cells"] = {"Al Bo": 80}
+    export(school, term, book, outOf=100)
+    assert book.marks["Cells"] == {"Al Bo": 80, "Zoë Müller": 75}
+
+    export(school, term, book, outOf=100, erases=True)
+    is_excused = gap == "early" and book.kind == "canvas"
+    assert book.marks["Cells"].get("Al Bo") == ("EX" if is_excused else None)
+
+
+def test_random_terms_arrive_whole_in_the_fewest_files_and_erase_nothing(school, book):
+    chance, titles = random.Random(1), ["Cells", "Genes", "Waves", "Atoms", "Stars"]
+    for _ in range(50):
+        cells = {
+            name: chance.choices([0, 1, 4, None, "EX", "early"], k=len(titles)) for name in ACCOUNTS
+        }
+        students = [(name, ids, cells[name]) for name, ids in ACCOUNTS.items()]
+        picked = chance.sample(range(len(titles)), chance.randint(1, len(titles)))
+        book.marks = {title: dict.fromkeys(ACCOUNTS, 99) for title in titles}
+        term = make_term([(title, 4) for title in titles], *students)
+        texts = export(school, term, book, lessons=picked, outOf=100)
+
+        written = {0: 0, 1: 25, 4: 100} | ({"EX": "EX"} if book.kind == "canvas" else {})
+        for at, title in enumerate(titles):
+            new = written if at in picked else {}
+            assert book.marks[title] == {name: new.get(cells[name][at], 99) for name in ACCOUNTS}
+        marked = {frozenset(one for one in ACCOUNTS if cells[one][at] in written) for at in picked}
+        assert len(texts) == len(marked - {frozenset()})
 
 
 def test_no_title_or_name_is_taken_for_something_else(school):

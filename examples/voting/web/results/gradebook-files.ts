@@ -1,5 +1,8 @@
 // Writes a term as the CSV files that Moodle and Canvas import: a row for each student, and a
-// column for each lesson with marks. Both take a byte order mark, commas and a decimal point.
+// column for each chosen lesson. Both take a byte order mark, commas and a decimal point.
+//
+// Both write every cell of a file, so a cell without a mark erases the one that they have. Only a
+// student without a row keeps hers. So lessons share a file only if the same students have marks.
 
 import { collectIds } from "../classes/student-ids";
 import type { StudentIds } from "../classes/student-ids";
@@ -15,30 +18,61 @@ const TITLE_CHARS = 200;
 /** Canvas takes a column with these words for one of its own totals, and skips it. */
 const CANVAS_TOTAL = /(Current|Final|Override) (Score|Points|Grade|Status)/g;
 
+/** What Moodle makes a new grade item out of. No file can set that. */
+export const PERCENT = 100;
+
 export interface GradebookOptions {
+  /** The `at` of each lesson that the teacher has picked. */
+  lessons: number[];
+  /** The maximum to which marks are scaled, or null for each lesson's own. */
+  outOf: number | null;
   /** Otherwise an absent student gets no mark. */
   absentIsZero: boolean;
+  /** Whether a student without a mark gets "no grade", so that one file holds all lessons. */
+  erases: boolean;
 }
 
 export interface MoodleOptions extends GradebookOptions {
   field: MoodleField;
-  inPercent: boolean;
 }
 
 export interface GradebookFile {
+  lessons: MarkedLesson[];
   table: Table;
+}
+
+export interface GradebookExport {
+  /** A lesson is in one of them, or in none if it would have no row. */
+  files: GradebookFile[];
+  /** Whether a student whom the gradebook can be given has no mark in one of the lessons. */
+  hasGaps: boolean;
   /** The names of students who have no id that the gradebook could find them by. */
   withoutId: string[];
   /** The names of students who have the same id as another, so that it is not used. */
   sharingId: string[];
 }
 
-interface MarkedLesson {
+export interface MarkedLesson {
   /** Its index in a line's cells. */
   at: number;
   title: string;
-  possible: number;
-  changes: LessonColumn["changes"];
+  column: LessonColumn;
+}
+
+/** A student's cells before her marks, and her line of the term. */
+interface StudentRow {
+  line: StudentLine;
+  head: string[];
+}
+
+/** How a gradebook wants a file. */
+interface Layout {
+  students: StudentRow[];
+  listHeaderRows(lessons: MarkedLesson[]): Table;
+  /** Returns a student's cell, or undefined if she has no mark. */
+  readCell(line: StudentLine, lesson: MarkedLesson): number | string | undefined;
+  /** Returns the cell that erases her mark. */
+  readGap(line: StudentLine, lesson: MarkedLesson): string;
 }
 
 /**
@@ -63,18 +97,60 @@ export function listMarkedLessons({ columns }: Term): MarkedLesson[] {
     let title = formatTitle(column);
     for (let number = 2; taken.has(title); number++) title = `${formatTitle(column)} #${number}`;
     taken.add(title);
-    return { at, title, possible: roundToHundredths(column.possible), changes: column.changes };
+    return { at, title, column };
   });
 }
 
-/** Returns a student's marks in a lesson, or undefined if she gets none, or none yet. */
+/**
+ * Returns the choices that a dialog begins with. They fit an item that the import creates, and
+ * erase nothing. A lesson is picked only if there is no other.
+ */
+export function suggestOptions(term: Term, gradebook: "Moodle" | "Canvas"): GradebookOptions {
+  const all = listMarkedLessons(term).map(({ at }) => at);
+  const outOf = gradebook === "Moodle" ? PERCENT : null;
+  return { lessons: all.length === 1 ? all : [], outOf, absentIsZero: false, erases: false };
+}
+
+/** Returns a student's marks on the chosen scale, or undefined if she gets none, or none yet. */
 function readMarks(
   line: StudentLine,
-  { at, changes }: MarkedLesson,
-  options: GradebookOptions,
+  { at, column }: MarkedLesson,
+  { absentIsZero, outOf }: GradebookOptions,
 ): number | undefined {
-  if (changes.get(line.id)?.waits) return undefined;
-  return line.cells[at]?.marks ?? (options.absentIsZero && !line.excused[at] ? 0 : undefined);
+  if (column.changes.get(line.id)?.waits) return undefined;
+  const marks = line.cells[at]?.marks ?? (absentIsZero && !line.excused[at] ? 0 : undefined);
+  if (marks === undefined) return undefined;
+  return roundToHundredths(outOf === null ? marks : (outOf * marks) / column.possible);
+}
+
+const readMaximum = ({ column }: MarkedLesson, { outOf }: GradebookOptions): number =>
+  roundToHundredths(outOf ?? column.possible);
+
+/** Returns the fewest files in which each picked lesson is once, and no cell erases unasked. */
+function buildFiles(
+  term: Term,
+  options: GradebookOptions,
+  layout: Layout,
+): Pick<GradebookExport, "files" | "hasGaps"> {
+  const groups = new Map<string, { lessons: MarkedLesson[]; students: StudentRow[] }>();
+  let hasGaps = false;
+  for (const lesson of listMarkedLessons(term).filter(({ at }) => options.lessons.includes(at))) {
+    const marked = layout.students.filter(
+      ({ line }) => layout.readCell(line, lesson) !== undefined,
+    );
+    hasGaps ||= marked.length < layout.students.length;
+    const students = options.erases ? layout.students : marked;
+    if (students.length === 0) continue;
+    const key = JSON.stringify(students.map(({ line }) => line.id));
+    groups.set(key, { lessons: [...(groups.get(key)?.lessons ?? []), lesson], students });
+  }
+  const files = Array.from(groups.values(), ({ lessons, students }) => {
+    const listCells = (line: StudentLine): (number | string)[] =>
+      lessons.map((lesson) => layout.readCell(line, lesson) ?? layout.readGap(line, lesson));
+    const rows = students.map(({ line, head }) => [head, listCells(line)].flat());
+    return { lessons, table: [...layout.listHeaderRows(lessons), ...rows] };
+  });
+  return { files, hasGaps };
 }
 
 /** Keeps a name that a student typed from running as a formula, if the file is opened in Excel. */
@@ -103,7 +179,9 @@ function identifyLines(
   });
 }
 
-function listUnidentified(all: ReturnType<typeof identifyLines>): Omit<GradebookFile, "table"> {
+function listUnidentified(
+  all: ReturnType<typeof identifyLines>,
+): Pick<GradebookExport, "withoutId" | "sharingId"> {
   const lacking = all.filter(({ keys }) => !keys.some(Boolean));
   return {
     withoutId: lacking.filter(({ isShared }) => !isShared).map(({ line }) => line.name),
@@ -120,55 +198,54 @@ export function listMoodleFields(term: Term): MoodleField[] {
 }
 
 /**
- * Builds Moodle's file. A student who lacks the field has no row: Moodle would stop at it, or give
+ * Builds Moodle's files. A student who lacks the field has no row: Moodle would stop at it, or give
  * its marks to the student above. Only "-" means "no grade" for new and existing items alike.
- * No cell makes Moodle keep a grade: an empty one erases it too, and a shorter row is refused.
  */
-export function buildMoodleFile(term: Term, options: MoodleOptions): GradebookFile {
-  const lessons = listMarkedLessons(term);
+export function buildMoodleExport(term: Term, options: MoodleOptions): GradebookExport {
   const all = identifyLines(term, (ids) => [ids[options.field]]);
-  const titles = lessons.map(
-    ({ title, possible }) => `${title} (${options.inPercent ? "%" : `max. ${possible}`})`,
-  );
-  const listCells = (line: StudentLine) =>
-    lessons.map((lesson) => {
-      const marks = readMarks(line, lesson, options);
-      if (marks === undefined) return "-";
-      return roundToHundredths(options.inPercent ? (100 * marks) / lesson.possible : marks);
-    });
-  const rows = all.flatMap(({ line, keys: [key] }) =>
-    key ? [[key, guardText(line.name), ...listCells(line)]] : [],
-  );
-  const table = [[MOODLE_FIELDS[options.field], "Name", ...titles], ...rows];
-  return { table, ...listUnidentified(all) };
+  const addScale = (lesson: MarkedLesson): string =>
+    `${lesson.title} (${options.outOf === PERCENT ? "%" : `max. ${readMaximum(lesson, options)}`})`;
+  const built = buildFiles(term, options, {
+    students: all.flatMap(({ line, keys: [key] }) =>
+      key ? { line, head: [key, guardText(line.name)] } : [],
+    ),
+    listHeaderRows: (lessons) => [[MOODLE_FIELDS[options.field], "Name", ...lessons.map(addScale)]],
+    readCell: (line, lesson) => readMarks(line, lesson, options),
+    readGap: () => "-",
+  });
+  return { ...built, ...listUnidentified(all) };
 }
 
 /**
- * Builds Canvas's file. Every student has a row: Canvas tries the three ids and the name, and then
+ * Builds Canvas's files. A student needs no id: Canvas tries the three ids and the name, and then
  * asks the teacher.
  */
-export function buildCanvasFile(term: Term, options: GradebookOptions): GradebookFile {
-  const lessons = listMarkedLessons(term);
+export function buildCanvasExport(term: Term, options: GradebookOptions): GradebookExport {
   const all = identifyLines(term, (ids) => [ids.id, ids.sisId, ids.username ?? ids.email]);
-  const rows = all.map(({ line, ids, keys }) =>
-    [
+  const built = buildFiles(term, options, {
+    students: all.map(({ line, ids, keys }) => {
       // A student with these words in her name would set what each lesson is out of.
-      guardText(line.name).replaceAll("Points Possible", "Points possible"),
-      keys,
-      guardText(ids.section ?? ""),
-      lessons.map((lesson) => {
-        const marks = readMarks(line, lesson, options);
-        if (marks !== undefined) return roundToHundredths(marks);
-        return line.excused[lesson.at] ? "EX" : "";
-      }),
-    ].flat(),
-  );
-  const table = [
-    ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", ...lessons.map((one) => one.title)],
-    ["Points Possible", "", "", "", "", ...lessons.map((one) => one.possible)],
-    ...rows,
-  ];
-  return { table, ...listUnidentified(all) };
+      const name = guardText(line.name).replaceAll("Points Possible", "Points possible");
+      return { line, head: [name, ...keys, guardText(ids.section ?? "")] };
+    }),
+    listHeaderRows: (lessons) => [
+      [
+        "Student",
+        "ID",
+        "SIS User ID",
+        "SIS Login ID",
+        "Section",
+        ...lessons.map((one) => one.title),
+      ],
+      ["Points Possible", "", "", "", "", ...lessons.map((one) => readMaximum(one, options))],
+    ],
+    // Only the teacher's own excuse replaces a mark. A newcomer may have one from her last section.
+    readCell: (line, lesson) =>
+      readMarks(line, lesson, options) ??
+      (line.excused[lesson.at] && !line.early[lesson.at] ? "EX" : undefined),
+    readGap: (line, { at }) => (line.early[at] ? "EX" : ""),
+  });
+  return { ...built, ...listUnidentified(all) };
 }
 
 const quoteCell = (cell: string): string =>

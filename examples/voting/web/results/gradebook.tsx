@@ -1,25 +1,36 @@
-// The buttons that save a term for Moodle and Canvas. Each first says whom the gradebook will miss.
+// The buttons that save a term for Moodle and Canvas. Each first asks for the lessons and the scale,
+// and says whom the gradebook will miss.
 
 import { signal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
 import type { VNode } from "preact";
+import { useState } from "preact/hooks";
 import { save } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { sanitizeFileName } from "./file-names";
 import {
-  buildCanvasFile,
-  buildMoodleFile,
+  AbsenceChoice,
+  GapChoice,
+  labelLesson,
+  LessonChoice,
+  ScaleChoice,
+} from "./gradebook-choices";
+import {
+  buildCanvasExport,
+  buildMoodleExport,
   formatGradebookCsv,
   listMarkedLessons,
   listMoodleFields,
+  PERCENT,
+  suggestOptions,
 } from "./gradebook-files";
 import type {
+  GradebookExport,
   GradebookFile,
   GradebookOptions,
   MoodleField,
-  MoodleOptions,
 } from "./gradebook-files";
 import { HEADINGS } from "./headings";
 import { listWaitingAnswers } from "./marks";
@@ -48,111 +59,136 @@ export function GradebookButtons({ term, name }: { term: Term; name: string }): 
   );
 }
 
-function saveFile({ table }: GradebookFile, name: string, gradebook: string): void {
-  const parts = [sanitizeFileName(name), gradebook, new Date().toLocaleDateString("sv")];
+/** Saves a file. `names` are the class's and the gradebook's. */
+function saveFile({ table, lessons }: GradebookFile, names: string[]): void {
+  // Each lesson is in one file, so the first tells the files of one export apart.
+  const more = lessons.length > 1 ? ` +${lessons.length - 1}` : "";
+  const parts = [...names, lessons[0]?.title.replace(":", ".") ?? ""].map(sanitizeFileName);
   const blob = new Blob([formatGradebookCsv(table)], { type: "text/csv" });
-  save(blob, `${parts.filter(Boolean).join(", ")}.csv`);
+  save(blob, `${parts.filter(Boolean).join(", ")}${more}.csv`);
+}
+
+/** Saves a single file. Several get a button each, since browsers block a row of downloads. */
+function saveExport({ files }: GradebookExport, names: string[]): void {
+  if (!files[0]) throw new Error(t("gradebookEmpty"));
+  if (files.length === 1) return saveFile(files[0], names);
+  void showDialog(
+    <div class="gradebook">
+      <p>{t("gradebookFiles", files.length)}</p>
+      <ol class="gradebook-files">
+        {files.map((file) => (
+          <FileRow file={file} names={names} />
+        ))}
+      </ol>
+    </div>,
+  );
+}
+
+function FileRow({ file, names }: { file: GradebookFile; names: string[] }): VNode {
+  const [isSaved, setSaved] = useState(false);
+  const titles = file.lessons.map(labelLesson);
+  function press(): void {
+    saveFile(file, names);
+    setSaved(true);
+  }
+  return (
+    <li>
+      <div>
+        {titles.map((title) => (
+          <p>{title}</p>
+        ))}
+      </div>
+      <Button data-testid="gradebook-file" row={titles.join(", ")} onPress={press}>
+        {isSaved ? `✓ ${t("gradebookSaved")}` : t("gradebookSave")}
+      </Button>
+    </li>
+  );
 }
 
 function askToSaveForMoodle(term: Term, name: string): Promise<boolean> {
   const fields = listMoodleFields(term);
   if (!fields[0]) return showDialog(`${t("moodleNeedsIds")} ${t("gradebookAddIds")}`);
-  const options = signal({ field: fields[0], absentIsZero: false, inPercent: false });
-  const form = <MoodleForm term={term} fields={fields} options={options} />;
-  return showDialog(form, t("gradebookSave"), () =>
-    saveFile(buildMoodleFile(term, options.value), name, "Moodle"),
-  );
+  const [field, options] = [signal(fields[0]), signal(suggestOptions(term, "Moodle"))];
+  const build = () => buildMoodleExport(term, { ...options.value, field: field.value });
+  const form = <MoodleForm {...{ term, options, build, fields, field }} />;
+  return showDialog(form, t("gradebookSave"), () => saveExport(build(), [name, "Moodle"]));
 }
 
 function askToSaveForCanvas(term: Term, name: string): Promise<boolean> {
-  const options = signal({ absentIsZero: false });
-  return showDialog(<CanvasForm term={term} options={options} />, t("gradebookSave"), () =>
-    saveFile(buildCanvasFile(term, options.value), name, "Canvas"),
+  const options = signal(suggestOptions(term, "Canvas"));
+  const build = () => buildCanvasExport(term, options.value);
+  return showDialog(<CanvasForm {...{ term, options, build }} />, t("gradebookSave"), () =>
+    saveExport(build(), [name, "Canvas"]),
   );
 }
 
-function MoodleForm({
-  term,
-  fields,
-  options,
-}: {
+interface FormProps {
   term: Term;
-  fields: MoodleField[];
-  options: Signal<MoodleOptions>;
-}): VNode {
-  const { field, absentIsZero, inPercent } = options.value;
-  const change = (changes: Partial<MoodleOptions>) =>
-    (options.value = { ...options.value, ...changes });
-  const file = buildMoodleFile(term, options.value);
+  options: Signal<GradebookOptions>;
+  build: () => GradebookExport;
+}
+
+function MoodleForm({
+  fields,
+  field,
+  ...form
+}: FormProps & { fields: MoodleField[]; field: Signal<MoodleField> }): VNode {
+  const scaleHint = form.options.value.outOf === PERCENT ? "moodleNewItem" : "moodleOwnItem";
   return (
     <div class="gradebook">
-      <h2>{t("gradebookTitle", "Moodle")}</h2>
-      <label>
+      <Choices {...form} gradebook="Moodle" scaleHint={t(scaleHint)} />
+      <label class="gradebook-field">
         {t("moodleField")}
         <select
           class="field"
           data-testid="gradebook-field"
-          value={field}
-          onChange={(event) => change({ field: event.currentTarget.value as MoodleField })}
+          value={field.value}
+          onChange={(event) => (field.value = event.currentTarget.value as MoodleField)}
         >
           {fields.map((one) => (
             <option value={one}>{t(`ids_${one}`)}</option>
           ))}
         </select>
       </label>
-      <Choice word="Zero" on={absentIsZero} onChange={(on) => change({ absentIsZero: on })} />
-      <Choice word="Percent" on={inPercent} onChange={(on) => change({ inPercent: on })} />
-      <Unidentified file={file} word="moodleLeftOut" />
-      <TermWaiting term={term} incomplete="writtenWithheld" />
-      {file.table.some((row) => row.includes("-", 2)) && (
-        <p data-testid="moodle-erases">{t("moodleErases")}</p>
-      )}
-      <p class="soft small">{t("moodleSteps", t(`ids_${field}`))}</p>
+      <Unidentified built={form.build()} word="moodleLeftOut" />
+      <p class="soft small">{t("moodleSteps", t(`ids_${field.value}`))}</p>
     </div>
   );
 }
 
-function CanvasForm({ term, options }: { term: Term; options: Signal<GradebookOptions> }): VNode {
-  return (
-    <div class="gradebook">
-      <h2>{t("gradebookTitle", "Canvas")}</h2>
-      <Choice
-        word="Zero"
-        on={options.value.absentIsZero}
-        onChange={(on) => (options.value = { absentIsZero: on })}
-      />
-      <Unidentified file={buildCanvasFile(term, options.value)} word="canvasByName" />
-      <TermWaiting term={term} incomplete="writtenWithheld" />
-      <p class="soft small">{t("canvasSteps")}</p>
-    </div>
-  );
-}
+const CanvasForm = (form: FormProps): VNode => (
+  <div class="gradebook">
+    <Choices {...form} gradebook="Canvas" scaleHint={t("canvasScale")} />
+    <Unidentified built={form.build()} word="canvasByName" />
+    <p class="soft small">{t("canvasSteps")}</p>
+  </div>
+);
 
-function Choice({
-  word,
-  on,
-  onChange,
-}: {
-  word: "Zero" | "Percent";
-  on: boolean;
-  onChange: (on: boolean) => void;
-}): VNode {
+/** What both gradebooks' dialogs ask. */
+function Choices({
+  term,
+  options,
+  build,
+  gradebook,
+  scaleHint,
+}: FormProps & { gradebook: string; scaleHint: string }): VNode {
+  const columns = term.columns.filter((_, at) => options.value.lessons.includes(at));
+  const { hasGaps, files } = build();
   return (
-    <label class="switch">
-      <input
-        type="checkbox"
-        data-testid={`gradebook-${word.toLowerCase()}`}
-        checked={on}
-        onChange={() => onChange(!on)}
-      />
-      {t(`gradebook${word}`)}
-    </label>
+    <>
+      <h2>{t("gradebookTitle", gradebook)}</h2>
+      <LessonChoice options={options} lessons={listMarkedLessons(term)} />
+      <TermWaiting term={{ ...term, columns }} incomplete="writtenWithheld" />
+      <ScaleChoice options={options} hint={scaleHint} />
+      <AbsenceChoice options={options} />
+      {hasGaps && <GapChoice options={options} gradebook={gradebook} files={files.length} />}
+    </>
   );
 }
 
 /** Names the students whom the gradebook cannot find by an id. `word` says what becomes of them. */
-function Unidentified({ file, word }: { file: GradebookFile; word: string }): VNode {
-  const names = [...file.withoutId, ...file.sharingId.map((one) => t("gradebookShared", one))];
+function Unidentified({ built, word }: { built: GradebookExport; word: string }): VNode {
+  const names = [...built.withoutId, ...built.sharingId.map((one) => t("gradebookShared", one))];
   return (
     <div role="status" data-testid="gradebook-missing">
       {names.length === 0 ? (

@@ -5,7 +5,23 @@ import { NameImport } from "web/classes/name-import";
 import * as files from "web/results/gradebook-files";
 import { loadTerm } from "web/results/loading";
 
-const BUILDERS = { moodle: files.buildMoodleFile, canvas: files.buildCanvasFile };
+const BUILDERS = { moodle: files.buildMoodleExport, canvas: files.buildCanvasExport };
+const NAMES = { moodle: "Moodle", canvas: "Canvas" };
+
+/** `term` is a class's name, or a term that the test has made up. */
+async function readTerm(term) {
+  const loaded = typeof term === "string" ? (await loadTerm(term)).term : term;
+  for (const column of loaded.columns) column.changes ??= new Map();
+  return loaded;
+}
+
+/** Saves with what the dialog suggests, apart from `choices`. Returns the files as `texts`. */
+async function exportGradebook(term, gradebook, choices) {
+  const loaded = await readTerm(term);
+  const options = { ...files.suggestOptions(loaded, NAMES[gradebook]), ...choices };
+  const { files: saved, ...rest } = BUILDERS[gradebook](loaded, options);
+  return { texts: saved.map(({ table }) => files.formatGradebookCsv(table)), ...rest };
+}
 
 export default {
   /** Pastes a list, corrects entries by their line, and presses Add. Returns what is shown. */
@@ -22,12 +38,13 @@ export default {
       return { remarks, problem: error.message };
     }
   },
-  /** `term` is a class's name, or a term that the test has made up. */
-  async saveGradebook(term, gradebook, options) {
-    const loaded = typeof term === "string" ? (await loadTerm(term)).term : term;
-    for (const column of loaded.columns) column.changes ??= new Map();
-    const { table, ...rest } = BUILDERS[gradebook](loaded, options);
-    return { text: files.formatGradebookCsv(table), ...rest };
+  exportGradebook,
+  /** Saves all lessons and students in one file, as `text`, with each lesson's own marks. */
+  async saveGradebook(term, gradebook, choices) {
+    const loaded = await readTerm(term);
+    const whole = { lessons: loaded.columns.map((_, at) => at), outOf: null, erases: true };
+    const { texts, ...rest } = await exportGradebook(loaded, gradebook, { ...whole, ...choices });
+    return { text: texts[0], ...rest };
   },
   moodleFields: files.listMoodleFields,
 };
