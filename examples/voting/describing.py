@@ -109,7 +109,7 @@ def _list_results(state: Any) -> list[Item]:
 def _list_open_runs(state: Any) -> list[Run]:
     """Return the paused runs and the one in progress."""
     run = state["run"]
-    current = {"id": run["id"], "name": run["_name"], "date": run["_date"]}
+    current: Any = {"id": run["id"], "name": run["_name"], "date": run["_date"]}
     current |= {"lesson_id": state["lesson"], "polls": state["polls"], "names": get_roll(state)}
     return [
         one | {"title": state["lessons"][one["lesson_id"]]["_title"]}

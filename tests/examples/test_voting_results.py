@@ -256,8 +256,8 @@ def test_the_parts_of_a_run_bring_it_back_whole(voting: Room, tmp_path: Path, fi
         assert list(room.state["polls"]) == list(whole["polls"])
         del room.archived[whole["id"]]
         again = archived(room)
-        for poll in (*whole["polls"].values(), *again["polls"].values()):
-            poll.get("digest", {}).pop("edition", None)  # each new digest has the next
+        for one in (*whole["polls"].values(), *again["polls"].values()):
+            one.get("digest", {}).pop("edition", None)  # each new digest has the next
         assert again == whole
 
 

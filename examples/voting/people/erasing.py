@@ -57,7 +57,7 @@ def erase_part(tag: Tag, path: list[str], value: dict[str, object] | list[object
             for step in path:
                 place = place[step]
             place.extend(value) if isinstance(value, list) else place.update(value)
-        except (KeyError, TypeError, AttributeError):
+        except KeyError, TypeError, AttributeError:
             raise Refusal("bad_message", "This part does not fit the earlier ones.") from None
     runs.check_room(server)
 

@@ -28,6 +28,7 @@ rules/numerals.py             pages/lib/numbers.js                 term/test_twi
 rules/rounds.py: marked       pages/lib/marks.js                   term/test_twins.py
 rules/rounds.py: practice     web/rules/rounds.ts                  term/test_late_twins.py
 rules/settings.py             web/rules/settings.ts                term/test_twins.py
+rules/union.py                web/rules/union.ts                   term/test_union.py
 rules/spelling.py             /ftweb/answers.js                    test_voting_spelling.py
 ============================  ===================================  =============================
 """
