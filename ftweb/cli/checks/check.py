@@ -1,6 +1,7 @@
 """Imports an app in a child process (:mod:`ftweb.bridge.base.app_process`), and describes it.
 
-Unless it is checked for a native host, the app can import only what tabs have (:mod:`.tabs`).
+Unless it is checked for a native host, the app can import only what tabs have (:mod:`.tabs`), and
+use only what their Python has (:mod:`.newer_python`).
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from ftweb.app.web_app import read_web_app
 from ftweb.bridge.base.app_process import UnfinishedJobError, run_app_job
 from ftweb.bridge.base.escapes import escape_controls
 from ftweb.cli.checks import web_project
+from ftweb.cli.checks.newer_python import TOO_NEW, refuse_newer_python
 from ftweb.cli.checks.notes import collect_notes
 from ftweb.cli.checks.tabs import guard
 from ftweb.errors import AppLoadError
@@ -250,7 +252,7 @@ def _explain_failures(
 def _is_only_in_tabs(failure: _Failure) -> bool:
     """Return whether an import has failed for want of something that any other Python has."""
     modules = (name.partition(".")[0] for name in failure.missing)
-    return bool(re.search(r"\ba thread|\bthreads\b", failure.message)) or any(
+    return bool(re.search(rf"\ba thread|\bthreads\b|{TOO_NEW}", failure.message)) or any(
         name in sys.stdlib_module_names for name in modules
     )
 
@@ -302,6 +304,7 @@ class _CheckJob(msgspec.Struct, frozen=True, kw_only=True):
         absent = [os.fsdecode(name) for name in self.absent]
         record = None if read_web_app(folder) is None else web_project.ImportRecord()
         if self.place == "check" and self.runtime:
+            refuse_newer_python(folder)
             guard(folder, Path(os.fsdecode(self.runtime)), self.faked)
         try:
             server = load_app(folder, outlined=True, absent=absent)
