@@ -39,7 +39,8 @@ print(*sorted(name for name in sys.modules if name.startswith('ftweb.')))
     )
     alone, tops, ours = done.stdout.splitlines()
     assert alone == "ftweb", "importing ftweb alone loads next to nothing"
-    # msgspec uses typing_extensions if it happens to be there.
-    allowed = {"ftweb", "msgspec", "typing_extensions"}
+    # msgspec uses typing_extensions if it happens to be there. sys.stdlib_module_names lacks the
+    # last, which is made when Python is built.
+    allowed = {"ftweb", "msgspec", "typing_extensions", "_missing_stdlib_info"}
     assert set(tops.split()) <= allowed
     assert not {name for name in ours.split() if name.startswith(("ftweb.client", "ftweb.bridge"))}

@@ -268,9 +268,9 @@ async def test_the_limit_holds_after_a_finalizer_swallowed_it(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     swallowed = []
-    monkeypatch.setattr(sys, "unraisablehook", lambda what: swallowed.append(what.object))
+    monkeypatch.setattr(sys, "unraisablehook", lambda what: swallowed.append(what.err_msg))
     assert "does not return" in await reason_for_a_forged("linger")
-    assert swallowed == [Lingerer.__del__]
+    assert ["Lingerer.__del__" in message for message in swallowed] == [True]
 
 
 @pytest.mark.usefixtures("short_limit")

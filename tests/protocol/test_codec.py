@@ -89,7 +89,7 @@ def test_every_message_kind_has_a_frame() -> None:
         ('"\ud800"', "bad_frame"),
         ('{"type":"node_up","node_id":"' + "x" * 65 + '","visible":true}', "bad_frame"),
         ("[" * 100_000, "bad_frame"),
-        ('{"type":"bye","x":' + "[" * 100_000 + "]" * 100_000 + "}", "too_deep"),
+        ('{"type":"request","payload":' + "[" * 100_000 + "]" * 100_000 + "}", "too_deep"),
         (" " * (FRAME_BYTES + 1), "too_large"),
     ],
 )
