@@ -44,7 +44,7 @@ def modules() -> list[str]:
 
 
 def exists(module: str) -> bool:
-    """Whether this Python has the module. The Python in tabs may be newer."""
+    """Whether this Python has the module. The Python in tabs is another version."""
     try:
         return find_spec(module) is not None
     except ImportError, ValueError:

@@ -8,11 +8,10 @@
 
 import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { loadPyodide } from "pyodide";
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(import.meta.dirname);
 const { values, positionals } = parseArgs({
   options: { runtime: { type: "string" } },
   allowPositionals: true,

@@ -36,8 +36,6 @@ def has_children():
         os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT)
     except ChildProcessError:
         return False
-    except AttributeError:  # macOS has that call from Python 3.13 on
-        pass
     return True
 
 

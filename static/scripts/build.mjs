@@ -13,13 +13,12 @@
 import { createHash } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 
 import { build } from "esbuild";
 
 import { TARGETS } from "./browsers/oldest.mjs";
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const root = dirname(dirname(import.meta.dirname));
 const dist = join(root, "static", "dist");
 
 /** Temml's styles name a font that its package lacks. @type {import("esbuild").Plugin} */

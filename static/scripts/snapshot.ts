@@ -28,12 +28,6 @@ Object.assign(crypto, { randomFillSync: zeros });
 Object.assign(globalThis.crypto, { getRandomValues: zeros });
 Object.assign(FinalizationRegistry.prototype, { register() {} });
 
-// Python asks only once whether it can switch stacks, and older Nodes cannot. After a no,
-// `time.sleep` would raise in browsers that can. After a yes it asks again at each call.
-if (!("Suspending" in WebAssembly)) {
-  Object.assign(WebAssembly, { Suspending: Object, promising: Object });
-}
-
 /** A copy of the memory, without what is left on the stack. */
 function memoryOf(module: Emscripten): Int32Array {
   const [from, to] = [module._emscripten_stack_get_end(), module._emscripten_stack_get_base()];

@@ -1,6 +1,7 @@
 /**
- * Runs the tests of static/test: each is bundled (Node 20 reads no TypeScript) into the cache folder
- * of node_modules, from where packages are found as usual, and run by Node's own test runner.
+ * Runs the tests of static/test: each is bundled into the cache folder of node_modules, from where
+ * packages are found as usual, and run by Node's own test runner. Node could strip the types itself,
+ * but it reads neither imports without an extension nor parameter properties.
  *
  *   npm test [-- PART_OF_A_NAME]
  *
@@ -10,11 +11,10 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 
 import { build } from "esbuild";
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
+const root = dirname(dirname(import.meta.dirname));
 const tests = join(root, "static", "test");
 const out = join(root, "node_modules", ".cache", "ftweb-tests");
 const wanted = process.argv[2] ?? "";

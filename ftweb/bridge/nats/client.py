@@ -13,7 +13,7 @@ import random
 import re
 from collections import deque
 from collections.abc import Callable, Sequence
-from typing import Any, Final
+from typing import Final
 
 import nats.aio.client
 import nats.errors
@@ -83,9 +83,6 @@ class _HardenedConnection(nats.aio.client.Client):
             skip_subject_validation=True,
         )
         self.failure = None
-        # In some Pythons, such as 3.13.0, writelines() crashes on a lost socket. write() does not.
-        transport: Any = self._transport
-        transport.writelines = lambda parts: transport.write(b"".join(parts))
         if self.max_payload < PACKET_BYTES:
             raise nats.errors.Error(f"its max_payload must be at least {PACKET_BYTES}")
 

@@ -65,10 +65,6 @@ class _TagParser(HTMLParser):
         self._form: HtmlTag | None = None
         self._fieldsets: tuple[HtmlTag, ...] = ()
 
-    def parse_marked_section(self, i: int, report: bool = True) -> int:
-        """Browsers take ``<![…`` for a comment. Older Pythons raise an error for most of them."""
-        return self.parse_bogus_comment(i)
-
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         given = {name: (value or "").strip() for name, value in attrs}
         line, text = self.getpos()[0], self.get_starttag_text() or ""

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 
-import { WebSocket, WebSocketServer } from "ws";
+import { WebSocketServer, type WebSocket as ServerSocket } from "ws";
 
 import type { Json } from "../../src/protocol/json";
 import type { Socket } from "../../src/client/targets";
@@ -73,7 +73,7 @@ export class Peer {
   private wake: () => void = () => undefined;
   readonly closed: Promise<number>;
 
-  constructor(readonly socket: WebSocket) {
+  constructor(readonly socket: ServerSocket) {
     this.closed = new Promise((resolve) => {
       socket.on("close", (code) => {
         resolve(code);
@@ -183,10 +183,4 @@ export class Bridge {
   }
 }
 
-/** Node 20 has no WebSocket of its own. */
-export function openSocket(url: string): Socket {
-  const socket = new WebSocket(url);
-  // A browser's socket that fails to open only closes; this one would also throw.
-  socket.on("error", () => undefined);
-  return socket;
-}
+export const openSocket = (url: string): Socket => new WebSocket(url);

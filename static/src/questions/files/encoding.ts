@@ -34,14 +34,8 @@ const WIDE: Record<string, RegExp> = {
   "euc-kr": /[은는이가의을를다까요]/,
 };
 
-/**
- * Decodes bytes in a given encoding. Streaming avoids a shortcut of Node 20 that mistakes
- * Windows-1252 for Latin-1.
- */
-function decodeAs(encoding: string, bytes: Uint8Array): string {
-  const decoder = new TextDecoder(encoding);
-  return decoder.decode(bytes, { stream: true }) + decoder.decode();
-}
+const decodeAs = (encoding: string, bytes: Uint8Array): string =>
+  new TextDecoder(encoding).decode(bytes);
 
 const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
