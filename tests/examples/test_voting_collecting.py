@@ -63,7 +63,9 @@ def test_a_ballot_can_be_taken_back_while_it_can_be_changed(voting, kind, choice
     before = teacher(voting).state["polls"][poll_id]
     for message in (vote(poll_id, choice), withdraw(poll_id), withdraw(poll_id)):
         ada(voting).send(message)
-    assert teacher(voting).state["polls"][poll_id] == before
+    after = teacher(voting).state["polls"][poll_id]
+    assert after.pop("_history")[ada(voting).device_id][-1]["choice"] is None
+    assert after == before
     assert refused(ben, withdraw(poll_id) | {"run": "earlier"}) == "poll_closed"
     do(voting, "close_poll", poll_id=poll_id)
     assert refused(ben, withdraw(poll_id)) == "poll_closed"
@@ -91,6 +93,6 @@ def test_a_phone_adds_up_the_questions_whose_key_was_shown(voting, tmp_path):
     practice = do(voting, "ask_again", poll_id=twice)["poll_id"]
     ben.send(vote(practice))
     assert run(tmp_path, OWN_MARKS, [ada(voting).state, ben.state]) == [
-        {"marks": 5, "possible": 6},
-        {"marks": 1, "possible": 6},
+        {"marks": 5, "possible": 7},
+        {"marks": 1, "possible": 7},
     ]
