@@ -76,10 +76,8 @@ export default {
   notListed:
     "Dieser Name steht nicht auf der Liste. Wenn du darauf stehst, tippe auf „Das bin ich nicht“ und schreib ihn wie dort.",
   earlierUnseen: "Früher beantwortet. Diese Antwort gilt, aber dieses Handy zeigt sie nicht.",
-  earlierDraft:
-    "Deine frühere Antwort wurde unfertig abgegeben. Sie gilt, wenn du keine andere sendest.",
-  earlierTold:
-    "Dir wurde die Lösung gezeigt. Eine neue Antwort zählt nur, wenn deine Lehrkraft es sagt.",
+  earlierDraft: "Deine unfertige Antwort gilt, wenn du keine andere sendest.",
+  earlierTold: "Dir wurde die Lösung gezeigt. Eine neue Antwort zählt nicht.",
   stepUnfinished: "Unfertig",
   stepTold: "Lösung gesehen",
   notCounted: "Zählt nicht",

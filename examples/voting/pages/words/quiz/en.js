@@ -71,9 +71,8 @@ export default {
   notListed:
     "The class’s list lacks this name. If you are on it, press “Not me” and write it as your teacher has it.",
   earlierUnseen: "Answered earlier. That answer stands, but this phone does not show it.",
-  earlierDraft: "Your earlier answer was handed in unfinished. It counts, unless you send another.",
-  earlierTold:
-    "You were shown the right answer. A new answer does not count, unless your teacher says so.",
+  earlierDraft: "Your unfinished answer counts, unless you send another.",
+  earlierTold: "You were shown the right answer. A new one does not count.",
   stepUnfinished: "Unfinished",
   stepTold: "Right answer seen",
   notCounted: "Does not count",

@@ -72,9 +72,8 @@ export default {
   notListed:
     "Este nombre no está en la lista. Si tú estás, pulsa «No soy yo» y escríbelo como aparece allí.",
   earlierUnseen: "Respondida antes. Vale esa respuesta, pero este teléfono no la muestra.",
-  earlierDraft: "Tu respuesta anterior se entregó sin terminar. Vale, salvo que envíes otra.",
-  earlierTold:
-    "Ya se te mostró la solución. Una respuesta nueva solo cuenta si tu docente lo decide.",
+  earlierDraft: "Vale tu respuesta sin terminar, salvo que envíes otra.",
+  earlierTold: "Ya se te mostró la solución. Una respuesta nueva no cuenta.",
   stepUnfinished: "Sin terminar",
   stepTold: "Solución ya vista",
   notCounted: "No cuenta",

@@ -73,10 +73,8 @@ export default {
   notListed:
     "Ce nom n’est pas sur la liste. Si vous y figurez, appuyez sur « Ce n’est pas moi » et écrivez-le comme sur la liste.",
   earlierUnseen: "Déjà répondu. Cette réponse compte, mais ce téléphone ne l’affiche pas.",
-  earlierDraft:
-    "Votre réponse précédente a été remise inachevée. Elle compte, sauf si vous en envoyez une autre.",
-  earlierTold:
-    "La bonne réponse vous a été montrée. Une nouvelle réponse ne compte que si l’enseignant le décide.",
+  earlierDraft: "Votre réponse inachevée compte, sauf si vous en envoyez une autre.",
+  earlierTold: "Le corrigé vous a été montré. Une nouvelle réponse ne compte pas.",
   stepUnfinished: "Inachevée",
   stepTold: "Réponse déjà vue",
   notCounted: "Ne compte pas",
