@@ -56,9 +56,9 @@ def _closed_servers_drop_late_connections() -> Generator[None]:
     Only the tests' stand-ins are such servers: a bridge accepts by itself."""
     take = BaseSelectorEventLoop._accept_connection2
 
-    async def take_if_serving(loop, factory, connection, extra, tls, server, *more):
+    async def take_if_serving(loop, factory, connection, extra, tls, server, *more, **named):
         if server.is_serving():
-            await take(loop, factory, connection, extra, tls, server, *more)
+            await take(loop, factory, connection, extra, tls, server, *more, **named)
         else:
             connection.close()
 
