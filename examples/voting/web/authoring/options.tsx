@@ -133,19 +133,20 @@ export function Options(): VNode {
   );
 }
 
+function toggleEachTick(): void {
+  acceptsEachTick.value = !acceptsEachTick.value;
+  problem.value = "";
+}
+
 /** A second tick may be a slip, or be meant for Several. So it is saved only once confirmed. */
 function EachTickField(): VNode {
-  function toggle(): void {
-    acceptsEachTick.value = !acceptsEachTick.value;
-    problem.value = "";
-  }
   return (
     <label class="switch edit-note">
       <input
         type="checkbox"
         data-testid="new-either"
         checked={acceptsEachTick.value}
-        onChange={toggle}
+        onChange={toggleEachTick}
       />
       {t("eitherEarns", draft.value.options.filter(({ right }) => right).length)}
     </label>
