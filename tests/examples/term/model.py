@@ -11,7 +11,7 @@ class Student:
     name: str
     enrolled: float
     """The number of the first sitting that she could have come to."""
-    into: "Student | None" = None
+    into: Student | None = None
     deleted: bool = False
 
 
@@ -43,6 +43,10 @@ class Sitting:
     number: int
     run: str = ""
     has_polls: bool = False
+    given: set = field(default_factory=set)
+    """The questions that were put to the class."""
+    shown: set = field(default_factory=set)
+    """Those whose right answer it has seen."""
     came: list = field(default_factory=list)
     answers: dict = field(default_factory=dict)
     """By question, round and student."""
@@ -107,8 +111,25 @@ class Column:
         return next((one for one in self.sittings if question in one.answers), None)
 
     def list_weights(self):
-        asking = {key: self.find_asking(key) for key in self.sittings[0].keys}
-        return {key: one.keys[key].weight for key, one in asking.items() if one}
+        """A question that all have left blank has the weight that it was last given with."""
+        asking = {key: one for one in self.sittings for key in sorted(one.given)}
+        return {key: (self.find_asking(key) or one).keys[key].weight for key, one in asking.items()}
+
+    def find_allowed(self, sitting, student):
+        """By question, her answers in a sitting whose right answer no earlier one had shown her."""
+        seen = {
+            question
+            for one in self.sittings[: self.sittings.index(sitting)]
+            if student in one.attendees() and one.by_hand.get(student) != "absent"
+            for question in one.shown
+        }
+        return {key: one for key, one in sitting.find_answers(student).items() if key not in seen}
+
+    def has_taken_part(self, sitting, student):
+        """Whether she has answered, and not only what she had been shown."""
+        if sitting.find_answers(student):
+            return bool(self.find_allowed(sitting, student))
+        return sitting.has_answered(student)
 
     def possible(self):
         return sum(self.list_weights().values())
@@ -117,7 +138,10 @@ class Column:
         given = [one.by_hand[student] for one in self.sittings if student in one.by_hand]
         if numbers := [one for one in given if not isinstance(one, str)]:
             return numbers[-1]
-        if any(student not in one.by_hand and one.has_answered(student) for one in self.sittings):
+        if any(
+            student not in one.by_hand and self.has_taken_part(one, student)
+            for one in self.sittings
+        ):
             return None
         return max(given, default=None)  # "excused" outweighs "absent"
 
@@ -127,7 +151,7 @@ class Column:
         is_out = isinstance(self.find_hand_mark(student), str)
         for one in self.sittings:
             if is_out or not isinstance(one.by_hand.get(student), str):
-                for question, choice in one.find_answers(student).items():
+                for question, choice in self.find_allowed(one, student).items():
                     found.setdefault(
                         question, one.keys[question].credit(choice) * weights[question]
                     )
@@ -154,10 +178,13 @@ class Column:
     def score_podium(self, student):
         """The points on a phone, which knows nothing of marks by hand."""
         today, before = self.sittings[-1], self.sittings[:-1]
-        weights = Column(before).list_weights() if before else {}
+        answered = {key for one in before for key in one.answers}
+        weights = {
+            key: one for key, one in Column(before).list_weights().items() if key in answered
+        }
         marks = {
             question: today.keys[question].credit(choice)
             * (weights.get(question) or today.keys[question].weight)
-            for question, choice in today.find_answers(student).items()
+            for question, choice in self.find_allowed(today, student).items()
         }
         return sum(round(1000 * one) for one in (marks | self.find_earlier_marks(student)).values())

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from ftweb import Server
 from tests.examples.conftest import refused
 from tests.examples.term.laptops import OPTIONS
 from tests.examples.term.test_columns import RIGHT, WRONG, Waves
@@ -210,3 +211,58 @@ def test_the_projector_waits_only_for_answers_that_would_count(waves):
     waves.ask(waves.one, {"Cem": RIGHT})
     assert waves.page("countAwaited", 4) == {"expected": 2, "missing": []}
     assert waves.page("countAwaited", 5) == {"expected": 3, "missing": []}, "one has no name"
+
+
+@pytest.mark.parametrize("left", ["blank", "unfinished"])
+def test_a_survey_goes_on_with_the_question_that_the_bell_cut_short(waves, left):
+    waves.do("settings", names=True)
+    waves.lesson = waves.prepare("Survey", questions=[])
+    text = {"kind": "text", "options": [], "key": None}
+    one, two, _ = (waves.add_question(waves.lesson, "Why?", **text) for _ in range(3))
+    first = waves.hold({one: {"Ada": "Because"}, two: {}})
+    if left == "unfinished":
+        waves.hand_in_draft("Ada", two, "Bec")
+    waves.come_back(first, "Ada")
+    waves.page("take", "next")
+    assert waves.room.state["current"] == two
+
+
+def test_a_hall_gets_as_many_earlier_answers_as_fit(waves):
+    names = [f"Student {number}" for number in range(500)]
+    texts = ["x" * 200] * 20 + ["No"] * 29
+    lesson = waves.prepare("Essays", questions=[])
+    *polls, last = [
+        waves.add_question(lesson, "Why?", kind="text", options=[], key=None) for _ in range(50)
+    ]
+    waves.do("settings", names=True)
+    first = waves.begin("9c", lesson, names)
+    for poll_id in polls:
+        waves.do("open_poll", poll_id=poll_id)
+    waves.hand_in_draft(names[0], last, "y" * 200)
+    # One vote after another would take minutes.
+    state = json.loads(json.dumps(waves.room.state))
+    for poll_id, text in zip(polls, texts, strict=True):
+        box = dict.fromkeys(state["lessons"][lesson]["names"]["_seats"], text)
+        state["polls"][poll_id] |= {"_of": box, "voters": len(box)}
+    waves.restart(state)
+    waves.page("goOn", first)
+    for phone in waves.desks.values():
+        waves.tap(phone, "attend")
+    waves.page("sendEarlier")
+
+    shown = waves.room.state["lessons"][lesson]["names"]["earlier"]["answers"]["_of"]
+    assert len(shown) == 500
+    assert 1_000_000 < len(json.dumps(shown, separators=",:")) < 1_600_000
+    own = waves.read_own(waves.desks[names[0]])
+    assert {last, *polls[20:]} < set(own) < {last, *polls}
+    assert waves.read_work(names[0])["answered"] == "1" * 49 + "2"
+    waves.ask(last, {names[0]: "Done"})
+
+
+def test_earlier_answers_leave_the_room_that_today_needs(waves, monkeypatch):
+    first = waves.hold({waves.one: {"Ada": WRONG}})
+    monkeypatch.setattr(Server, "has_room", lambda _, size: size < 550_000)
+    waves.come_back(first, "Ada")
+    assert waves.read_own(waves.desks["Ada"]) is None
+    assert waves.read_work("Ada")["answered"] == "1"
+    waves.ask(waves.two, {"Ada": RIGHT})

@@ -149,10 +149,18 @@ class Term(Pupils):
     def take_steps(self, weights, count):
         for step in self.draw.choices(list(weights), list(weights.values()), k=count):
             getattr(self, step)()
+            self.note_polls()
             self.tell_earlier()
             self.check_ballots()
         self.put_tablets_away()
-        self.now.has_polls = bool(self.school.room.state["polls"])
+
+    def note_polls(self):
+        """Note what the projector has shown. A finale marks a skipped question unseen."""
+        polls = self.school.room.state["polls"]
+        quiz = [(one.get("first", key), one) for key, one in polls.items() if "commitment" in one]
+        self.now.has_polls = bool(polls)
+        self.now.given = {key for key, _ in quiz}
+        self.now.shown = {key for key, one in quiz if "right" in one and "_skipped" not in one}
 
     def tell_earlier(self):
         """The page does this by itself, after each change."""
@@ -164,7 +172,7 @@ class Term(Pupils):
             if not self.is_over():
                 self.school.page("take", "next")
         assert self.is_over()
-        self.now.has_polls = True
+        self.note_polls()
 
     # --- the teacher ---
 
@@ -281,7 +289,9 @@ class Term(Pupils):
     def choose_round(self):
         column = self.draw.choice(self.columns)
         asking = {question: column.find_asking(question) for question in column.list_weights()}
-        for question in [key for key, one in asking.items() if len(one.answers[key]) > 1][:1]:
+        for question in [key for key, one in asking.items() if one and len(one.answers[key]) > 1][
+            :1
+        ]:
             lesson = asking[question]
             if lesson.chosen.pop(question, None) is None:
                 lesson.chosen[question] = self.draw.choice(list(lesson.answers[question]))
@@ -309,6 +319,7 @@ class Term(Pupils):
                 assert poll["_of"].get(device) in (None, given.get(student))
 
     def check_podium(self):
+        self.note_polls()
         self.tell_earlier()
         now = self.now
         points = {one: self.find_column(now).score_podium(one) for one in now.attendees()}

@@ -234,14 +234,20 @@ def test_the_same_students_have_come(compare, server):
 
 def test_the_same_answers_stand_from_an_earlier_sitting(compare, server):
     def draw_input(draw):
-        work = {one: {"answered": "".join(draw.choices("01", k=draw.randrange(4)))} for one in "ab"}
+        work = {
+            one: {"answered": "".join(draw.choices("0123", k=draw.randrange(4)))} for one in "ab"
+        }
         earlier = {"questions": draw.sample(["p1", "p2", "p3"], draw.randrange(4)), "_work": work}
         return {"earlier": earlier}, draw.choice("abc"), draw.choice(["p1", "p2"])
 
     def has_answered(roll, *asked):
         return server("rules.earlier.has_answered")(roll["earlier"], *asked)
 
+    def is_awaited(roll, *asked):
+        return not server("rules.earlier.is_settled")(roll["earlier"], *asked)
+
     compare("hasAnsweredEarlier", has_answered, draw_input)
+    compare("isAwaited", is_awaited, draw_input)
 
 
 def test_the_same_corrections_move_an_option(compare, server):

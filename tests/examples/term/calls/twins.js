@@ -4,7 +4,7 @@ import { credit, findRow, listMarkedRounds, mark } from "/lib/marks.js";
 import { fold, rows } from "/lib/polls.js";
 import { checkChoice } from "web/rules/ballots";
 import { isAnyMoved } from "web/rules/corrections";
-import { hasAnsweredEarlier } from "web/rules/earlier";
+import { hasAnsweredEarlier, isAwaited } from "web/rules/earlier";
 import { KINDS } from "web/rules/generated";
 import { foldName } from "web/rules/matching";
 import { listPacedSteps } from "web/rules/paced";
@@ -22,6 +22,7 @@ const TWINS = {
   fold,
   foldName,
   hasAnsweredEarlier,
+  isAwaited,
   isAnyMoved,
   isOneRow: (poll, one, other) => findRow(poll, one) === findRow(poll, other),
   listMarkedRounds,
