@@ -13,7 +13,7 @@ import lessons
 import runs
 import scores
 from asking import digest
-from asking.casting import put_ballots
+from asking.casting import date_reveal, put_ballots
 from msgspec import Meta
 from people.cards import publish_names
 from people.roll import Id, Seat, ShortId, Student, copy_students, get_roll
@@ -25,7 +25,7 @@ from serving import apply_moderation, make_poll, server
 from ftweb import Refusal
 
 REMEMBERED_LISTS: Final = 200
-_OF_POLL: Final = ("_asked", "ends", "_hidden", "_approved")
+_OF_POLL: Final = ("_asked", "ends", "_hidden", "_approved", "_revealed_at")
 """What a late question brings along for its poll only."""
 
 
@@ -47,13 +47,19 @@ def add_late_seats(run_id: str, seats: dict[ShortId, Seat], students: dict[Id, S
 
 @server.on("add_late_poll", presenter=True)
 def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> None:
-    """Add a closed poll for a question that a remote asked while the laptop was away."""
+    """Add a closed poll for a question that a remote asked while the laptop was away.
+
+    One that the run has only learns what the remote has revealed.
+    """
     runs.check_room(server)
     with server.change() as state:
         run = _find_run(state, run_id)
         if poll := run["polls"].get(poll_id):
             if question.get("practice") is True and not poll["voters"]:
                 poll["practice"] = True  # the remote has opened it after the reveal
+                poll.pop("_revealed_at", None)
+            elif isinstance(at := question.get("_revealed_at"), int | float):
+                _add_reveal(state, run_id, poll_id, at)
             return
         order = state["lessons"][run["lesson_id"]]["_order"]
         is_prepared = poll_id in order and "quick" not in question
@@ -71,17 +77,27 @@ def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> No
 
 
 @server.on("add_late_ballots", presenter=True)
-def add_late_ballots(run_id: str, poll_id: str, cast: dict[ShortId, Ballot | list[Ballot]]) -> None:
-    """Unite ballots with those of a poll, open or not."""
+def add_late_ballots(
+    run_id: str,
+    poll_id: str,
+    cast: dict[ShortId, Ballot | list[Ballot]],
+    moved: dict[ShortId, list[ShortId]] | None = None,
+) -> None:
+    """Unite ballots with those of a poll, open or not.
+
+    ``moved`` has by key the student's other keys, whose ballots go into the same union.
+    """
     with server.change() as state:
         run = _find_run(state, run_id)
         poll = run["polls"].get(poll_id)
         if poll is None:
             raise Refusal("unknown_poll", "This class was not asked that question.")
         for device_id, late in cast.items():
-            _unite_late(poll, device_id, late if isinstance(late, list) else [late])
+            earlier = (moved or {}).get(device_id, [])
+            _unite_late(poll, device_id, late if isinstance(late, list) else [late], earlier)
             if seat := run["names"].get("_seats", {}).get(device_id):
                 seat["answered"] = True
+                seat.pop("late", None)
         publish_names(run["names"])
         digest.note_change(poll, server.time())
         digest.renew(poll)
@@ -98,13 +114,29 @@ def settle_late_requests(list_id: ShortId, count: Annotated[int, Meta(ge=0)]) ->
             del seen[oldest]
 
 
-def _unite_late(poll: Any, key: str, late: list[Ballot]) -> None:
+def _add_reveal(state: Any, run_id: str, poll_id: str, at: float) -> None:
+    """Date a poll's reveal. It closes, or it would confirm votes that do not count."""
+    poll = _find_run(state, run_id)["polls"][poll_id]
+    date_reveal(poll, at)
+    if run_id == state["run"]["id"]:
+        lessons.update(server, state, poll_id, status="closed")
+    else:
+        poll["status"] = "closed"
+        poll.pop("_interrupted", None)
+        digest.renew(poll)
+    scores.publish(state)
+
+
+def _unite_late(poll: Any, key: str, late: list[Ballot], moved: list[str]) -> None:
     for ballot in late:
         if ballot["choice"] is not None and "version" not in ballot:
             ballot["choice"] = ballots.check_choice(poll, ballot["choice"])
         if not ballot.get("unfinished"):
             ballot.pop("unfinished", None)
-    if united := union.unite([*union.read_ballots(poll, key), *late], union.count_kept(poll)):
+    known = [ballot for one in (key, *moved) for ballot in union.read_ballots(poll, one)]
+    for earlier in moved:
+        ballots.hand_over(poll, earlier, key)
+    if united := union.unite([*known, *late], union.count_kept(poll)):
         put_ballots(poll, key, united)
 
 

@@ -17,8 +17,7 @@ asking/casting.py, app.py     web/rules/casting.ts                 term/test_lat
 asking/paced.py               web/rules/paced.ts                   term/test_twins.py
 editing/corrections.py        web/rules/corrections.ts             term/test_twins.py
 migrations/roll_upgrade.py    web/rules/roll-upgrade.ts            term/test_twins.py
-people/attending.py,          web/rules/attending.ts, which        term/test_late_twins.py
-seats.py, claims.py           web/late/late-seats.ts applies
+people/attending.py: _enrol   web/late/late-students.ts            term/test_late_twins.py
 people/matching.py            web/rules/matching.ts                term/test_twins.py
 people/roll.py                web/rules/roll.ts                    term/test_twins.py
 rules/earlier.py              web/rules/earlier.ts                 term/test_twins.py

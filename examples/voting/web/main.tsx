@@ -18,6 +18,7 @@ import { watchIdle } from "./classes/idle";
 import { AddNotices } from "./merge/add-controls";
 import { AddDialog } from "./merge/add-dialog";
 import { LateVotesBox } from "./late/late-box";
+import { UncountedList } from "./late/uncounted-list";
 import { watchSetAside } from "./merge/set-aside";
 import { runHasBegun, runIsOver } from "./handover/current-run";
 import { watchHandover } from "./handover/pending";
@@ -29,6 +30,7 @@ import { attachConnection, state } from "./model/server";
 import { watchMissingFiles } from "./model/stored-files";
 import { Places } from "./places";
 import { watchEarlier } from "./results/column-earlier";
+import { RunSlot } from "./results/run-slot";
 import { watchAhead } from "./slides/ahead";
 import { Dialogs } from "./ui/dialog";
 import { Notice, showNotice } from "./ui/notice";
@@ -37,7 +39,7 @@ const ready = signal(false);
 const refusal = signal("");
 
 const Page = (): VNode => (
-  <>
+  <RunSlot.Provider value={UncountedList}>
     <header class="frame scroller">
       <Header ready={ready.value} />
       <div class="messages">
@@ -56,7 +58,7 @@ const Page = (): VNode => (
     {ready.value ? <Places /> : <WaitingScreen />}
     <AddDialog />
     <Dialogs />
-  </>
+  </RunSlot.Provider>
 );
 
 const WaitingScreen = (): VNode => (

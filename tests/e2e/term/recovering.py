@@ -120,7 +120,7 @@ async def count_a_late_vote(school):
 @chapter.add_step
 async def leave_out_a_late_vote(school):
     get = school.get
-    note = " · arrived after voting had closed, perhaps after the reveal"
+    note = " · given after the reveal"
     await hand_in_late(school, "Pia", note)
     await expect(school.get("late-phone").locator("input")).not_to_be_checked()
     await school.press_label("Leave them out")

@@ -18,6 +18,7 @@ STEPS = {
     "claim": 1.5, "remove_name": 0.7, "open_poll": 3, "ask_again": 1, "reveal": 0.8,
     "quick_poll": 0.5, "moderate": 1.5,
 }  # fmt: skip
+VERSIONED = ("kind", "question", "options", "targets", "unit")
 OTHER_DIGITS = str.maketrans("23456789", "٢٣٤٥٦٧٨٩")
 
 
@@ -138,14 +139,20 @@ class RandomClass:
         card = roll.get("cards", {"_of": {}})["_of"].get(device)
         if card and device not in roll["_of"]:
             self._act_as(phone, card["name"], type_, **members)
-        else:
-            self._send(phone, type_, **members)
+            return
+        if type_ != "attend" and card and self._is_named(members["poll_id"]):
+            members["student"] = {"name": roll["_of"][device], "id": card["id"]}
+        self._send(phone, type_, **members)
+
+    def _is_named(self, poll_id):
+        return self.school.room.state["polls"].get(poll_id, {}).get("named")
 
     def vote(self):
         poll_id, poll = self._draw_poll()
         members = {"poll_id": poll_id if self.draw.random() < 0.98 else "pnowhere"}
         if self.draw.random() < 0.25:
             members["unfinished"] = True
+        members["version"] = {one: poll[one] for one in VERSIONED if one in poll}
         choice = draw_choice(self.draw, poll)
         self._send_ballot(self._draw_phone(), "vote", choice=choice, **members)
 

@@ -265,6 +265,82 @@ def test_an_older_backup_with_more_answers_undoes_no_change(home):
     assert home.list_marks("9a")["Ada"] == [1]
 
 
+def part_during_a_question(home, restore, answers):
+    """Return a second laptop with which a class goes on too, the run, and its open question."""
+    lesson_id = home.prepare("Cells")
+    (asked,) = get_order(home, lesson_id)
+    run = home.begin("9a", lesson_id, answers)
+    home.ask(asked, answers)
+    school = restore(home)
+    school.desks = home.desks
+    return school, run, asked
+
+
+def change(laptop, seconds, poll_id, **answers):
+    laptop.room.wait(seconds)
+    for name, choice in answers.items():
+        members = (
+            {"type": "withdraw_vote"} if choice is None else {"type": "vote", "choice": choice}
+        )
+        laptop.phone(laptop.desks[name]).send({"poll_id": poll_id, **members})
+
+
+def exchange(home, school):
+    """End the class on both laptops, and let each add the other's results."""
+    home.end()
+    school.end()
+    earlier = home.back_up()
+    assert (home.add(school), school.add(earlier)) == (None, None)
+    assert home.list_offers(school) == school.list_offers(home) == []
+    assert home.list_marks("9a") == school.list_marks("9a")
+    return home.list_marks("9a")
+
+
+def test_answers_that_were_changed_in_both_copies_all_count(home, restore):
+    school, _, asked = part_during_a_question(home, restore, {"Ada": 1, "Ben": 1, "Cem": 0})
+    change(home, 5, asked, Ada="0", Cem=None)
+    change(school, 10, asked, Ben="0")
+    assert exchange(home, school) == {"Ada": [1], "Ben": [1], "Cem": [0]}
+
+
+def test_the_earlier_reveal_of_two_copies_holds(home, restore):
+    school, _, asked = part_during_a_question(home, restore, {"Ada": 1, "Ben": 1})
+    change(school, 2, asked, Ada="0")
+    home.room.wait(5)
+    key = bytes.fromhex(home.room.state["_questions"][asked]["_sealed"][2:]).decode()
+    home.do("reveal", poll_id=asked, key=json.loads(key))
+    change(school, 10, asked, Ben="0")
+    assert exchange(home, school) == {"Ada": [1], "Ben": [0]}
+
+
+def test_a_student_who_changed_phones_in_one_copy_has_one_answer(home, restore):
+    school, run, asked = part_during_a_question(home, restore, {"Ada": 1, "Ben": 1})
+    school.tap("her own", "claim_name", name="Ada")
+    school.do("answer_claim", device_id=school.phone("her own").device_id, name="Ada", allow=True)
+    school.desks = {"Ada": "her own"}
+    change(school, 5, asked, Ada="0")
+    change(home, 10, asked, Ben="0")
+    assert exchange(home, school) == {"Ada": [1], "Ben": [1]}
+    assert home.read(run)["polls"][asked]["_counts"] == {"0": 2}
+
+
+@pytest.mark.parametrize("options, marks", [("BAC", 1), ("BXC", 0)])
+def test_an_answer_to_other_options_counts_only_for_its_own(home, restore, options, marks):
+    lesson_id = home.prepare("Cells")
+    (asked,) = get_order(home, lesson_id)
+    home.begin("9a", lesson_id, ["Ada", "Ben"])
+    school = restore(home)
+    school.desks = home.desks
+    home.ask(asked, {"Ada": 0})
+    key = school.page("makeKey", [False, True, False])["key"]
+    school.do(
+        "edit_poll", poll_id=asked, kind="single", question="Why?", options=[*options], key=key
+    )
+    school.room.wait(10)
+    school.ask(asked, {"Ben": 1})
+    assert exchange(home, school) == {"Ada": [marks], "Ben": [1]}
+
+
 def test_a_class_that_went_on_on_both_laptops_has_the_answers_of_both(home, restore):
     lesson_id = home.prepare("Cells", questions=["One", "Two", "Three"])
     one, two, three = get_order(home, lesson_id)

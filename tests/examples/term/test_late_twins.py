@@ -112,8 +112,6 @@ def summarize(school, stored):
         )
         summary[key] = {one: students[key][one] for one in members if students[key].get(one)}
     for poll_id, poll in run["polls"].items():
-        if not poll["voters"]:
-            continue  # the page adds a question only for its votes
         members = [poll.get(one, {}) for one in ("_of", "_left", "_held", "_upvoted")]
         ballots = [
             [owners.get(key, key.split("~")[-1]), *(one.get(key) for one in members)]
@@ -143,7 +141,7 @@ def test_late_requests_count_as_those_in_time(school, seed):
         elif how == "paused":
             school.do("create_lesson", tag="anothers")
             school.do("select_lesson", lesson_id="lanothers")
-        school.page("addLateVotes", {"list": requests})
+        school.page("addLateVotes", {"list": requests}, [], [one["device_id"] for one in requests])
         check_nothing_is_offered_again(school, requests, group.draw, how)
         if how != "ended":
             end_class(school)

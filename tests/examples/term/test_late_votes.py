@@ -18,10 +18,16 @@ def ask(school, question, right=(False, True, False), **more):
 
 
 class Outage:
-    """9a is at its first question when the laptop dies. Ada has answered, and Ben has not."""
+    """9a is at its first question when the laptop dies. Ada has answered, and Ben has not.
+
+    Attributes:
+        is_old: votes name neither their student nor their version, as those of ftweb 1.4.
+        shown: by poll, the question as the phones have it, if not as the laptop has.
+    """
 
     def __init__(self, school):
         self.school, self.requests, self.sent = school, [], []
+        self.is_old, self.shown, self.names = False, {}, {"ada": "Ada", "ben": "Ben"}
         school.page("add", "9a", ["Ada", "Ben", "Cem"])
         (self.one, self.key), (self.two, _) = ask(school, "One"), ask(school, "Two")
         self.run = school.start("9a")
@@ -35,10 +41,29 @@ class Outage:
         self.school.room.wait(1)
         is_remote = phone == "remote"
         message = {"type": type_, **({} if is_remote else {"run": self.run}), **members}
+        if not self.is_old:
+            message = self._describe_vote(phone, message) | message
+        self._note_name(phone, message)
         self.requests.append(
             {"reason": "late", "device_id": self.device(phone), "presenter": is_remote}
             | {"at": self.school.do("clock"), "message": message, "reply": reply}
         )
+
+    def _describe_vote(self, phone, message):
+        if message["type"] not in ("vote", "withdraw_vote"):
+            return {}
+        poll_id, name = message["poll_id"], self.names.get(phone)
+        members = {"student": {"name": name, "id": self.school.page("idOf", name)}} if name else {}
+        shown = self.shown.get(poll_id) or self.school.room.state["_questions"].get(poll_id)
+        if shown and message["type"] == "vote":
+            members["version"] = {one: shown[one] for one in ("kind", "question", "options")}
+        return members
+
+    def _note_name(self, phone, message):
+        if message["type"] == "set_name":
+            self.names[phone] = message["name"]
+        elif message["type"] in ("not_me", "enter_code"):
+            self.names.pop(phone, None)
 
     def device(self, phone):
         return self.school.phone(phone).device_id
@@ -60,9 +85,14 @@ class Outage:
         phones = self.school.page("listLatePhones", lists or {"list": self.requests})
         return [(one["name"], one["added"], one["changed"], one["isUnproven"]) for one in phones]
 
-    def add(self, *unticked):
+    def list_doubts(self):
+        phones = self.school.page("listLatePhones", {"list": self.requests})
+        return [(one["name"], one.get("doubt")) for one in phones]
+
+    def add(self, *unticked, ticked=()):
         self.school.before_send = self.sent.append
-        self.school.page("addLateVotes", {"list": self.requests}, [*map(self.device, unticked)])
+        devices = [[*map(self.device, phones)] for phones in (unticked, ticked)]
+        self.school.page("addLateVotes", {"list": self.requests}, *devices)
 
     def read_answers(self, run=None):
         """Return each student's answer to the first question, from the table by student."""
@@ -92,7 +122,9 @@ def test_one_that_was_taken_back_or_unfinished_is_not_shown(outage):
 
 
 @everywhere
-def test_they_go_to_the_right_students_once(outage, how):
+@pytest.mark.parametrize("is_old", [False, True])
+def test_they_go_to_the_right_students_once(outage, how, is_old):
+    outage.is_old = is_old
     outage.vote(outage.one, ada=RIGHT, ben=RIGHT, cem=RIGHT, dua=WRONG)
     outage.vote(outage.one, ben=WRONG)
     outage.note("cem", "set_name", name="cem")
@@ -192,12 +224,14 @@ def test_a_forger_is_shown_and_overrules_nobody(outage, how):
         outage.note(phone, "set_name", name=name)
         outage.vote(outage.one, **{phone: RIGHT})
         outage.vote(outage.two, **{phone: RIGHT})
+    for version in ("x", {"kind": 1}, {"kind": "single", "options": [1]}, {"kind": "single"}):
+        outage.note("ada", "vote", poll_id=outage.one, choice="1", version=version)
     for choice in ("9", ["0"], {"a": 1}, None):
         outage.note("ada", "vote", poll_id=outage.one, choice=choice)
     outage.note("ada", "vote", poll_id="__proto__", choice="0")
     outage.note("other", "set_name", name="Nobody", run="rinvented")
     outage.leave(how)
-    assert outage.offer() == [("Ben", 1, 0, False), ("Cem", 1, 0, True)]
+    assert outage.list_doubts() == [("Ada", "overrides"), ("Ben", None), ("Cem", None)]
     outage.add("other")
     assert outage.read_answers() == {"Ada": "a", "Ben": "b"}
     assert outage.offer() == []
@@ -488,8 +522,9 @@ def test_a_changed_answer_counts_after_a_student_was_deleted_for_good(outage, sc
 def edit(outage, poll_id, options, **more):
     """Give a question other options on the laptop."""
     outage.school.room.wait(5)
+    text = outage.school.room.state["_questions"][poll_id]["question"]
     key = outage.school.page("makeKey", [True, False, False])["key"]
-    members = {"kind": "single", "question": "Edited", "options": [*options], "key": key}
+    members = {"kind": "single", "question": text, "options": [*options], "key": key}
     outage.school.do("edit_poll", poll_id=poll_id, **members, **more)
 
 
@@ -515,17 +550,48 @@ def list_chosen(run, poll_id):
     return [poll["options"][int(choice)] for choice in poll["_of"].values()]
 
 
-@pytest.mark.parametrize("how", ["ended", "paused", "in progress", "replayed"])
-@pytest.mark.parametrize("is_known", [False, True])
-def test_no_vote_counts_for_an_option_that_has_taken_its_place(outage, how, is_known):
+anywhere = pytest.mark.parametrize("how", ["ended", "paused", "in progress", "replayed"])
+
+
+@anywhere
+def test_a_vote_follows_its_option_to_another_place(outage, how):
     outage.note("remote", "open_poll", poll_id=outage.two)
     outage.vote(outage.two, ada="1", ben="1")
-    edit(outage, outage.two, "bac", is_correction=is_known)
+    edit(outage, outage.two, "bac")
     if how == "replayed":
         replay(outage)
-    edited = {} if is_known else {outage.two: "Edited"}
-    assert list_uncounted(outage) == [{"edited": edited, "hasDeleted": False}]
-    assert list_chosen(finish(outage, how), outage.two) == (["b", "b"] if is_known else [])
+    assert list_chosen(finish(outage, how), outage.two) == ["b", "b"]
+
+
+@anywhere
+def test_votes_from_after_the_laptop_has_swapped_two_options_keep_their_text(outage, school, how):
+    outage.shown[outage.two] = school.room.state["_questions"][outage.two]
+    edit(outage, outage.two, "bac")
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ada="1", ben="1")
+    if how == "replayed":
+        replay(outage)
+    assert list_chosen(finish(outage, how), outage.two) == ["b", "b"]
+
+
+@pytest.mark.parametrize("how", ["ended", "in progress", "replayed"])
+def test_a_vote_for_an_option_that_is_gone_counts_for_no_other(outage, how):
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ada="1", ben="2")
+    edit(outage, outage.two, "axc")
+    if how == "replayed":
+        replay(outage)
+    assert list_uncounted(outage) == [{"edited": {outage.two: "Two"}, "hasDeleted": False}]
+    assert list_chosen(finish(outage, how), outage.two) == ["c"]
+
+
+def test_a_vote_without_a_version_is_not_counted_by_place_after_an_edit(outage):
+    outage.is_old = True
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    outage.vote(outage.two, ada="1")
+    edit(outage, outage.two, "bac")
+    assert list_uncounted(outage) == [{"edited": {outage.two: "Two"}, "hasDeleted": False}]
+    assert list_chosen(finish(outage, "ended"), outage.two) == []
 
 
 @pytest.mark.parametrize("how", ["ended", "replayed"])
@@ -547,13 +613,15 @@ def test_a_vote_outlasts_an_edit_after_its_class_has_ended(outage, school):
 
 
 def test_a_vote_for_options_that_the_remote_has_moved_keeps_its_text(outage):
-    outage.note("remote", "edit_poll", poll_id=outage.two, kind="single", options=[*"bac"])
+    outage.shown[outage.two] = {"kind": "single", "question": "Two", "options": [*"bac"]}
+    outage.note("remote", "edit_poll", poll_id=outage.two, **outage.shown[outage.two])
     outage.note("remote", "open_poll", poll_id=outage.two)
     outage.vote(outage.two, ben="0")
     assert list_chosen(finish(outage, "ended"), outage.two) == ["b"]
 
 
 def test_a_scripts_vote_is_replayed_whatever_was_edited(outage):
+    outage.is_old = True
     outage.note("remote", "open_poll", poll_id=outage.two)
     outage.vote(outage.two, ben="1")
     del outage.requests[-1]["message"]["run"]
@@ -587,8 +655,10 @@ def test_a_name_that_the_laptop_got_in_another_spelling_is_one_student(outage, s
 @pytest.mark.parametrize("how", ["ended", "paused", "in progress"])
 @pytest.mark.parametrize("name", ["Zoé", "zoe"])
 def test_a_replayed_ballot_of_her_other_phone_leaves_the_totals(outage, school, name, how):
+    outage.is_old = True  # a vote that names its student is not replayed on a nameless phone
     outage.note("eve", "set_name", name="Zoé", ask=True)
     outage.vote(outage.one, eve=RIGHT)
+    school.room.wait(1)
     school.tap("second", "set_name", name=name, ask=True)
     school.tap("second", "vote", poll_id=outage.one, choice=WRONG)
     replay(outage)
@@ -613,3 +683,81 @@ def test_a_namesake_who_has_declined_the_offer_stays_apart(outage):
     outage.vote(outage.one, eve=RIGHT)
     finish(outage, "ended")
     assert outage.read_answers() == {"Ada": "a", "Adá": "b", "Ben": "-"}
+
+
+@everywhere
+def test_a_vote_from_before_the_reveal_counts_and_one_from_after_it_is_asked(outage, school, how):
+    school.do("close_poll", poll_id=outage.one)
+    outage.vote(outage.one, ada="2")
+    school.room.wait(1)
+    school.do("reveal", poll_id=outage.one, key=outage.key)
+    outage.vote(outage.one, ada=RIGHT, ben=RIGHT)
+    outage.leave(how)
+    assert outage.list_doubts() == [("Ada", None), ("Ada", "afterReveal"), ("Ben", "afterReveal")]
+    outage.add(ticked=["ben"])
+    assert outage.read_answers() == {"Ada": "c", "Ben": "b"}
+
+
+@everywhere
+@pytest.mark.parametrize("is_finale", [False, True])
+def test_the_remotes_reveal_voids_the_laptops_later_votes(outage, school, how, is_finale):
+    outage.vote(outage.one, ben=WRONG)
+    if is_finale:
+        outage.note("remote", "show_finale", keys={outage.one: outage.key}, run=outage.run)
+    else:
+        outage.note("remote", "reveal", poll_id=outage.one, key=outage.key, run=outage.run)
+    school.room.wait(1)
+    school.tap("ada", "vote", poll_id=outage.one, choice=RIGHT)
+    outage.leave(how)
+    outage.add()
+    assert outage.read_answers() == {"Ada": "a", "Ben": "a"}
+    if how == "in progress":
+        assert school.room.state["polls"][outage.one]["status"] == "closed"
+
+
+def test_what_a_remote_did_in_another_class_changes_nothing(outage, school):
+    outage.note("remote", "reveal", poll_id=outage.one, key=outage.key, run="rother")
+    outage.note("remote", "open_poll", poll_id=outage.two, run="rother")
+    outage.vote(outage.one, ben=RIGHT)
+    assert list(finish(outage, "ended")["polls"]) == [outage.one]
+    assert outage.read_answers()["Ben"] == "b"
+
+
+@everywhere
+@pytest.mark.parametrize("is_taken_back", [False, True])
+def test_a_question_that_a_remote_gave_counts_if_all_left_it_blank(
+    outage, school, how, is_taken_back
+):
+    outage.vote(outage.one, ben=RIGHT)
+    outage.note("remote", "open_poll", poll_id=outage.two)
+    if is_taken_back:
+        outage.note("remote", "take_back", poll_id=outage.two)
+    finish(outage, how)
+    percent = school.table("term", "9a")["Ben"]["Percent"]
+    assert percent == (100 if is_taken_back else 50)
+
+
+def test_a_phone_that_only_typed_her_name_is_not_shown_her_late_answer(outage, school):
+    school.tap("prank", "set_name", name="Cem")
+    school.tap("prank", "vote", poll_id=outage.one, choice=WRONG)
+    outage.note("cem", "enter_code", {"accepted": True}, code=school.code_of("9a", "Cem"))
+    outage.vote(outage.one, cem=RIGHT)
+    outage.add()
+    assert outage.read_answers()["Cem"] == "b"
+    assert "mine" not in school.phone("prank").state["polls"][outage.one]
+    assert school.room.state["polls"][outage.one]["voters"] == 2
+
+
+def test_a_vote_says_whose_it_is_without_the_request_that_named_her(outage):
+    outage.names |= {"tablet": "Cem", "ada": "Dua"}
+    outage.vote(outage.one, tablet=RIGHT, ada="2")
+    finish(outage, "ended")
+    assert outage.read_answers() == {"Ada": "a", "Ben": "-", "Cem": "b", "Dua": "c"}
+
+
+def test_a_scripts_late_ballot_may_name_the_one_that_it_replaces(outage, school):
+    school.room.wait(1)
+    ballot = {"choice": RIGHT, "at": school.do("clock"), "replaces": WRONG}
+    cast = {outage.device("ada"): ballot}
+    school.do("add_late_ballots", run_id=outage.run, poll_id=outage.one, cast=cast)
+    assert outage.read_answers()["Ada"] == "b"

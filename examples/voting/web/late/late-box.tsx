@@ -14,13 +14,16 @@ import { decideLateVotes, dismissLateNotices, lateVotes, watchLateVotes } from "
 import type { LateVotes } from "./late-store";
 import type { LatePhone } from "./late-votes";
 
-const describePhone = ({ added, changed, isUnproven, isAfterClose }: LatePhone): string =>
+const describePhone = ({ added, changed, waiting, isUnproven, doubt }: LatePhone): string =>
   [
     added && t("lateAdded", added),
     changed && t("lateChanged", changed),
-    !added && !changed && t("latePresent"),
+    waiting && t("lateWaiting", waiting),
+    !added && !changed && !waiting && t("latePresent"),
     isUnproven && t("lateUnproven"),
-    isAfterClose && t("lateAfterClose"),
+    doubt === "afterReveal" && t("lateAfterReveal"),
+    doubt === "afterClose" && t("lateAfterClose"),
+    doubt === "overrides" && t("lateOverrides"),
   ]
     .filter(Boolean)
     .join(" · ");
@@ -34,12 +37,12 @@ const describeUncounted = ({ uncounted }: LateOffer): string[] => [
 
 function Offers({ votes }: { votes: LateVotes }): VNode {
   const [chosen, setChosen] = useState<Record<string, boolean>>({});
-  const isTicked = ({ id, phones }: LateOffer, device: string): boolean =>
-    chosen[`${id} ${device}`] ?? !phones.some((one) => one.device === device && one.isAfterClose);
-  const toggle = (offer: LateOffer, device: string): void =>
-    setChosen({ ...chosen, [`${offer.id} ${device}`]: !isTicked(offer, device) });
+  const isTicked = (offer: LateOffer, { id, doubt }: LatePhone): boolean =>
+    chosen[`${offer.id} ${id}`] ?? !doubt;
+  const toggle = (offer: LateOffer, phone: LatePhone): void =>
+    setChosen({ ...chosen, [`${offer.id} ${phone.id}`]: !isTicked(offer, phone) });
   const isAnyTicked = votes.offers.some((offer) =>
-    offer.phones.some(({ device }) => isTicked(offer, device)),
+    offer.phones.some((phone) => isTicked(offer, phone)),
   );
   async function add(): Promise<void> {
     await decideLateVotes(votes, isTicked);
@@ -54,11 +57,11 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
         <fieldset key={offer.id}>
           <legend>{describeRun(offer.label)}</legend>
           {offer.phones.map((phone) => (
-            <label key={phone.device} data-testid="late-phone">
+            <label key={phone.id} data-testid="late-phone">
               <input
                 type="checkbox"
-                checked={isTicked(offer, phone.device)}
-                onChange={() => toggle(offer, phone.device)}
+                checked={isTicked(offer, phone)}
+                onChange={() => toggle(offer, phone)}
               />
               <span>
                 <bdi>{phone.name || t("lateNameless")}</bdi>{" "}

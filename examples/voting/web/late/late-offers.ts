@@ -1,23 +1,18 @@
-// Finds the runs that late requests belong to, and adds what they lack. A finished run gets a new
-// sealed file, so no phone of the class in progress learns anything of it.
+// Finds the runs that late requests belong to, and what they would add to each.
 
-/* oxlint-disable no-await-in-loop -- one file or message at a time keeps the page responsive */
+/* oxlint-disable no-await-in-loop -- one file at a time keeps the page responsive */
 
-import { t } from "/lib/words.js";
 import { findClassId } from "../classes/class-store";
 import { hashName } from "../rules/roll";
-import { connection, send, state } from "../model/server";
-import { addOffers } from "../merge/add";
+import { state } from "../model/server";
 import { collectOwn, listRunLabels } from "../merge/collect";
 import type { RunLabel } from "../merge/collect";
 import type { Collection, RunDocument } from "../formats/collection";
-import { compareCollection } from "../merge/compare";
-import { getRunKey, getStem, groupBy } from "../merge/ids";
-import type { LateBallot } from "./late-ballots";
-import { getRunId, readText } from "./late-requests";
+import { getStem } from "../merge/ids";
+import { getRunId, listRunRequests, readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
-import { applyLateAddition, planLateAddition } from "./late-votes";
-import type { LateAddition, LatePhone, UncountedQuestions } from "./late-votes";
+import { planLateAddition } from "./late-votes";
+import type { LatePhone, LatePlan, UncountedQuestions } from "./late-votes";
 
 /** What late requests would add to one run. */
 export interface LateOffer {
@@ -28,13 +23,11 @@ export interface LateOffer {
   uncounted: UncountedQuestions;
 }
 
-/** This many of the longest ballots fit into one message. */
-const BALLOTS_PER_MESSAGE = 5;
-const SEATS_PER_MESSAGE = 50;
-
 /** Returns a run that only the phones have had. Its class is known if a remote has started it. */
 function createRun(id: string, requests: LateRequest[], now: VotingState): ArchivedRun {
-  const own = requests.filter((request) => getRunId(request) === id);
+  const own = requests.filter(
+    (request) => getRunId(request) === id && request.type !== "start_run",
+  );
   const start = requests.find((one) => one.presenter && `r${readText(one.message.tag)}` === id);
   const label = { ...now._archive[id]?.about, ...start?.message } as Partial<Run>;
   const hasAsked = (order: string[]): boolean =>
@@ -71,106 +64,33 @@ async function collectRun(id: string, requests: LateRequest[]): Promise<Collecti
 async function planRun(
   id: string,
   requests: LateRequest[],
-): Promise<{ collection: Collection; run: ArchivedRun; addition: LateAddition }> {
+): Promise<{ collection: Collection; run: ArchivedRun; plan: LatePlan }> {
   const collection = await collectRun(id, requests);
-  const { run } = collection.runs[0] as RunDocument;
-  const own = requests.filter((request) => request.presenter || getRunId(request) === id);
-  const addition = planLateAddition(run, collection.classes[0]?.list ?? {}, own, state.peek());
-  // A phone can name any id, but only a presenter can have asked a question there.
-  if (!Object.keys({ ...run.polls, ...run.names._of, ...addition.questions }).length)
-    addition.phones = [];
-  return { collection, run, addition };
+  const [{ run }, now] = [collection.runs[0] as RunDocument, state.peek()];
+  const isKnown = listRunLabels(now).some((one) => one.id === run.id) || now._archive[id];
+  const own = listRunRequests(id, isKnown ? (run.date ?? 0) : Infinity, requests);
+  const plan = planLateAddition(run, collection.classes[0]?.list ?? {}, own, now);
+  return { collection, run, plan };
 }
 
 /** Lists what the requests would add, by run. Rejects if a run of their class cannot be read. */
 export async function listLateOffers(requests: LateRequest[]): Promise<LateOffer[]> {
   const offers: LateOffer[] = [];
-  const ofPresenters = requests.filter(({ presenter }) => presenter);
-  const ofStudents = requests.filter(({ presenter }) => !presenter);
-  for (const [id, own] of groupBy(ofStudents, getRunId)) {
+  for (const id of new Set(requests.filter(({ presenter }) => !presenter).map(getRunId))) {
     if (!/^r\w{1,60}$/.test(id)) continue;
-    const both = [...ofPresenters, ...own].sort((a, b) => a.at - b.at);
-    const { run, addition } = await planRun(id, both);
-    const { phones, uncounted } = addition;
-    if (phones.length || uncounted.hasDeleted || Object.keys(uncounted.edited).length)
-      offers.push({ id, label: run, phones, uncounted });
+    const { run, plan } = await planRun(id, requests);
+    const { phones, uncounted } = plan;
+    if (phones.length || uncounted.hasDeleted) offers.push({ id, label: run, phones, uncounted });
   }
   return offers;
 }
 
-function splitEntries<Value>(all: [string, Value][], size: number): Record<string, Value>[] {
-  return Array.from({ length: Math.ceil(all.length / size) }, (_, at) =>
-    Object.fromEntries(all.slice(at * size, (at + 1) * size)),
-  );
-}
-
-/**
- * Returns the `cast` of each message for a poll. A key stands in one only once, and names the ballot
- * of an earlier one that it `replaces`.
- */
-function splitBallots(ballots: LateBallot[]): Record<string, object>[] {
-  const [messages, sent] = [[] as Record<string, object>[], new Map<string, Choice | null>()];
-  let cast: Record<string, object> | undefined;
-  for (const { key, ...ballot } of ballots) {
-    if (!cast || key in cast || Object.keys(cast).length >= BALLOTS_PER_MESSAGE)
-      messages.push((cast = {}));
-    const replaces = sent.get(key);
-    cast[key] = { ...ballot, ...(replaces && { replaces }) };
-    sent.set(key, ballot.choice);
-  }
-  return messages;
-}
-
-/** Adds to a run that is in progress or paused, which standbys have anyway (records/late_votes.py). */
-async function addToUnfinishedRun(run_id: string, addition: LateAddition): Promise<void> {
-  for (const seats of splitEntries(Object.entries(addition.seats), SEATS_PER_MESSAGE)) {
-    const needed = new Set(Object.values(seats).map(({ student }) => student));
-    const students = Object.entries(addition.students).filter(([id]) => needed.has(id));
-    await send("add_late_seats", { run_id, seats, students: Object.fromEntries(students) });
-  }
-  const asked = Object.entries(addition.questions);
-  asked.sort(([, a], [, b]) => (a.round ?? 1) - (b.round ?? 1));
-  for (const [poll_id, question] of asked)
-    await send("add_late_poll", { run_id, poll_id, question });
-  for (const [poll_id, ballots] of Object.entries(addition.ballots))
-    for (const cast of splitBallots(ballots))
-      await send("add_late_ballots", { run_id, poll_id, cast });
-}
-
-/**
- * Adds what the requests have for the run with this id. Doing it again changes nothing. A phone that
- * is not `ticked` gains nothing, but its requests may explain those of the others.
- */
+/** Adds to the run with this id the lines that are `ticked`. Doing it again changes nothing. */
 export async function addLateVotes(
   id: string,
   requests: LateRequest[],
   ticked: Set<string>,
 ): Promise<void> {
-  const { collection, run, addition } = await planRun(id, requests);
-  const unwanted = new Set(
-    addition.phones.map(({ device }) => device).filter((one) => !ticked.has(one)),
-  );
-  const wanted = requests.filter(({ presenter, device }) => presenter || !unwanted.has(device));
-  if (wanted.length < requests.length) return addLateVotes(id, wanted, ticked);
-  if (!addition.phones.length) return;
-  const now = state.peek();
-  const unfinished = [{ id: now.run.id, date: now.run._date }, ...Object.values(now._paused)];
-  if (unfinished.map(getRunKey).includes(getRunKey(run)))
-    return addToUnfinishedRun(run.id, addition);
-  const enrolled = Object.entries(addition.students).map(
-    ([key, one]) =>
-      [key, Object.assign({}, one, { changed: { name: connection.time() } })] as const,
-  );
-  const classes = collection.classes.map((one) =>
-    Object.assign({}, one, { list: { ...Object.fromEntries(enrolled), ...one.list } }),
-  );
-  const changed = { run: applyLateAddition(run, addition, now), isRewritten: true };
-  const runs = [{ ...collection.runs[0], ...changed } as RunDocument];
-  const comparison = await compareCollection({ ...collection, classes, runs });
-  const keys = comparison.offers.flatMap(({ kind, key }) => (kind === "run" ? key : []));
-  // She is not shown the corrections, so leaving them out must not count as her decision.
-  const onlyRuns = { ...comparison, corrections: new Map() };
-  const { added, problems } = await addOffers(onlyRuns, new Set(keys));
-  if (problems.length || !added)
-    throw new Error([...comparison.problems, ...problems].join(" ") || t("lateNotAdded"));
+  const { collection, plan } = await planRun(id, requests);
+  if (plan.phones.some((one) => ticked.has(one.id))) await plan.add(ticked).save(collection);
 }

@@ -1,16 +1,17 @@
-// Finds the questions that a remote asked while the laptop was away. Only a presenter's request
-// counts, so no student can answer a question that the class never saw.
+// Finds the questions that a remote asked and revealed while the laptop was away. Only a presenter's
+// request counts, so no student can answer a question that the class never saw.
 
 import type { SavedPoll } from "../rules/ballots";
 import type { TimedQuestion } from "../rules/casting";
 import { isSettled, opensForPractice } from "../rules/rounds";
 import type { RoundStanding } from "../rules/rounds";
 import { pickSettings, storeSettings } from "../rules/settings";
-import { readText } from "./late-requests";
+import { readText, roundTime } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 
 /** A question as a request has asked it. A further round hides what the last one did. */
-export type AskedQuestion = TimedQuestion & Pick<SavedPoll, "_hidden" | "_approved">;
+export type AskedQuestion = TimedQuestion &
+  Pick<SavedPoll, "_hidden" | "_approved" | "_revealed_at">;
 
 type Sources = Pick<VotingState, "_questions" | "lessons">;
 
@@ -46,8 +47,12 @@ function setTimer(given: AskedQuestion, at: number | undefined): AskedQuestion {
 export class QuestionFinder {
   readonly #asked = new Map<string, AskedQuestion>();
   readonly #created = new Map<string, Question>();
-  /** The polls whose right answer the class has seen. */
-  readonly #revealed = new Set<string>();
+  /** By poll, when the class first saw its right answer. */
+  readonly #revealed = new Map<string, number>();
+  /** The questions that the undecided requests have put before the class. */
+  readonly given = new Set<string>();
+  /** The time of the request that is being followed. */
+  #now = 0;
   /** By poll, the devices that have a ballot. */
   readonly #voters = new Map<string, Set<string>>();
   readonly #run: ArchivedRun;
@@ -58,7 +63,7 @@ export class QuestionFinder {
     this.#sources = sources;
     for (const [id, poll] of Object.entries(run.polls)) {
       this.#asked.set(id, poll);
-      if (poll.right) this.#revealed.add(id);
+      if (poll.right) this.#revealed.set(id, poll._revealed_at ?? 0);
       this.#voters.set(id, new Set(Object.keys(poll._of ?? {})));
     }
   }
@@ -71,14 +76,34 @@ export class QuestionFinder {
   follow(request: LateRequest): void {
     const { type, message, reply, at } = request;
     const [id, made] = [readText(message.poll_id), readText(reply.poll_id)];
+    const known = new Set(this.#asked.keys());
+    this.#now = at;
     if (type === "create_poll" || type === "quick_poll") {
       this.#created.set(made, { ...readCreatedQuestion(request), quick: true });
       if (message.open !== false) this.#ask(made, at);
     } else if (OPENING.has(type)) this.#ask(id, at);
     else if (type === "start_paced" || type === "fill_paced")
-      for (const step of this.#listOrder()) this.#ask(step);
+      for (const step of this.#listSteps()) this.#ask(step);
     else if (type === "ask_again") this.#addRound(id, made, at);
-    else if (type === "reveal" && this.find(id)?.commitment) this.#revealed.add(id);
+    else if (type === "reveal") this.#reveal(id);
+    else if (type === "show_finale")
+      for (const one of Object.keys(Object(message.keys) as object)) this.#reveal(one);
+    else if (type === "take_back" || type === "delete_poll") this.given.delete(id);
+    if (request.isDecided) return;
+    for (const one of this.#asked.keys()) if (!known.has(one)) this.given.add(one);
+    if (OPENING.has(type) && this.find(id)) this.given.add(id);
+  }
+
+  /** Dates the reveal in all rounds of a question, as asking/casting.py does. */
+  #reveal(id: string): void {
+    const [question, at] = [this.find(id), roundTime(this.#now)];
+    if (!question?.commitment) return;
+    this.#revealed.set(id, Math.min(at, this.#revealed.get(id) ?? at));
+    for (const one of this.#listRounds(question.first ?? id)) {
+      const round = this.find(one) as AskedQuestion;
+      if (!round.practice && (round._revealed_at ?? Infinity) > at)
+        this.#asked.set(one, { ...round, _revealed_at: at });
+    }
   }
 
   noteVote(id: string, device: string, hasBallot: boolean): void {
@@ -91,13 +116,23 @@ export class QuestionFinder {
     return this.#sources.lessons[this.#run.lesson_id]?._order ?? [];
   }
 
+  /** Returns the prepared questions that a self-paced lesson gives. */
+  #listSteps(): string[] {
+    const { _questions } = this.#sources;
+    return this.#listOrder().filter((id) => !_questions[id]?._flag && !_questions[id]?.quick);
+  }
+
   #ask(id: string, at?: number): void {
     const prepared = this.#listOrder().includes(id) ? this.#sources._questions[id] : undefined;
     const question = this.find(id) ?? this.#created.get(id) ?? prepared;
     if (!question) return;
     const rounds = this.#listRounds(question.first ?? id).map((one) => this.#describe(one));
     const practice = !!question.commitment && opensForPractice(rounds, this.#describe(id));
-    this.#asked.set(id, { ...setTimer(question, at), ...(practice && { practice }) });
+    const opened = { ...setTimer(question, at), ...(practice && { practice }) };
+    // A round that nobody has answered takes votes again after its reveal (rules/rounds.py).
+    if (at && !this.#describe(id).isAnswered && (opened._revealed_at ?? at) <= at)
+      delete opened._revealed_at;
+    this.#asked.set(id, opened);
   }
 
   #listRounds(first: string): string[] {
@@ -108,7 +143,8 @@ export class QuestionFinder {
 
   #describe(id: string): RoundStanding {
     const isAnswered = !!this.#voters.get(id)?.size;
-    return { isAnswered, isRevealed: this.#revealed.has(id), practice: this.find(id)?.practice };
+    const isRevealed = (this.#revealed.get(id) ?? Infinity) <= this.#now;
+    return { isAnswered, isRevealed, practice: this.find(id)?.practice };
   }
 
   #addRound(id: string, made: string, at: number): void {
@@ -117,6 +153,8 @@ export class QuestionFinder {
     const first = earlier.first ?? id;
     const rounds = this.#listRounds(first);
     const { round = 1, _hidden = [] } = this.find(rounds[rounds.length - 1] ?? id) ?? earlier;
+    const practice = isSettled(rounds.map((one) => this.#describe(one)));
+    const { _revealed_at = 0 } = earlier;
     const question: AskedQuestion = {
       ...(pick(earlier, [...WORDING, ...SEALED]) as Question),
       ...pickSettings(earlier),
@@ -124,7 +162,9 @@ export class QuestionFinder {
       quick: true,
       first,
       round: round + 1,
-      practice: isSettled(rounds.map((one) => this.#describe(one))),
+      practice,
+      // The laptop has shown the key while this round was open on the other side.
+      ...(!practice && _revealed_at > at && { _revealed_at }),
     };
     this.#asked.set(made, setTimer(question, at));
   }

@@ -10,6 +10,7 @@ import { addLateVotes, listLateOffers } from "./late-offers";
 import type { LateOffer } from "./late-offers";
 import { listUndecidedRequests } from "./late-requests";
 import type { LateRequest } from "./late-requests";
+import type { LatePhone } from "./late-votes";
 import { isLaptopsOwnPage } from "../merge/set-aside";
 import { loadBackups } from "../merge/sources";
 
@@ -50,15 +51,11 @@ export async function findLateVotes(
 /** Adds the late votes of the phones that she has ticked, and stops offering all of them. */
 export async function decideLateVotes(
   { requests, counts, offers }: LateVotes,
-  isTicked: (offer: LateOffer, device: string) => boolean,
+  isTicked: (offer: LateOffer, phone: LatePhone) => boolean,
 ): Promise<void> {
   for (const offer of offers) {
-    const shown = offer.phones.map(({ device }) => device);
-    const ticked = new Set(shown.filter((device) => isTicked(offer, device)));
-    const wanted = requests.filter(
-      ({ presenter, device }) => presenter || ticked.has(device) || !shown.includes(device),
-    );
-    if (ticked.size) await addLateVotes(offer.id, wanted, ticked);
+    const ticked = offer.phones.flatMap((phone) => (isTicked(offer, phone) ? phone.id : []));
+    if (ticked.length > 0) await addLateVotes(offer.id, requests, new Set(ticked));
   }
   for (const [list_id, count] of Object.entries(counts))
     await send("settle_late_requests", { list_id, count });

@@ -76,7 +76,9 @@ function finishRun(run: ArchivedRun, questions: Record<string, Question>): Archi
     ([id]) => run.polls[id] && !run.polls[id].first,
   );
   const hasGaps = numbers.some(([, number]) => number > numbers.length);
-  const names = { ...run.names, _partial: true as const };
+  // What its students have from earlier sittings belongs to those, where erasing finds it.
+  const { earlier: _, ...roll } = run.names;
+  const names = { ...roll, _partial: true as const };
   return { ...run, order, names, ...(hasGaps && { numbers: Object.fromEntries(numbers) }) };
 }
 

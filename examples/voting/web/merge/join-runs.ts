@@ -1,6 +1,6 @@
 // Joins two copies of one run, which have the same ids for their polls and, within a class, for
-// their students. The copy that went further is the *base*. It gains the polls, ballots and seats
-// that only the other has, and of each correction the later one counts.
+// their students. Their ballots are united (join-ballots.ts), and of each correction the later one
+// counts. Where seats or wordings differ, those of the later copy, the *base*, hold.
 //
 // Which copy is the base does not depend on the laptop, so both come to the same run.
 
@@ -8,14 +8,13 @@ import { AMENDMENT_KINDS } from "../model/amendments";
 import { copyJson } from "../model/copy";
 import { normalizeName } from "../rules/roll";
 import { canShareBallots } from "../classes/column-sharing";
-import { type SavedPoll, addBallot } from "../rules/ballots";
 import { MARKING_SETTINGS } from "../rules/generated";
 import { pickSettings } from "../rules/settings";
+import { listBallotKeys, noteCorrection, readBallots } from "../rules/union";
 import type { RunDocument } from "../formats/collection";
 import { toCanonicalJson } from "./ids";
+import { describeBallots, joinBallots } from "./join-ballots";
 import { translateStudents } from "./translate-run";
-
-type SavedRoll = Names & { _disowned?: Record<string, number> };
 
 /** The members of a poll that a correction can change. */
 const CORRECTED = [
@@ -27,25 +26,24 @@ const CORRECTED = [
   "right",
 ] as const;
 
-const listBallots = ({ polls, order }: ArchivedRun): unknown[] =>
-  order.map((id) => polls[id]?._of ?? {});
-
-function measureProgress(run: ArchivedRun): (number | string)[] {
-  const [polls, roll] = [Object.values(run.polls), run.names as SavedRoll];
+/** Returns what orders two copies: the one that was taught later has the later seats and wording. */
+function rankCopy({ polls, order, names }: ArchivedRun): (number | string)[] {
+  const ballots = Object.values(polls).flatMap((poll) =>
+    listBallotKeys(poll).flatMap((key) => readBallots(poll, key)),
+  );
   return [
-    roll._sitting ?? 0,
-    polls.length,
-    // Ballots have no times, so only this tells in which copy an answer was changed.
-    Math.max(0, ...polls.map(({ _voted_at = 0 }: SavedPoll) => _voted_at)),
-    polls.reduce((all, { _of = {} }) => all + Object.keys(_of).length, 0),
-    polls.filter(({ right }) => right).length,
-    Number(!roll._partial),
-    toCanonicalJson(listBallots(run)),
+    names._sitting ?? 0,
+    order.length,
+    ballots.reduce((last, { at }) => Math.max(last, at), 0),
+    ballots.length,
+    Object.values(polls).filter(({ right }) => right).length,
+    Number(!names._partial),
+    toCanonicalJson(order.map((id) => polls[id]?._of ?? {})),
   ];
 }
 
-function wentFurther(one: ArchivedRun, other: ArchivedRun): boolean {
-  const [mine, theirs] = [measureProgress(one), measureProgress(other)];
+function isLaterCopy(one: ArchivedRun, other: ArchivedRun): boolean {
+  const [mine, theirs] = [rankCopy(one), rankCopy(other)];
   const at = mine.findIndex((value, place) => value !== theirs[place]);
   return at >= 0 && (mine[at] ?? 0) > (theirs[at] ?? 0);
 }
@@ -72,63 +70,6 @@ function refile(run: ArchivedRun, { name, class_id, names: there }: ArchivedRun)
     ({ student }) => [student, { name: roll._students?.[student]?.name ?? "" }] as const,
   );
   return { ...run, name, class_id, names: { ...roll, _students: Object.fromEntries(seated) } };
-}
-
-/** Adds what only `other` has of polls, ballots and seats. No student gets a second ballot. */
-function addAnswers(base: ArchivedRun, other: ArchivedRun, needsSeat: boolean): void {
-  const [roll, seats] = [base.names as SavedRoll, (base.names._seats ??= {})];
-  const hasParked = Object.keys({ ...seats, ...other.names._seats }).some((key) =>
-    key.startsWith("~"),
-  );
-  const listKeys = (student: string): string[] =>
-    Object.keys(seats).filter((key) => seats[key]?.student === student);
-  /** Returns the key for a device's ballots. If it is somebody else's here, they are parked. */
-  function seat(device: string): string {
-    const theirs = other.names._seats?.[device];
-    if (!theirs || (!seats[device] && roll._former?.[device])) return device;
-    const key = (seats[device] ?? theirs).student === theirs.student ? device : `~${device}+`;
-    seats[key] ??= key === device ? theirs : { ...theirs, left: 1 };
-    const name = other.names._of[device];
-    if (key === device && name) roll._of[device] ??= name;
-    return key;
-  }
-  for (const id of other.order) {
-    const theirs = other.polls[id];
-    if (!theirs) continue;
-    if (!base.polls[id]) {
-      base.polls[id] = removeBallots(theirs);
-      copyPlace(base, other, id);
-    }
-    const poll = base.polls[id];
-    for (const [device, choice] of Object.entries(
-      canShareBallots(poll, theirs) ? (theirs._of ?? {}) : {},
-    )) {
-      const student = other.names._seats?.[device]?.student;
-      if (needsSeat && !student) continue;
-      if ((student ? listKeys(student) : [device]).some((key) => poll._of?.[key])) continue;
-      // Unless a device has changed hands, this is the same ballot, and its student was corrected.
-      if (poll._of?.[device] && !hasParked) continue;
-      const [key, left] = [seat(device), theirs._left?.[device]];
-      if (left !== undefined) (poll._left ??= {})[key] ??= left;
-      addBallot(poll, key, choice);
-    }
-  }
-  for (const [device, { student, late }] of Object.entries(other.names._seats ?? {}))
-    if (!late && !seats[device] && !roll._disowned?.[device] && listKeys(student).length === 0)
-      seat(device);
-}
-
-/** Gives a poll that is new in `base` the place and the number that it has in `other`. */
-function copyPlace(base: ArchivedRun, other: ArchivedRun, id: string): void {
-  const previous = other.order[other.order.indexOf(id) - 1] ?? "";
-  base.order.splice(base.order.indexOf(previous) + 1, 0, id);
-  if (other.numbers?.[id] && base.numbers) base.numbers[id] = other.numbers[id];
-}
-
-function removeBallots(poll: Poll): Poll {
-  const { _left, _upvoted, _bytes, _all, _counts, ...rest } = copyJson(poll);
-  const boxes = { ...(_all && { _all: {} }), ...(_counts && { _counts: {} }) };
-  return { ...rest, ...boxes, counts: {}, voters: 0, _of: {} };
 }
 
 /** Gives `base` the amendments of `other` that are later than its own, or that it lacks. */
@@ -159,6 +100,7 @@ function addFinalKeys(base: ArchivedRun, other: ArchivedRun): void {
     const at = other.names._changed?.[key] ?? 0;
     if (!theirs || at <= (before[key] ?? 0) || !canShareBallots(poll, theirs)) continue;
     base.names._changed = { ...base.names._changed, [key]: at };
+    noteCorrection(poll, theirs);
     for (const member of CORRECTED) {
       if (theirs[member] === undefined) Reflect.deleteProperty(poll, member);
       else Object.assign(poll, { [member]: theirs[member] });
@@ -187,7 +129,7 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   })) as [RunDocument, RunDocument];
   // Somebody was deleted for good here. A later student may have her name, and so her id.
   const erasedAt = mine.run.names._changed?.["erased"];
-  const isTheirs = theirs.isRewritten || (!erasedAt && wentFurther(other.run, mine.run));
+  const isTheirs = theirs.isRewritten || (!erasedAt && isLaterCopy(other.run, mine.run));
   const [base, rest] = isTheirs ? [other, mine] : [mine, other];
   const run = copyJson(base.run);
   const { _listed, _students = {} } = mine.run.names;
@@ -203,9 +145,9 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   run.names._students = { ...other.run.names._students, ..._students };
   if (_listed) run.names._listed = _listed;
   if (!erasedAt) Reflect.deleteProperty(run.names._changed ?? {}, "erased");
-  if (!theirs.isRewritten) addAnswers(run, rest.run, !!erasedAt);
   addFinalKeys(run, rest.run);
   addAmendments(run.names, rest.run.names);
+  if (!theirs.isRewritten) joinBallots(run, rest.run, !!erasedAt);
   const column = pickLaterLink(mine.run.names._column, other.run.names._column);
   if (column) run.names._column = column;
   const filedAt = filing.names._changed?.["class"];
@@ -219,12 +161,16 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
 
 /** Returns all of a run that its results depend on, as text. */
 export function describeResults({ run, corrections }: RunDocument): string {
-  const polls = Object.entries(run.polls).map(([id, { _of, question, options, ...marking }]) => {
-    const [{ commitment, _hidden }, settings] = [marking, pickSettings(marking, MARKING_SETTINGS)];
-    return [id, { _of, question, options, commitment, ...settings, _hidden }] as const;
+  const polls = Object.entries(run.polls).map(([id, poll]) => {
+    const { question, options, commitment, _hidden } = poll;
+    const [settings, ballots] = [
+      pickSettings(poll, MARKING_SETTINGS),
+      describeBallots(run.names, poll),
+    ];
+    return [id, { ballots, question, options, commitment, ...settings, _hidden }] as const;
   });
-  const seats = Object.entries(run.names._seats ?? {}).flatMap(([device, { student, late }]) =>
-    late ? [] : [[device, student] as const],
+  const seats = Object.values(run.names._seats ?? {}).flatMap(({ student, late }) =>
+    late ? [] : [[student, true] as const],
   );
   const times = Object.entries(corrections).map(([id, { at }]) => [id, at] as const);
   const amendments = AMENDMENT_KINDS.map((kind) => run.names._amendments?.[kind] ?? {});

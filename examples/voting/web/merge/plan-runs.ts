@@ -136,7 +136,10 @@ export async function planRuns(
     const own = copies.get(key)?.find((one) => isSameRun(one, given));
     const lesson = findLesson(now, given.run, lessons.get(given.run.lesson_id));
     const ids = placePolls(given.run, matchPolls(given.run, own, lesson.questionIds), questionIds);
-    const theirs = translatePolls(fileRun(given, group), (id) => ids.get(id) ?? id);
+    const theirs = translatePolls(
+      fileRun(given, group),
+      (id) => ids.get(id) ?? lesson.questionIds.get(id) ?? id,
+    );
     theirs.run.lesson_id = lesson.id;
     theirs.verdict = given.verdict;
     theirs.isRewritten = given.isRewritten;

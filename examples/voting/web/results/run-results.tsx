@@ -1,7 +1,7 @@
 // Shows one run's results, by question and by student.
 
 import type { VNode } from "preact";
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import { findRow, listRounds, rightAnswer, roundToPercent } from "/lib/marks.js";
 import { showRange } from "/lib/numbers.js";
 import { byVotes, share } from "/lib/polls.js";
@@ -24,6 +24,7 @@ import { listAskedQuestions, listWaitingAnswers, tallyResults } from "./marks";
 import type { AskedQuestion, MarkedRun } from "./marks";
 import { NearMissList } from "./near-miss-list";
 import { RoundChoice } from "./round-choice";
+import { RunSlot } from "./run-slot";
 import { formatNumber, TableHead } from "./table-parts";
 import { VerdictLine } from "./verdict";
 import { MarkButton, WaitingNotice } from "./written-dialog";
@@ -39,6 +40,7 @@ export function showRun(run: Pick<ArchivedRun, "id" | "title" | "name" | "date">
 
 export function RunResults({ id }: { id: string }): VNode {
   const [view, setView] = useState("perQuestion");
+  const Further = useContext(RunSlot);
   const other = view === "perQuestion" ? "perStudent" : "perQuestion";
   return (
     <>
@@ -59,6 +61,7 @@ export function RunResults({ id }: { id: string }): VNode {
             data-testid="results"
           >
             <ColumnNotes run={run} />
+            <Further run={run} />
             {view === "perQuestion" ? (
               <ResultsByQuestion run={run} />
             ) : (

@@ -5,7 +5,6 @@ import {
   ANSWER_CHARS,
   CLOUD_WORDS,
   CLOUD_WORD_CHARS,
-  POLL_BYTES,
   SUPPORTED_QUESTIONS,
   isArranged,
   isFreeText,
@@ -114,13 +113,6 @@ function putBallot(poll: Poll, device: string, choice: Choice): void {
   poll.voters = Object.keys(box).length;
 }
 
-/** Adds and counts a ballot that was cast already, unless the device has one there. */
-export function addBallot(poll: Poll, device: string, choice: Choice): void {
-  if (poll._of && device in poll._of) return;
-  putBallot(poll, device, choice);
-  countBallot(poll, device, choice);
-}
-
 /** Notes which questions of a new ballot somebody else has asked. */
 function noteUpvotes(poll: Poll, device: string, texts: string[]): void {
   const [upvoted, box] = [(poll._upvoted ??= {}), poll._of ?? {}];
@@ -144,21 +136,15 @@ function holdUnfinished(poll: SavedPoll, device: string): void {
   (poll._held ??= {})[device] ??= UNFINISHED;
 }
 
-/**
- * Puts a ballot into the box, in place of the device's earlier one. Returns false if there is no
- * room. `recount` must follow.
- */
+/** Puts a ballot into the box, in place of the device's earlier one. `recount` must follow. */
 export function castBallot(
   poll: SavedPoll,
   device: string,
   choice: Choice,
   unfinished = false,
-): boolean {
-  const growth = measureBallot(choice) - measureBallot(poll._of?.[device]);
-  if (isWritten(poll) && (poll._bytes ?? 0) + growth > POLL_BYTES) return false;
+): void {
   if (poll.kind === "questions" && poll.named) noteUpvotes(poll, device, listOf(choice));
   if (unfinished && isFreeText(poll)) holdUnfinished(poll, device);
   else if (poll._held?.[device] === UNFINISHED) delete poll._held[device];
   putBallot(poll, device, choice);
-  return true;
 }

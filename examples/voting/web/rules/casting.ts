@@ -1,28 +1,49 @@
 // Keeps a poll's box in step with the union, and times a vote, as asking/casting.py does.
 
 import { castBallot, measureBallot } from "./ballots";
-import { isWritten } from "./generated";
+import type { SavedPoll } from "./ballots";
+import { POLL_BYTES, isWritten } from "./generated";
 import { CLOCK_SECONDS, findStanding, listBallotKeys, readBallots, storeBallots } from "./union";
 
 /** A question whose timer has run. `_asked` is when it first began. */
 export type TimedQuestion = Question & { ends?: number; _asked?: number };
 
 /** Takes a device's ballot out of the box, if it has one there. The counts stay as they are. */
-export function withdrawBallot(poll: Poll, device: string): void {
+function withdrawBallot(poll: Poll, device: string): void {
   if (poll._of?.[device] === undefined) return;
   poll.voters -= 1;
   if (isWritten(poll)) poll._bytes = (poll._bytes ?? 0) - measureBallot(poll._of[device]);
   for (const member of [poll._of, poll._left, poll._upvoted]) delete member?.[device];
 }
 
+/** Gives a key the place in the box that another has, in place of its own. */
+function handOver(poll: SavedPoll, earlier: string, key: string): void {
+  storeBallots(poll, earlier, []);
+  if (poll._of?.[earlier] === undefined) return;
+  withdrawBallot(poll, key);
+  const members: (Record<string, unknown> | undefined)[] = [poll._of, poll._held, poll._upvoted];
+  for (const member of members) if (member?.[earlier]) member[key] = member[earlier];
+  for (const member of [...members, poll._left]) delete member?.[earlier];
+}
+
 /**
- * Stores a union under a key, and puts the ballot that stands into the box. Returns false, with
- * nothing changed, if there is no room. `recount` must follow.
+ * Stores a union under a key, and puts the ballot that stands into the box. It includes the ballots
+ * of the `moved` keys, which lose them. Returns false, with nothing changed, if there is no room.
+ * `recount` must follow.
  */
-export function putBallots(poll: Poll, key: string, united: Ballot[]): boolean {
+export function putBallots(
+  poll: Poll,
+  key: string,
+  united: Ballot[],
+  moved: string[] = [],
+): boolean {
   const { choice = null, unfinished, left } = findStanding(united, poll._revealed_at) ?? {};
+  const freed = [key, ...moved].reduce((all, one) => all + measureBallot(poll._of?.[one]), 0);
+  const growth = measureBallot(choice ?? undefined) - freed;
+  if (growth > 0 && isWritten(poll) && (poll._bytes ?? 0) + growth > POLL_BYTES) return false;
+  for (const earlier of moved) handOver(poll, earlier, key);
   if (choice === null) withdrawBallot(poll, key);
-  else if (!castBallot(poll, key, choice, unfinished)) return false;
+  else castBallot(poll, key, choice, unfinished);
   if (left !== undefined && poll.ends !== undefined) (poll._left ??= {})[key] = left;
   else delete poll._left?.[key];
   storeBallots(poll, key, united);
