@@ -1201,6 +1201,9 @@ kind: rating
   uncountedCount: "Count",
   uncountedPick: "The answer was “{}”. What does it count as?",
   uncountedPickOne: "Choose an option.",
+  lateReveal: "Your remote’s reveal",
+  lateVoided: "{} answers came after it, and will wait under Results",
+  lateVoided1: "1 answer came after it, and will wait under Results",
   moodleErases:
     "Where this file has no mark, as for an absent student, Moodle erases the one that you entered there. To keep those, leave the lessons that you have imported before on “Ignore”.",
 };

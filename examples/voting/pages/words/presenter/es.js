@@ -976,6 +976,9 @@ kind: rating
   uncountedCount: "Contar",
   uncountedPick: "La respuesta fue «{}». ¿Como qué cuenta?",
   uncountedPickOne: "Elige una opción.",
+  lateReveal: "La solución revelada desde tu mando",
+  lateVoided: "{} respuestas llegaron después y esperarán en Resultados",
+  lateVoided1: "1 respuesta llegó después y esperará en Resultados",
   moodleErases:
     "Donde este archivo no tiene nota, como en una ausencia, Moodle borra la que pusiste allí. Para conservarla, deja en «Ignorar» las lecciones ya importadas.",
   cellCountedAbsent: "cuenta como ausente",
