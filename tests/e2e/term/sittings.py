@@ -56,8 +56,9 @@ async def stop_in_the_middle_of_a_question(school: School) -> None:
     school.notes["polls"] = await school.import_lesson(TIDES)
     await school.start_class("9s")
     await school.press("go-on")
-    await school.join("Ada", {await ask_next(school, "Start voting", 0): RIGHT})
+    ada = await school.join("Ada", {await ask_next(school, "Start voting", 0): RIGHT})
     school.notes["first"] = await school.end_class()
+    await ada.close()  # or the next sitting would wait for a page without a name
 
 
 @chapter.add_step

@@ -42,9 +42,10 @@ const hasAnsweredToday = ({ polls }, first) =>
   );
 
 /** Returns a poll with an earlier answer in place of today's. @param {Poll} poll @param {EarlierNote} earlier */
-function showEarlier({ mine: _, ...poll }, earlier) {
-  const mine = earlier.answer?.choice;
-  return { ...poll, earlier, ...(mine !== undefined && { mine }) };
+function showEarlier(poll, earlier) {
+  const [shown, mine] = [{ ...poll, earlier }, earlier.answer?.choice];
+  delete shown.mine;
+  return mine === undefined ? shown : { ...shown, mine };
 }
 
 /** Gives a poll what its student has from earlier sittings, and closes it if that stands. @type {Restrict} */

@@ -16,8 +16,8 @@ export function findPlaceToGoOn(state: VotingState, { names }: Lesson, order: st
   const isQuiz = order.some((id) => state._questions[id]?.commitment);
   function isFinished(id: string): boolean {
     if (isQuiz) return id in shown;
-    const standings = Object.keys(_work).map((one) => findEarlierStanding(names, one, id));
-    return standings.includes("stands") && !standings.includes("draft");
+    const standings = new Set(Object.keys(_work).map((one) => findEarlierStanding(names, one, id)));
+    return standings.has("stands") && !standings.has("draft");
   }
   const place = order.map(isFinished).lastIndexOf(true) + 1;
   return order.slice(place).some((id) => state._questions[id]?.kind !== "slide") ? place : 0;

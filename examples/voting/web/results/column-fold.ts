@@ -251,10 +251,10 @@ function dropOutweighed(first: string, { run, students }: Sitting, column: Colum
   return polls;
 }
 
-/** Adds a later sitting's marked rounds, in which a student's last answer counts. */
+/** Adds a later sitting's marked rounds, the latest first. A student's last answer counts. */
 function addRounds(folding: Folding, first: string, marked: Poll[], sitting: Sitting): void {
   const settled = new Set<string | undefined>();
-  for (const poll of [...marked].reverse()) {
+  for (const poll of marked) {
     const voters = listVoters(poll).filter((key) => sitting.students.has(key));
     const replaced = voters.filter((key) => settled.has(sitting.students.get(key)));
     if (poll.named) for (const key of voters) settled.add(sitting.students.get(key));
@@ -270,6 +270,7 @@ function addQuestion(folding: Folding, first: string, sitting: Sitting, column: 
   const asked = dropOutweighed(first, sitting, column);
   if (answered.has(first)) {
     const marked = ids.flatMap((id) => asked[id] ?? []);
+    marked.reverse();
     addRounds(folding, first, marked, sitting);
     return;
   }
