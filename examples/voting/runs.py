@@ -132,7 +132,7 @@ def take_part(server: Server, run_id: str, part: int, path: list[str], value: An
             for step in path:
                 place = place[step]
             place.extend(value) if isinstance(value, list) else place.update(value)
-        except (KeyError, TypeError, AttributeError):
+        except KeyError, TypeError, AttributeError:
             raise Refusal("bad_run", "This part does not fit the earlier ones.") from None
     make_room(server)
     check_room(server)
@@ -211,8 +211,6 @@ def complete(state: Any, run: Any) -> dict[str, Any]:
     if max(numbers.values(), default=0) > len(numbers):
         run["numbers"] = numbers
     about = {name: run[name] for name in ("lesson_id", "title", "name", "date", "class_id")}
-    if "_catch_up" in run["names"]:
-        about["catch_up"] = run["names"]["_catch_up"]
     if "_column" in run["names"]:
         about["column"] = run["names"]["_column"].copy()
     run["names"].pop("earlier", None)  # pages work it out again, and it names students

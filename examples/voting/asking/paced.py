@@ -9,8 +9,6 @@
    the finale, any presenter's page can take over from there, unless the keys are ``withheld``.
 4. Putting anything on the screen interrupts it (``lessons.present``). Its polls keep ``_paced``,
    also in the archive, and starting again continues.
-5. A catch-up, whose roll has ``_catch_up``, has its own steps. It cannot be led, and ending it
-   archives it.
 """
 
 from __future__ import annotations
@@ -31,13 +29,13 @@ FILL_BYTES: Final = 64 * 1024
 """The questions of one change. One more of the longest, and the order, still fit beside them."""
 BOX_BYTES: Final = 300
 """What a poll adds to its question, with the operations that make it."""
-BALLOT_BYTES: Final = 60
+BALLOT_BYTES: Final = 110
+"""A choice and its time, each under its device's id."""
 CLASS_SIZE: Final = 30
 """At least this many students are expected, since they may join after the start."""
 
 
 @server.on("start_paced", presenter=True)
-@server.on("automatic:start_paced", presenter=True)
 def start_paced(run: str | None = None) -> Reply:
     """Give the current lesson to the phones. ``left`` counts the steps that they still lack."""
     runs.make_room(server)
@@ -76,12 +74,6 @@ def end_paced(run: str | None = None, withhold: bool = False) -> None:
     """Close all questions at once. In the finale, phones can then look through them."""
     with server.change() as state:
         runs.check_current(state, run)
-        lesson_id, is_catch_up = state["lesson"], _is_catch_up(state)
-    if is_catch_up:
-        runs.finish(server)
-        runs.resume(server, lesson_id)
-        return
-    with server.change() as state:
         if (paced := state["run"].get("paced")) is None:
             raise Refusal("not_paced", "This lesson is not self-paced now.")
         paced["ended"] = True
@@ -100,8 +92,6 @@ def stop_paced(run: str | None = None) -> None:
     """Let the teacher lead again, without marks. Steps that nobody reached are unasked."""
     with server.change() as state:
         runs.check_current(state, run)
-        if _is_catch_up(state):
-            raise Refusal("bad_run", "A catch-up is always self-paced. End it first.")
         if "paced" not in state["run"]:
             return
         order, polls = list(state["run"]["paced"]["order"]), state["polls"]
@@ -114,18 +104,12 @@ def stop_paced(run: str | None = None) -> None:
                 del polls[poll_id]
 
 
-def _is_catch_up(state: Any) -> bool:
-    return "_catch_up" in get_roll(state)
-
-
 def _steps(state: Any) -> list[str]:
     """Return what students go through, as in ``web/rules/paced.ts``.
 
     That is the latest round of each question. A quick poll was asked aloud, and is left out.
     """
     questions, lesson, latest = state["_questions"], state["lessons"][state["lesson"]], {}
-    if _is_catch_up(state):
-        return [one for one in lesson["_order"] if one in state["polls"]]
     for poll_id in lesson["_order"]:
         first = questions[poll_id].get("first", poll_id)
         question = questions[first]
@@ -139,7 +123,7 @@ def _check(state: Any) -> None:
     """Refuse the teacher now, rather than her students halfway through."""
     questions, names = state["_questions"], get_roll(state)
     order = state["lessons"][state["lesson"]]["_order"]
-    if not _is_catch_up(state) and any("_flag" in questions[one] for one in order):
+    if any("_flag" in questions[one] for one in order):
         raise Refusal("flagged", "Look at this lesson's flagged questions first.")
     if not (steps := _steps(state)):
         raise Refusal("bad_question", "This lesson has nothing for the phones.")
@@ -159,7 +143,8 @@ def _size(state: Any, poll_id: str) -> int:
 
 
 def _is_revealed(poll: Any) -> bool:
-    return "right" in poll or "explanation" in poll
+    is_settled = "_revealed_at" in poll and poll["voters"] > 0
+    return is_settled or "right" in poll or "explanation" in poll
 
 
 def _open(state: Any, poll_id: str) -> None:

@@ -12,7 +12,7 @@ import serving
 from asking import digest
 from initial import server
 
-from migrations import moderation_upgrade, roll_upgrade, state_upgrade
+from migrations import catch_up_upgrade, moderation_upgrade, roll_upgrade, state_upgrade
 
 SEATS_PER_CHANGE: Final = 300
 """More might not fit into one state change, so a job converts the rest."""
@@ -29,6 +29,7 @@ def convert_and_reopen(run_id: str, parts: int) -> None:
         if is_large:  # the points need a change of their own, after the last seats
             server.after(0, convert_and_reopen, run_id=run_id, parts=parts)
             return
+        catch_up_upgrade.convert(roll, run["polls"])
         for poll in run["polls"].values():
             moderation_upgrade.convert(poll)
             state_upgrade.note_anonymity(poll)

@@ -65,7 +65,6 @@ class Summary(TypedDict):
     date: float | None
     students: Count
     questions: Count
-    catch_up: NotRequired[Key]
     column: NotRequired[ColumnLink]
     verdict: NotRequired[Annotated[str, Meta(max_length=40)]]
     """What the laptop that it comes from has found when it checked the run."""

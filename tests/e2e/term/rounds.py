@@ -42,8 +42,11 @@ async def accept_an_answer_in_both_classes(school):
     get = school.get
     await school.press("to-results", "view-results")
     await get("counting-round").select_option(label="Only round 1")
+    await expect(get("mark-changes")).to_be_visible()
+    await school.confirm()
     await expect(get("round-chosen")).to_be_visible()
     await get("accept-result").first.click()
+    await school.confirm()
     await expect(get("accept-elsewhere")).to_have_count(1)
     await school.check_access("chosen-round", PROJECTOR)
     await school.press("accept-elsewhere")

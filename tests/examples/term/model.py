@@ -34,6 +34,19 @@ class Key:
         return max(0, sum(worth))
 
 
+@dataclass
+class HandMark:
+    marks: Fraction
+    weights: dict
+    """Of the questions that counted when it was given."""
+    beside: list = field(default_factory=list)
+    """The sittings that were joined since, without a mark by hand of their own."""
+
+    def spread(self):
+        counted = {key: one for key, one in self.weights.items() if one}
+        return {key: self.marks / sum(counted.values()) for key in counted}
+
+
 @dataclass(eq=False)
 class Sitting:
     """A lesson as a class had it on one day."""
@@ -157,9 +170,30 @@ class Column:
                     )
         return found
 
+    def list_hand_marks(self, student):
+        given = [one.by_hand.get(student) for one in self.sittings]
+        return [one for one in given if isinstance(one, HandMark)]
+
+    def settle_hand_marks(self, student):
+        """The best of her results. Her answers count where no mark by hand stands."""
+        given, weights = self.list_hand_marks(student), self.list_weights()
+        shares = self.list_shares(student)
+        for one in given:
+            shares |= one.spread()
+        results = [shares | one.spread() for one in given]
+        if joined := [day for day in self.sittings if any(day in one.beside for one in given)]:
+            results.append(Column(joined).list_shares(student))
+        best = max(sum(one.get(key, 0) * weights[key] for key in weights) for one in results)
+        return float(best + sum(one.marks for one in given if not one.spread()))
+
+    def list_shares(self, student):
+        weights = self.list_weights()
+        return {key: one / weights[key] for key, one in self.marks(student).items() if weights[key]}
+
     def cell(self, student, enrolled):
         """What the term shows for a student: her marks, or a word."""
         if (mark := self.find_hand_mark(student)) is not None:
+            mark = mark if isinstance(mark, str) else self.settle_hand_marks(student)
             return mark or (0 if self.possible() else "present")
         if student not in self.attendees():
             return "not yet enrolled" if self.sittings[0].number < enrolled else "absent"

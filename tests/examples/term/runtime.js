@@ -46,7 +46,8 @@ export const connection = {
 
 /** A sealed value is its JSON in hex digits, after the key of the laptop that can open it. */
 export function unseal(sealed, withKey) {
-  if (!sealed.startsWith(withKey)) throw Object.assign(new Error("bad_seal"), { code: "bad_seal" });
+  if (!sealed.startsWith(withKey) || !/^[0-9a-f]+$/.test(sealed.slice(withKey.length)))
+    throw Object.assign(new Error("bad_seal"), { code: "bad_seal" });
   return JSON.parse(Buffer.from(sealed.slice(withKey.length), "hex"));
 }
 

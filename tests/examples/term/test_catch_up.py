@@ -1,15 +1,11 @@
-"""Stored catch-ups open and finish, and their marks go into the missed lesson's column."""
+"""Stored catch-ups become sittings of the missed lesson, and give the marks that they gave."""
 
 import base64
-import hashlib
-import json
 
 import pytest
 
-from tests.examples.conftest import refused
 from tests.examples.term.catch_ups import SAMPLES, open_sample
 from tests.examples.term.laptops import Laptop
-from tests.examples.term.test_upgraded_terms import check_tables
 from tests.examples.test_voting_app import vote
 from tests.examples.test_voting_claims import RIGHT, WRONG
 from tests.examples.test_voting_lessons import name
@@ -38,7 +34,7 @@ class Lesson:
 
     def amend(self, run_id, **marks):
         by_id = {self.school.page("idOf", one): mark for one, mark in marks.items()}
-        self.school.page("amendRun", run_id, {"marks": by_id})
+        self.school.page("amendSitting", run_id, {"marks": by_id})
 
     def list_steps(self):
         state = self.school.phone("cem").state
@@ -65,7 +61,7 @@ def missed(school):
 def test_a_catch_up_has_the_questions_as_the_class_was_asked_them(school, missed):
     assert missed.list_steps() == ["One", "Two", "Solutions"]
     assert school.room.state["run"]["_name"] == "9a"
-    school.do("end_paced")
+    school.start("")
     assert school.room.state["lessons"]["l0"]["_order"] == school.notes.order
 
 
@@ -93,32 +89,31 @@ def test_a_lesson_that_is_larger_than_one_change_opens_whole(school):
     assert [poll["status"] for poll in school.room.state["polls"].values()] == ["open"] * 50
 
 
-def test_no_message_shows_a_key_or_the_classs_answers(school, missed):
+def test_a_catch_up_in_progress_ends_as_any_self_paced_work(school, missed):
     missed.answer("cem", "Cem", RIGHT)
-    missed.answer("dua", "Dua")
-    assert school.phone("dua").state["polls"][missed.one]["counts"] == {}
-    assert [len(poll["_of"]) for poll in school.room.state["polls"].values()] == [1, 0]
-    assert refused(school.teacher, {"type": "stop_paced"}) == "bad_run"
-    key = {"sealed": "", "commitment": hashlib.sha256(missed.key.encode()).hexdigest()}
-    edited = {"kind": "single", "question": "One, edited", "options": [*"abc"], "key": key}
-    school.do("edit_poll", poll_id=missed.one, **edited)
-    for message in (
-        {"type": "reveal", "poll_id": missed.one, "key": missed.key},
-        {"type": "show_finale", "keys": {missed.one: missed.key}},
-    ):
-        assert refused(school.teacher, message) == "wrong_key"
-    seen = json.dumps(school.room.state["polls"])
-    assert not [word for word in ('"right"', "xplanation", '"seconds"') if word in seen]
+    school.do("stop_paced")
+    school.do("start_paced")
+    vote(school.room, missed.two, RIGHT, "cem")
     school.do("end_paced")
-    assert school.phone("cem").state["polls"] == {}
-    assert school.sees("cem")["scores"] == {"leaders": []}
+    school.do("reveal", poll_id=missed.one, key=missed.key)
+    assert school.phone("cem").state["polls"][missed.one]["right"] == [RIGHT]
+    assert missed.read_marks() == BEFORE | {"Cem": 3}
+    assert school.table("term", "9a")["Ada"]["Percent"] == 100  # the class had no third question
+
+
+def test_a_catch_up_can_be_separated_and_joined(school, missed):
+    missed.answer("cem", "Cem", RIGHT)
+    school.start("")
+    school.page("separateMarkedSitting", missed.catch_up)
+    assert school.list_marks("9a")["Cem"] == ["absent", 1]
+    school.page("joinMarkedColumns", missed.id, missed.catch_up)
+    assert missed.read_marks() == BEFORE | {"Cem": 1}
 
 
 BEFORE = {"Ada": 3, "Ben": 2, "Cem": "absent", "Dua": "absent"}
 
 
 def test_her_marks_go_into_the_lessons_column_and_nobody_elses_change(school, missed):
-    bars = school.page("byQuestion", missed.id)
     catch_up = missed.catch_up
     missed.answer("cem", "Cem", RIGHT, WRONG)
     missed.answer("ben", None, RIGHT, RIGHT)
@@ -126,21 +121,18 @@ def test_her_marks_go_into_the_lessons_column_and_nobody_elses_change(school, mi
     assert missed.read_marks() == BEFORE | {"Cem": 1}
     school.room.wait(4 * 3600)
     school.do("end_idle_run")
-    assert school.room.state["_archive"][catch_up]["about"]["catch_up"] == missed.id
+    assert school.room.state["_archive"][catch_up]["about"]["column"]["of"] == missed.id
     school.do("rename_class", name="9a", to="10a")
     assert missed.read_marks("10a") == BEFORE | {"Cem": 1}
-    assert school.page("catchUpNotes", catch_up) == [missed.id, "Ben present"]
-    assert school.page("byQuestion", missed.id) == bars
+    assert school.page("listSittingIds", catch_up) == [missed.id, catch_up]
     assert school.table("byStudent", missed.id)["Cem"]["Marks"] == 1
 
 
 @with_sample("typed")
-def test_a_typed_answer_is_marked_but_is_not_among_the_classs(school, missed):
-    bars = school.page("byQuestion", missed.id)
+def test_a_typed_answer_is_marked(school, missed):
     missed.answer("cem", "Cem")
     vote(school.room, school.notes.typed, "mars", "cem")
     assert missed.read_marks()["Cem"] == 1
-    assert school.page("byQuestion", missed.id) == bars
 
 
 def test_a_shared_tablet_keeps_both_students_answers(school, missed):
@@ -151,14 +143,12 @@ def test_a_shared_tablet_keeps_both_students_answers(school, missed):
 
 @with_sample("second")
 def test_the_first_catch_up_counts_and_can_be_reopened(school, missed):
-    first, second = school.notes.first, missed.catch_up
+    first = school.notes.first
     missed.answer("cem", None, WRONG, WRONG)
     missed.answer("dua", "Dua", RIGHT, RIGHT)
     assert missed.read_marks() == BEFORE | {"Cem": 1, "Dua": 3}
-    assert school.page("catchUpNotes", second) == [missed.id, "Cem repeated"]
     school.page("reopen", first)
     school.do("start_paced")
-    assert missed.list_steps() == ["One", "Two"]
     vote(school.room, missed.two, RIGHT, "cem")
     assert missed.read_marks() == BEFORE | {"Cem": 3, "Dua": 3}
 
@@ -167,7 +157,7 @@ def test_the_first_catch_up_counts_and_can_be_reopened(school, missed):
 def test_a_correction_of_the_lesson_marks_her_again_in_any_round(school, missed):
     again, catch_up = school.notes.again, missed.catch_up
     missed.answer("cem", "Cem", WRONG, RIGHT)
-    school.do("end_paced")
+    school.start("")
     fields = [("question", "One"), *(("option", one) for one in "abc"), ("right0", "on")]
     school.page("correct", missed.id, missed.one, [*fields, ("weight", "5")])
     for chosen in (missed.two, again):
@@ -186,7 +176,11 @@ def test_a_catch_up_replaces_an_excuse_but_no_other_correction(school, missed):
     missed.answer("ada", None, RIGHT)
     missed.answer("cem", "Cem", WRONG, RIGHT)
     missed.answer("dua", "Dua", RIGHT, RIGHT)
-    assert school.page("catchUpNotes", catch_up) == [missed.id, "Dua overruled"]
+    assert missed.read_marks()["Ada"] == "excused"  # she has seen the right answer
+    state = school.room.state
+    for poll in state["polls"].values():
+        poll.pop("_at", None)  # as if she had answered before the upgrade
+    school.restart(state)
     assert missed.read_marks() == {"Ada": 1, "Ben": 2, "Cem": 2, "Dua": 0.5}
     missed.amend(missed.id, Dua=None)
     missed.amend(catch_up, Ada="absent", Cem=2.5)
@@ -194,24 +188,21 @@ def test_a_catch_up_replaces_an_excuse_but_no_other_correction(school, missed):
 
 
 def test_a_question_whose_options_have_moved_is_not_marked(school, missed):
-    catch_up = missed.catch_up
     key = school.page("makeKey", [True, False, False])["key"]
     moved = {"kind": "single", "question": "One", "options": [*"bac"], "key": key}
     school.do("edit_poll", poll_id=missed.one, **moved)
     missed.answer("cem", "Cem", RIGHT, RIGHT)
     assert missed.read_marks()["Cem"] == 2
-    assert school.page("catchUpNotes", catch_up) == [missed.id, "One"]
 
 
 def test_a_lesson_changes_class_with_its_catch_ups(school, missed):
     catch_up = missed.catch_up
     missed.answer("cem", "Cem", RIGHT)
-    school.do("end_paced")
+    school.start("")
     for one, group in ((missed.id, "9b"), (catch_up, "9c")):
-        school.page("fileWithCatchUps", one, group)
+        school.page("fileColumn", one, group)
         assert missed.read_marks(group) == {"Ada": 3, "Ben": 2, "Cem": 1}
     school.do("delete_run", run_id=missed.id)
-    assert school.page("catchUpNotes", catch_up) == [None]
     assert school.table("byStudent", catch_up)["Cem"]["Right"] == 1
     assert {row["Lessons"] for row in school.table("term", "9c").values()} == {0}
 
@@ -224,10 +215,23 @@ def test_a_catch_up_on_a_lesson_of_an_earlier_release_counts(school):
     assert marks == {"Ada": 0, "Cem": 1}
 
 
+def read_cells(table):
+    """Return a table's rows without the note "caught up": no other sitting has one."""
+    header, *lines = table
+    rows = [{"Note": ""} | dict(zip(header, line, strict=True)) for line in lines]
+    for row in rows:
+        entries = row["Note"].replace("caught up, ", "").split("; ")
+        row["Note"] = [one for one in entries if one and not one.endswith("caught up")]
+    return rows
+
+
 @pytest.mark.parametrize("school", ["term 0", "term 1", "term 2"], indirect=True)
 def test_a_term_with_catch_ups_keeps_its_tables(school):
-    assert any("catch_up" in one["about"] for one in school.room.state["_archive"].values())
-    check_tables(school, school.notes.tables, {})
+    archive = school.room.state["_archive"]
+    assert any(one["about"].get("column", {}).get("at") == 0 for one in archive.values())
+    assert not any("catch_up" in one["about"] for one in archive.values())
+    for call, subject, expected in school.notes.tables:
+        assert read_cells(school.page(call, subject)) == read_cells(expected)
 
 
 def test_a_catch_up_in_a_term_file_counts(script):

@@ -16,7 +16,7 @@ from fractions import Fraction
 import pytest
 
 from tests.examples.term.laptops import Laptop
-from tests.examples.term.model import OPTIONS, Column, Key, Sitting
+from tests.examples.term.model import OPTIONS, Column, HandMark, Key, Sitting
 from tests.examples.term.pupils import Pupils
 
 STEPS = {
@@ -215,7 +215,7 @@ class Term(Pupils):
         run = self.draw.choice(sittings).run
         before = self.school.table("byStudent", run)
         for name in (self.draw.choice(["", "Mistake"]), sittings[0].group):
-            self.school.page("fileWithCatchUps", run, name)
+            self.school.page("fileColumn", run, name)
             assert self.school.table("byStudent", run) == before
         self.school.do("delete_class", name="Mistake")
 
@@ -256,7 +256,9 @@ class Term(Pupils):
             if first.by_hand and self.draw.random() < 0.3:
                 student, mark = self.draw.choice(list(first.by_hand)), None
             if not student.deleted:
-                self.school.page("setHandMark", first.run, student.name, mark)
+                self.school.page("typeMarks", first.run, student.name, mark)
+                if isinstance(mark, int | float):
+                    mark = HandMark(Fraction(mark), Column(sittings).list_weights())
                 for sitting in sittings:
                     sitting.by_hand[student] = mark
                     if mark is None or (sitting in later and not isinstance(mark, str)):
@@ -266,7 +268,12 @@ class Term(Pupils):
         column = self.draw.choice(self.columns)
         others = [one for one in self.columns if one.group == column.group and one is not column]
         for other in self.draw.sample(others, min(1, len(others))):
-            self.school.page("joinColumns", column.sittings[0].run, other.sittings[-1].run)
+            self.school.page("joinMarkedColumns", column.sittings[0].run, other.sittings[-1].run)
+            for own, theirs in ((column, other), (other, column)):
+                for student in self.lists[column.group]:
+                    if theirs.find_hand_mark(student) is None:
+                        for mark in own.list_hand_marks(student):
+                            mark.beside += theirs.sittings
             column.sittings = sorted(column.sittings + other.sittings, key=lambda one: one.number)
             self.columns.remove(other)
 

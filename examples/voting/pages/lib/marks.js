@@ -178,8 +178,8 @@ export function credit(poll, choice) {
   return poll.partial ? share : Number(share === 1);
 }
 
-/** Returns a device's ballot, also one from a catch-up. @param {Poll} poll @param {string} device */
-export const getBallot = (poll, device) => poll._of?.[device] ?? poll.caughtUp?.[device];
+/** Returns a device's ballot. @param {Poll} poll @param {string} device */
+export const getBallot = (poll, device) => poll._of?.[device];
 
 /**
  * A student's ballot is that of the first of their devices that has voted.

@@ -7,7 +7,7 @@ interface Paced {
 }
 
 interface Names {
-  /** In a catch-up, the id of the run that its students have missed (web/results/catch-up-marks.ts). */
+  /** In a catch-up of ftweb 1.4, the id of the run that was missed (web/results/catch-up-upgrade.ts). */
   _catch_up?: string;
 }
 

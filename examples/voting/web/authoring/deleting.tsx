@@ -17,9 +17,9 @@ import {
 import { chosenLesson, viewedLessonId } from "../model/place";
 import { createTag, send, state } from "../model/server";
 import { waitForTurn } from "../model/throttle";
+import { confirmRemoval } from "../results/mark-changes";
 import { Button } from "../ui/controls";
 import { SLIDES_AT_ONCE } from "../slides/uploading";
-import { showDialog } from "../ui/dialog";
 import { openedDraft, switchToLesson } from "./editor";
 import { findUnsavedDraft } from "./unsaved-drafts";
 
@@ -55,9 +55,14 @@ function withdrawUndo(one: Deletion): void {
   deletions.value = deletions.value.filter((other) => other !== one);
 }
 
-function confirmDeletion(name: string, live: boolean, votes: number): Promise<boolean> {
+function confirmDeletion(
+  name: string,
+  live: boolean,
+  votes: number,
+  pollId = "",
+): Promise<boolean> {
   const parts = [t("deleteNamed", name), live && t("isLive"), votes && t("deletesVotes", votes)];
-  return showDialog(parts.filter(Boolean).join(" "), t("delete"));
+  return confirmRemoval(pollId, parts.filter(Boolean).join(" "), t("delete"));
 }
 
 interface QuestionCopy {
@@ -121,7 +126,12 @@ export async function deleteQuestion(id: string, lessonId: string): Promise<void
   if (!question) return;
   const name = abbreviateQuestion(question.question);
   if (
-    !(await confirmDeletion(name, isLive(state.value, id), countVotes(state.value, lessonId, id)))
+    !(await confirmDeletion(
+      name,
+      isLive(state.value, id),
+      countVotes(state.value, lessonId, id),
+      id,
+    ))
   )
     return;
   const votes = countVotes(state.value, lessonId, id);

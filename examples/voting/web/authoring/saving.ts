@@ -8,8 +8,8 @@ import { isLive, abbreviateQuestion, countVotes } from "../model/lessons";
 import { goTo, place } from "../model/place";
 import { isRevealed } from "../model/rounds";
 import { createTag, send, state } from "../model/server";
-import { offerEditedKey } from "../results/offer-correction";
-import { showDialog } from "../ui/dialog";
+import { confirmRemoval } from "../results/mark-changes";
+import { confirmEdit, offerEditedKey } from "../results/offer-correction";
 import { showNotice } from "../ui/notice";
 import { moveToPlannedPlace } from "./after-slide";
 import {
@@ -84,6 +84,7 @@ export async function updateQuestion(
   // A student's phone may be the host, so it gets no key that the class has not seen.
   const key = sealed.opened && isRevealed(state.value, poll_id) ? { opened: sealed.opened } : {};
   const before = state.value._questions[poll_id];
+  if (!(await confirmEdit(poll_id, before, sealed))) return "";
   try {
     await send("edit_poll", { ...sealed.members, ...key, poll_id });
     correctedIds.add(poll_id);
@@ -105,7 +106,7 @@ async function replaceQuestion(
   const live = isLive(state.value, id) ? `${t("isLive")} ` : "";
   const votes = countVotes(state.value, lesson, id);
   const warning = `“${name}” ${live}${t("votesMisfit")} ${t("deletesVotes", votes)}`;
-  if (votes > 0 && !(await showDialog(warning, t("saveWithoutVotes")))) return "";
+  if (votes > 0 && !(await confirmRemoval(id, warning, t("saveWithoutVotes")))) return "";
   const { current, polls } = state.value;
   const shown = id === (polls[current ?? ""]?.first ?? current);
   const tag = createTag();

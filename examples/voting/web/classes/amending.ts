@@ -27,8 +27,15 @@ export async function amendRun(runId: string, changes: Amendments): Promise<void
   }
 }
 
-/** Saves corrections. A mark replaces any other that counts for that student, as after a merge. */
-export async function amendSitting(runId: string, changes: Amendments): Promise<void> {
+/**
+ * Saves corrections that were made `at` a time. A mark replaces any other that counts for that
+ * student, as after a merge.
+ */
+export async function amendSitting(
+  runId: string,
+  changes: Amendments,
+  at = connection.time(),
+): Promise<void> {
   const amendments = changes.marks
     ? {
         ...changes,
@@ -37,7 +44,7 @@ export async function amendSitting(runId: string, changes: Amendments): Promise<
     : changes;
   const content = isInState(runId)
     ? { amendments }
-    : { sealed: await connection.seal({ ...amendments, at: connection.time() }) };
+    : { sealed: await connection.seal({ ...amendments, at }) };
   await send("amend_run", { run_id: runId, ...content });
 }
 

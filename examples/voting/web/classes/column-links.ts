@@ -60,17 +60,32 @@ export const listSittingIds = (id: string): string[] => {
 export const listLessonColumns = (classId: string, lessonId: string): Column[] =>
   [...new Set(columns.value.values())]
     .filter(([first]) => first.class_id === classId && first.lesson_id === lessonId)
-    .filter(([first]) => first.name && !first.catch_up)
+    .filter(([first]) => first.name)
     .sort(([a], [b]) => (b.date ?? Infinity) - (a.date ?? Infinity));
 
-/** Makes one column of some runs, and of no others that were linked through them. */
+/** Compares runs so that the earliest is first, and one that has not begun is last. */
+export const byDate = (a: Pick<Run, "date">, b: Pick<Run, "date">): number =>
+  (a.date ?? Infinity) - (b.date ?? Infinity);
+
+/**
+ * Returns, by run, the new links that make one column of some runs, and of no others that were
+ * linked through them. A link to an earlier one of them is as good as one to the first.
+ */
+export function planLinks(runs: RunSummary[]): Map<string, string | null> {
+  const sorted = [...runs].sort(byDate);
+  return new Map(
+    sorted.flatMap(({ id, column }, at): [string, string | null][] => {
+      const [of, wanted] = [column?.of ?? null, (at > 0 && sorted[0]?.id) || null];
+      const isLinked = of === wanted || sorted.slice(0, at).some((run) => run.id === of);
+      return isLinked ? [] : [[id, wanted]];
+    }),
+  );
+}
+
 async function linkRuns(runs: RunSummary[]): Promise<void> {
-  const [first, ...later] = [...runs].sort((a, b) => (a.date ?? Infinity) - (b.date ?? Infinity));
-  if (!first) return;
-  const changes = [[first, null] as const, ...later.map((run) => [run, first.id] as const)];
-  for (const [run, column] of changes) {
+  for (const [run_id, column] of planLinks(runs)) {
     // oxlint-disable-next-line no-await-in-loop -- the first must be free before others follow it
-    if ((run.column?.of ?? null) !== column) await send("join_run", { run_id: run.id, column });
+    await send("join_run", { run_id, column });
   }
 }
 

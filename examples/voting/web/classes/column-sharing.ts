@@ -28,7 +28,7 @@ export function shareAmendments(changes: Amendments, sitting: Run, sittings: Run
   // Marks stand once, so that they are not earned twice if the sittings are separated.
   const marks = Object.entries(changes.marks ?? {}).map(
     ([id, mark]) =>
-      [id, typeof mark === "number" && sitting !== sittings[0] ? null : mark] as const,
+      [id, typeof mark !== "string" && sitting !== sittings[0] ? null : mark] as const,
   );
   const rounds = Object.entries(changes.rounds ?? {}).filter(
     ([first]) => sitting === sittings.find((one) => wasAnswered(one, first)),

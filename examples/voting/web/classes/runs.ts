@@ -56,7 +56,6 @@ export function summarizeRun({
     students,
     questions: all.filter(({ first }) => !first).length,
     ...(names._column && { column: names._column }),
-    ...(names._catch_up && { catch_up: names._catch_up }),
   };
 }
 
@@ -166,7 +165,10 @@ export async function readArchivedRun(
 }
 
 /** Loads a run, and applies its corrections. */
-export async function loadRun(id: string): Promise<ArchivedRun> {
+export const loadRun = (id: string): Promise<ArchivedRun> => loadUncorrected(id, "");
+
+/** Loads a run as it would be without the correction of one question. */
+export async function loadUncorrected(id: string, pollId: string): Promise<ArchivedRun> {
   const now = state.peek();
   const here = [now.lesson, ...Object.keys(now._paused)]
     .map((lesson) => findRunInState(now, lesson))
@@ -175,9 +177,12 @@ export async function loadRun(id: string): Promise<ArchivedRun> {
   const item = now._archive[id];
   if (!item) throw new Error(t("unknown_run"));
   const run = await readArchivedRun(id, item, ownReader);
-  const opened = Object.entries(item.about.corrections ?? {}).map(
-    async ([poll, sealed]): Promise<[string, Correction]> => [poll, await unsealChange(sealed)],
-  );
+  const opened = Object.entries(item.about.corrections ?? {})
+    .filter(([poll]) => poll !== pollId)
+    .map(async ([poll, sealed]): Promise<[string, Correction]> => [
+      poll,
+      await unsealChange(sealed),
+    ]);
   return applyCorrections(run, await Promise.all(opened));
 }
 

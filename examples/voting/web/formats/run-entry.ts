@@ -62,11 +62,12 @@ const SeatEntry = describeObject(
   { student: text, by: text },
   { sitting: number, left: number, answered: flag, doubted: flag, late: flag },
 );
+const GivenMarksEntry = describeObject({ marks: number, of: mapTo(number) }, { beside: texts });
 const AmendmentsEntry = describeObject(
   {},
   {
     owners: mapTo(v.nullable(text)),
-    marks: mapTo(v.nullable(v.union([number, v.picklist(["excused", "absent"])]))),
+    marks: mapTo(v.nullable(v.union([number, GivenMarksEntry, v.picklist(["excused", "absent"])]))),
     rounds: mapTo(v.nullable(text)),
     answers: mapTo(v.nullable(v.pipe(number, v.minValue(0), v.maxValue(1)))),
   },
@@ -97,6 +98,18 @@ const MARKING = {
   commitment: text,
   _sealed: KeyEntry,
 };
+const ChoiceEntry = v.union([text, texts]);
+const VersionEntry = describeObject({}, { ...WORDING, kind: v.picklist(KINDS), targets: texts });
+const BallotEntry = describeObject(
+  { choice: v.nullable(ChoiceEntry), at: number },
+  {
+    unfinished: flag,
+    undated: flag,
+    left: number,
+    version: VersionEntry,
+    ruling: describeObject({ at: number, counts: flag }, {}),
+  },
+);
 const PollEntry = describeObject(
   {
     ...WORDING,
@@ -124,7 +137,12 @@ const PollEntry = describeObject(
     _hidden: texts,
     answered: texts,
     _upvoted: mapTo(v.array(number)),
-    _of: mapTo(v.union([text, texts])),
+    _of: mapTo(ChoiceEntry),
+    _at: mapTo(number),
+    _history: mapTo(v.array(BallotEntry)),
+    _voted_at: number,
+    _revealed_at: number,
+    _versions: v.array(VersionEntry),
     picture: v.strictObject({ file: FileReference, alt: text }),
     page: describeObject({ deck: text, number }, {}),
   },

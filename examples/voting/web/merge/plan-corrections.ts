@@ -12,7 +12,6 @@ import { describeRun, ownReader } from "../classes/runs";
 import { applyCorrections } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { state } from "../model/server";
-import { isCatchUpRun } from "../results/catch-up-marks";
 import { hasMarking, hasSameBallots, sendMarking } from "../results/other-classes";
 import { describeLesson, readRun } from "./collect";
 import type { Collection, RunDocument } from "../formats/collection";
@@ -107,8 +106,7 @@ async function openAsked(
   const isGiven = Object.entries(run.polls).some(
     ([key, one]) => (one.first ?? key) === id && one.named && wasGiven(one),
   );
-  // A catch-up is marked by the key of the lesson that was missed.
-  if (!isGiven || isCatchUpRun(run)) return undefined;
+  if (!isGiven) return undefined;
   const stored = corrections[id];
   const value = stored ? ((await open(stored.sealed)) as Correction | null) : null;
   const poll = applyCorrections(run, [[id, value]]).polls[id] as Poll;

@@ -41,13 +41,27 @@ export function translateStudents(roll: Names, translate: Translate): Names {
   return { ...roll, _of, _seats, _students, _amendments, _changed };
 }
 
-/** Returns a roll that names the run which it catches up on, or goes on with, by another id. */
+/** Returns amendments in which each number that was given by hand is changed. */
+const mapGivenMarks = (
+  amendments: Amendments | undefined,
+  change: (given: GivenMarks) => GivenMarks,
+): Amendments => ({
+  ...amendments,
+  marks: mapEntries(amendments?.marks, keep, (one) =>
+    one && typeof one === "object" ? change(one) : one,
+  ),
+});
+
+/** Returns a roll that names other runs by other ids. A catch-up from an old file gets its link. */
 export function translateRuns(roll: Names, translate: (id: string) => string): Names {
-  const { _catch_up, _column } = roll;
+  const { _catch_up, _column = _catch_up ? { of: _catch_up, at: 0 } : undefined } = roll;
   return {
     ...roll,
     ...(_catch_up && { _catch_up: translate(_catch_up) }),
     ...(_column?.of && { _column: { ..._column, of: translate(_column.of) } }),
+    _amendments: mapGivenMarks(roll._amendments, (given) =>
+      given.beside ? { ...given, beside: given.beside.map(translate) } : given,
+    ),
   };
 }
 
@@ -68,7 +82,11 @@ export function translatePolls(
   const names = {
     ...run.names,
     ...(_answered && { _answered: mapEntries(_answered, keep, (ids) => ids.map(translate)) }),
-    _amendments: { ..._amendments, rounds, ...(_amendments?.answers && { answers }) },
+    _amendments: {
+      ...mapGivenMarks(_amendments, (given) => ({ ...given, of: mapEntries(given.of, translate) })),
+      rounds,
+      ...(_amendments?.answers && { answers }),
+    },
     _changed: mapEntries(_changed, (key) =>
       key.replace(
         /^(rounds|key|answers) (\S+)/,

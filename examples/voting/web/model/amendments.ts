@@ -106,6 +106,8 @@ function refileRoll(saved: Names, filed: Filing): Names {
 export interface AppliedAmendments {
   owners: Record<string, string>;
   marks: Record<string, number | "excused" | "absent">;
+  /** Those of the numbers in `marks` that say which questions they stand for. */
+  given: Record<string, GivenMarks>;
   rounds: Record<string, string>;
 }
 
@@ -114,14 +116,20 @@ export function readAmendments({ names }: Run, list = names._students ?? {}): Ap
   const find = createIdFinder(names, list);
   const resolve = (id: string): string => resolveMergedId(list, find(id));
   const { owners, marks, rounds } = names._amendments ?? {};
-  const byStudent: AppliedAmendments["marks"] = {};
+  const byStudent: Record<string, GivenMarks | number | "excused" | "absent"> = {};
   for (const [id, mark] of Object.entries(mergeChanges(marks)))
     if (find(id) === resolve(id) || !(resolve(id) in byStudent)) byStudent[resolve(id)] = mark;
+  const all = Object.entries(byStudent);
   return {
     owners: Object.fromEntries(
       Object.entries(mergeChanges(owners)).map(([device, id]) => [device, resolve(id)]),
     ),
-    marks: byStudent,
+    marks: Object.fromEntries(
+      all.map(([id, one]) => [id, typeof one === "object" ? one.marks : one]),
+    ),
+    given: Object.fromEntries(
+      all.flatMap(([id, one]) => (typeof one === "object" ? [[id, one]] : [])),
+    ),
     rounds: mergeChanges(rounds),
   };
 }

@@ -2,6 +2,7 @@
 // never change.
 
 import type { MarkingSetting } from "../rules/settings";
+import { noteCorrection } from "../rules/union";
 import { listRounds } from "./rounds";
 
 /**
@@ -34,9 +35,11 @@ export function applyCorrections(
     for (const id of listRounds(polls, first)) {
       const poll = polls[id];
       if (!poll) continue;
+      const noted = { ...poll };
+      noteCorrection(noted, { ...poll, question, options });
       // An unrevealed answer stays sealed, since the class may be reopened.
       polls[id] = {
-        ...poll,
+        ...noted,
         question,
         options,
         ...(poll.named && marking),

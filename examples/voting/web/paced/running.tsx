@@ -5,24 +5,18 @@ import { explain, t } from "/lib/words.js";
 import { openUnmarkedKeys } from "../model/actions";
 import { collectTyped } from "../model/collecting";
 import { openSolution } from "../model/keys";
-import { endedRunId, showResults } from "../model/results-tab";
 import { send, sendInRun, state } from "../model/server";
 import { isUnrevealed } from "../model/steps";
 import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { showNotice } from "../ui/notice";
-import { isCatchUp, paced, progress } from "./state";
+import { paced, progress } from "./state";
 
 /**
  * Collects what is typed, and interrupts a self-paced lesson after asking. Call it before putting
- * anything on the screen. Resolves to false if the students are to go on. A catch-up can only be
- * ended, and then leaves no class to show anything to.
+ * anything on the screen. Resolves to false if the students are to go on.
  */
 export async function leavePaced(): Promise<boolean> {
-  if (isCatchUp.value) {
-    await endCatchUp();
-    return false;
-  }
   const run = state.value.run.id;
   const stop = (): Promise<void> => collectAndSend("stop_paced", { run });
   if (paced.value && !paced.value.ended)
@@ -39,7 +33,7 @@ async function collectAndSend(type: string, members: object): Promise<void> {
 const EndFields = (): VNode => (
   <>
     <h2>{t("pacedFinished", progress.value.finished, progress.value.students)}</h2>
-    <p>{t(isCatchUp.value ? "catchUpEndSure" : "pacedEndSure")}</p>
+    <p>{t("pacedEndSure")}</p>
   </>
 );
 
@@ -52,14 +46,6 @@ const KeysField = (): VNode => (
     <p class="soft">{t("pacedKeysLater")}</p>
   </>
 );
-
-async function endCatchUp(): Promise<void> {
-  const run = state.value.run.id;
-  const end = (): Promise<void> => collectAndSend("end_paced", { run });
-  if (!(await showDialog(<EndFields />, t("catchUpEnd"), end))) return;
-  endedRunId.value = run; // or Results would show the class that was ended before
-  showResults("lesson");
-}
 
 async function endPaced(): Promise<void> {
   const run = state.value.run.id;
@@ -111,13 +97,6 @@ export function PacedButtons(): VNode | null {
     );
   }
   if (!paced.value) return null;
-  if (isCatchUp.value) {
-    return (
-      <Button class="primary" data-testid="end-catch-up" onPress={endCatchUp}>
-        {t("catchUpEnd")}
-      </Button>
-    );
-  }
   const ended = paced.value?.ended;
   return (
     <>

@@ -2,7 +2,7 @@
 
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
-import { hasAnsweredEarlier } from "../rules/earlier";
+import { isAwaited } from "../rules/earlier";
 import type { PollWithId } from "../model/polls";
 import { numberQuestions } from "../model/rounds";
 import { keptOpenId, students } from "../model/scene";
@@ -13,14 +13,13 @@ import { listPacedSteps } from "../rules/paced";
 import { hasAnswered } from "./steps";
 
 export const paced = computed(() => state.value.run.paced);
-export const isCatchUp = computed(() => !!lesson.value.names._catch_up);
 
 const storedQuestions = computed(() => state.value._questions);
 export const questionNumbers = computed(() =>
   numberQuestions(lesson.value._order, storedQuestions.value),
 );
 export const flaggedIds = computed(() =>
-  lesson.value._order.filter((id) => !isCatchUp.value && storedQuestions.value[id]?._flag),
+  lesson.value._order.filter((id) => storedQuestions.value[id]?._flag),
 );
 export const steps = computed(() => listPacedSteps(state.value, lesson.value));
 
@@ -46,9 +45,9 @@ export const pacedInboxes = computed(() =>
   ),
 );
 
-/** Whether a student's answer to a question stands from an earlier sitting. */
-export const wasAnswered = ({ id, poll }: PollWithId, studentId: string): boolean =>
-  hasAnsweredEarlier(lesson.value.names, studentId, poll.first ?? id);
+/** Whether an earlier sitting has left a student nothing to earn in a question. */
+const isSettled = ({ id, poll }: PollWithId, studentId: string): boolean =>
+  !isAwaited(lesson.value.names, studentId, poll.first ?? id);
 
 /**
  * How far the students have got. A question that was revealed before the start is held against
@@ -60,7 +59,7 @@ export const progress = computed(() => {
   );
   const counts = students.value.map(
     (student) =>
-      due.filter((one) => hasAnswered(one.poll, student.devices) || wasAnswered(one, student.id))
+      due.filter((one) => hasAnswered(one.poll, student.devices) || isSettled(one, student.id))
         .length,
   );
   return {
@@ -80,25 +79,8 @@ export const unsentSteps = computed(() => {
   return has === wants ? "" : `${has} ${wants}`;
 });
 
-/** The id of a catch-up that is not self-paced, as after it was reopened or paused. */
-const haltedCatchUp = computed(() => isCatchUp.value && !paced.value && state.value.run.id);
-
-const showError = (error: unknown): void => showNotice(explain(error));
-
-/**
- * Gives the phones the rest of a long lesson, and its edits, and lets a halted catch-up go on.
- * Returns a function that stops this.
- */
-export function watchPaced(): () => void {
-  const stops = [
-    unsentSteps.subscribe((due) => {
-      if (due) send("automatic:fill_paced").catch(showError);
-    }),
-    haltedCatchUp.subscribe((run) => {
-      if (run) send("automatic:start_paced", { run }).catch(showError);
-    }),
-  ];
-  return () => {
-    for (const stop of stops) stop();
-  };
-}
+/** Gives the phones the rest of a long lesson, and its edits. Returns a function that stops this. */
+export const watchPaced = (): (() => void) =>
+  unsentSteps.subscribe((due) => {
+    if (due) send("automatic:fill_paced").catch((error: unknown) => showNotice(explain(error)));
+  });

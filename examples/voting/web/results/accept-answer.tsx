@@ -16,9 +16,10 @@ import { same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { isTyped } from "../rules/generated";
 import { Button } from "../ui/controls";
-import { sendCorrection } from "./apply-correction";
+import { previewCorrections, sendCorrection } from "./apply-correction";
 import type { CorrectionTarget } from "./apply-correction";
 import { isSameTask } from "./counted-answers";
+import { confirmMarkChanges } from "./mark-changes";
 import { offerCorrection } from "./offer-correction";
 import { hasOtherClasses } from "./other-classes";
 
@@ -125,23 +126,17 @@ function queueChange(target: CorrectionTarget, answer: string, change: KeyChange
   return done;
 }
 
-export const acceptAnswer = (
-  target: CorrectionTarget,
-  answer: string,
-  accept: boolean,
-): Promise<void> =>
-  queueChange(target, answer, (poll, right) => {
+const makeAccepting =
+  (answer: string, accept: boolean): KeyChange =>
+  (poll, right) => {
     if (!accept) return removeAnswer(poll, right, answer);
     const rest = removeRefusal(poll, right, answer);
     return credit({ ...poll, right: rest }, answer) ? rest : [...rest, TOLERATED + answer];
-  });
+  };
 
-export const refuseAnswer = (
-  target: CorrectionTarget,
-  answer: string,
-  refuse: boolean,
-): Promise<void> =>
-  queueChange(target, answer, (poll, right) => {
+const makeRefusing =
+  (answer: string, refuse: boolean): KeyChange =>
+  (poll, right) => {
     const rest = removeRefusal(poll, right, answer);
     if (!refuse) return rest;
     // Another sitting may have accepted just this answer, which would outweigh the refusal.
@@ -151,7 +146,38 @@ export const refuseAnswer = (
       !isRefusal(one) &&
       isWrittenAs(poll, answer, readEntry(one));
     return [...rest.filter((one, at) => !isAccepting(one, at)), REFUSED + answer];
-  });
+  };
+
+export const acceptAnswer = (
+  target: CorrectionTarget,
+  answer: string,
+  accept: boolean,
+): Promise<void> => queueChange(target, answer, makeAccepting(answer, accept));
+
+export const refuseAnswer = (
+  target: CorrectionTarget,
+  answer: string,
+  refuse: boolean,
+): Promise<void> => queueChange(target, answer, makeRefusing(answer, refuse));
+
+/**
+ * Whether the teacher wants a change, once she has seen whose marks it alters. The stage has no
+ * `run`, and does not ask: the class would see the names.
+ */
+async function isConfirmed(
+  target: CorrectionTarget,
+  change: KeyChange,
+  label: string,
+): Promise<boolean> {
+  if (!target.run) return true;
+  const changes = await previewCorrections(
+    listSittings(target).map((one) => [
+      one,
+      { ...one.poll, right: change(one.poll, one.poll.right ?? []) },
+    ]),
+  );
+  return confirmMarkChanges(changes, label);
+}
 
 type Props = CorrectionTarget & { answer: string };
 
@@ -190,7 +216,10 @@ export function AcceptButton({
         class="quiet accept"
         data-testid={handle}
         aria-label={`${label}: ${answer}`}
-        onPress={() => acceptAnswer(target, answer, !accepted)}
+        onPress={async () => {
+          if (await isConfirmed(target, makeAccepting(answer, !accepted), label))
+            await acceptAnswer(target, answer, !accepted);
+        }}
       >
         {label}
       </Button>
@@ -209,7 +238,10 @@ export function RefuseButton({ answer, ...target }: Props): VNode {
         class="quiet accept"
         data-testid="refuse"
         aria-label={`${label}: ${answer}`}
-        onPress={() => refuseAnswer(target, answer, !refused)}
+        onPress={async () => {
+          if (await isConfirmed(target, makeRefusing(answer, !refused), label))
+            await refuseAnswer(target, answer, !refused);
+        }}
       >
         {label}
       </Button>

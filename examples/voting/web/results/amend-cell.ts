@@ -5,7 +5,13 @@ import { t } from "/lib/words.js";
 import { amendRun } from "../classes/amending";
 import { findSeatedStudents } from "./cell-changes";
 import type { HandMark } from "./cell-changes";
-import { getList, listAskedQuestions, roundToHundredths, sumPossibleMarks } from "./marks";
+import {
+  getList,
+  listAskedQuestions,
+  listWeights,
+  roundToHundredths,
+  sumPossibleMarks,
+} from "./marks";
 import type { MarkedRun } from "./marks";
 
 /** The most that a mark by hand can be. */
@@ -31,9 +37,13 @@ function readMark(typed: string, possible: number, bonus: boolean): number {
   return value;
 }
 
-/** Sets a student's mark by hand. Null undoes it. */
-export const setHandMark = (run: MarkedRun, id: string, hand: HandMark | null): Promise<void> =>
-  amendRun(run.id, { marks: { [id]: hand } });
+/** Sets a student's mark by hand, for the questions that count now. Null undoes it. */
+export function setHandMark(run: MarkedRun, id: string, hand: HandMark | null): Promise<void> {
+  const of = listWeights(listAskedQuestions(run));
+  return amendRun(run.id, {
+    marks: { [id]: typeof hand === "number" ? { marks: hand, of } : hand },
+  });
+}
 
 /** Gives the answers of devices to a student. They replace her mark by hand, which would hide them. */
 export function giveAnswers(run: MarkedRun, devices: string[], id: string): Promise<void> {

@@ -2,8 +2,9 @@
 // progress.
 
 import { t } from "/lib/words.js";
+import { listSittingIds } from "../classes/column-links";
 import { listSittingsAsked } from "../classes/column-sharing";
-import { unsealChange } from "../classes/runs";
+import { addRightAnswers, loadUncorrected, unsealChange } from "../classes/runs";
 import { TICK } from "../model/amendments";
 import { stampCorrection } from "../model/correction-times";
 import { parseRightAnswers } from "../model/corrections";
@@ -14,7 +15,9 @@ import type { Key } from "../model/keys";
 import { isRevealed } from "../model/rounds";
 import { connection, send, state } from "../model/server";
 import { ACCEPTED_ANSWERS, MARKING_SETTINGS } from "../rules/generated";
-import { pickSettings } from "../rules/settings";
+import { pickSettings, readSettings } from "../rules/settings";
+import { coverHandMarks, findAskingRun, previewChange, rewriteQuestion } from "./mark-previews";
+import type { MarkChange } from "./mark-previews";
 
 /** The poll to correct. Without `run`, it is the lesson's, and that of its class in progress. */
 export interface CorrectionTarget {
@@ -43,6 +46,38 @@ function listTargets(target: CorrectionTarget): CorrectionTarget[] {
   );
 }
 
+const findRunId = ({ run, id, poll }: CorrectionTarget): string | undefined =>
+  run?.id ?? findAskingRun(poll.first ?? id);
+
+/** Returns whose marks would change if each target got the marking of its poll. */
+export async function previewCorrections(
+  corrections: [target: CorrectionTarget, made: Poll][],
+): Promise<MarkChange[]> {
+  const all = corrections.flatMap(([target, made]) =>
+    listTargets(target).map((one) => ({
+      runId: findRunId(one),
+      first: one.poll.first ?? one.id,
+      made,
+    })),
+  );
+  function correct(run: ArchivedRun): ArchivedRun {
+    const own = all.find(({ runId }) => runId === run.id);
+    return own ? rewriteQuestion(run, own.first, (poll) => copyMarking(poll, own.made)) : run;
+  }
+  const columns = new Set(all.flatMap(({ runId }) => (runId && listSittingIds(runId)[0]) ?? []));
+  return (await Promise.all([...columns].map((id) => previewChange(id, correct)))).flat();
+}
+
+/** Returns a poll with the key and the settings of `made`. An anonymous poll is never marked. */
+function copyMarking(poll: Poll, made: Poll): Poll {
+  const { right: _, _sealed, ...unkeyed } = poll;
+  const marking = {
+    ...readSettings(made, MARKING_SETTINGS),
+    ...(made.right?.length && { right: made.right }),
+  };
+  return poll.named ? { ...unkeyed, ...marking } : poll;
+}
+
 /** Seals and sends a correction. Resolves to the new key's commitment. */
 export async function sendCorrection(
   target: CorrectionTarget,
@@ -51,6 +86,9 @@ export async function sendCorrection(
 ): Promise<string | undefined> {
   if (right.length > ACCEPTED_ANSWERS) throw new Error(t("manyAccepted", ACCEPTED_ANSWERS));
   const made = await makeKey(right);
+  const { weight = 1, commitment } = target.poll;
+  if ((typed.weight ?? weight) !== weight || (made && !commitment))
+    await coverHandMarks(findRunId(target));
   await Promise.all(listTargets(target).map((one) => storeCorrection(one, typed, made)));
   return made?.key.commitment;
 }
@@ -100,9 +138,17 @@ async function storeCorrection(
 
 /** Gives a question of an archived run the wording and the key that it had when its class ended. */
 export async function undoCorrection(run: Run, poll_id: string): Promise<void> {
+  await coverHandMarks(run.id);
   const sealed = await connection.seal(null);
   const corrected = run.sittings?.filter((one) => one.corrected?.includes(poll_id)) ?? [run];
   await Promise.all(
     corrected.map(({ id }) => send("correct_run", { run_id: id, poll_id, sealed })),
   );
 }
+
+/** Returns whose marks `undoCorrection` would change. */
+export const previewUndo = (runId: string, pollId: string): Promise<MarkChange[]> =>
+  previewChange(runId, async (run) => {
+    const { polls } = await addRightAnswers(await loadUncorrected(run.id, pollId));
+    return { ...run, polls };
+  });

@@ -1,7 +1,7 @@
 // Finds what the teacher has corrected in a lesson for each student, and says it in words.
 
 import { readAmendments } from "../model/amendments";
-import { attendees, createIdFinder, resolveMergedId } from "../rules/roll";
+import { attendees } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
 import type { Headings } from "./headings";
 import { listAskedQuestions, markQuestion, roundToHundredths } from "./marks";
@@ -16,7 +16,6 @@ export interface CellChanges {
   given: string[];
   /** The devices that were taken for her, and whose answers were given to somebody else. */
   taken: string[];
-  caughtUp?: true;
   /** Her marks are incomplete, since an open answer of hers waits to be marked. */
   waits?: true;
 }
@@ -48,12 +47,6 @@ export function findCellChanges(run: ArchivedRun, list: StudentList): Map<string
     if (before) getEntry(before).taken.push(device);
   }
 
-  const findId = createIdFinder(run.names, list);
-  for (const [device, seat] of Object.entries(run.names._seats ?? {})) {
-    if (!seat.caughtUp) continue;
-    const id = owners[device] ?? findId(seat.student);
-    getEntry(resolveMergedId(list, id)).caughtUp = true;
-  }
   for (const id of listWaitingStudents(run, list)) if (!(id in marks)) getEntry(id).waits = true;
   return found;
 }
@@ -67,7 +60,7 @@ function listWaitingStudents(run: ArchivedRun, list: StudentList): string[] {
     .map(({ id }) => id);
 }
 
-/** Whether the teacher has had a hand in a cell. Catching up is the student's doing. */
+/** Whether the teacher has had a hand in a cell. */
 export const isCorrected = ({ hand, given, taken }: CellChanges): boolean =>
   hand !== undefined || given.length > 0 || taken.length > 0;
 
@@ -100,13 +93,9 @@ export function describeHandMark(hand: HandMark, w: Headings): string {
   return hand === "excused" ? cellExcused : cellCountedAbsent;
 }
 
-export function describeChanges(
-  { hand, given, taken, caughtUp, waits }: CellChanges,
-  w: Headings,
-): string {
-  const { cellGiven, cellTaken, cellCaughtUp } = w;
+export function describeChanges({ hand, given, taken, waits }: CellChanges, w: Headings): string {
+  const { cellGiven, cellTaken } = w;
   return [
-    caughtUp && cellCaughtUp,
     given.length > 0 && cellGiven,
     taken.length > 0 && cellTaken,
     hand !== undefined && describeHandMark(hand, w),

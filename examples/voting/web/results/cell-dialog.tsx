@@ -72,9 +72,8 @@ function CellFields({ run, id }: Cell): VNode {
       <div class="line">
         <p data-testid="cell-computed">
           {t("cellComputed")} <b>{devices ? describeEarned(run, devices) : missed}</b>
-          {changes?.caughtUp && ` (${w.cellCaughtUp})`}
         </p>
-        {devices && !changes?.caughtUp && (
+        {devices && (
           <button type="button" class="quiet" data-testid="give-away" onClick={giveAway}>
             {t("giveAway")}
           </button>
@@ -176,8 +175,7 @@ function Choices({
           {t("markBonus")}
         </label>
       )}
-      {/* A catch-up takes the place of an excuse. */}
-      {!changes?.caughtUp && drawChoice("excused", t("chooseExcused"))}
+      {drawChoice("excused", t("chooseExcused"))}
       {(came || hand === "absent" || isBeforeEnrolment({ run, id })) &&
         drawChoice("absent", t(came ? "chooseAbsent" : "chooseMissed"))}
       {phones.length > 0 && <h3>{t("choosePhone")}</h3>}

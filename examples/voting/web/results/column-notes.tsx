@@ -3,21 +3,22 @@
 import type { VNode } from "preact";
 import { wasGiven } from "/lib/marks.js";
 import { t } from "/lib/words.js";
-import { loadClass, MissingLessonsError } from "../classes/class-store";
+import { countStudents } from "../classes/head-counts";
 import { formatDate } from "../classes/runs";
 import type { RunSummary } from "../classes/runs";
 import { attendees } from "../rules/roll";
-import { findSittings, foldColumn } from "./loading";
+import { MarkChangeList, MarkChanges } from "./mark-changes";
+import {
+  joinMarkedColumns,
+  previewJoin,
+  previewSeparation,
+  separateMarkedSitting,
+} from "./mark-previews";
 import { getList, listAskedQuestions } from "./marks";
 import type { MarkedRun } from "./marks";
 import { Button, Radio } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
-import {
-  joinColumns,
-  listLessonColumns,
-  listSittings,
-  separateSitting,
-} from "../classes/column-links";
+import { listLessonColumns, listSittings } from "../classes/column-links";
 
 const describeDay = (date: number | null): string =>
   date === null ? t("notBegun") : formatDate(date);
@@ -45,13 +46,7 @@ const listForewarned = ({ forewarned = [] }: MarkedRun, isCounted: boolean): str
 ];
 
 async function askToJoin(run: MarkedRun, other: RunSummary): Promise<void> {
-  const group = await loadClass(run.name);
-  if (group.unread.length > 0) throw new MissingLessonsError(group.unread);
-  const both = new Set([...findSittings(group, run.id), ...findSittings(group, other.id)]);
-  const joined = await foldColumn(
-    group.runs.filter((one) => both.has(one)),
-    group,
-  );
+  const { joined, changes } = await previewJoin(run.id, other.id);
   const { repeaters = [] } = joined;
   const uncounted = listForewarned(joined, false);
   const fields = (
@@ -60,26 +55,33 @@ async function askToJoin(run: MarkedRun, other: RunSummary): Promise<void> {
       <p>{t("joinHowColumns")}</p>
       {repeaters.length > 0 && <p>{t("answeredTwice", joinNames(joined, repeaters))}</p>}
       {uncounted.length > 0 && <p>{t("answeredToldUncounted", joinNames(joined, uncounted))}</p>}
+      <MarkChangeList changes={changes} />
     </>
   );
-  await showDialog(fields, t("joinColumns"), () => joinColumns(run.id, other.id));
+  await showDialog(fields, t("joinColumns"), () => joinMarkedColumns(run.id, other.id));
 }
 
-function askToSeparate(sittings: RunSummary[]): Promise<boolean> {
+async function askToSeparate(sittings: RunSummary[]): Promise<boolean> {
+  const counts = await countStudents(sittings[0]?.name ?? "");
   const fields = (
-    <fieldset class="code-choice">
-      <legend>{t("separateWhich")}</legend>
-      {sittings.map(({ id, date, students }, at) => (
-        <Radio
-          name="run"
-          value={id}
-          defaultChecked={at === sittings.length - 1}
-          label={`${describeDay(date)} · ${t("runStudents", students)}`}
-        />
-      ))}
-    </fieldset>
+    <>
+      <fieldset class="code-choice">
+        <legend>{t("separateWhich")}</legend>
+        {sittings.map(({ id, date, students }, at) => (
+          <Radio
+            name="run"
+            value={id}
+            defaultChecked={at === sittings.length - 1}
+            label={`${describeDay(date)} · ${t("runStudents", counts.get(id) ?? students)}`}
+          />
+        ))}
+      </fieldset>
+      <MarkChanges job={(form) => previewSeparation(form.get("run") as string)} />
+    </>
   );
-  return showDialog(fields, t("separate"), (form) => separateSitting(form.get("run") as string));
+  return showDialog(fields, t("separate"), (form) =>
+    separateMarkedSitting(form.get("run") as string),
+  );
 }
 
 function SittingNotes({ run }: { run: MarkedRun }): VNode {

@@ -26,16 +26,25 @@ import { takesSetting } from "../rules/settings";
 import { showDialog } from "../ui/dialog";
 import { describeExcessLength } from "../ui/text";
 import { ToleratedHint } from "./accept-answer";
-import { sendCorrection } from "./apply-correction";
+import { previewCorrections, sendCorrection } from "./apply-correction";
+import type { CorrectionTarget } from "./apply-correction";
+import { MarkChanges } from "./mark-changes";
+import type { MarkChange } from "./mark-previews";
 import { OtherClassFields } from "./offer-correction";
-import { correctOtherClasses, listOtherClasses } from "./other-classes";
+import { correctOtherClasses, listOtherClasses, planOtherClasses } from "./other-classes";
 import type { OtherClass } from "./other-classes";
 
 export async function askCorrection(run: ArchivedRun, id: string, poll: Poll): Promise<void> {
   const others = await listOtherClasses({ run, id, poll });
-  await showDialog(<CorrectionFields poll={poll} others={others} />, t("save"), (form) =>
-    saveCorrection(run, id, poll, form),
+  const fields = (
+    <>
+      <CorrectionFields poll={poll} others={others} />
+      {canBeMarked(poll) && (
+        <MarkChanges job={(form) => previewCorrection({ run, id, poll }, others, form)} />
+      )}
+    </>
   );
+  await showDialog(fields, t("save"), (form) => saveCorrection(run, id, poll, form));
 }
 
 const canBeMarked = ({ named, kind, right }: Poll): boolean =>
@@ -212,18 +221,41 @@ function readKey(form: FormData, poll: Poll): boolean[] | string[] {
   });
 }
 
+/** Reads the dialog's form, or throws why it cannot be saved. `after` is the corrected poll. */
+function readForm(
+  form: FormData,
+  poll: Poll,
+): { typed: Correction; right: boolean[] | string[]; after: Poll } {
+  const [typed, right] = [readCorrection(form, poll), readKey(form, poll)];
+  const hasKey = right.some((one) => one && !isRefusal(String(one)));
+  if (poll.right && !hasKey) throw new Error(t("correctNeedsKey"));
+  return {
+    typed,
+    right,
+    after: { ...poll, ...typed, right: parseRightAnswers(`${formatKey(right)}:`) },
+  };
+}
+
+/** Returns whose marks saving the form would change, in this class and in the ticked ones. */
+export async function previewCorrection(
+  target: CorrectionTarget,
+  others: OtherClass[],
+  form: FormData,
+): Promise<MarkChange[]> {
+  const { after } = readForm(form, target.poll);
+  const plan = planOtherClasses(others, form.getAll("also"), target.poll, after);
+  return previewCorrections([[target, after], ...plan]);
+}
+
 export async function saveCorrection(
   run: ArchivedRun,
   id: string,
   poll: Poll,
   form: FormData,
 ): Promise<void> {
-  const [typed, right] = [readCorrection(form, poll), readKey(form, poll)];
-  const hasKey = right.some((one) => one && !isRefusal(String(one)));
-  if (poll.right && !hasKey) throw new Error(t("correctNeedsKey"));
+  const { typed, right, after } = readForm(form, poll);
   await sendCorrection({ run, id, poll }, typed, right);
   const ticked = form.getAll("also");
   if (ticked.length === 0) return;
-  const after = { ...poll, ...typed, right: parseRightAnswers(`${formatKey(right)}:`) };
   await correctOtherClasses(await listOtherClasses({ run, id, poll }), ticked, poll, after);
 }

@@ -2,7 +2,7 @@
 // and finds those among them that a teacher may want to accept or refuse.
 
 import { credit, findRow, getBallot, listMarkedRounds, listOwnAnswers } from "/lib/marks.js";
-import { byVotes, listOf, same } from "/lib/polls.js";
+import { byVotes, same } from "/lib/polls.js";
 import { eraseBallots } from "../classes/erase-ballots";
 import { isTyped } from "../rules/generated";
 import { attendees } from "../rules/roll";
@@ -34,22 +34,13 @@ export const isSameTask = (one: Poll, other: Poll): boolean =>
   ((one.question === other.question && one.picture?.id === other.picture?.id) ||
     same(listOwnAnswers(one.right ?? []).sort(), listOwnAnswers(other.right ?? []).sort()));
 
-/** Counts the answers from catch-ups like those that were given in class. */
-function addCaughtUp(poll: Poll): Poll {
-  const late = Object.entries(poll.caughtUp ?? {}).filter(([device]) => !poll._of?.[device]);
-  const _counts = { ...(poll._counts ?? poll._all ?? poll.counts) };
-  for (const text of late.flatMap(([, ballot]) => listOf(ballot)))
-    _counts[`=${text}`] = (_counts[`=${text}`] ?? 0) + 1;
-  return { ...poll, _counts, _of: { ...poll._of, ...Object.fromEntries(late) } };
-}
-
 /** Returns a typed question's marked rounds, each without the answers that a later one replaces. */
 export function listCountedRounds(
   { polls, names, list }: Pick<MarkedRun, "polls" | "names" | "list">,
   id: string,
 ): Round[] {
   const marked = listMarkedRounds(polls, id, names._amendments?.rounds ?? {}).flatMap((one) =>
-    polls[one] && isTyped(polls[one]) ? { id: one, poll: addCaughtUp(polls[one]) } : [],
+    polls[one] && isTyped(polls[one]) ? { id: one, poll: polls[one] } : [],
   );
   const students = marked.length > 1 ? attendees(names, list) : [];
   return marked.map((round, at) => {

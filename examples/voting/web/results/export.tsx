@@ -8,7 +8,6 @@ import { t, words } from "/lib/words.js";
 import { loadWithVerdicts } from "../model/verdicts";
 import { Button } from "../ui/controls";
 import { MoreButtons } from "../ui/more";
-import { countUnanswered } from "./catch-up-marks";
 import { toCsv } from "./csv";
 import { buildFileName } from "./file-names";
 import { HEADINGS } from "./headings";
@@ -36,7 +35,7 @@ async function saveWorkbook(id: string): Promise<void> {
   const w = translateHeadings();
   const sheets = [
     { name: t("perQuestion"), rows: tabulateByQuestion(run, w) },
-    { name: t("perStudent"), rows: tabulateByStudent(countUnanswered(run), w) },
+    { name: t("perStudent"), rows: tabulateByStudent(run, w) },
     buildVerdictSheet([run], verdicts, w),
   ];
   await saveXlsx(sheets, buildFileName(run));
@@ -69,10 +68,7 @@ export function SaveButtons({ id, handles, main, row }: SaveProps): VNode {
         data-testid={`${handles}-students`}
         row={row}
         onPress={using((run) =>
-          saveCsv(
-            tabulateByStudent(countUnanswered(run)),
-            `${buildFileName(run)}, ${t("students")}`,
-          ),
+          saveCsv(tabulateByStudent(run), `${buildFileName(run)}, ${t("students")}`),
         )}
       >
         {t("csvStudents")}

@@ -46,7 +46,6 @@ export const HEADINGS = {
   cellCountedAbsent: "counted as absent",
   cellGiven: "given a phone's answers",
   cellTaken: "answers given to another student",
-  cellCaughtUp: "caught up",
   cellNotEnrolled: "not yet enrolled",
 };
 

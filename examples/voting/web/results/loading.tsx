@@ -11,17 +11,16 @@ import {
   MissingLessonsError,
 } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
-import { canShareBallots } from "../classes/column-sharing";
 import { loadRun, addRightAnswers } from "../classes/runs";
 import { foldSittings } from "./column-fold";
 import { listSittingIds } from "../classes/column-links";
 import { normalizeName } from "../rules/roll";
+import type { StudentList } from "../rules/roll";
 import { connection, state } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";
-import { copyMarking, foldCatchUps, isCatchUpRun } from "./catch-up-marks";
-import type { Ignored } from "./catch-up-marks";
-import { findOriginalId, listCatchUpIds } from "./catch-up-runs";
+import { upgradeCatchUps } from "./catch-up-upgrade";
+import { settleHandMarks } from "./hand-marks";
 import type { MarkedRun } from "./marks";
 import { MissingLessons } from "./missing-lessons";
 import { buildColumn, buildTerm } from "./term";
@@ -32,13 +31,13 @@ const RELOAD_PAUSE_MS = 300;
 
 /**
  * Loads a run's class, unless it has none, or its list is out of reach. Rejects if marks would be
- * missing, since a sitting or a catch-up of the run cannot be read.
+ * missing, since a sitting of the run cannot be read.
  */
 async function tryLoadClass({ id, name }: Run): Promise<LoadedClass | undefined> {
   const isStranded = !connection.status().bridges.length && !state.peek()._archive[id]?.file;
   if (!normalizeName(name) || isStranded) return undefined;
   const group = await loadClass(name);
-  const parts = new Set(listSittingIds(id).flatMap((one) => listCatchUpIds(one).concat(one)));
+  const parts = new Set(listSittingIds(id));
   if (group.unread.some(({ run }) => parts.has(run.id)))
     throw new MissingLessonsError(group.unread);
   if (hasList(group) && (group.unread.length === 0 || id === state.peek().run.id)) return group;
@@ -46,75 +45,57 @@ async function tryLoadClass({ id, name }: Run): Promise<LoadedClass | undefined>
   return undefined;
 }
 
-/** Returns a run as its class has it. Loading that may have matched its students with the list. */
-const findLoaded = (group: LoadedClass | undefined, run: ArchivedRun): ArchivedRun =>
-  group?.runs.find(({ id }) => id === run.id) ?? run;
-
-/** Folds some runs of a class into one, with their right answers and their catch-ups. */
+/** Folds some runs of a class into one, with their right answers and their marks by hand. */
 export async function foldColumn(
   sittings: ArchivedRun[],
-  { runs, list }: Pick<LoadedClass, "runs" | "list">,
+  { list }: Pick<LoadedClass, "list">,
 ): Promise<MarkedRun> {
   const keyed = await Promise.all(sittings.map(addRightAnswers));
-  const [first, ...later] = keyed.map((run) => foldCatchUps(run, runs, list).run);
+  const [first = keyed[0], ...later] = upgradeCatchUps(keyed, list);
   if (!first) throw new Error(t("unknown_run"));
-  return { ...foldSittings([first, ...later], list), list };
+  const folded = foldSittings([first, ...later], list);
+  return { ...settleHandMarks(folded, [first, ...later], list), list };
 }
 
 /** Returns the sittings of a run's column, as its class has them. */
 export const findSittings = ({ runs }: LoadedClass, id: string): ArchivedRun[] =>
   listSittingIds(id).flatMap((one) => runs.find((run) => run.id === one) ?? []);
 
+export interface LoadedSittings {
+  /** They have their right answers. */
+  sittings: ArchivedRun[];
+  list: StudentList;
+  /** The column has others, which cannot be read now. */
+  lacksSittings?: true;
+}
+
 /** Loads a column without its class. Without the laptop, today's sitting is better than none. */
-async function loadWithoutClass(saved: ArchivedRun): Promise<MarkedRun> {
+async function loadWithoutClass(saved: ArchivedRun): Promise<LoadedSittings> {
   const ids = listSittingIds(saved.id);
-  if (ids.length === 1) return addRightAnswers(saved);
-  const sittings = await Promise.all(ids.map(loadRun)).catch(() => undefined);
-  if (!sittings) return { ...(await addRightAnswers(saved)), lacksSittings: true };
+  const all =
+    ids.length === 1 ? [saved] : await Promise.all(ids.map(loadRun)).catch(() => undefined);
+  const sittings = all ?? [saved];
   const students = sittings.flatMap(({ names }) => Object.entries(names._students ?? {}));
-  return foldColumn(sittings, { runs: [], list: Object.fromEntries(students) });
+  return { sittings, list: Object.fromEntries(students), ...(!all && { lacksSittings: true }) };
 }
 
-/** Loads a run's column with its right answers, and its students as they are called today. */
-export async function loadMarkedRun(id: string): Promise<MarkedRun> {
-  if (findOriginalId(id)) return (await loadCatchUp(id)).run;
+/** Loads the sittings of a run's column, and its students as they are called today. */
+export async function loadSittings(id: string): Promise<LoadedSittings> {
   const saved = await loadRun(id);
-  const isAlone = listSittingIds(id).length === 1 && !listCatchUpIds(id).length;
-  const isWhole = id === state.peek().run.id && !lacksList.peek() && isAlone;
+  const isWhole =
+    id === state.peek().run.id && !lacksList.peek() && listSittingIds(id).length === 1;
   const group = isWhole ? undefined : await tryLoadClass(saved);
-  if (!group) return loadWithoutClass(saved);
-  const sittings = findSittings(group, id);
-  return foldColumn(sittings.length > 0 ? sittings : [saved], group);
+  const found = group ? findSittings(group, id) : [];
+  const loaded = group
+    ? { sittings: found.length > 0 ? found : [saved], list: group.list }
+    : await loadWithoutClass(saved);
+  return { ...loaded, sittings: await Promise.all(loaded.sittings.map(addRightAnswers)) };
 }
 
-export interface LoadedCatchUp {
-  run: MarkedRun;
-  /** Missing if the class does not have it. */
-  original?: ArchivedRun;
-  ignored: Ignored[];
-  /** The questions whose ballots do not fit the original's. */
-  changed: string[];
-}
-
-/** Loads a catch-up with its original's right answers, and finds what of it does not count. */
-export async function loadCatchUp(id: string): Promise<LoadedCatchUp> {
-  const saved = await loadRun(id);
-  const group = await tryLoadClass(saved);
-  const run = await addRightAnswers(findLoaded(group, saved));
-  if (!group) return { run, ignored: [], changed: [] };
-  const { runs, list } = group;
-  const found = runs.find((one) => one.id === run.names._catch_up);
-  if (!found) return { run: { ...run, list }, ignored: [], changed: [] };
-  const original = await addRightAnswers(found);
-  return {
-    run: { ...copyMarking(run, original), list },
-    original,
-    ignored: foldCatchUps(original, runs, list).ignored.filter(({ catchUp }) => catchUp === id),
-    changed: Object.entries(run.polls).flatMap(([pollId, asked]) => {
-      const poll = original.polls[pollId];
-      return !asked.voters || (poll && canShareBallots(asked, poll)) ? [] : asked.question;
-    }),
-  };
+/** Loads a run's column, ready to be marked. */
+export async function loadMarkedRun(id: string): Promise<MarkedRun> {
+  const { sittings, list, lacksSittings } = await loadSittings(id);
+  return { ...(await foldColumn(sittings, { list })), ...(lacksSittings && { lacksSittings }) };
 }
 
 export type ProgressCallback = (done: number, all: number) => void;
@@ -128,9 +109,10 @@ export async function loadTerm(
   const { runs, list, unread } = group;
   if (unread.length) throw new MissingLessonsError(unread);
   const columns = [];
-  for (const run of runs.filter((one) => !isCatchUpRun(one))) {
+  for (const run of runs) {
     const sittings = findSittings(group, run.id);
     if (sittings[0] && sittings[0] !== run) continue;
+    if (upgradeCatchUps([run, ...sittings.slice(1)], list).length === 0) continue;
     // oxlint-disable-next-line no-await-in-loop -- the page reacts between two lessons
     const [folded] = await Promise.all([
       foldColumn([run, ...sittings.slice(1)], group),

@@ -48,7 +48,7 @@ export interface AskedQuestion {
  * could make it count.
  */
 const isBlankInQuiz = ({ polls, names }: Run, marked: Poll[]): boolean =>
-  marked.every(({ given, voters, quick, first }) => given && !voters && (!quick || first)) &&
+  marked.every(({ given, voters }) => given && !voters) &&
   (Object.values(polls).some(({ commitment }) => commitment) ||
     Object.keys(names._amendments?.answers ?? {}).length > 0);
 

@@ -7,15 +7,21 @@ import { t } from "/lib/words.js";
 import { parseRightAnswers } from "../model/corrections";
 import { mergeKey } from "../model/draft-key";
 import type { SealedDraft } from "../model/drafts";
+import { isAnyMoved } from "../rules/corrections";
 import { canBeMarkedByHand, isChoice, MARKING_SETTINGS } from "../rules/generated";
 import { readSettings } from "../rules/settings";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
+import { previewCorrections } from "./apply-correction";
 import type { CorrectionTarget } from "./apply-correction";
+import { confirmMarkChanges, MarkChanges } from "./mark-changes";
+import { coverHandMarks, findAskingRun } from "./mark-previews";
+import type { MarkChange } from "./mark-previews";
 import {
   correctOtherClasses,
   hasSameMarking,
   listOtherClasses,
+  planOtherClasses,
   repeatCorrection,
   toKeyedPoll,
 } from "./other-classes";
@@ -64,6 +70,11 @@ function askForClasses(others: OtherClass[], before: Poll, after: Poll): Promise
       </p>
       <p class="soft small">{t("correctWhy")}</p>
       <OtherClassFields others={others} />
+      <MarkChanges
+        job={(form) =>
+          previewCorrections(planOtherClasses(others, form.getAll("also"), before, after))
+        }
+      />
     </div>,
     others.some(({ target }) => target) ? t("offerApply") : undefined,
     (form) => correctOtherClasses(others, form.getAll("also"), before, after),
@@ -106,6 +117,37 @@ function applyEdit(old: Poll, { members, opened = "" }: SealedDraft): Poll {
   // No class has a picture that was added just now, whatever id it gets.
   const id = earlier && same(earlier._manifest, picture.manifest) ? earlier.id : "";
   return { ...edited, picture: { id, alt: "", _manifest: picture.manifest } };
+}
+
+/** Returns whose marks an edit would change in the class that is being asked the question. */
+export async function previewEdit(
+  id: string,
+  earlier: Question | undefined,
+  edit: SealedDraft,
+): Promise<MarkChange[]> {
+  if (!earlier || !findAskingRun(id)) return [];
+  const poll = await toKeyedPoll(earlier);
+  const after = applyEdit(poll, edit);
+  // An edit that the votes do not fit deletes them, and has a dialog of its own.
+  if (hasSameMarking(poll, after) || !canKeepBallots(poll, after)) return [];
+  return previewCorrections([[{ id, poll }, after]]);
+}
+
+const canKeepBallots = (old: Poll, made: Poll): boolean =>
+  old.kind === made.kind &&
+  made.options.length >= old.options.length &&
+  !isAnyMoved(old.options, made.options);
+
+/** Asks before an edit changes marks. Resolves to false if the teacher cancels. */
+export async function confirmEdit(
+  id: string,
+  earlier: Question | undefined,
+  edit: SealedDraft,
+): Promise<boolean> {
+  const changes = await previewEdit(id, earlier, edit);
+  if (!(await confirmMarkChanges(changes, t("save")))) return false;
+  if (changes.length > 0) await coverHandMarks(findAskingRun(id));
+  return true;
 }
 
 /** Offers what an edit has changed in the marking of the question that was `earlier`. */

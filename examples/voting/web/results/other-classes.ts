@@ -19,7 +19,6 @@ import {
 import { mapSettings, pickSettings, readSettings } from "../rules/settings";
 import { isArchived, sendCorrection } from "./apply-correction";
 import type { CorrectionTarget } from "./apply-correction";
-import { isCatchUpRun } from "./catch-up-marks";
 
 /** What the list of other classes calls the lesson itself. No run has this id. */
 const LESSON = "lesson";
@@ -101,8 +100,7 @@ async function inspectRun(source: CorrectionTarget, summary: RunSummary): Promis
     const isGiven = Object.entries(run.polls).some(
       ([key, one]) => (one.first ?? key) === id && one.named && wasGiven(one),
     );
-    // A catch-up is marked by the key of the lesson that was missed.
-    if (!poll || !isGiven || isCatchUpRun(run)) return [];
+    if (!poll || !isGiven) return [];
     return [{ ...entry, ...compareQuestion(source.poll, { run, id, poll }) }];
   } catch (error) {
     return [{ ...entry, remark: explain(error) }];
@@ -189,6 +187,17 @@ export async function sendMarking(target: CorrectionTarget, made: Poll): Promise
   await sendCorrection(target, { question, options, ...(hasMarking(made) && marking) }, key);
 }
 
+/** Returns the `ticked` classes, each with its question as `correctOtherClasses` would leave it. */
+export const planOtherClasses = (
+  others: OtherClass[],
+  ticked: unknown[],
+  before: Poll,
+  after: Poll,
+): [CorrectionTarget, Poll][] =>
+  others.flatMap(({ id, target }) =>
+    target && ticked.includes(id) ? [[target, repeatCorrection(before, after, target.poll)]] : [],
+  );
+
 /** Repeats the change from `before` to `after` in the classes whose ids are `ticked`. */
 export async function correctOtherClasses(
   others: OtherClass[],
@@ -196,13 +205,9 @@ export async function correctOtherClasses(
   before: Poll,
   after: Poll,
 ): Promise<void> {
-  const chosen = others.filter(({ id }) => ticked.includes(id));
-  await Promise.all(
-    chosen.flatMap(({ target }) =>
-      target ? [sendMarking(target, repeatCorrection(before, after, target.poll))] : [],
-    ),
-  );
-  const missed = chosen.filter(({ target }) => !target);
+  const plan = planOtherClasses(others, ticked, before, after);
+  await Promise.all(plan.map(([target, made]) => sendMarking(target, made)));
+  const missed = others.filter(({ id, target }) => ticked.includes(id) && !target);
   if (missed.length > 0)
     throw new Error(missed.map(({ label, remark }) => `${label}: ${remark}`).join("\n"));
 }

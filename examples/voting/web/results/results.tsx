@@ -14,8 +14,6 @@ import { Button } from "../ui/controls";
 import { useStableDuringPress } from "../ui/stable-value";
 import { Archive, askClassName, pastColumns } from "./archive";
 import { saveBackup } from "./backup";
-import { CatchUpResults } from "./catch-up-results";
-import { findOriginalId } from "./catch-up-runs";
 import { SaveButtons } from "./export";
 import { RunResults } from "./run-results";
 import { Students } from "./students";
@@ -81,7 +79,7 @@ export function Results({ adding, saving }: { adding: VNode; saving: VNode }): V
         {shown === "lesson" && (
           <>
             <h2>{describeRun(latestRun.value)}</h2>
-            {findOriginalId(id) ? <CatchUpResults id={id} /> : <RunResults id={id} />}
+            <RunResults id={id} />
           </>
         )}
         {(shown === "term" || shown === "students") && <ClassPane />}

@@ -3,12 +3,34 @@
 import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
 import { amendRun } from "../classes/amending";
+import { shareAmendments } from "../classes/column-sharing";
+import { applyAmendment } from "../model/amendments";
 import { showNotice } from "../ui/notice";
+import { confirmMarkChanges } from "./mark-changes";
+import { previewChange } from "./mark-previews";
+import type { MarkChange } from "./mark-previews";
 import type { AskedQuestion } from "./marks";
 
 /** Lets one round of a question count. With "", the usual rule holds again. */
 export const chooseRound = (runId: string, first: string, chosen: string): Promise<unknown> =>
   amendRun(runId, { rounds: { [first]: chosen || null } });
+
+/** Returns whose marks `chooseRound` would change. */
+export const previewRound = (run: Run, first: string, chosen: string): Promise<MarkChange[]> =>
+  previewChange(run.id, (sitting) => {
+    const sittings = run.sittings ?? [run];
+    const own = sittings.find(({ id }) => id === sitting.id) ?? sitting;
+    const change = shareAmendments({ rounds: { [first]: chosen || null } }, own, sittings);
+    return { ...sitting, names: applyAmendment(sitting.names, change) };
+  });
+
+/** Saves the choice in a list once the teacher has seen its effect, or else puts the list back. */
+async function askToChoose(run: Run, first: string, list: HTMLSelectElement): Promise<void> {
+  const { value } = list;
+  if (await confirmMarkChanges(await previewRound(run, first, value), t("save")))
+    await chooseRound(run.id, first, value);
+  else list.value = run.names._amendments?.rounds?.[first] ?? "";
+}
 
 export function RoundChoice({ run, all }: { run: Run; all: AskedQuestion[] }): VNode | null {
   const rounds = all.filter(({ poll }) => poll.variant === undefined);
@@ -25,8 +47,8 @@ export function RoundChoice({ run, all }: { run: Run; all: AskedQuestion[] }): V
           class="field"
           data-testid="counting-round"
           value={chosen?.id ?? ""}
-          onChange={({ currentTarget: { value } }) =>
-            void chooseRound(run.id, first.id, value).catch((error: unknown) =>
+          onChange={({ currentTarget }) =>
+            void askToChoose(run, first.id, currentTarget).catch((error: unknown) =>
               showNotice(explain(error)),
             )
           }

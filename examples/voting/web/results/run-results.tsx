@@ -12,7 +12,7 @@ import { Button } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
 import { RichText } from "../ui/text";
 import { AcceptButton, forgetAccepted } from "./accept-answer";
-import { undoCorrection } from "./apply-correction";
+import { previewUndo, undoCorrection } from "./apply-correction";
 import { ResultsByStudent } from "./by-student";
 import { ColumnNotes } from "./column-notes";
 import { askCorrection } from "./correction-dialog";
@@ -20,6 +20,7 @@ import { isSameTask, listCountedRounds, listOfferedAnswers } from "./counted-ans
 import type { OfferedAnswer } from "./counted-answers";
 import { translateHeadings } from "./export";
 import { Loader, loadMarkedRun } from "./loading";
+import { MarkChanges } from "./mark-changes";
 import { listAskedQuestions, listWaitingAnswers, tallyResults } from "./marks";
 import type { AskedQuestion, MarkedRun } from "./marks";
 import { NearMissList } from "./near-miss-list";
@@ -102,10 +103,14 @@ interface QuestionProps {
 
 function QuestionResults({ run, first: { id, number, poll }, rounds }: QuestionProps): VNode {
   const askUndo = (): Promise<boolean> =>
-    showDialog(t("correctionUndoWhy"), t("correctionUndo"), async () => {
-      await undoCorrection(run, id);
-      forgetAccepted();
-    });
+    showDialog(
+      [<p>{t("correctionUndoWhy")}</p>, <MarkChanges job={() => previewUndo(run.id, id)} />],
+      t("correctionUndo"),
+      async () => {
+        await undoCorrection(run, id);
+        forgetAccepted();
+      },
+    );
   const counted = rounds.some(({ counts }) => counts) ? listCountedRounds(run, id) : [];
   const offered = listOfferedAnswers(counted, tallyResults);
   return (

@@ -213,7 +213,6 @@ function ChangeSigns({ changes, w }: { changes: CellChanges; w: Headings }): VNo
           {"\u00a0✎"}
         </b>
       )}
-      {changes.caughtUp && <span class="cell-note">{w.cellCaughtUp}</span>}
       {changes.waits && <span class="cell-note">{w.cellWaiting}</span>}
     </>
   );

@@ -1,42 +1,24 @@
 // Says whether the laptop has checked a lesson's results, on the page and in Excel files.
 
-import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Verdicts } from "/ftweb/verdicts.js";
 import type { Sheet } from "/ftweb/xlsx.js";
 import { t } from "/lib/words.js";
-import { pastRuns } from "../classes/class-store";
 import { listSittingIds } from "../classes/column-links";
 import { formatDate } from "../classes/runs";
-import { state } from "../model/server";
 import { findVerdict, pickWorst } from "../model/verdict-codes";
 import type { RunVerdict } from "../model/verdict-codes";
 import { followVerdicts, latestAnswer } from "../model/verdicts";
-import { findOriginalId } from "./catch-up-runs";
 import type { Headings } from "./headings";
 import { formatLessonLabel } from "./term";
 
 /** The term names this many lessons for each verdict. Their columns are marked anyway. */
 const MOST_NAMED = 4;
 
-/** By the id of the run that they are for. */
-const catchUpIds = computed(() => {
-  const found = new Map<string, string[]>();
-  for (const { id } of [...pastRuns.value, state.value.run]) {
-    const original = findOriginalId(id);
-    if (original) found.set(original, [...(found.get(original) ?? []), id]);
-  }
-  return found;
-});
-
 /** Returns the worst verdict of the runs whose answers are among a column's results. */
 const judgeLesson = (id: string, find: (id: string) => RunVerdict): RunVerdict =>
-  pickWorst(
-    listSittingIds(id)
-      .flatMap((one) => (catchUpIds.value.get(one) ?? []).concat(one))
-      .map(find),
-  );
+  pickWorst(listSittingIds(id).map(find));
 
 const describeVerdict = (verdict: RunVerdict): string => t(`check_${verdict}`);
 

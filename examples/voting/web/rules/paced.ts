@@ -1,11 +1,7 @@
 // Works out which questions a self-paced lesson has, as asking/paced.py does.
 
 /** Returns the ids of what students go through. */
-export function listPacedSteps(
-  { _questions: questions, polls }: VotingState,
-  lesson: Lesson,
-): string[] {
-  if (lesson.names._catch_up) return lesson._order.filter((id) => polls[id]);
+export function listPacedSteps({ _questions: questions }: VotingState, lesson: Lesson): string[] {
   const latest = new Map<string, string>();
   for (const id of lesson._order) {
     const first = questions[id]?.first ?? id;

@@ -1,5 +1,7 @@
 // What the dialogs of a cell call. Students are given by name.
 
+import { amendRun, amendSitting } from "web/classes/amending";
+import { fileColumn } from "web/classes/filing";
 import { giveAnswers, returnAnswers, saveCell, setHandMark } from "web/results/amend-cell";
 import { listClassmates } from "web/results/give-dialog";
 import { loadMarkedRun, loadTerm } from "web/results/loading";
@@ -7,6 +9,9 @@ import { loadMarkedRun, loadTerm } from "web/results/loading";
 const findId = (run, name) => listClassmates(run).find((one) => one.name === name).id;
 
 export default {
+  amendRun,
+  amendSitting,
+  fileColumn,
   /** Returns the error that the dialog would show. */
   async saveCell(runId, name, fields) {
     const [run, form] = [await loadMarkedRun(runId), new FormData()];
@@ -15,6 +20,10 @@ export default {
       () => null,
       (error) => error.message,
     );
+  },
+  async typeMarks(runId, name, marks) {
+    const run = await loadMarkedRun(runId);
+    await setHandMark(run, findId(run, name), marks);
   },
   async undoHandMark(runId, name) {
     const run = await loadMarkedRun(runId);
