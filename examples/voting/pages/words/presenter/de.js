@@ -792,18 +792,6 @@ kind: rating
     "Moodle stellt oder bewertet diese Frage anders; prüfe sie dort. ftweb liest sie unverändert wieder ein.",
   read_unsureKey: "Es ist unklar, welcher Eintrag der Lösungen zu dieser Frage gehört.",
   read_letterGap: "Option {} fehlt oder steht nicht an ihrem Platz.",
-  catchUpLabel: "Nachholtermin",
-  catchUpEnd: "Nachholen beenden",
-  catchUpEndSure:
-    "Der Nachholtermin kommt ins Archiv, und du siehst die Bewertung. Auf den Handys erscheinen weder Lösungen noch Bewertung.",
-  catchUpOf: "Diese Bewertung kommt in die Spalte von {}.",
-  catchUpOrphan:
-    "Diese Bewertung zählt nirgends: Die versäumte Stunde wurde gelöscht, ist nicht lesbar oder gehört zu einer anderen Klasse.",
-  catchUpPresent: "Zählt nicht, da schon in der Stunde geantwortet: {}",
-  catchUpRepeated: "Zählt nicht, da schon einmal nachgeholt: {}",
-  catchUpOverruled: "Zählt nicht, da du die Bewertung dieser Stunde von Hand korrigiert hast: {}",
-  catchUpUnfit: "Zählt nicht, da die Frage von der der Klasse abweicht: {}",
-  catchUpDeleteToo: "Auch was nachgeholt wurde, zählt dann nirgends mehr.",
   eraseStudent: "Endgültig löschen",
   eraseSure: "„{}“ endgültig löschen?",
   eraseWhat:
@@ -990,7 +978,6 @@ kind: rating
   cellCountedAbsent: "als fehlend gezählt",
   cellGiven: "Antworten eines Handys erhalten",
   cellTaken: "Antworten einer anderen Person zugeordnet",
-  cellCaughtUp: "nachgeholt",
   termUnlisted: "Namen, die nicht auf der Klassenliste standen: {}.",
   termCheckUnlisted: "Unter „Teilnehmende“ prüfen",
   termNotListed: "nicht auf der Liste",

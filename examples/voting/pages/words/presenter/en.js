@@ -714,18 +714,6 @@ kind: rating
     "Moodle will ask or mark this question differently, so check it there. ftweb reads it back unchanged.",
   read_unsureKey: "It is unclear which entry of the answer key belongs to this question.",
   read_letterGap: "Option {} is missing, or is not in its place.",
-  catchUpLabel: "Catch-up",
-  catchUpEnd: "End the catch-up",
-  catchUpEndSure:
-    "The catch-up goes to the archive, and you see its marks. Students see neither right answers nor marks.",
-  catchUpOf: "These marks go into the column of {}.",
-  catchUpOrphan:
-    "These marks count nowhere: the lesson that was missed has been deleted, cannot be read, or belongs to another class.",
-  catchUpPresent: "Not counted, since they answered in the lesson itself: {}",
-  catchUpRepeated: "Not counted, since they have caught up before: {}",
-  catchUpOverruled: "Not counted, since you have corrected their marks for that lesson by hand: {}",
-  catchUpUnfit: "Not counted, since the question differs from the class’s: {}",
-  catchUpDeleteToo: "The marks of those who caught up on it then count nowhere.",
   eraseStudent: "Delete for good",
   eraseSure: "Delete “{}” for good?",
   eraseWhat:

@@ -788,18 +788,6 @@ kind: rating
     "Moodle planteará o calificará esta pregunta de otro modo; revísala allí. ftweb la vuelve a leer sin cambios.",
   read_unsureKey: "No está claro qué entrada de las soluciones corresponde a esta pregunta.",
   read_letterGap: "La opción {} falta o no está en su lugar.",
-  catchUpLabel: "Recuperación",
-  catchUpEnd: "Terminar la recuperación",
-  catchUpEndSure:
-    "La recuperación pasa al archivo y verás sus notas. En los móviles no aparecen soluciones ni notas.",
-  catchUpOf: "Estas notas van a la columna de {}.",
-  catchUpOrphan:
-    "Estas notas no cuentan: la lección perdida se ha eliminado, no se puede leer o pertenece a otra clase.",
-  catchUpPresent: "No cuentan, porque ya respondieron en la lección: {}",
-  catchUpRepeated: "No cuentan, porque ya la recuperaron antes: {}",
-  catchUpOverruled: "No cuentan, porque has corregido a mano su nota de esa lección: {}",
-  catchUpUnfit: "No cuenta, porque la pregunta difiere de la de la clase: {}",
-  catchUpDeleteToo: "Las notas de quienes la recuperaron dejarán de contar.",
   eraseStudent: "Eliminar para siempre",
   eraseSure: "¿Eliminar a «{}» para siempre?",
   eraseWhat:
@@ -984,7 +972,6 @@ kind: rating
   cellCountedAbsent: "cuenta como ausente",
   cellGiven: "recibió las respuestas de un móvil",
   cellTaken: "respuestas asignadas a otro estudiante",
-  cellCaughtUp: "recuperada",
   termUnlisted: "Nombres que no estaban en la lista de la clase: {}.",
   termCheckUnlisted: "Revísalos en Estudiantes",
   termNotListed: "no está en la lista",

@@ -791,18 +791,6 @@ kind: rating
     "Moodle posera ou notera cette question autrement ; vérifiez-la dans Moodle. ftweb la relit telle quelle.",
   read_unsureKey: "On ne sait pas quelle entrée du corrigé correspond à cette question.",
   read_letterGap: "L’option {} manque ou n’est pas à sa place.",
-  catchUpLabel: "Rattrapage",
-  catchUpEnd: "Terminer le rattrapage",
-  catchUpEndSure:
-    "Le rattrapage va dans les archives et vous en voyez les notes. Les élèves ne voient ni les bonnes réponses ni leurs notes.",
-  catchUpOf: "Ces notes vont dans la colonne de {}.",
-  catchUpOrphan:
-    "Ces notes ne comptent nulle part : la séance manquée a été supprimée, est illisible ou appartient à une autre classe.",
-  catchUpPresent: "Non comptés, car ils ont répondu pendant la séance : {}",
-  catchUpRepeated: "Non comptés, car ils ont déjà rattrapé cette séance : {}",
-  catchUpOverruled: "Non comptés, car vous avez corrigé à la main leur note de cette séance : {}",
-  catchUpUnfit: "Non compté, car la question diffère de celle de la classe : {}",
-  catchUpDeleteToo: "Les notes de ceux qui l’ont rattrapée ne compteront plus.",
   eraseStudent: "Supprimer définitivement",
   eraseSure: "Supprimer définitivement « {} » ?",
   eraseWhat:
@@ -991,7 +979,6 @@ kind: rating
   cellCountedAbsent: "compté absent",
   cellGiven: "a reçu les réponses d’un téléphone",
   cellTaken: "réponses attribuées à un autre élève",
-  cellCaughtUp: "rattrapé",
   termUnlisted: "Noms qui n’étaient pas sur la liste de la classe : {}.",
   termCheckUnlisted: "Les vérifier dans Élèves",
   termNotListed: "hors liste",
