@@ -172,12 +172,17 @@ def _call_without_loop(
     app: WsgiApp, environ: dict[str, Any], start_response: Callable[..., Any]
 ) -> Iterable[bytes]:
     """Call a WSGI app with no event loop in sight, so that a view can run one of its own."""
-    loop = asyncio.get_running_loop()
+    # The current task belongs to the thread, so it would keep another loop's tasks from running.
+    loop, task = asyncio.get_running_loop(), asyncio.current_task()
+    if task is not None:
+        asyncio._leave_task(loop, task)
     asyncio._set_running_loop(None)
     try:
         return app(environ, start_response)
     finally:
         asyncio._set_running_loop(loop)
+        if task is not None:
+            asyncio._enter_task(loop, task)
 
 
 class _Host:
