@@ -6,6 +6,7 @@ import pytest
 
 from tests.examples.term.catch_ups import SAMPLES, open_sample
 from tests.examples.term.laptops import Laptop
+from tests.examples.term.test_upgraded_terms import check_tables
 from tests.examples.test_voting_app import vote
 from tests.examples.test_voting_claims import RIGHT, WRONG
 from tests.examples.test_voting_lessons import name
@@ -215,23 +216,12 @@ def test_a_catch_up_on_a_lesson_of_an_earlier_release_counts(school):
     assert marks == {"Ada": 0, "Cem": 1}
 
 
-def read_cells(table):
-    """Return a table's rows without the note "caught up": no other sitting has one."""
-    header, *lines = table
-    rows = [{"Note": ""} | dict(zip(header, line, strict=True)) for line in lines]
-    for row in rows:
-        entries = row["Note"].replace("caught up, ", "").split("; ")
-        row["Note"] = [one for one in entries if one and not one.endswith("caught up")]
-    return rows
-
-
 @pytest.mark.parametrize("school", ["term 0", "term 1", "term 2"], indirect=True)
 def test_a_term_with_catch_ups_keeps_its_tables(school):
     archive = school.room.state["_archive"]
     assert any(one["about"].get("column", {}).get("at") == 0 for one in archive.values())
     assert not any("catch_up" in one["about"] for one in archive.values())
-    for call, subject, expected in school.notes.tables:
-        assert read_cells(school.page(call, subject)) == read_cells(expected)
+    check_tables(school, school.notes.tables, {})
 
 
 def test_a_catch_up_in_a_term_file_counts(script):

@@ -28,7 +28,21 @@ def check_tables(school, tables, names):
         if call == "list":
             assert list_codes(expected).items() <= list_codes(found).items()
         else:
-            assert found == expected
+            assert found == drop_catch_up_notes(expected)
+
+
+def drop_catch_up_notes(table):
+    """Return a table without the note "caught up": such a run is now a sitting like any other."""
+    header, *rows = [list(row) for row in table]
+    if "Note" not in header:
+        return table
+    at = header.index("Note")
+    for row in rows:
+        entries = row[at].replace("caught up, ", "").split("; ")
+        row[at] = "; ".join(one for one in entries if not one.endswith("caught up"))
+    # A term has that column only for notes.
+    is_unused = "Attended" in header and not any(row[at] for row in rows)
+    return [row[:at] if is_unused else row for row in (header, *rows)]
 
 
 def list_codes(students):
