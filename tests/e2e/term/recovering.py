@@ -40,12 +40,14 @@ async def teach_class(school):
     await school.join("Nia", {poll_id: "1"})
     message = vote(poll_id, "1") | {"run": await school.read("c.state.run.id")}
     in_time, pia = sign_request(await school.join("Olaf"), message), await school.join("Pia")
-    await school.end_class()
-    return {"Olaf": in_time, "Pia": sign_request(pia, message)}
+    shown = {"kind": "single", "question": "Which is the Morning Star?", "options": PLANETS}
+    reworded = sign_request(pia, message | {"version": shown})
+    school.notes["late run"] = await school.end_class()
+    return {"Olaf": in_time, "Pia": sign_request(pia, message, 2), "reworded": reworded}
 
 
-def sign_request(client, message):
-    serial = client.serial + 1
+def sign_request(client, message, count=1):
+    serial = client.serial + count
     return Replayable(
         client_id=client.source.client_id,
         session=client.session,
@@ -57,14 +59,14 @@ def sign_request(client, message):
     )
 
 
-async def hand_in_late(school, name, note=""):
+async def hand_in_late(school, which, line):
     """Restart with a student's vote set aside. test_late_votes.py has real phones bring some."""
     await school.switch_off()
     data_dir = school.bridge.config.data_dir
     with SqliteStorage(data_dir / DATABASE_FILE) as storage:
-        FolderKeeper(storage, data_dir).set_aside_requests("changed", [school.notes["late"][name]])
+        FolderKeeper(storage, data_dir).set_aside_requests("changed", [school.notes["late"][which]])
     await school.switch_on()
-    await expect(school.get("late-phone")).to_have_text([f"{name} 1 answer{note}"])
+    await expect(school.get("late-phone")).to_have_text([line])
 
 
 def save_merged_class(data_dir):
@@ -111,7 +113,7 @@ async def download_a_backup(school):
 async def count_a_late_vote(school):
     get = school.get
     school.notes["late"] = await teach_class(school)
-    await hand_in_late(school, "Olaf")
+    await hand_in_late(school, "Olaf", "Olaf 1 answer")
     await school.press("add-late-votes")
     await expect(get("late-votes")).to_have_count(0)
     await expect_marks(school, "1/1", "1/1", "0/1")
@@ -120,12 +122,32 @@ async def count_a_late_vote(school):
 @chapter.add_step
 async def leave_out_a_late_vote(school):
     get = school.get
-    note = " · given after the reveal"
-    await hand_in_late(school, "Pia", note)
+    await hand_in_late(school, "Pia", "Pia 1 answer · given after the reveal")
     await expect(school.get("late-phone").locator("input")).not_to_be_checked()
     await school.press_label("Leave them out")
     await school.confirm()
     await expect(get("late-votes")).to_have_count(0)
+    await expect_marks(school, "1/1", "1/1", "0/1")
+
+
+@chapter.add_step
+async def count_an_answer_to_another_version(school):
+    await hand_in_late(school, "reworded", "Pia 1 answer to check")
+    await school.press("add-late-votes")
+    await expect(school.get("late-votes")).to_have_count(0)
+    await school.press("to-results", "archive")
+    await school.press("archive-view", within=school.find_run(school.notes["late run"]))
+    line = school.get("uncounted-answer")
+    await expect(line).to_contain_text("given to another version of the question")
+    await school.check_access("uncounted")
+    await school.press("count-answer")
+    await school.check_access("uncounted-pick")
+    await expect(school.page.get_by_role("radio", name=PLANETS[1])).to_be_checked()
+    await school.confirm()
+    await expect(line).to_contain_text(f"Counts now: B · {PLANETS[1]}")
+    await school.press("uncount-answer")
+    await expect(school.get("count-answer")).to_be_visible()
+    await school.close_dialog()
     await expect_marks(school, "1/1", "1/1", "0/1")
 
 

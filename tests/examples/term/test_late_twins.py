@@ -37,7 +37,7 @@ def list_students(roll, keys):
 def is_comparable(stored, group, device, spellings, *, disowns):
     """Whether a phone may take a name, or lose its own, without a difference on purpose.
 
-    Late requests take no seat away that the laptop has, and move no answer from phone to phone.
+    Late requests take no seat away that the laptop has, and move no anonymous answer.
     """
     now = group.school.room.state
     before, roll = (state["lessons"]["l0"]["names"] for state in (stored, now))
@@ -112,7 +112,11 @@ def summarize(school, stored):
         )
         summary[key] = {one: students[key][one] for one in members if students[key].get(one)}
     for poll_id, poll in run["polls"].items():
+        if poll["kind"] == "slide":
+            continue  # the page adds questions only
         members = [poll.get(one, {}) for one in ("_of", "_left", "_held", "_upvoted")]
+        if "ends" not in stored["polls"].get(poll_id, poll):
+            members[1] = {}  # speed earns nothing in a poll that had no timer on the laptop
         ballots = [
             [owners.get(key, key.split("~")[-1]), *(one.get(key) for one in members)]
             for key in poll["_of"]

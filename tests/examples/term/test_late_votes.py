@@ -715,6 +715,20 @@ def test_the_remotes_reveal_voids_the_laptops_later_votes(outage, school, how, i
         assert school.room.state["polls"][outage.one]["status"] == "closed"
 
 
+@pytest.mark.parametrize("is_ticked", [True, False])
+def test_a_reveal_alone_is_offered_if_it_changes_answers(outage, school, is_ticked):
+    outage.note("remote", "reveal", poll_id=outage.one, key=outage.key, run=outage.run)
+    assert outage.offer() == []
+    school.room.wait(1)
+    school.tap("ada", "vote", poll_id=outage.one, choice=RIGHT)
+    lists = {"list": outage.requests}
+    assert [one["voided"] for one in school.page("listLatePhones", lists)] == [1]
+    school.page("addLateVotes", lists, [] if is_ticked else [""])
+    outage.vote(outage.one, ben=RIGHT)
+    outage.add(ticked=["ben"])
+    assert outage.read_answers() == {"Ada": "a" if is_ticked else "b", "Ben": "b"}
+
+
 def test_what_a_remote_did_in_another_class_changes_nothing(outage, school):
     outage.note("remote", "reveal", poll_id=outage.one, key=outage.key, run="rother")
     outage.note("remote", "open_poll", poll_id=outage.two, run="rother")

@@ -64,8 +64,10 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
                 onChange={() => toggle(offer, phone)}
               />
               <span>
-                <bdi>{phone.name || t("lateNameless")}</bdi>{" "}
-                <small class="soft">{describePhone(phone)}</small>
+                <bdi>{phone.voided ? t("lateReveal") : phone.name || t("lateNameless")}</bdi>{" "}
+                <small class="soft">
+                  {phone.voided ? t("lateVoided", phone.voided) : describePhone(phone)}
+                </small>
               </span>
             </label>
           ))}

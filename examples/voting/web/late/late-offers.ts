@@ -9,7 +9,7 @@ import { collectOwn, listRunLabels } from "../merge/collect";
 import type { RunLabel } from "../merge/collect";
 import type { Collection, RunDocument } from "../formats/collection";
 import { getStem } from "../merge/ids";
-import { getRunId, listRunRequests, readText } from "./late-requests";
+import { getRunId, isReveal, listRunRequests, readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { planLateAddition } from "./late-votes";
 import type { LatePhone, LatePlan, UncountedQuestions } from "./late-votes";
@@ -76,7 +76,8 @@ async function planRun(
 /** Lists what the requests would add, by run. Rejects if a run of their class cannot be read. */
 export async function listLateOffers(requests: LateRequest[]): Promise<LateOffer[]> {
   const offers: LateOffer[] = [];
-  for (const id of new Set(requests.filter(({ presenter }) => !presenter).map(getRunId))) {
+  const bearing = requests.filter((one) => !one.isDecided && (!one.presenter || isReveal(one)));
+  for (const id of new Set(bearing.map(getRunId))) {
     if (!/^r\w{1,60}$/.test(id)) continue;
     const { run, plan } = await planRun(id, requests);
     const { phones, uncounted } = plan;

@@ -26,6 +26,9 @@ export const getRunId = ({ message }: LateRequest): string => readText(message.r
 export const isVote = ({ type }: LateRequest): boolean =>
   type === "vote" || type === "withdraw_vote";
 
+export const isReveal = ({ type, presenter }: LateRequest): boolean =>
+  presenter && (type === "reveal" || type === "show_finale");
+
 /** Reads a request. Its time is no later than `now`. */
 function readRequest(found: SetAsideRequest, now: number, isDecided: boolean): LateRequest {
   const message = Object(found.message) as Record<string, unknown>;

@@ -9,7 +9,7 @@ import { findFreeId, hashName, normalizeName, resolveMergedId } from "../rules/r
 import type { StudentList } from "../rules/roll";
 import { PARKED_LATE, getDevice, listStudentKeys } from "../merge/place-ballots";
 import type { BallotOrigin } from "../merge/place-ballots";
-import { readText } from "./late-requests";
+import { isVote, readText } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 
 /** A phone in the hands of one student, or of somebody without a name. */
@@ -18,7 +18,7 @@ export interface Holder extends BallotOrigin {
   isUnproven: boolean;
 }
 
-/** A request that has given a phone a name, or has taken it away. */
+/** A request that gives a phone a name or takes it away, or the first vote under a name. */
 interface Naming {
   request: LateRequest;
   device: string;
@@ -28,6 +28,8 @@ interface Naming {
 }
 
 const DIGIT = /\p{Nd}/u;
+
+const isCode = (value: unknown): boolean => /^[A-Z2-9]{6}$/.test(readText(value));
 
 /** Returns a digit of any script in ASCII. Unicode has each script's ten in a row. */
 function readDigit(digit: string): string {
@@ -72,13 +74,10 @@ export class StudentFinder {
     const own = this.#namings.filter((one) => one.device === device);
     const next = own.filter(({ request }) => this.#follows(request, vote));
     const [last, removal] = [own[own.length - next.length - 1], next[0]];
-    const { _seats, _removed = [] } = this.#run.names;
-    const named = this.#readVoter(vote) ?? (last ? last.student : _seats?.[device]?.student);
-    const name = normalizeName(this.list[named ?? ""]?.name ?? "");
+    const { _seats } = this.#run.names;
+    const named = last ? last.student : _seats?.[device]?.student;
     // When the teacher removes a name, the phone keeps its answers for its next one.
-    const isRemoved =
-      removal?.request.type === "remove_name" ||
-      (_removed.some((one) => normalizeName(one) === name) && !last?.isProven);
+    const isRemoved = removal?.request.type === "remove_name" || this.#isRemoved(named, last);
     // A name that was sent to be offered similar ones is followed by the one that she has chosen.
     const isKept = ({ student, request }: Naming, at: number): boolean => {
       const then = next[at + 1]?.request.type;
@@ -86,7 +85,7 @@ export class StudentFinder {
     };
     const student = (isRemoved ? undefined : named) ?? next.find(isKept)?.student;
     if (student) return this.#getHolder(device, student);
-    const hinted = last || isRemoved ? undefined : this.#findHinted(device);
+    const hinted = own.length > 0 || isRemoved ? undefined : this.#recognise(device);
     if (hinted) return this.#getHolder(device, hinted);
     return { device: _seats?.[device] ? PARKED_LATE + device : device, isUnproven: false };
   }
@@ -102,9 +101,11 @@ export class StudentFinder {
   /** Returns who was on each phone in the end, if an undecided request says so. */
   listNamed(): Holder[] {
     const last = new Map(this.#namings.map((one) => [one.device, one]));
-    return [...last.values()].flatMap(({ request, device, student }) =>
-      student && !request.isDecided ? (this.#getHolder(device, student) ?? []) : [],
-    );
+    return [...last.values()].flatMap((naming) => {
+      const { request, device, student } = naming;
+      if (!student || request.isDecided || this.#isRemoved(student, naming)) return [];
+      return this.#getHolder(device, student) ?? [];
+    });
   }
 
   /** Returns the entry that the run gets for a student whom it lacks. */
@@ -113,6 +114,13 @@ export class StudentFinder {
     if (this.#enrolled.has(id)) return student;
     const { name, into } = student;
     return { name, ...(into && this.#run.names._students?.[into] && { into }) };
+  }
+
+  /** Whether the teacher has removed a student's name on the laptop, and not given it back. */
+  #isRemoved(student = "", naming: Naming | undefined): boolean {
+    const name = normalizeName(this.list[student]?.name ?? "");
+    const isHers = (removed: string): boolean => normalizeName(removed) === name;
+    return !naming?.isProven && !!this.#run.names._removed?.some(isHers);
   }
 
   #follows(one: LateRequest, other: LateRequest): boolean {
@@ -148,11 +156,22 @@ export class StudentFinder {
     return Object.keys(_students).find((id) => _students[id]?.devices?.includes(device));
   }
 
+  /** Returns the student whom a nameless device gets by itself: not one who is on another. */
+  #recognise(device: string): string | undefined {
+    const id = this.#findHinted(device);
+    return id && !this.#isOnOtherPhone(id, device) ? id : undefined;
+  }
+
   #readNaming(request: LateRequest): Naming | undefined {
     const { type, presenter, message, reply } = request;
-    const device = presenter ? readText(message.device_id) : request.device;
+    const device = presenter && !isVote(request) ? readText(message.device_id) : request.device;
     if (type === (presenter ? "remove_name" : "not_me"))
       return { request, device, student: undefined };
+    const last = this.#namings.findLast((one) => one.device === device);
+    if (isVote(request)) {
+      const student = this.#readVoter(request);
+      return student && student !== last?.student ? { request, device, student } : undefined;
+    }
     const { _students = {}, codes_required } = this.#run.names;
     const typed = readText(message.code);
     let student: string | undefined;
@@ -161,8 +180,7 @@ export class StudentFinder {
     } else if (type === "enter_code" && reply.accepted)
       student = matchCode(_students, typed) ?? matchCode(this.list, typed);
     else if (type === "set_name" && !codes_required) student = this.#findOrEnrol(message, device);
-    else if (type === "attend" && !this.#namings.some((one) => one.device === device))
-      student = this.#findHinted(device);
+    else if (type === "attend" && !last) student = this.#recognise(device);
     const isProven = presenter || type === "enter_code";
     return student ? { request, device, student, isProven } : undefined;
   }
@@ -179,7 +197,7 @@ export class StudentFinder {
     device: string,
   ): string | undefined {
     const name = cleanText(readText(typed), NAME_CHARS);
-    if (!name) return undefined;
+    if (!name || (code && !isCode(code))) return undefined;
     const { _students = {}, _listed } = this.#run.names;
     const hash = hashName(name);
     const erased = this.list[hash]?.deleted && !this.list[hash].name ? hash : undefined;
@@ -203,7 +221,7 @@ export class StudentFinder {
   #createStudent(name: string, code: string): Student {
     const { name: className, date, names } = this.#run;
     const { _listed, _seats = {}, _students = {} } = names;
-    const isFree = /^[A-Z2-9]{6}$/.test(code) && !matchCode(this.list, code);
+    const isFree = isCode(code) && !matchCode(this.list, code);
     const newcomers = new Set(
       Object.values(_seats).flatMap(({ student, by }) => (by === "new" ? student : [])),
     );

@@ -3,16 +3,16 @@
 
 import { same } from "/lib/polls.js";
 import { compareNames } from "../model/compare-names";
-import { wantsAnswer } from "../rules/generated";
 import { attendees, isOwned } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
-import { mayCount, readBallots } from "../rules/union";
+import { listBallotKeys, mayCount, readBallots } from "../rules/union";
 import { findKey, describeStanding, listHeldKeys, listStudentKeys } from "../merge/place-ballots";
 import type { Placement } from "../merge/place-ballots";
 import { LateAddition } from "./late-addition";
 import { listLateBallots } from "./late-ballots";
 import type { LateBallot } from "./late-ballots";
 import { QuestionFinder } from "./late-questions";
+import { isReveal } from "./late-requests";
 import type { LateRequest } from "./late-requests";
 import { StudentFinder } from "./late-students";
 import type { Holder } from "./late-students";
@@ -36,6 +36,8 @@ export interface LatePhone {
   /** The laptop did not know this phone as that student's, and it had no personal code. */
   isUnproven: boolean;
   doubt: Doubt | undefined;
+  /** In the one line that is a remote's, how many stored answers its reveals would stop counting. */
+  voided?: number;
 }
 
 /** The questions whose votes do not count by themselves. */
@@ -158,6 +160,15 @@ function describeLine({ names, polls }: ArchivedRun, list: StudentList, line: Li
   return { id: identifyLine(line.step), device, name, ...gains, isUnproven, doubt };
 }
 
+/** Returns the line for a remote's reveals, if they change answers that the run has. */
+function describeReveals(run: ArchivedRun, dated: ArchivedRun): LatePhone | undefined {
+  const voided = Object.entries(run.polls).flatMap(([id, poll]) =>
+    listBallotKeys(poll).filter((key) => !same(poll._of?.[key], dated.polls[id]?._of?.[key])),
+  ).length;
+  const nothing = { device: "", name: "", added: 0, changed: 0, waiting: 0, isUnproven: false };
+  return voided > 0 ? { ...nothing, id: "reveal", doubt: undefined, voided } : undefined;
+}
+
 /** Returns what a run's requests add to it. `list` is its class's. */
 export function planLateAddition(
   run: ArchivedRun,
@@ -171,19 +182,20 @@ export function planLateAddition(
   const steps = listSteps(run, ballots, students.listNamed());
 
   /** Returns an addition with the questions that were given or that some steps answer. */
-  function begin(taken: Step[]): LateAddition {
+  function begin(taken: Step[], takesReveals = true): LateAddition {
     const addition = new LateAddition(run, (id) => students.describeStudent(id));
-    const given = [...questions.given].filter((id) => wantsAnswer(questions.find(id) as Question));
+    const given = [...questions.given].filter((id) => questions.find(id)?.kind !== "slide");
     const ids = [...Object.keys(run.polls), ...given, ...taken.flatMap((one) => one.pollId ?? [])];
     // A further round is marked with its first.
     for (const id of ids.flatMap((one) => [questions.find(one)?.first ?? one, one])) {
       const question = questions.find(id);
-      if (question) addition.ask(id, question, now);
+      if (question && (takesReveals || !run.polls[id])) addition.ask(id, question, now);
     }
     return addition;
   }
 
   const trial = begin(steps);
+  const reveals = describeReveals(run, trial.run);
   const lines = trySteps(trial, steps);
   const phones = [...lines.values()].flatMap((line) => {
     const phone = describeLine(trial.run, students.list, line);
@@ -196,6 +208,8 @@ export function planLateAddition(
     return ballot.version && isNew ? [[poll.first ?? pollId, poll.question] as const] : [];
   });
 
+  if (reveals && requests.some((one) => isReveal(one) && !one.isDecided)) phones.push(reveals);
+
   function add(ticked: Set<string>): LateAddition {
     const shown = new Set(phones.map(({ id }) => id));
     const believed = new Set(
@@ -207,7 +221,7 @@ export function planLateAddition(
         ? ticked.has(identifyLine(step))
         : !step.doubt && (believed.has(step.holder) || (!step.holder.isUnproven && !!step.pollId));
     const taken = steps.filter(isTaken);
-    const addition = begin(taken);
+    const addition = begin(taken, !reveals || ticked.has(reveals.id));
     for (const step of taken) takeStep(addition, step);
     return addition;
   }
