@@ -230,6 +230,8 @@ async def correcting_a_key(made):
     await teacher.get("new-right").first.uncheck()
     await teacher.get("new-right").nth(2).check()
     await teacher.get("save-poll").click()
+    await expect(teacher.get("mark-changes")).to_contain_text("Ada")
+    await teacher.get("confirm-delete").click()
     await expect(phone.get("verdict")).to_contain_text("2,500")
 
 
