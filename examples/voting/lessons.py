@@ -9,7 +9,7 @@ import scores
 from asking import digest
 from rules.kinds import BY_HAND, SOLVED
 from rules.limits import ROUNDS
-from rules.rounds import is_settled, note_closing, prepare_opening
+from rules.rounds import is_settled, prepare_opening
 from rules.settings import list_settings
 
 from ftweb import Refusal, Server
@@ -211,8 +211,6 @@ def update(server: Server, state: Any, poll_id: str, **changes: Any) -> dict[str
     poll = find_poll(state, poll_id)
     if changes.get("status") == "open" and "commitment" in poll:
         prepare_opening(_find_rounds(state, poll_id), poll_id)
-    if changes.get("status") == "closed":
-        note_closing(poll, server.accepted_at())
     if "status" in changes:
         poll.pop("_interrupted", None)
     poll.update(changes)

@@ -20,7 +20,6 @@ import msgspec
 import runs
 from people.roll import get_roll
 from rules import capacity
-from rules.rounds import note_closing
 from serving import Reply, ask, server
 
 from ftweb import Refusal
@@ -83,7 +82,6 @@ def end_paced(run: str | None = None, withhold: bool = False) -> None:
         for poll_id, poll in state["polls"].items():
             poll.pop("_paced", None)
             if poll_id != state["run"].get("kept_open"):
-                note_closing(poll, server.accepted_at())
                 poll["status"] = "closed"  # jobs renew the digests, which may not fit in here
 
 

@@ -27,7 +27,6 @@ class Round(TypedDict):
     practice: NotRequired[bool]
     right: NotRequired[list[str]]
     commitment: NotRequired[str]
-    _closed_at: NotRequired[float]
     _revealed_at: NotRequired[float]
 
 
@@ -92,9 +91,3 @@ def prepare_opening(rounds: Rounds, poll_id: str) -> None:
     poll.pop("_revealed_at", None)
     if is_late:
         poll["practice"] = True
-
-
-def note_closing(poll: Round, at: float) -> None:
-    """Remember when an open poll closes, since phones may yet bring votes from before that."""
-    if poll.get("status") == "open":
-        poll["_closed_at"] = at

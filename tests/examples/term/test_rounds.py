@@ -205,23 +205,3 @@ def test_a_vote_from_after_a_reveal_elsewhere_stops_counting(school, question, i
         (1, 0),
         (0, is_change),
     ]
-
-
-@pytest.mark.parametrize(
-    "closing",
-    [
-        {"type": "close_poll", "poll_id": "p1"},
-        {"type": "select_poll", "poll_id": None},
-        {"type": "show_finale"},
-        {"type": "end_paced"},
-    ],
-)
-def test_a_poll_keeps_the_time_at_which_it_was_closed(school, question, closing):
-    if closing["type"] == "end_paced":
-        school.do("start_paced")
-    school.room.wait(5)
-    closed_at = school.do("clock")
-    school.room.wait(5)
-    school.teacher.send(closing, replayed=True, accepted_at=closed_at)
-    school.do("reveal", poll_id="p1", key=question.key["opened"])
-    assert school.room.state["polls"]["p1"]["_closed_at"] == closed_at

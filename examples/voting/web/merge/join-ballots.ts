@@ -21,6 +21,10 @@ import type { BallotOrigin } from "./place-ballots";
 
 type SavedRoll = Names & { _disowned?: Record<string, number> };
 
+const listKeys = ({ polls }: ArchivedRun): string[] => [
+  ...new Set(Object.values(polls).flatMap(listBallotKeys)),
+];
+
 /** Whether two copies have a press in common under these keys. */
 function sharePress(base: ArchivedRun, key: string, other: ArchivedRun, theirKey: string): boolean {
   return Object.entries(other.polls).some(([id, poll]) => {
@@ -39,9 +43,6 @@ function findOrigins(
   other: ArchivedRun,
   needsSeat: boolean,
 ): Map<string, BallotOrigin> {
-  const listKeys = ({ polls }: ArchivedRun): string[] => [
-    ...new Set(Object.values(polls).flatMap(listBallotKeys)),
-  ];
   const [{ _seats = {}, _former = {} }, byDevice] = [
     base.names,
     groupBy(listKeys(base), getDevice),
@@ -172,7 +173,7 @@ export function describeBallots({ _seats }: Names, poll: Poll): unknown {
     const united = readBallots(poll, key);
     const last = united.findLastIndex((one) => mayCount(one, poll._revealed_at));
     const telling = united.filter(({ version, ruling }, at) => at >= last || version || ruling);
-    const ballots = telling.map((one) => (one.undated ? { ...one, at: 0 } : one));
+    const ballots = telling.map((one) => Object.assign({}, one, one.undated && { at: 0 }));
     return toCanonicalJson([_seats?.[key]?.student ?? key, ballots]);
   });
   return [described.sort(), poll._revealed_at, poll.given];

@@ -973,8 +973,6 @@ kind: rating
   lateReveal: "Die Auflösung auf deiner Fernbedienung",
   lateVoided: "{} Antworten kamen danach und warten dann bei den Ergebnissen",
   lateVoided1: "1 Antwort kam danach und wartet dann bei den Ergebnissen",
-  moodleErases:
-    "Wo diese Datei keine Wertung hat, etwa bei Abwesenden, löscht Moodle die dort eingetragene. Um sie zu behalten, lass schon importierte Stunden auf „Ignorieren“.",
   cellCountedAbsent: "als fehlend gezählt",
   cellGiven: "Antworten eines Handys erhalten",
   cellTaken: "Antworten einer anderen Person zugeordnet",

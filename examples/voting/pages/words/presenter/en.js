@@ -1192,6 +1192,4 @@ kind: rating
   lateReveal: "Your remote’s reveal",
   lateVoided: "{} answers came after it, and will wait under Results",
   lateVoided1: "1 answer came after it, and will wait under Results",
-  moodleErases:
-    "Where this file has no mark, as for an absent student, Moodle erases the one that you entered there. To keep those, leave the lessons that you have imported before on “Ignore”.",
 };

@@ -967,8 +967,6 @@ kind: rating
   lateReveal: "La solución revelada desde tu mando",
   lateVoided: "{} respuestas llegaron después y esperarán en Resultados",
   lateVoided1: "1 respuesta llegó después y esperará en Resultados",
-  moodleErases:
-    "Donde este archivo no tiene nota, como en una ausencia, Moodle borra la que pusiste allí. Para conservarla, deja en «Ignorar» las lecciones ya importadas.",
   cellCountedAbsent: "cuenta como ausente",
   cellGiven: "recibió las respuestas de un móvil",
   cellTaken: "respuestas asignadas a otro estudiante",

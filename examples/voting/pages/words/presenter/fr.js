@@ -974,8 +974,6 @@ kind: rating
   lateReveal: "La révélation sur votre télécommande",
   lateVoided: "{} réponses sont arrivées après, et attendront dans les résultats",
   lateVoided1: "1 réponse est arrivée après, et attendra dans les résultats",
-  moodleErases:
-    "Là où ce fichier n’a pas de note, comme pour un absent, Moodle efface celle que vous y avez saisie. Pour la garder, laissez sur « Ignorer » les leçons déjà importées.",
   cellCountedAbsent: "compté absent",
   cellGiven: "a reçu les réponses d’un téléphone",
   cellTaken: "réponses attribuées à un autre élève",
