@@ -128,7 +128,7 @@ def test_a_quick_poll_leads_back_to_the_quiz_question(lesson, status):
     ]
 
 
-def test_the_finale_marks_what_was_answered_but_never_revealed(lesson):
+def test_the_finale_marks_what_was_given_but_never_revealed(lesson):
     answered, skipped, slide = lesson.add_quiz(), lesson.add_quiz(), lesson.add("slide")
     assert lesson.press("next") == (answered, "open")
     lesson.vote()
@@ -136,7 +136,8 @@ def test_the_finale_marks_what_was_answered_but_never_revealed(lesson):
         lesson.teacher.send({"type": "open_poll", "poll_id": poll_id})
     assert lesson.press("next") == "finale"
     assert lesson.student.state["lessons"]["l0"]["scores"]["mine"]["points"] == 1000
-    assert "right" not in lesson.teacher.state["polls"][skipped]
+    blank = lesson.teacher.state["polls"][skipped]
+    assert (blank["right"], blank["_skipped"]) == (["1"], True)
 
 
 def test_no_step_after_the_finale_shows_a_key_that_was_skipped(lesson):

@@ -87,7 +87,7 @@ def test_one_class_cannot_take_the_room_of_the_lessons(version, tmp_path):
     with play(VOTING) as room:
         poll_id = room.join("teacher", presenter=True).send(question)["poll_id"]
         state = room.state
-    state["polls"][poll_id]["_filler"] = "x" * 3584 * 1024
+    state["polls"][poll_id]["_filler"] = "x" * 5632 * 1024
     assert run(tmp_path, NEAR, state)[1] == ["runs"]
     with play(VOTING, state=state, version=version) as room:
         teacher = room.join("teacher", presenter=True)

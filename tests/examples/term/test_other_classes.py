@@ -90,17 +90,17 @@ def test_a_class_with_other_options_is_never_corrected(school, options):
     assert "corrections" not in school.room.state["_archive"][other]["about"]
 
 
-def test_only_classes_that_answered_the_question_are_listed(school):
+def test_classes_that_were_given_the_question_are_listed(school):
     poll_id = prepare(school, draft(question="Wel?"))
     reworded = teach(school, "a", poll_id, "0")
     edit(school, poll_id, draft())
     same = teach(school, "b", poll_id, "0")
-    teach(school, "c", poll_id)
+    blank = teach(school, "c", poll_id)
     run = teach(school, "d", poll_id, "0")
-    listed = {reworded: [True, "otherWording"], same: TICKED}
+    listed = {reworded: [True, "otherWording"], same: TICKED, blank: TICKED}
     assert school.page("otherClasses", run, poll_id) == listed
     school.start("")
     school.do("delete_poll", poll_id=poll_id)
     again = prepare(school, draft())
     last = teach(school, "e", again, "0")
-    assert school.page("otherClasses", last, again) == {same: TICKED, run: TICKED}
+    assert school.page("otherClasses", last, again) == dict.fromkeys([same, blank, run], TICKED)

@@ -21,8 +21,14 @@ def test_a_file_that_was_put_back_is_news(school, offers, mended, words):
 
 @pytest.mark.parametrize(
     "earlier, word",
-    [([True, True], "stepsEarlier"), ([True, None], "stepsDone"), ([], "stepsDone")],
+    [
+        (["stands", "stands"], "stepsEarlier"),
+        (["stands", "told"], "stepsTold"),
+        (["stands", "draft"], "stepsDone"),
+        (["stands", None], "stepsDone"),
+        ([], "stepsDone"),
+    ],
 )
 def test_a_student_is_not_offered_to_change_earlier_answers(school, earlier, word):
-    asked = [{"poll": {"isAnsweredEarlier": one}} for one in earlier]
+    asked = [{"poll": {"earlier": {"standing": one}}} for one in earlier]
     assert school.page("chooseFinishedWord", asked) == word

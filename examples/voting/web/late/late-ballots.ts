@@ -73,7 +73,7 @@ function readBallot(
  * been deleted. `questions` follows the presenters' requests meanwhile.
  */
 export function listLateBallots(
-  { names, polls, lesson_id }: ArchivedRun,
+  { id, names, polls, lesson_id }: ArchivedRun,
   requests: LateRequest[],
   now: VotingState,
   questions: QuestionFinder,
@@ -82,6 +82,8 @@ export function listLateBallots(
   const edits = Object.values(now.lessons[lesson_id]?._edits ?? {});
   const hasEdit = (parts: string[], since = 0): boolean =>
     edits.some((edit) => edit.at > since && edit.parts.some((part) => parts.includes(part)));
+  // Only the run in progress knows its earlier sittings. In any other, the fold passes such a vote over.
+  const roll = (id === now.run.id && now.lessons[lesson_id]?.names) || names;
   const [editedThere, lastTimes] = [new Set<string>(), new Map<string, number>()];
   const found = { ballots: [] as LateBallot[], hasDeleted: false };
   for (const request of requests) {
@@ -101,7 +103,7 @@ export function listLateBallots(
     const holder = ballot && students.findHolder(request);
     if (!ballot || !holder) continue;
     const student = names._amendments?.owners?.[device] ?? holder.seat?.student ?? "";
-    if (hasAnsweredEarlier(names, resolveMergedId(students.list, student), first)) continue;
+    if (hasAnsweredEarlier(roll, resolveMergedId(students.list, student), first)) continue;
     // Presses within one millisecond keep their order, as in asking/casting.py.
     const last = lastTimes.get(`${device} ${pollId}`) ?? 0;
     ballot.at = Math.max(ballot.at, roundTime(last + 0.001));

@@ -134,7 +134,7 @@ export class StudentFinder {
     if (known) return known;
     const { names } = this.#run;
     const isOwn = (one: Naming): boolean => one.device === device && one.student === student;
-    const later = this.#namings.slice(this.#namings.findLastIndex(isOwn) + 1);
+    const later = this.#namings.slice(this.#namings.map(isOwn).lastIndexOf(true) + 1);
     const isLeft = later.some((one) =>
       one.device === device ? one.student : one.student === student && one.isProven,
     );
@@ -188,7 +188,7 @@ export class StudentFinder {
   /** Returns the student whom a vote names. */
   #readVoter({ message, device }: LateRequest): string | undefined {
     const { id, name } = Object(message.student) as Record<string, unknown>;
-    if (Object.hasOwn(this.list, readText(id))) return readText(id);
+    if (Object.keys(this.list).includes(readText(id))) return readText(id);
     return this.#findOrEnrol({ name, ask: true }, device);
   }
 

@@ -134,7 +134,7 @@ function trySteps(trial: LateAddition, steps: Step[]): Map<string, Line> {
     step.doubt = findDoubt(trial.run, step, rivals.has(pair));
     const wasAbsent = !!holder.seat && listStudentKeys(names, holder.seat.student).length === 0;
     const placed = takeStep(trial, step);
-    const line = lines.get(identifyLine(step)) ?? { step, polls: new Map(), isNews: false };
+    const line: Line = lines.get(identifyLine(step)) ?? { step, polls: new Map(), isNews: false };
     lines.set(identifyLine(step), line);
     if (wasAbsent && !step.doubt && names._seats?.[findKey(names, holder)]) line.isNews = true;
     if (!placed) continue;

@@ -171,7 +171,7 @@ function copyRemarks(from: SavedPoll, theirKey: string, to: SavedPoll, key: stri
 export function describeBallots({ _seats }: Names, poll: Poll): unknown {
   const described = listBallotKeys(poll).map((key) => {
     const united = readBallots(poll, key);
-    const last = united.findLastIndex((one) => mayCount(one, poll._revealed_at));
+    const last = united.map((one) => mayCount(one, poll._revealed_at)).lastIndexOf(true);
     const telling = united.filter(({ version, ruling }, at) => at >= last || version || ruling);
     const ballots = telling.map((one) => Object.assign({}, one, one.undated && { at: 0 }));
     return toCanonicalJson([_seats?.[key]?.student ?? key, ballots]);

@@ -167,7 +167,7 @@ class References:
             if is_index or name.endswith(_WEB_SUFFIXES):
                 links = find_links(self._read(name).decode(errors="replace"))
                 # An extension alone is how a script names what it saves.
-                found[name] = {link for link in links if not link.startswith("*.")}
+                found[name] = {link for link in links if not re.match(r"\*+\.", link)}
         paths = {name: set(_split_file_paths(texts)) for name, texts in found.items()}
         for module in self._modules:
             paths[module.name] |= set(filter(None, map(_split_path, module.opened)))
