@@ -42,8 +42,10 @@ async def teach_class(school):
     in_time, pia = sign_request(await school.join("Olaf"), message), await school.join("Pia")
     shown = {"kind": "single", "question": "Which is the Morning Star?", "options": PLANETS}
     reworded = sign_request(pia, message | {"version": shown})
+    await school.do("reveal", poll_id=poll_id, key=KEY)
     school.notes["late run"] = await school.end_class()
-    return {"Olaf": in_time, "Pia": sign_request(pia, message, 2), "reworded": reworded}
+    after_reveal = sign_request(pia, message, 2)
+    return {"Olaf": in_time, "Pia": after_reveal, "reworded": reworded}
 
 
 def sign_request(client, message, count=1):

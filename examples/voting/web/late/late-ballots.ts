@@ -68,22 +68,25 @@ function readBallot(
   return { ...chosen, at: roundTime(at), ...details };
 }
 
+/** Only the run in progress knows its earlier sittings. In any other, the fold decides later. */
+const findRollWithEarlier = ({ id, lesson_id, names }: ArchivedRun, now: VotingState): Names =>
+  (id === now.run.id ? now.lessons[lesson_id]?.names : undefined) ?? names;
+
 /**
  * Returns the ballots of a run's requests, in order, and whether others were for a question that has
  * been deleted. `questions` follows the presenters' requests meanwhile.
  */
 export function listLateBallots(
-  { id, names, polls, lesson_id }: ArchivedRun,
+  run: ArchivedRun,
   requests: LateRequest[],
   now: VotingState,
   questions: QuestionFinder,
   students: StudentFinder,
 ): { ballots: LateBallot[]; hasDeleted: boolean } {
+  const [{ names, polls, lesson_id }, roll] = [run, findRollWithEarlier(run, now)];
   const edits = Object.values(now.lessons[lesson_id]?._edits ?? {});
   const hasEdit = (parts: string[], since = 0): boolean =>
     edits.some((edit) => edit.at > since && edit.parts.some((part) => parts.includes(part)));
-  // Only the run in progress knows its earlier sittings. In any other, the fold passes such a vote over.
-  const roll = (id === now.run.id && now.lessons[lesson_id]?.names) || names;
   const [editedThere, lastTimes] = [new Set<string>(), new Map<string, number>()];
   const found = { ballots: [] as LateBallot[], hasDeleted: false };
   for (const request of requests) {
