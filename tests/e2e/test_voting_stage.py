@@ -212,7 +212,9 @@ async def quiz(hall: Hall, stage: Page, phone: Page) -> None:
     await check_page(phone, "stage-final-score")
     await hall.do("settings", board=False)
     await expect(stage.get_by_test_id("finale")).to_have_text(re.compile(r"^That.s all!\D+$"))
-    await expect(phone.get_by_test_id("final-score")).to_have_text("1,000 pointsYour mark1 of 2")
+    await expect(phone.get_by_test_id("final-score")).to_have_text(
+        "1,000 pointsYour mark1 of 2Marks that your teacher gives by hand are not included."
+    )
 
 
 async def another_browser(hall: Hall, first: Page) -> Page:

@@ -302,17 +302,28 @@ async def _pump_commands(reader: asyncio.StreamReader, writer: asyncio.StreamWri
         if b"websocket" not in head.lower():
             await _pump(reader, writer)
         while not reader.at_eof():
-            writer.write(_limit_copies(*await _read_frame(reader)))  # whole: we inject frames too
+            frame = await _read_frame(reader)  # whole: we inject frames too
+            writer.write(_override_parameters(*frame))
             await writer.drain()
     writer.close()
 
 
-def _limit_copies(head: bytes, masked: bytes) -> bytes:
-    """Limit the debugger's copies of responses. By default they add up to 200 MB to a tab."""
-    if b'"method":"Network.enable"' not in (payload := apply_mask(masked, head[-4:])):
-        return head + masked
-    command = json.loads(payload) | {"params": {"maxTotalBufferSize": 1_000_000}}
-    return Frame(Opcode.TEXT, json.dumps(command).encode()).serialize(mask=True)
+_OVERRIDES = {
+    # By default the debugger's copies of responses add up to 200 MB to a tab.
+    b'"method":"Network.enable"': {"maxTotalBufferSize": 1_000_000},
+    # Playwright 1.66 switches this on even with ``no_defaults``.
+    b'"method":"Emulation.setFocusEmulationEnabled"': {"enabled": False},
+}
+
+
+def _override_parameters(head: bytes, masked: bytes) -> bytes:
+    """Return the frame of a command, with our parameters if it is one of ``_OVERRIDES``."""
+    payload = apply_mask(masked, head[-4:])
+    for method, parameters in _OVERRIDES.items():
+        if method in payload:
+            command = json.loads(payload) | {"params": parameters}
+            return Frame(Opcode.TEXT, json.dumps(command).encode()).serialize(mask=True)
+    return head + masked
 
 
 async def _read_frame(reader: asyncio.StreamReader) -> tuple[bytes, bytes]:
