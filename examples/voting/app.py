@@ -21,7 +21,7 @@ import lessons
 import runs
 import scores
 from asking import ahead, collecting, digest, paced  # noqa: F401
-from asking.casting import Voter, note_reveal, take_press
+from asking.casting import Voter, note_reveal, read_key, take_press
 from ballots import Choice
 from editing import corrections, preparing, slides  # noqa: F401
 from lessons import find_poll, lesson_of
@@ -170,10 +170,14 @@ def hide_results(poll_id: str) -> Reply:
 
 @server.on("reveal", presenter=True)
 @bind_to_run
-def reveal(poll_id: str, key: str = "", explanation: Explanation = "") -> Reply:
+def reveal(source: Source, poll_id: str, key: str = "", explanation: Explanation = "") -> Reply:
     """Close a poll and show its results. A quiz question needs its key, and awards points."""
     with server.change() as state:
         poll = find_poll(state, poll_id)
+        if "commitment" in poll and read_key(source, poll, key) is None:
+            note_reveal(state, poll_id)
+            scores.publish(state)
+            return lessons.update(server, state, poll_id, status="closed")
         if explanation:
             poll["explanation"] = explanation
         if "commitment" in poll:
@@ -186,7 +190,7 @@ def reveal(poll_id: str, key: str = "", explanation: Explanation = "") -> Reply:
 
 @server.on("show_finale", presenter=True)
 @bind_to_run
-def show_finale(keys: dict[str, str] | None = None) -> None:
+def show_finale(source: Source, keys: dict[str, str] | None = None) -> None:
     """End on the podium. Selecting a question goes back.
 
     ``keys`` are those of questions that were never revealed, which count in the exports too.
@@ -198,11 +202,12 @@ def show_finale(keys: dict[str, str] | None = None) -> None:
             state["run"].pop("withheld", None)
         for poll_id, key in (keys or {}).items():
             if "commitment" in (poll := find_poll(state, poll_id, presenter=False)):
+                note_reveal(state, poll_id)
+                if (right := read_key(source, poll, key)) is None:
+                    continue
                 if "right" not in poll:
                     poll["_skipped"] = True  # the projector keeps its key hidden
-                right = scores.right_options(poll, key)
                 lessons.update(server, state, poll_id, status="closed", shown=True, right=right)
-                note_reveal(state, poll_id)
         state["run"]["finale"] = True
         scores.publish(state)
 

@@ -13,6 +13,7 @@ from typing import Any, Final, NotRequired, TypedDict
 
 import ballots
 import lessons
+import msgspec
 from people.matching import fold_name
 from people.roll import Roll, SchoolClass, get_roll, list_attendees
 from rules.kinds import WITH_OPTIONS
@@ -366,11 +367,27 @@ def describe_requests(
                     names[run["id"]] = _list_names(run["names"])
                 stored = names[run["id"]].get(device_id, "")
                 name = _find_voter(namings.get((run_id, device_id), []), at, stored)
-            answer = _name_answer(poll, request.message.get("choice"))
-            question = _add_place(f'"{poll["question"]}"', run)
+            shown = _read_shown(request.message.get("version")) or poll
+            answer = _name_answer(shown, request.message.get("choice"))
+            question = _add_place(f'"{shown["question"]}"', run)
             yield f'{name or "A student"} answered "{answer}" to {question}.'
         else:
             yield None
+
+
+class _Shown(TypedDict):
+    kind: str
+    question: str
+    options: list[str]
+    targets: NotRequired[list[str]]
+
+
+def _read_shown(version: object) -> Any:
+    """Return the question as a phone has shown it, if its vote says so. It may be edited since."""
+    try:
+        return msgspec.convert(version, _Shown)
+    except msgspec.ValidationError:
+        return None
 
 
 def _find_voter(namings: Sequence[tuple[int, str]], place: int, stored: str) -> str:

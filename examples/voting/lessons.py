@@ -258,6 +258,9 @@ def take_back(server: Server, state: Any, poll_id: str) -> None:
         remove(server, state, poll_id)
     else:
         update(server, state, poll_id, status="closed")
+        if "_revealed_at" in poll:  # a backup's copy of this reveal must void no later vote
+            times = state["lessons"][state["lesson"]]["names"].setdefault("_changed", {})
+            times[f"unasked {poll_id}"] = server.accepted_at()
         del state["polls"][poll_id]
         scores.publish(state)
 

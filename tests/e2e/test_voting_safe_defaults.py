@@ -78,6 +78,9 @@ async def save_for_moodle(school: School) -> None:
     await school.press("term-moodle")
     await school.get("gradebook-lesson").first.check()
     await school.press("gradebook-other", "gradebook-erase")
+    await school.get("gradebook-maximum").clear()
+    await school.get("gradebook-maximum").press_sequentially("7,5")
+    await expect(school.get("gradebook-maximum")).to_have_value("7.5")
     await school.get("gradebook-maximum").fill("15")
     book.import_files([(await school.save("confirm-delete")).decode()])
     assert book.marks == {"Waves": {"Ada": 100, "Ben": 100}, "Sound": {"Ada": 15}}

@@ -139,3 +139,13 @@ def test_a_phone_that_stands_by_does_not_load_the_words():
     bundle = make_bundle(VOTING)
     whole, for_tabs = (zipfile.ZipFile(io.BytesIO(one)) for one in (bundle.data, bundle.tab_data))
     assert "describing.py" in set(whole.namelist()) - set(for_tabs.namelist())
+
+
+def test_a_vote_is_named_as_its_phone_showed_it(voting):
+    lesson, poll = prepare(voting, "Fractions")
+    teach(voting, "9a", lesson, poll)
+    shown = {"kind": "single", "question": "Half of 6?", "options": ["two", "three"]}
+    message = {"type": "vote", "choice": "1", "version": shown, **poll}
+    request = ftweb.PastRequest(message=message, source=ftweb.Source(client_id="c", device_id="d"))
+    (text,) = describe_requests(VOTING, save(voting), [request], {})
+    assert 'answered "three" to "Half of 6?"' in text

@@ -5,7 +5,7 @@ import itertools
 import pytest
 
 from ftweb.errors import RequestError
-from tests.examples.conftest import ada, teacher
+from tests.examples.conftest import ada, refused, teacher
 from tests.examples.test_voting_app import PLANETS, create, vote
 from tests.examples.test_voting_lessons import KEY, committed, do, name
 
@@ -127,3 +127,41 @@ def test_a_replayed_reveal_brings_back_the_answer_from_before_it(voting):
 def test_a_version_that_no_phone_sends_is_refused(voting, start, version):
     create(voting)
     assert refuse_replay(voting, start, MERCURY, version=version) == "question_changed"
+
+
+def test_no_number_of_later_votes_pushes_out_the_one_that_stands(voting):
+    create(voting, key=committed(), seconds=5)
+    cast_at = voting.time
+    voting.wait(1)
+    for _ in range(3):
+        vote(voting, "p1", VENUS)
+    message = {"type": "vote", "poll_id": "p1", "choice": MARS, "unfinished": True}
+    for second in range(12):
+        ada(voting).send(message, accepted_at=cast_at + 1.2 + second / 5)
+    assert read_choice(voting) == VENUS
+
+
+def test_a_draft_does_not_replace_a_sent_answer_to_a_quiz_question(voting):
+    create(voting, key=committed())
+    draft = {"type": "vote", "poll_id": "p1", "unfinished": True}
+    for choice in (MARS, MERCURY):
+        ada(voting).send(draft | {"choice": choice})
+    assert read_choice(voting) == MERCURY
+    vote(voting, "p1", VENUS)
+    assert refused(ada(voting), draft | {"choice": MARS}) == "answer_stands"
+    ada(voting).send({"type": "withdraw_vote", "poll_id": "p1"})
+    ada(voting).send(draft | {"choice": MARS})
+    assert read_choice(voting) == MARS
+
+
+@pytest.mark.parametrize(
+    "message",
+    [{"type": "reveal", "poll_id": "p1", "key": KEY}, {"type": "show_finale", "keys": {"p1": KEY}}],
+)
+def test_a_replayed_reveal_holds_although_the_key_was_edited(voting, start, message):
+    create(voting, key=committed("100:salt"), options=["Venus", "Mercury", "Mars"])
+    replay(voting, start, MERCURY, version=VERSION)
+    teacher(voting).send(message, accepted_at=start + 5)
+    assert refused(teacher(voting), {"type": "open_poll", "poll_id": "p1"}) == "revealed"
+    again = do(voting, "ask_again", poll_id="p1")["poll_id"]
+    assert (read_choice(voting), voting.state["polls"][again]["practice"]) == ("1", True)

@@ -60,8 +60,16 @@ def take_press(
         raise Refusal("name_taken", "This answer's student is on another phone now.")
     if ballot["choice"] is not None:
         _fit_ballot(poll, ballot, version)
-    voters = poll["voters"]
-    put_ballots(poll, device_id, union.unite([*known, ballot], union.count_kept(poll)))
+    voters, united = poll["voters"], union.unite([*known, ballot], poll)
+    if (
+        "unfinished" in ballot
+        and not source.replayed
+        and united[-1:] != [union.find_standing(united, None)]
+    ):
+        raise Refusal(
+            "answer_stands", "The answer that you sent counts. Send the new one to change it."
+        )
+    put_ballots(poll, device_id, united)
     tell_soon(poll_id, poll)
     if "first" in poll and bool(voters) != bool(poll["voters"]):
         scores.publish(state)  # the question's points wait for this round's reveal
@@ -122,6 +130,19 @@ def put_ballots(poll: Any, key: str, united: list[Ballot]) -> None:
         poll.setdefault("_left", {})[key] = standing["left"]
     elif "_left" in poll:
         poll["_left"].pop(key, None)
+
+
+def read_key(source: Source, poll: Any, key: str) -> list[str] | None:
+    """Return the right answer. None if a replayed key is that of the question before an edit.
+
+    Students have seen it all the same, so its reveal is not refused.
+    """
+    try:
+        return scores.right_options(poll, key)
+    except Refusal:
+        if source.replayed:
+            return None
+        raise
 
 
 def note_reveal(state: Any, poll_id: str) -> None:

@@ -151,7 +151,7 @@ def _note_version(poll: Any, question: dict[str, Any]) -> None:
                 continue
             moved = union.carry_over(ballot["choice"], old, question)
             ballot.update({"version": old} if moved is None else {"choice": moved})
-        union.store_ballots(poll, key, union.unite(united, union.count_kept(poll)))
+        union.store_ballots(poll, key, union.unite(united, poll))
 
 
 def _copy(source: dict[str, Any], target: Any, members: tuple[str, ...]) -> None:

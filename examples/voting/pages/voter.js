@@ -101,11 +101,11 @@ try {
   connection.onState(render);
   connection.onStatus((status) => showStatus(status, words));
   connection.onOutcome(({ request, error, outOfReach }) => {
-    const { type, poll_id, choice, name, run } = Object(request);
+    const { type, poll_id, choice, name, run, version } = Object(request);
     // The phone may be in another student's hands by the next class.
     if (run !== connection.state?.run.id) return;
     const poll = connection.state?.polls[poll_id] ?? ballots.listBallots().find((one) => one.run === run && one.id === poll_id)?.poll;
-    const what = type === "withdraw_vote" ? t("takeBack") : choice ? poll && describe(poll, choice) : name;
+    const what = type === "withdraw_vote" ? t("takeBack") : choice ? poll && describe({ ...poll, ...version }, choice) : name;
     if (what) warn(explainOutcome(what, error, outOfReach), run);
     else if (choice && error) warn(explain(error), run);
   });

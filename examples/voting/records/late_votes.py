@@ -136,7 +136,7 @@ def _unite_late(poll: Any, key: str, late: list[Ballot], moved: list[str]) -> No
     known = [ballot for one in (key, *moved) for ballot in union.read_ballots(poll, one)]
     for earlier in moved:
         ballots.hand_over(poll, earlier, key)
-    if united := union.unite([*known, *late], union.count_kept(poll)):
+    if united := union.unite([*known, *late], poll):
         put_ballots(poll, key, united)
 
 

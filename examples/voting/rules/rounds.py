@@ -73,7 +73,7 @@ def is_settled(rounds: Iterable[Round]) -> bool:
     is_answered = False
     for poll in rounds:
         is_answered = is_answered or poll["voters"] > 0
-        if is_answered and "right" in poll:
+        if is_answered and ("right" in poll or "_revealed_at" in poll):
             return True
     return False
 

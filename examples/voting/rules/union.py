@@ -3,7 +3,8 @@
 1. A *ballot* is one press: a choice or a withdrawal, and when it was accepted. Its *key* in a poll
    is a device or a parked place, and the seat of that key says whose it is (``people/roll.py``).
 2. Ballots from anywhere are joined by one *union*, in which order and repeats make no difference.
-3. Her latest ballot from before the reveal *stands*, unless the teacher has ruled otherwise.
+3. Her latest ballot from before the reveal *stands*, unless the teacher has ruled otherwise. In a
+   quiz question a draft gives way to a finished answer. Elsewhere it may be the longer essay.
 4. A ballot names options by their places in the *version* of the question that the phone showed. It
    is carried over to the poll's version by their texts. If that fails it keeps its ``version``, and
    never stands.
@@ -59,10 +60,10 @@ class Ballot(TypedDict):
     ruling: NotRequired[Ruling]
 
 
-def unite(ballots: Iterable[Ballot], kept: int) -> list[Ballot]:
-    """Return the union of a student's ballots, the earliest first.
+def unite(ballots: Iterable[Ballot], poll: Mapping[str, Any]) -> list[Ballot]:
+    """Return the union of a student's ballots in a poll, the earliest first.
 
-    It has one for each instant: the ``kept`` latest, and the latest one to another version.
+    It has one for each instant: the latest ones, and the latest to another version.
     """
     by_instant: dict[tuple[bool, float], Ballot] = {}
     for ballot in ballots:
@@ -71,12 +72,29 @@ def unite(ballots: Iterable[Ballot], kept: int) -> list[Ballot]:
         by_instant[instant] = ballot if known is None else _join_copies(known, ballot)
     ordered = [by_instant[instant] for instant in sorted(by_instant)]
     own = [one for one in ordered if "version" not in one]
-    return sorted(own[-kept:] + ordered[len(own) :][-1:], key=lambda one: one["at"])
+    kept = _keep_in_quiz(own, poll.get("_revealed_at")) if "commitment" in poll else own[-1:]
+    return sorted(kept + ordered[len(own) :][-1:], key=lambda one: one["at"])
+
+
+def _keep_in_quiz(ballots: list[Ballot], revealed_at: float | None) -> list[Ballot]:
+    """Return the latest ballots, and those that no number of drafts or late ones may push out."""
+    if len(ballots) <= KEPT_BALLOTS:
+        return ballots
+    timely = [one for one in ballots if _is_timely(one["at"], revealed_at)]
+    finished = [one for one in timely if "unfinished" not in one]
+    kept = [*ballots[-KEPT_BALLOTS:], *timely[-1:], *finished[-1:]]
+    return [one for one in ballots if one in kept]
+
+
+def _is_timely(at: float, revealed_at: float | None) -> bool:
+    return revealed_at is None or at <= revealed_at + CLOCK_SECONDS
 
 
 def _join_copies(one: Ballot, other: Ballot) -> Ballot:
     """Return one ballot for two of the same instant, with the later ruling."""
     joined = max(one, other, key=_rank_copy).copy()
+    if ("unfinished" in one) != ("unfinished" in other):
+        return joined  # the draft may have been dropped elsewhere, so its ruling cannot matter
     if rulings := [copy["ruling"] for copy in (one, other) if "ruling" in copy]:
         joined["ruling"] = max(rulings, key=lambda ruling: (ruling["at"], ruling["counts"]))
     return joined
@@ -88,13 +106,8 @@ def _rank_copy(ballot: Ballot) -> tuple[bool, bool, bool, float, bytes]:
     parts = [ballot["choice"], *(version.get(name) for name in VERSIONED)]
     texts = [part if isinstance(part, list) else [part] for part in parts]
     text = "\1".join("\0".join(one for one in part if isinstance(one, str)) for part in texts)
-    flags = (ballot["choice"] is not None, "unfinished" not in ballot, "undated" not in ballot)
+    flags = ("unfinished" not in ballot, ballot["choice"] is not None, "undated" not in ballot)
     return (*flags, ballot.get("left", -1), text.encode("utf-16-be"))
-
-
-def count_kept(poll: Mapping[str, Any]) -> int:
-    """Return how many of a student's ballots a poll keeps."""
-    return KEPT_BALLOTS if "commitment" in poll else 1
 
 
 def may_count(ballot: Ballot, revealed_at: float | None) -> bool:
@@ -103,13 +116,14 @@ def may_count(ballot: Ballot, revealed_at: float | None) -> bool:
         return False
     if "ruling" in ballot:
         return ballot["ruling"]["counts"]
-    return revealed_at is None or "undated" in ballot or ballot["at"] <= revealed_at + CLOCK_SECONDS
+    return "undated" in ballot or _is_timely(ballot["at"], revealed_at)
 
 
 def find_standing(ballots: list[Ballot], revealed_at: float | None) -> Ballot | None:
     """Return the ballot of a union that counts. None if she has none, or has taken it back."""
-    last = next((one for one in reversed(ballots) if may_count(one, revealed_at)), None)
-    return None if last is None or last["choice"] is None else last
+    allowed = [one for one in ballots if may_count(one, revealed_at)]
+    finished = [one for one in allowed if "unfinished" not in one or "ruling" in one]
+    return next((one for one in finished[-1:] + allowed[-1:] if one["choice"] is not None), None)
 
 
 def read_version(question: Mapping[str, Any]) -> Version:

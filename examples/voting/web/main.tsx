@@ -28,6 +28,7 @@ import { upgradeFlags } from "./model/flags-upgrade";
 import { setFirstPlace } from "./model/place";
 import { attachConnection, state } from "./model/server";
 import { watchMissingFiles } from "./model/stored-files";
+import { acceptDecimalCommas } from "./ui/decimal-comma";
 import { Places } from "./places";
 import { watchEarlier } from "./results/column-earlier";
 import { RunSlot } from "./results/run-slot";
@@ -115,6 +116,7 @@ function showRefusal(error: { code?: string }): void {
 }
 
 guardClicks();
+acceptDecimalCommas();
 render(<Page />, byId("app"));
 connect<VotingState>("classroom-vote", { words: { ...words, rescueApp: "voting" } }).then(
   startPage,

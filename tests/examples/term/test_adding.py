@@ -313,6 +313,22 @@ def test_the_earlier_reveal_of_two_copies_holds(home, restore):
     assert exchange(home, school) == {"Ada": [1], "Ben": [0]}
 
 
+@pytest.mark.parametrize("is_taken_back", [False, True])
+def test_a_reveal_before_any_answer_holds_unless_it_was_taken_back(home, restore, is_taken_back):
+    school, _, asked = part_during_a_question(home, restore, {"Ada": 1})
+    key = home.page("openKey", asked)
+    change(home, 1, asked, Ada=None)
+    home.do("reveal", poll_id=asked, key=key)
+    if is_taken_back:
+        school = restore(home)
+        school.desks = home.desks
+        school.do("take_back", poll_id=asked)
+        school.do("open_poll", poll_id=asked)
+    change(school, 10, asked, Ada="0")
+    school.do("reveal", poll_id=asked, key=key)
+    assert exchange(home, school) == {"Ada": [int(is_taken_back)]}
+
+
 def test_a_student_who_changed_phones_in_one_copy_has_one_answer(home, restore):
     school, run, asked = part_during_a_question(home, restore, {"Ada": 1, "Ben": 1})
     school.tap("her own", "claim_name", name="Ada")

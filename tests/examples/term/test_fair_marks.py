@@ -171,7 +171,8 @@ def test_joining_lowers_no_mark(school, form, is_hand_first, answers, joined):
     set_marks(school, short, "Ada", 1, form)
     apart = " + ".join(["2/4", "1/2"][::step])
     announced = school.page("previewJoin", whole, short)
-    assert announced == [["Ada", apart, f"{joined}/4"], ["Ben", "2/2", "2/4"]]
+    missed = " + ".join(["–", "2/2"][::step])
+    assert announced == [["Ada", apart, f"{joined}/4"], ["Ben", missed, "2/4"]]
     school.page("joinMarkedColumns", whole, short)
     assert read_total(school) == (joined, 4)
     assert school.page("previewSeparation", short)[0] == ["Ada", f"{joined}/4", apart]
@@ -232,3 +233,15 @@ def test_a_round_an_edit_and_a_deletion_are_announced(school):
     assert school.page("previewEdit", one, {"question": "Why not?"}) == []
     assert school.page("previewEdit", one, {"weight": 2})[0] == ["Ada", "2/2", "3/3"]
     assert school.page("previewDeletion", two)[0] == ["Ada", "2/2", "1/1"]
+
+
+def test_joining_counts_no_answer_to_a_key_that_she_was_shown(school):
+    polls = write_lesson(school, 1, 1, 1, 1)
+    first = teach(school, polls, Ada=[WRONG])
+    for poll_id in polls:
+        school.do("reveal", poll_id=poll_id, key=school.page("openKey", poll_id))
+    second = teach(school, polls, Ada=[RIGHT] * 4)
+    school.start("")
+    set_marks(school, first, "Ada", 0.5)
+    school.page("joinMarkedColumns", first, second)
+    assert read_total(school) == (0.5, 4)

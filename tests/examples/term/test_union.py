@@ -10,7 +10,7 @@ from tests.examples.term.page import School
 from tests.examples.term.test_twins import server  # noqa: F401
 
 SEEDS = range(int(os.environ.get("FTWEB_TERMS", "200")))
-QUIZ, POLL = {"commitment": "c"}, {}
+POLLS = [{"commitment": "c"}, {"commitment": "c", "_revealed_at": 3}, {}]
 TEXTS = ["Red", "Blue", "Grün", "😀", "\uff21"]
 
 
@@ -30,8 +30,7 @@ def unite_all(request, union, twin):
     """Returns the unions of several lists of ballots."""
     if request.param == "page":
         return lambda lists, poll: twin("uniteBallots", [[one, poll] for one in lists])
-    kept = union["count_kept"]
-    return lambda lists, poll: [union["unite"](one, kept(poll)) for one in copy.deepcopy(lists)]
+    return lambda lists, poll: [union["unite"](one, poll) for one in copy.deepcopy(lists)]
 
 
 def draw_ballot(draw):
@@ -52,7 +51,7 @@ def draw_lists(count):
     return [[draw_ballot(draw) for _ in range(draw.randrange(16))] for draw in draws]
 
 
-@pytest.mark.parametrize("poll", [QUIZ, POLL])
+@pytest.mark.parametrize("poll", POLLS)
 def test_the_union_is_commutative_associative_and_idempotent(unite_all, poll):
     def join(left, right):
         return unite_all([one + other for one, other in zip(left, right, strict=True)], poll)
@@ -64,10 +63,10 @@ def test_the_union_is_commutative_associative_and_idempotent(unite_all, poll):
     assert join(join(first, second), second) == join(first, second) != first
 
 
-@pytest.mark.parametrize("poll", [QUIZ, POLL])
+@pytest.mark.parametrize("poll", POLLS)
 def test_both_languages_unite_alike_and_find_the_same_ballot(union, twin, poll):
     lists = draw_lists(0)
-    united = [union["unite"](one, union["count_kept"](poll)) for one in lists]
+    united = [union["unite"](one, poll) for one in lists]
     assert twin("uniteBallots", [[one, poll] for one in lists]) == united
     inputs = [[one, revealed_at] for one in united for revealed_at in (None, 3.95, 8)]
     assert twin("findStanding", inputs) == [union["find_standing"](*given) for given in inputs]

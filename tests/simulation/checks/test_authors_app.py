@@ -174,8 +174,8 @@ def test_the_voting_apps_invariants_hold() -> None:
             "only_the_current_poll_is_open",
         ),
         (
-            "note_reveal(state, poll_id)\n            scores.publish(state)",
-            "note_reveal(state, poll_id)",
+            "None)\n            note_reveal(state, poll_id)\n            scores.publish(state)",
+            "None)\n            note_reveal(state, poll_id)",
             "points_follow_from_the_ballots",
         ),
     ],

@@ -92,7 +92,9 @@ export class UnsentBallots {
     const { mine, inputs } = shown;
     // Sending the same answer again would cost the points for speed.
     if (!this.#canSend(shown) || same(inputs.draft?.(), mine.sending)) return;
-    mine.unfinished = unfinished;
+    // She may come back for the pairs that she has left open, also on another day.
+    const isPartial = shown.poll.kind === "matching" && listOf(inputs.draft?.()).includes("-");
+    mine.unfinished = unfinished || isPartial;
     inputs.send?.();
     mine.unfinished = false;
   }

@@ -63,7 +63,7 @@ export class QuestionFinder {
     this.#sources = sources;
     for (const [id, poll] of Object.entries(run.polls)) {
       this.#asked.set(id, poll);
-      if (poll.right) this.#revealed.set(id, poll._revealed_at ?? 0);
+      if (poll.right ?? poll._revealed_at) this.#revealed.set(id, poll._revealed_at ?? 0);
       this.#voters.set(id, new Set(Object.keys(poll._of ?? {})));
     }
   }

@@ -5,6 +5,7 @@ import { describe, same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { collectOwn } from "../merge/collect";
 import { TICK } from "../model/amendments";
+import { compareNames } from "../model/compare-names";
 import { connection } from "../model/server";
 import { getList } from "../results/marks";
 import type { MarkedRun } from "../results/marks";
@@ -139,7 +140,13 @@ export function listUncountedAnswers(run: MarkedRun): UncountedAnswer[] {
       instead: undefined,
     };
   });
-  return [...ruled, ...told];
+  // A line keeps its place when it is counted, or the next press would count another.
+  const getPlace = (one: UncountedAnswer): number =>
+    run.order.indexOf(one.poll.first ?? one.pollId);
+  return [...ruled, ...told].sort(
+    (a, b) =>
+      getPlace(a) - getPlace(b) || compareNames(a.name, b.name) || a.ballot.at - b.ballot.at,
+  );
 }
 
 /** Returns a ballot in the words that its phone showed. Of an unknown version, only letters are known. */

@@ -14,7 +14,7 @@ import { copyJson } from "../model/copy";
 import { checkChoice, recount } from "../rules/ballots";
 import type { SavedPoll } from "../rules/ballots";
 import { dateReveal } from "../rules/casting";
-import { carryOver, listBallotKeys, mayCount, readBallots, readVersion } from "../rules/union";
+import { carryOver, findDecisive, listBallotKeys, readBallots, readVersion } from "../rules/union";
 import { groupBy, toCanonicalJson } from "./ids";
 import { getDevice, listHeldKeys, listStudentKeys, placeBallots, takeSeat } from "./place-ballots";
 import type { BallotOrigin } from "./place-ballots";
@@ -106,9 +106,11 @@ function findReveal(run: ArchivedRun, other: ArchivedRun, id: string): number {
   const own = run.polls[id];
   const first = (own ?? other.polls[id])?.first ?? id;
   const rounds = listRounds(run.polls, first).flatMap((one) => run.polls[one] ?? []);
-  // A question that nobody had answered may have been opened again after its reveal.
-  if (!rounds.some(({ voters }) => voters) && (!own || other.polls[id]?.right)) return Infinity;
-  return Math.min(...(own ? [own] : rounds).map(({ _revealed_at = Infinity }) => _revealed_at));
+  const at = Math.min(...(own ? [own] : rounds).map(({ _revealed_at = Infinity }) => _revealed_at));
+  // Before anybody had answered, the teacher may have taken the reveal back or opened another round.
+  const isTakenBack = (other.names._changed?.[`unasked ${id}`] ?? 0) >= at;
+  const isUnanswered = !rounds.some((one) => listBallotKeys(one).length > 0);
+  return isTakenBack || (isUnanswered && !own?.right && other.polls[id]?.voters) ? Infinity : at;
 }
 
 /** Joins what two copies know of a poll apart from its ballots. Returns whether counts may differ. */
@@ -171,7 +173,7 @@ function copyRemarks(from: SavedPoll, theirKey: string, to: SavedPoll, key: stri
 export function describeBallots({ _seats }: Names, poll: Poll): unknown {
   const described = listBallotKeys(poll).map((key) => {
     const united = readBallots(poll, key);
-    const last = united.map((one) => mayCount(one, poll._revealed_at)).lastIndexOf(true);
+    const last = united.indexOf(findDecisive(united, poll._revealed_at) as Ballot);
     const telling = united.filter(({ version, ruling }, at) => at >= last || version || ruling);
     const ballots = telling.map((one) => Object.assign({}, one, one.undated && { at: 0 }));
     return toCanonicalJson([_seats?.[key]?.student ?? key, ballots]);

@@ -9,7 +9,7 @@
 import { same } from "/lib/polls.js";
 import { putBallots } from "../rules/casting";
 import { PARKED, resolveMergedId } from "../rules/roll";
-import { findStanding, mayCount, readBallots, uniteBallots } from "../rules/union";
+import { findDecisive, findStanding, readBallots, uniteBallots } from "../rules/union";
 
 /** Begins the key of ballots from elsewhere that cannot stand under their device's. */
 export const PARKED_LATE = `${PARKED}late~`;
@@ -100,7 +100,7 @@ export function placeBallots(
   const added = [...ballots, ...(nameless ? readBallots(poll, nameless) : [])];
   const [before, after] = [uniteBallots(known, poll), uniteBallots([...known, ...added], poll)];
   if (!nameless && same(before, after)) return undefined;
-  const last = after.findLast((one) => mayCount(one, poll._revealed_at));
+  const last = findDecisive(after, poll._revealed_at);
   const hasLast = (key: string): boolean =>
     !last || readBallots(poll, key).some((one) => isSamePress(one, last));
   const key = held.find(hasLast) ?? findKey(names, origin);

@@ -89,7 +89,7 @@ export function translatePolls(
     },
     _changed: mapEntries(_changed, (key) =>
       key.replace(
-        /^(rounds|key|answers) (\S+)/,
+        /^(rounds|key|answers|unasked) (\S+)/,
         (_, kind: string, id: string) => `${kind} ${translate(id)}`,
       ),
     ),

@@ -9,6 +9,8 @@
 import { readAmendments } from "../model/amendments";
 import { attendees } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
+import { chooseAcrossSittings } from "../rules/union";
+import { traceAnswers } from "./column-answers";
 import { foldSittings } from "./column-fold";
 import { listAskedQuestions, listWeights, markQuestion } from "./marks";
 
@@ -25,6 +27,26 @@ function listCredits(run: ArchivedRun, list: StudentList, student: string): Cred
       return counts ? [[question.poll.first ?? question.id, credit]] : [];
     }),
   );
+}
+
+/**
+ * Returns what a student has earned in the `joined` sittings alone, if there are any. An answer to a
+ * key that another sitting had shown her earns nothing here either.
+ */
+function listJoinedCredits(
+  sittings: ArchivedRun[],
+  joined: Set<string>,
+  list: StudentList,
+  student: string,
+): Credits[] {
+  const [first, ...later] = sittings.filter(({ id }) => joined.has(id));
+  if (!first) return [];
+  const credits = listCredits(foldSittings([first, ...later], list), list, student);
+  for (const [id, { answers }] of traceAnswers(sittings, list)) {
+    const own = answers.get(student)?.filter(({ run }) => joined.has(run)) ?? [];
+    if (!chooseAcrossSittings(own)) delete credits[id];
+  }
+  return [credits];
 }
 
 function spreadMarks({ marks, of }: GivenMarks): Credits {
@@ -52,9 +74,7 @@ export function settleHandMarks(
     const bonus = sum(given.map((one) => (sum(Object.values(one.of)) ? 0 : one.marks)));
     const results = given.map((one) => weigh({ ...credits, ...spreadMarks(one) }));
     const joined = new Set(given.flatMap(({ beside = [] }) => beside));
-    const [first, ...later] = sittings.filter(({ id }) => joined.has(id));
-    if (first)
-      results.push(weigh(listCredits(foldSittings([first, ...later], list), list, student)));
+    results.push(...listJoinedCredits(sittings, joined, list, student).map(weigh));
     marks[student] = bonus + Math.max(...results);
   }
   return {

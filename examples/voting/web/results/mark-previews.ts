@@ -40,13 +40,15 @@ export type Rewrite = (sitting: ArchivedRun) => ArchivedRun | Promise<ArchivedRu
 
 function compareColumns(before: MarkedRun[], after: MarkedRun[], list: StudentList): MarkChange[] {
   const [old, made] = [before, after].map((runs) => runs.map((run) => buildColumn(run, list)));
-  const describe = (columns: typeof old = [], id: string): string =>
-    columns
-      .flatMap(({ totals, possible }) => {
-        const marks = totals.get(id)?.marks;
-        return marks !== undefined && (marks || possible) ? formatFraction(marks, possible) : [];
-      })
-      .join(" + ") || "–";
+  function describe(columns: typeof old = [], id: string): string {
+    const cells = columns.flatMap(({ totals, possible }) => {
+      const marks = totals.get(id)?.marks;
+      if (!marks && !possible) return [];
+      // A column that she has missed lowers her percentage of the term.
+      return marks === undefined ? "–" : formatFraction(marks, possible);
+    });
+    return cells.every((cell) => cell === "–") ? "–" : cells.join(" + ");
+  }
   const lesson = before[0] ? describeRun(before[0]) : "";
   return Object.entries(list)
     .map(([id, { name }]) => ({

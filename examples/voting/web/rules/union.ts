@@ -61,11 +61,13 @@ function rankCopy({ choice, version = {}, unfinished, undated, left = -1 }: Ball
   const parts: unknown[] = [choice, ...VERSIONED.map((name) => version[name])];
   const texts = parts.map((part) => [part].flat().filter((one) => typeof one === "string"));
   const text = texts.map((part) => part.join("\0")).join("\x01");
-  return [choice !== null, !unfinished, !undated, left, text];
+  return [!unfinished, choice !== null, !undated, left, text];
 }
 
 /** Returns one ballot for two of the same instant, with the later ruling. */
 function joinCopies(one: Ballot, other: Ballot): Ballot {
+  // The draft may have been dropped elsewhere, so its ruling cannot matter.
+  if (one.unfinished !== other.unfinished) return one.unfinished ? other : one;
   const ruling =
     one.ruling && other.ruling
       ? pickHigher(one.ruling, other.ruling, ({ at, counts }) => [at, counts])
@@ -73,32 +75,49 @@ function joinCopies(one: Ballot, other: Ballot): Ballot {
   return { ...pickHigher(one, other, rankCopy), ...(ruling && { ruling }) };
 }
 
-function listLatest(ballots: Ballot[], count: number): Ballot[] {
+function listByInstant(ballots: Ballot[]): Ballot[] {
   const byInstant = new Map<number, Ballot>();
   for (const ballot of ballots) {
     const known = byInstant.get(ballot.at);
     byInstant.set(ballot.at, known ? joinCopies(known, ballot) : ballot);
   }
-  return [...byInstant.values()].sort((a, b) => a.at - b.at).slice(-count);
+  return [...byInstant.values()].sort((a, b) => a.at - b.at);
+}
+
+const isTimely = (at: number, revealedAt = Infinity): boolean => at <= revealedAt + CLOCK_SECONDS;
+
+/** Returns the latest ballots, and those that no number of drafts or late ones may push out. */
+function keepInQuiz(ballots: Ballot[], revealedAt?: number): Ballot[] {
+  const timely = ballots.filter(({ at }) => isTimely(at, revealedAt));
+  const finished = timely.findLast(({ unfinished }) => !unfinished);
+  const kept = new Set([...ballots.slice(-KEPT_BALLOTS), timely.at(-1), finished]);
+  return ballots.filter((one) => kept.has(one));
 }
 
 /** Returns the union of a student's ballots in a poll, the earliest first. */
-export function uniteBallots(ballots: Ballot[], { commitment }: Question): Ballot[] {
-  const own = ballots.filter(({ version }) => !version);
-  const others = ballots.filter(({ version }) => version);
-  const kept = [...listLatest(own, commitment ? KEPT_BALLOTS : 1), ...listLatest(others, 1)];
-  return kept.sort((a, b) => a.at - b.at);
+export function uniteBallots(ballots: Ballot[], { commitment, _revealed_at }: Poll): Ballot[] {
+  const own = listByInstant(ballots.filter(({ version }) => !version));
+  const other = listByInstant(ballots.filter(({ version }) => version)).slice(-1);
+  const kept = commitment ? keepInQuiz(own, _revealed_at) : own.slice(-1);
+  return [...kept, ...other].sort((a, b) => a.at - b.at);
 }
 
 /** Whether a ballot counts unless a later one does. */
-export function mayCount(ballot: Ballot, revealedAt = Infinity): boolean {
+export function mayCount(ballot: Ballot, revealedAt?: number): boolean {
   if (ballot.version) return false;
-  return ballot.ruling?.counts ?? (!!ballot.undated || ballot.at <= revealedAt + CLOCK_SECONDS);
+  return ballot.ruling?.counts ?? (!!ballot.undated || isTimely(ballot.at, revealedAt));
+}
+
+/** Returns the ballot of a union that counts, or the one that has taken her answer back. */
+export function findDecisive(ballots: Ballot[], revealedAt?: number): Ballot | undefined {
+  const allowed = ballots.filter((one) => mayCount(one, revealedAt));
+  const finished = allowed.findLast(({ unfinished, ruling }) => !unfinished || ruling);
+  return finished && finished.choice !== null ? finished : allowed.at(-1);
 }
 
 /** Returns the ballot of a union that counts, unless she has none or has taken it back. */
 export function findStanding(ballots: Ballot[], revealedAt?: number): Ballot | undefined {
-  const last = ballots.findLast((one) => mayCount(one, revealedAt));
+  const last = findDecisive(ballots, revealedAt);
   return last?.choice === null ? undefined : last;
 }
 

@@ -71,6 +71,8 @@ export default {
   earlierStands: "Deine Antwort aus Runde {} zählt, wenn du nicht neu antwortest.",
   answeredEarlier: "Früher beantwortet",
   earlierStandsToday: "Früher beantwortet. Diese Antwort gilt.",
+  answer_stands: "Deine gesendete Antwort zählt. Sende die neue, um sie zu ändern.",
+  question_changed: "Die Frage wurde geändert. Beantworte sie noch einmal.",
   answered_earlier: "Du hast das früher beantwortet, und diese Antwort gilt.",
   earlierCounts: "Deine Antwort aus Runde {} zählt.",
   notListed:
