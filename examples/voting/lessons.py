@@ -9,7 +9,7 @@ import scores
 from asking import digest
 from rules.kinds import BY_HAND, SOLVED
 from rules.limits import ROUNDS
-from rules.rounds import is_settled, prepare_opening
+from rules.rounds import can_take_back, is_settled, prepare_opening
 from rules.settings import list_settings
 
 from ftweb import Refusal, Server
@@ -252,8 +252,8 @@ def take_back(server: Server, state: Any, poll_id: str) -> None:
     if not poll or poll["voters"] or rounds(state, poll_id)[-1] != poll_id:
         return
     *earlier, _ = _find_rounds(state, poll_id).values()
-    if is_settled([*earlier, poll]) and not is_settled(earlier):
-        return  # only this round says that the class has seen the right answer
+    if not can_take_back(earlier, poll):
+        return
     if "quick" in state["_questions"][poll_id]:
         remove(server, state, poll_id)
     else:

@@ -165,3 +165,15 @@ def test_a_replayed_reveal_holds_although_the_key_was_edited(voting, start, mess
     assert refused(teacher(voting), {"type": "open_poll", "poll_id": "p1"}) == "revealed"
     again = do(voting, "ask_again", poll_id="p1")["poll_id"]
     assert (read_choice(voting), voting.state["polls"][again]["practice"]) == ("1", True)
+
+
+def test_a_question_that_was_rewritten_is_not_opened_after_a_replayed_reveal(voting, start):
+    create(voting, key=committed("110:salt"), question="Which has a long day?")
+    assert refuse_replay(voting, start, MERCURY, version=VERSION) == "question_changed"
+    teacher(voting).send({"type": "reveal", "poll_id": "p1", "key": KEY}, accepted_at=start + 5)
+    assert refused(teacher(voting), {"type": "open_poll", "poll_id": "p1"}) == "revealed"
+    waiting = {"choice": MERCURY, "at": start, "version": VERSION}
+    do(voting, "add_late_ballots", run_id="r1", poll_id="p1", cast={"a": waiting})
+    do(voting, "take_back", poll_id="p1")
+    again = do(voting, "ask_again", poll_id="p1")["poll_id"]
+    assert voting.state["polls"][again]["practice"] is True

@@ -66,9 +66,7 @@ def take_press(
         and not source.replayed
         and united[-1:] != [union.find_standing(united, None)]
     ):
-        raise Refusal(
-            "answer_stands", "The answer that you sent counts. Send the new one to change it."
-        )
+        raise Refusal("answer_stands", "The answer that you sent counts, not your unsent change.")
     put_ballots(poll, device_id, united)
     tell_soon(poll_id, poll)
     if "first" in poll and bool(voters) != bool(poll["voters"]):

@@ -141,8 +141,7 @@ def _size(state: Any, poll_id: str) -> int:
 
 
 def _is_revealed(poll: Any) -> bool:
-    is_settled = "_revealed_at" in poll and poll["voters"] > 0
-    return is_settled or "right" in poll or "explanation" in poll
+    return "_revealed_at" in poll or "right" in poll or "explanation" in poll
 
 
 def _open(state: Any, poll_id: str) -> None:

@@ -15,6 +15,7 @@ from collections.abc import Iterable, Mapping
 from typing import NotRequired, TypedDict
 
 from ftweb import Refusal
+from rules.union import Ballot
 
 
 class Round(TypedDict):
@@ -28,6 +29,7 @@ class Round(TypedDict):
     right: NotRequired[list[str]]
     commitment: NotRequired[str]
     _revealed_at: NotRequired[float]
+    _history: NotRequired[dict[str, list[Ballot]]]
 
 
 type Rounds = Mapping[str, Round]
@@ -72,22 +74,42 @@ def is_settled(rounds: Iterable[Round]) -> bool:
     """Return whether the class has answered, and then seen the right answer."""
     is_answered = False
     for poll in rounds:
-        is_answered = is_answered or poll["voters"] > 0
+        is_answered = is_answered or poll["voters"] > 0 or _has_waiting_ballots(poll)
         if is_answered and ("right" in poll or "_revealed_at" in poll):
             return True
     return False
 
 
+def _has_waiting_ballots(poll: Round) -> bool:
+    """Return whether students have answered another version of a round."""
+    return any("version" in one for united in poll.get("_history", {}).values() for one in united)
+
+
 def prepare_opening(rounds: Rounds, poll_id: str) -> None:
     """Make a round without votes one for practice, if another has shown the right answer.
 
-    One with votes is refused, since its earlier answers would lose their marks.
+    One with votes is refused, since its earlier answers would lose their marks. So is one that a
+    remote has revealed elsewhere, of which no round has the right answer.
     """
     poll = rounds[poll_id]
     follows_rule = any("practice" in one for one in rounds.values())
     is_late = follows_rule and not poll.get("practice") and is_settled(rounds.values())
-    if poll["voters"] and (is_late or "_revealed_at" in poll):
+    is_shown_here = any("right" in one for one in rounds.values())
+    if (poll["voters"] and is_late) or (
+        "_revealed_at" in poll and (poll["voters"] or not is_shown_here)
+    ):
         raise Refusal("revealed", "The class has seen the right answer already.")
     poll.pop("_revealed_at", None)
     if is_late:
         poll["practice"] = True
+
+
+def can_take_back(earlier: list[Round], poll: Round) -> bool:
+    """Return whether a round without voters may go, after the ``earlier`` ones of its question.
+
+    It stays if answers wait in it for the teacher, or if only it has the key that the class saw.
+    """
+    if any(united[-1]["choice"] is not None for united in poll.get("_history", {}).values()):
+        return False
+    first = next((at for at, one in enumerate(earlier) if one["voters"]), None)
+    return first is None or "right" not in poll or any("right" in one for one in earlier[first:])

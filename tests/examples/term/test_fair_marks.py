@@ -245,3 +245,4 @@ def test_joining_counts_no_answer_to_a_key_that_she_was_shown(school):
     set_marks(school, first, "Ada", 0.5)
     school.page("joinMarkedColumns", first, second)
     assert read_total(school) == (0.5, 4)
+    assert school.page("listGainingAfterKey", second) == ["Ada"]

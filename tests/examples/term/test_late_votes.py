@@ -775,3 +775,16 @@ def test_a_scripts_late_ballot_may_name_the_one_that_it_replaces(outage, school)
     cast = {outage.device("ada"): ballot}
     school.do("add_late_ballots", run_id=outage.run, poll_id=outage.one, cast=cast)
     assert outage.read_answers()["Ada"] == "b"
+
+
+@everywhere
+def test_a_key_that_a_remote_has_shown_earns_nothing_in_a_later_sitting(outage, school, how):
+    outage.vote(outage.one, ada=RIGHT)
+    outage.note("remote", "reveal", poll_id=outage.one, key=outage.key, run=outage.run)
+    finish(outage, how)
+    school.page("goOn", outage.run)
+    school.tap("ben", "attend")
+    school.do("open_poll", poll_id=outage.one)
+    school.tap("ben", "vote", poll_id=outage.one, choice=RIGHT)
+    term = school.table("term", "9a")
+    assert (term["Ada"]["Marks"], term["Ben"]["Marks"]) == (1, 0)

@@ -68,12 +68,10 @@ export async function addUnrevealedAnswers(
 ): Promise<ArchivedRun> {
   const polls = Object.entries(run.polls).map(async ([id, poll]): Promise<[string, Poll]> => {
     const key = !poll.right && poll._sealed && (await open(poll._sealed));
-    return [
-      id,
-      key && typeof key === "string"
-        ? { ...poll, right: parseRightAnswers(key), unrevealed: true }
-        : poll,
-    ];
+    if (!key || typeof key !== "string") return [id, poll];
+    // Of a remote's reveal that came late, only the time is stored.
+    const isSecret = poll._revealed_at === undefined;
+    return [id, { ...poll, right: parseRightAnswers(key), ...(isSecret && { unrevealed: true }) }];
   });
   return { ...run, polls: Object.fromEntries(await Promise.all(polls)) };
 }

@@ -188,13 +188,15 @@ function planBack(state: VotingState, asked: string | null, after: string[]): Ac
 function planToggles({ polls }: VotingState, id: string, poll: Poll): Actions {
   if (poll.kind === "slide") return {};
   const open = poll.status === "open";
-  const isOver = poll.right ?? isGivenAway(polls, id);
+  const isShownElsewhere =
+    !!poll._revealed_at && !listRounds(polls, id).some((one) => polls[one]?.right);
+  const isOver = poll.right ?? (isShownElsewhere || isGivenAway(polls, id));
   const reopen = isOver ? undefined : makeAction("reopen", id, "reopen_poll");
   const close = open ? makeAction("closeVoting", id, "close_poll") : reopen;
   if (poll.kind === "questions") return { close };
   // A right answer cannot be unseen, so a revealed quiz question can only be asked again.
   const canUndo = !open && poll.shown && !poll.commitment;
-  const canRepeat = (poll.voters > 0 || !!poll.right) && listRounds(polls, id).length < ROUNDS;
+  const canRepeat = (poll.voters > 0 || !!isOver) && listRounds(polls, id).length < ROUNDS;
   const show = poll.shown
     ? makeAction("hidePhones", id, "hide_results")
     : makeAction("showPhones", id, "show_results");

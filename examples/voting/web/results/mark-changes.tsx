@@ -30,11 +30,12 @@ export function MarkChangeList({ changes }: { changes: MarkChange[] }): VNode {
       <table>
         <TableHead cells={[w.colName, t("marksBefore"), t("marksAfter")]} />
         <tbody>
-          {rows.map(({ lesson, name, before, after, isByHand }) => (
+          {rows.map(({ lesson, name, before, after, isByHand, isAfterKey }) => (
             <tr>
               <th scope="row">
                 <bdi>{name}</bdi>
                 {isByHand && <small class="soft">✎ {w.cellByHand}</small>}
+                {isAfterKey && <small class="problem">{t("marksAfterKey")}</small>}
                 {hasLessons && <small class="soft">{lesson}</small>}
               </th>
               <td>

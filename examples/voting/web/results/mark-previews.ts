@@ -33,10 +33,18 @@ export interface MarkChange {
   before: string;
   after: string;
   isByHand: boolean;
+  /** Answers would count that she gave after she was shown their keys. */
+  isAfterKey: boolean;
 }
 
 /** Returns a sitting as it would be after a change. It has its right answers, revealed or not. */
 export type Rewrite = (sitting: ArchivedRun) => ArchivedRun | Promise<ArchivedRun>;
+
+/** Counts the answers of a student that wait for the teacher, since she had seen their keys. */
+const countHeld = (runs: MarkedRun[], id: string): number =>
+  runs
+    .flatMap(({ forewarned = [] }) => forewarned)
+    .filter(({ student, counts }) => student === id && !counts).length;
 
 function compareColumns(before: MarkedRun[], after: MarkedRun[], list: StudentList): MarkChange[] {
   const [old, made] = [before, after].map((runs) => runs.map((run) => buildColumn(run, list)));
@@ -57,6 +65,7 @@ function compareColumns(before: MarkedRun[], after: MarkedRun[], list: StudentLi
       before: describe(old, id),
       after: describe(made, id),
       isByHand: !!old?.some(({ changes }) => typeof changes.get(id)?.hand === "number"),
+      isAfterKey: after.length > before.length && countHeld(after, id) < countHeld(before, id),
     }))
     .filter((one) => one.before !== one.after)
     .sort((a, b) => Number(b.isByHand) - Number(a.isByHand) || compareNames(a.name, b.name));

@@ -23,6 +23,8 @@ export default {
   separateMarkedSitting,
   previewJoin: async (id, other) => describe((await previewJoin(id, other)).changes),
   previewSeparation: async (id) => describe(await previewSeparation(id)),
+  listGainingAfterKey: async (id) =>
+    (await previewSeparation(id)).flatMap(({ name, isAfterKey }) => (isAfterKey ? name : [])),
   previewDeletion: async (id) => describe(await previewDeletion(id)),
   previewUndo: async (runId, id) => describe(await previewUndo(runId, id)),
   previewRound: async (runId, id, chosen) =>

@@ -890,6 +890,7 @@ kind: rating
   marksChange: "ستتغير هذه الدرجات",
   marksStay: "لن تتغير درجات أي طالب.",
   marksBefore: "الآن",
+  marksAfterKey: "مع إجابات قُدّمت بعد عرض الإجابة الصحيحة",
   marksAfter: "بعد التغيير",
   remarkBlank: "لم يُجب أحد، وهو محتسب",
   endBlankCounts: "لم يُجب عنه أحد. إن لم تسحبه فسيُحتسب للجميع بلا درجات.",

@@ -953,6 +953,7 @@ kind: rating
   marksChange: "Diese Wertungen ändern sich",
   marksStay: "Keine Wertung ändert sich.",
   marksBefore: "Jetzt",
+  marksAfterKey: "mit Antworten, die nach dem Zeigen der Lösung kamen",
   marksAfter: "Danach",
   remarkBlank: "Ohne Antworten, wird gewertet",
   endBlankCounts:

@@ -1172,6 +1172,7 @@ kind: rating
   marksChange: "These marks will change",
   marksStay: "No student’s marks change.",
   marksBefore: "Now",
+  marksAfterKey: "with answers given after their right answers were shown",
   marksAfter: "Afterwards",
   remarkBlank: "Nobody answered, and it counts",
   endBlankCounts:

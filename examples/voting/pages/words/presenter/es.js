@@ -948,6 +948,7 @@ kind: rating
   marksChange: "Estas notas cambiarán",
   marksStay: "No cambia ninguna nota.",
   marksBefore: "Ahora",
+  marksAfterKey: "con respuestas dadas después de mostrar la solución",
   marksAfter: "Después",
   remarkBlank: "Nadie respondió, y cuenta",
   endBlankCounts: "Nadie la ha respondido. Si no la retiras, cuenta para todos con un cero.",

@@ -954,6 +954,7 @@ kind: rating
   marksChange: "Ces notes vont changer",
   marksStay: "Aucune note ne change.",
   marksBefore: "Actuellement",
+  marksAfterKey: "avec des réponses données après l’affichage de la solution",
   marksAfter: "Ensuite",
   remarkBlank: "Sans réponse, mais comptée",
   endBlankCounts:

@@ -71,7 +71,7 @@ export default {
   earlierStands: "Deine Antwort aus Runde {} zählt, wenn du nicht neu antwortest.",
   answeredEarlier: "Früher beantwortet",
   earlierStandsToday: "Früher beantwortet. Diese Antwort gilt.",
-  answer_stands: "Deine gesendete Antwort zählt. Sende die neue, um sie zu ändern.",
+  answer_stands: "Deine gesendete Antwort zählt, nicht deine ungesendete Änderung.",
   question_changed: "Die Frage wurde geändert. Beantworte sie noch einmal.",
   answered_earlier: "Du hast das früher beantwortet, und diese Antwort gilt.",
   earlierCounts: "Deine Antwort aus Runde {} zählt.",

@@ -67,7 +67,7 @@ export default {
   earlierStands: "Cuenta tu respuesta de la ronda {}, salvo que respondas de nuevo.",
   answeredEarlier: "Respondida antes",
   earlierStandsToday: "Respondida antes. Vale esa respuesta.",
-  answer_stands: "Cuenta la respuesta que enviaste. Envía la nueva para cambiarla.",
+  answer_stands: "Cuenta la respuesta que enviaste, no el cambio sin enviar.",
   question_changed: "La pregunta ha cambiado. Respóndela de nuevo.",
   answered_earlier: "Ya respondiste esto antes, y vale esa respuesta.",
   earlierCounts: "Cuenta tu respuesta de la ronda {}.",

@@ -68,7 +68,7 @@ export default {
   earlierStands: "Votre réponse du tour {} compte, sauf si vous répondez à nouveau.",
   answeredEarlier: "Déjà répondu",
   earlierStandsToday: "Déjà répondu. Cette réponse compte.",
-  answer_stands: "La réponse que tu as envoyée compte. Envoie la nouvelle pour la changer.",
+  answer_stands: "La réponse que tu as envoyée compte, pas la modification non envoyée.",
   question_changed: "La question a changé. Réponds-y de nouveau.",
   answered_earlier: "Tu y as déjà répondu, et cette réponse compte.",
   earlierCounts: "Votre réponse du tour {} compte.",
