@@ -88,7 +88,7 @@ def rounds(state: Any, poll_id: str) -> list[str]:
     return [first, *(one for one in order if questions[one].get("first") == first)]
 
 
-def _find_rounds(state: Any, poll_id: str) -> dict[str, Any]:
+def find_rounds(state: Any, poll_id: str) -> dict[str, Any]:
     """Return the polls of a question's rounds in the run in progress, by their ids."""
     return {one: state["polls"][one] for one in rounds(state, poll_id) if one in state["polls"]}
 
@@ -127,7 +127,7 @@ def add_round(state: Any, poll_id: str, tag: str | None) -> str:
         raise Refusal("too_many_rounds", f"A question has up to {ROUNDS} rounds.")
     made, last = new_id(state, "p", tag), state["_questions"][earlier[-1]].copy()
     again = {"quick": True, "first": earlier[0], "round": last.get("round", 1) + 1}
-    again["practice"] = is_settled(_find_rounds(state, poll_id).values())
+    again["practice"] = is_settled(find_rounds(state, poll_id).values())
     # In a reopened class, the poll and the lesson's question may have been corrected apart.
     asked = {name: poll[name] for name in WRITTEN_DOWN if name in poll and name not in TIMING}
     limit = {name: last[name] for name in TIMING if name in last}
@@ -210,7 +210,7 @@ def update(server: Server, state: Any, poll_id: str, **changes: Any) -> dict[str
     """Change a poll, and return its standing. Closing it stops its timer."""
     poll = find_poll(state, poll_id)
     if changes.get("status") == "open" and "commitment" in poll:
-        prepare_opening(_find_rounds(state, poll_id), poll_id)
+        prepare_opening(find_rounds(state, poll_id), poll_id)
     if "status" in changes:
         poll.pop("_interrupted", None)
     poll.update(changes)
@@ -251,7 +251,7 @@ def take_back(server: Server, state: Any, poll_id: str) -> None:
     poll = state["polls"].get(poll_id)
     if not poll or poll["voters"] or rounds(state, poll_id)[-1] != poll_id:
         return
-    *earlier, _ = _find_rounds(state, poll_id).values()
+    *earlier, _ = find_rounds(state, poll_id).values()
     if not can_take_back(earlier, poll):
         return
     if "quick" in state["_questions"][poll_id]:

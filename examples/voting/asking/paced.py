@@ -20,6 +20,7 @@ import msgspec
 import runs
 from people.roll import get_roll
 from rules import capacity
+from rules.rounds import can_open
 from serving import Reply, ask, server
 
 from ftweb import Refusal
@@ -141,13 +142,13 @@ def _size(state: Any, poll_id: str) -> int:
 
 
 def _is_revealed(poll: Any) -> bool:
-    return "_revealed_at" in poll or "right" in poll or "explanation" in poll
+    return "right" in poll or "explanation" in poll
 
 
 def _open(state: Any, poll_id: str) -> None:
     """A question that was asked before keeps its ballots, but not their speed."""
     if poll := state["polls"].get(poll_id):
-        if _is_revealed(poll):
+        if _is_revealed(poll) or not can_open(lessons.find_rounds(state, poll_id), poll_id):
             return
         poll.pop("_left", None)
         poll["shown"] = False

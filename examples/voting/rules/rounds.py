@@ -85,23 +85,31 @@ def _has_waiting_ballots(poll: Round) -> bool:
     return any("version" in one for united in poll.get("_history", {}).values() for one in united)
 
 
-def prepare_opening(rounds: Rounds, poll_id: str) -> None:
-    """Make a round without votes one for practice, if another has shown the right answer.
+def can_open(rounds: Rounds, poll_id: str) -> bool:
+    """Return whether a round may take votes again.
 
-    One with votes is refused, since its earlier answers would lose their marks. So is one that a
-    remote has revealed elsewhere, of which no round has the right answer.
+    One with votes may not once the key has been shown, or its answers would lose their marks. Nor
+    may one that a remote has revealed elsewhere, of which no round has the right answer.
     """
     poll = rounds[poll_id]
+    if poll["voters"]:
+        return "_revealed_at" not in poll and not _follows_key(rounds, poll)
+    return "_revealed_at" not in poll or any("right" in one for one in rounds.values())
+
+
+def _follows_key(rounds: Rounds, poll: Round) -> bool:
     follows_rule = any("practice" in one for one in rounds.values())
-    is_late = follows_rule and not poll.get("practice") and is_settled(rounds.values())
-    is_shown_here = any("right" in one for one in rounds.values())
-    if (poll["voters"] and is_late) or (
-        "_revealed_at" in poll and (poll["voters"] or not is_shown_here)
-    ):
+    return follows_rule and not poll.get("practice") and is_settled(rounds.values())
+
+
+def prepare_opening(rounds: Rounds, poll_id: str) -> None:
+    """Make a round one for practice if another has shown the right answer, or refuse it."""
+    if not can_open(rounds, poll_id):
         raise Refusal("revealed", "The class has seen the right answer already.")
-    poll.pop("_revealed_at", None)
-    if is_late:
+    poll = rounds[poll_id]
+    if _follows_key(rounds, poll):
         poll["practice"] = True
+    poll.pop("_revealed_at", None)
 
 
 def can_take_back(earlier: list[Round], poll: Round) -> bool:
