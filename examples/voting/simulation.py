@@ -8,11 +8,14 @@ lesson is self-paced.
 from __future__ import annotations
 
 import hashlib
+import math
 import random
 import string
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Any
+
+from rules.union import CLOCK_SECONDS
 
 from ftweb.simulation import Person, Request, invariant, requests
 
@@ -222,5 +225,11 @@ def votes_of(history: Sequence[Request]) -> defaultdict[Ballot, list[Request]]:
 
 def ballots_in(state: Any) -> Iterator[tuple[Ballot, Any]]:
     for poll_id, poll in state["polls"].items():
-        for device, choice in poll["_of"].items():
+        # One from after a reveal in another part of the class is kept for the teacher to count.
+        waiting = {
+            device: united[-1]["choice"]
+            for device, united in poll.get("_history", {}).items()
+            if united[-1]["at"] > poll.get("_revealed_at", math.inf) + CLOCK_SECONDS
+        }
+        for device, choice in (poll["_of"] | waiting).items():
             yield (poll_id, device), choice

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tests.e2e.classroom import VOTING, Classroom
 from tests.e2e.scenes import scene
-from tests.e2e.screenshots import begin
+from tests.e2e.screenshots import OPTIONS, QUESTION
 
 
 @scene(VOTING, laptops=2, fresh=True, spoils=True)
@@ -14,7 +14,15 @@ async def test_a_voter_is_told_when_a_provisional_vote_does_not_count(classroom:
     first = classroom.bridge
     stays, also_stays, away = classroom.phone_tabs
     presenter = classroom.presenter
-    await begin(classroom)
+    # A closed poll without names would take the vote.
+    question = {"type": "create_poll", "kind": "single", "question": QUESTION, "options": OPTIONS}
+    await classroom.script({"type": "settings", "names": True}, question, presenter=True)
+    for tab, name, choice in zip(classroom.phone_tabs, ("Ada", "Ben", "Cem"), "110", strict=True):
+        await tab.get("name").fill(name)
+        await tab.get("name").press("Enter")
+        await tab.option(choice).click()
+        await tab.get("my-vote").wait_for()
+    await presenter.get("show-results").click()
 
     # Each device has one voter: three of the five are here.
     here = [first.host, stays.device.host, also_stays.device.host]
