@@ -176,12 +176,13 @@ async def run_question(made: Classroom, asks: Sequence[Ask], number: int) -> Fig
     key["commitment"] = hashlib.sha256(KEY.encode()).hexdigest()
     question = {"kind": "single", "question": f"{number}. Which melts first?", "options": OPTIONS}
     poll_id = (await send(teacher, "create_poll", **question, key=key))["poll_id"]
+    await teacher.evaluate(ASK_VERDICTS)
+    await wait_for_rest(made)
+    await teacher.until("x in connection.state.polls", argument=poll_id)
     # A phone says what it showed, and whose it is. Only a replay's name is compared with its seat.
     members = {"version": question, "student": {"name": "Bodila Fanurezo", "id": "s" + "0" * 16}}
     if not await teacher.evaluate("id => connection.state.polls[id].given", poll_id):
         members = {}  # the app of a release before 2.0
-    await teacher.evaluate(ASK_VERDICTS)
-    await wait_for_rest(made)
     with Cpu(list_parts(made)) as cpu:
         waits = await cast_votes(asks, poll_id, random.Random(number), **members)
         await teacher.until(SHOWS_ALL, argument=[poll_id, len(asks)])

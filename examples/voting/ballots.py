@@ -116,15 +116,16 @@ def cast(poll: Any, device_id: str, choice: str | list[str], unfinished: bool = 
             raise Refusal("poll_full", "This question has no room for more answers.")
     if poll["kind"] == "questions" and poll.get("named"):
         note_upvotes(poll, device_id, listed(choice))
-    before = Counter[str]() if earlier is None else weigh(poll, device_id, earlier)
+    before = None if earlier is None else weigh(poll, device_id, earlier)
     if unfinished and poll["kind"] in FREE_TEXT:
         hold_unfinished(poll, device_id)
     elif poll.get("_held", {}).get(device_id) == UNFINISHED:
         del poll["_held"][device_id]
     change = weigh(poll, device_id, choice)
-    change.subtract(before)
-    if earlier is None:
+    if before is None:
         poll["voters"] += 1
+    else:
+        change.subtract(before)
     box[device_id] = choice
     add(poll[counted_in(poll)], change)
 

@@ -116,8 +116,7 @@ def _fit_ballot(poll: Any, ballot: Ballot, version: Version | None) -> None:
 
 def put_ballots(poll: Any, key: str, united: list[Ballot]) -> None:
     """Store a union under a key, and count the ballot that stands."""
-    union.store_ballots(poll, key, united)
-    standing = union.find_standing(united, poll.get("_revealed_at"))
+    standing = union.store_ballots(poll, key, united)
     if standing is None:
         if key in poll["_of"]:
             _withdraw_choice(poll, key)

@@ -14,7 +14,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Annotated, Any, Final, NotRequired, TypedDict
 
 from msgspec import Meta
@@ -60,11 +60,13 @@ class Ballot(TypedDict):
     ruling: NotRequired[Ruling]
 
 
-def unite(ballots: Iterable[Ballot], poll: Mapping[str, Any]) -> list[Ballot]:
+def unite(ballots: list[Ballot], poll: Mapping[str, Any]) -> list[Ballot]:
     """Return the union of a student's ballots in a poll, the earliest first.
 
     It has one for each instant: the latest ones, and the latest to another version.
     """
+    if len(ballots) < 2:
+        return ballots
     by_instant: dict[tuple[bool, float], Ballot] = {}
     for ballot in ballots:
         instant = ("version" in ballot, ballot["at"])
@@ -121,9 +123,16 @@ def may_count(ballot: Ballot, revealed_at: float | None) -> bool:
 
 def find_standing(ballots: list[Ballot], revealed_at: float | None) -> Ballot | None:
     """Return the ballot of a union that counts. None if she has none, or has taken it back."""
-    allowed = [one for one in ballots if may_count(one, revealed_at)]
-    finished = [one for one in allowed if "unfinished" not in one or "ruling" in one]
-    return next((one for one in finished[-1:] + allowed[-1:] if one["choice"] is not None), None)
+    draft = None
+    for ballot in reversed(ballots):
+        if not may_count(ballot, revealed_at):
+            continue
+        if "unfinished" not in ballot or "ruling" in ballot:
+            if ballot["choice"] is not None:
+                return ballot
+            break
+        draft = draft or ballot
+    return draft if draft and draft["choice"] is not None else None
 
 
 def read_version(question: Mapping[str, Any]) -> Version:
@@ -143,6 +152,8 @@ def carry_over(
 
     ``_versions`` has the earlier versions whose ballots the teacher's corrections have kept.
     """
+    if [poll.get(name) for name in VERSIONED] == [version.get(name) for name in VERSIONED]:
+        return choice  # as for nearly every vote, so nothing is copied
     shown = read_version(version)
     versions = [read_version(poll), *map(read_version, poll.get("_versions", ()))]
     if shown in versions:
@@ -201,14 +212,15 @@ def read_ballots(poll: Any, key: str) -> list[Ballot]:
     return [ballot]
 
 
-def store_ballots(poll: Any, key: str, ballots: list[Ballot]) -> None:
-    """Note a union under a key. The choice that stands belongs in ``_of`` (asking/casting.py)."""
+def store_ballots(poll: Any, key: str, ballots: list[Ballot]) -> Ballot | None:
+    """Note a union under a key. Return the ballot that stands, whose choice belongs in ``_of``."""
     standing = find_standing(ballots, poll.get("_revealed_at"))
     is_plain = ballots == [standing] and ballots[0].keys() <= {"choice", "at", "left"}
     member, other = ("_at", "_history") if is_plain else ("_history", "_at")
     if other in poll:
         poll[other].pop(key, None)
     poll.setdefault(member, {})[key] = ballots[0]["at"] if is_plain else ballots
+    return standing
 
 
 def move_records(poll: Any, earlier: str, key: str) -> None:
