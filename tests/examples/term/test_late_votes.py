@@ -718,7 +718,6 @@ def test_the_remotes_reveal_voids_the_laptops_later_votes(outage, school, how, i
 @pytest.mark.parametrize("is_ticked", [True, False])
 def test_a_reveal_alone_is_offered_if_it_changes_answers(outage, school, is_ticked):
     outage.note("remote", "reveal", poll_id=outage.one, key=outage.key, run=outage.run)
-    assert outage.offer() == []
     school.room.wait(1)
     school.tap("ada", "vote", poll_id=outage.one, choice=RIGHT)
     lists = {"list": outage.requests}
@@ -778,13 +777,22 @@ def test_a_scripts_late_ballot_may_name_the_one_that_it_replaces(outage, school)
 
 
 @everywhere
-def test_a_key_that_a_remote_has_shown_earns_nothing_in_a_later_sitting(outage, school, how):
-    outage.vote(outage.one, ada=RIGHT)
+@pytest.mark.parametrize("late", ["counted", "left out", "none"])
+def test_a_key_that_a_remote_has_shown_earns_nothing_in_a_later_sitting(outage, school, how, late):
+    if late != "none":
+        outage.vote(outage.one, ada=RIGHT)
     outage.note("remote", "reveal", poll_id=outage.one, key=outage.key, run=outage.run)
-    finish(outage, how)
+    if late == "left out":
+        outage.note("remote", "open_poll", poll_id=outage.two, run=outage.run)
+    outage.leave(how)
+    assert len(outage.offer()) == 1
+    outage.add(*["ada"] * (late == "left out"))
+    assert outage.offer() == []
+    school.start("9c")
+    assert list(school.read(outage.run)["polls"]) == [outage.one]
     school.page("goOn", outage.run)
     school.tap("ben", "attend")
     school.do("open_poll", poll_id=outage.one)
     school.tap("ben", "vote", poll_id=outage.one, choice=RIGHT)
     term = school.table("term", "9a")
-    assert (term["Ada"]["Marks"], term["Ben"]["Marks"]) == (1, 0)
+    assert (term["Ada"]["Marks"], term["Ben"]["Marks"]) == (late == "counted", 0)

@@ -71,6 +71,11 @@ export class LateAddition {
     }
   }
 
+  /** Whether a question was added, or has learnt something. */
+  hasQuestions(): boolean {
+    return this.#questions.size > 0;
+  }
+
   /** Makes an origin's student present, unless she is. */
   attend(origin: BallotOrigin): void {
     const { names } = this.run;

@@ -12,6 +12,7 @@ import { useStableDuringPress } from "../ui/stable-value";
 import type { LateOffer } from "./late-offers";
 import { decideLateVotes, dismissLateNotices, lateVotes, watchLateVotes } from "./late-store";
 import type { LateVotes } from "./late-store";
+import { REVEAL_LINE } from "./late-votes";
 import type { LatePhone } from "./late-votes";
 
 const describePhone = ({ added, changed, waiting, isUnproven, doubt }: LatePhone): string =>
@@ -27,6 +28,9 @@ const describePhone = ({ added, changed, waiting, isUnproven, doubt }: LatePhone
   ]
     .filter(Boolean)
     .join(" · ");
+
+const describeReveal = ({ voided }: LatePhone): string =>
+  voided ? t("lateVoided", voided) : t("lateRevealOnly");
 
 const describeUncounted = ({ uncounted }: LateOffer): string[] => [
   ...new Set(
@@ -49,7 +53,9 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
     await dismissLateNotices(votes);
   }
   const leaveOut = (): Promise<boolean> =>
-    showDialog(t("lateLeaveSure"), t("lateLeave"), () => decideLateVotes(votes, () => false));
+    showDialog(t("lateLeaveSure"), t("lateLeave"), () =>
+      decideLateVotes(votes, (offer, phone) => phone.id === REVEAL_LINE && isTicked(offer, phone)),
+    );
   return (
     <div>
       <p class="small">{votes.problem ?? t("lateHow")}</p>
@@ -64,9 +70,11 @@ function Offers({ votes }: { votes: LateVotes }): VNode {
                 onChange={() => toggle(offer, phone)}
               />
               <span>
-                <bdi>{phone.voided ? t("lateReveal") : phone.name || t("lateNameless")}</bdi>{" "}
+                <bdi>
+                  {phone.id === REVEAL_LINE ? t("lateReveal") : phone.name || t("lateNameless")}
+                </bdi>{" "}
                 <small class="soft">
-                  {phone.voided ? t("lateVoided", phone.voided) : describePhone(phone)}
+                  {phone.id === REVEAL_LINE ? describeReveal(phone) : describePhone(phone)}
                 </small>
               </span>
             </label>

@@ -93,5 +93,8 @@ export async function addLateVotes(
   ticked: Set<string>,
 ): Promise<void> {
   const { collection, plan } = await planRun(id, requests);
-  if (plan.phones.some((one) => ticked.has(one.id))) await plan.add(ticked).save(collection);
+  const addition = plan.add(ticked);
+  const isTicked = plan.phones.some(({ id: line }) => ticked.has(line));
+  if (isTicked || (plan.phones.length > 0 && addition.hasQuestions()))
+    await addition.save(collection);
 }

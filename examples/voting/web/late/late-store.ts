@@ -55,7 +55,7 @@ export async function decideLateVotes(
 ): Promise<void> {
   for (const offer of offers) {
     const ticked = offer.phones.flatMap((phone) => (isTicked(offer, phone) ? phone.id : []));
-    if (ticked.length > 0) await addLateVotes(offer.id, requests, new Set(ticked));
+    await addLateVotes(offer.id, requests, new Set(ticked));
   }
   for (const [list_id, count] of Object.entries(counts))
     await send("settle_late_requests", { list_id, count });

@@ -47,6 +47,8 @@ export interface UncountedQuestions {
   hasDeleted: boolean;
 }
 
+export const REVEAL_LINE = "reveal";
+
 export interface LatePlan {
   phones: LatePhone[];
   uncounted: UncountedQuestions;
@@ -160,13 +162,19 @@ function describeLine({ names, polls }: ArchivedRun, list: StudentList, line: Li
   return { id: identifyLine(line.step), device, name, ...gains, isUnproven, doubt };
 }
 
-/** Returns the line for a remote's reveals, if they change answers that the run has. */
-function describeReveals(run: ArchivedRun, dated: ArchivedRun): LatePhone | undefined {
+/** Whether a remote has shown a key that the run takes for secret. */
+const hasNewReveal = (run: ArchivedRun, dated: ArchivedRun): boolean =>
+  Object.entries(dated.polls).some(
+    ([id, poll]) => poll._revealed_at && !poll.right && !run.polls[id]?._revealed_at,
+  );
+
+/** Returns the line for a remote's reveals, with how many of the run's answers they change. */
+function describeReveals(run: ArchivedRun, dated: ArchivedRun): LatePhone {
   const voided = Object.entries(run.polls).flatMap(([id, poll]) =>
     listBallotKeys(poll).filter((key) => !same(poll._of?.[key], dated.polls[id]?._of?.[key])),
   ).length;
   const nothing = { device: "", name: "", added: 0, changed: 0, waiting: 0, isUnproven: false };
-  return voided > 0 ? { ...nothing, id: "reveal", doubt: undefined, voided } : undefined;
+  return { ...nothing, id: REVEAL_LINE, doubt: undefined, voided };
 }
 
 /** Returns what a run's requests add to it. `list` is its class's. */
@@ -208,10 +216,24 @@ export function planLateAddition(
     return ballot.version && isNew ? [[poll.first ?? pollId, poll.question] as const] : [];
   });
 
-  if (reveals && requests.some((one) => isReveal(one) && !one.isDecided)) phones.push(reveals);
+  // Reveals that change no answer go along with any other line, and else need their own.
+  const answered = phones.map(({ id }) => id);
+  const needsLine = !!reveals.voided || (answered.length === 0 && hasNewReveal(run, trial.run));
+  if (needsLine && requests.some((one) => isReveal(one) && !one.isDecided)) phones.push(reveals);
+
+  /** Returns an addition with only the reveals. Students saw them, whichever answers are left out. */
+  function addReveals(): LateAddition {
+    const addition = new LateAddition(run);
+    for (const id of Object.keys(run.polls)) addition.ask(id, questions.find(id) as Poll, now);
+    return addition;
+  }
 
   function add(ticked: Set<string>): LateAddition {
-    const shown = new Set(phones.map(({ id }) => id));
+    const takesReveals = !needsLine || ticked.has(REVEAL_LINE);
+    const isLeftOut =
+      (answered.length > 0 || !takesReveals) && !answered.some((id) => ticked.has(id));
+    if (isLeftOut) return takesReveals ? addReveals() : new LateAddition(run);
+    const shown = new Set(answered);
     const believed = new Set(
       phones.flatMap(({ id }) => (ticked.has(id) ? (lines.get(id)?.step.holder ?? []) : [])),
     );
@@ -221,7 +243,7 @@ export function planLateAddition(
         ? ticked.has(identifyLine(step))
         : !step.doubt && (believed.has(step.holder) || (!step.holder.isUnproven && !!step.pollId));
     const taken = steps.filter(isTaken);
-    const addition = begin(taken, !reveals || ticked.has(reveals.id));
+    const addition = begin(taken, takesReveals);
     for (const step of taken) takeStep(addition, step);
     return addition;
   }

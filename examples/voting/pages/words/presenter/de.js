@@ -971,6 +971,8 @@ kind: rating
   uncountedCount: "Zählen",
   uncountedPick: "Die Antwort war „{}“. Als was zählt sie?",
   uncountedPickOne: "Wähle eine Option.",
+  lateRevealOnly:
+    "die Klasse hat die Lösung gesehen, spätere Antworten warten also unter Ergebnisse",
   lateReveal: "Die Auflösung auf deiner Fernbedienung",
   lateVoided: "{} Antworten kamen danach und warten dann bei den Ergebnissen",
   lateVoided1: "1 Antwort kam danach und wartet dann bei den Ergebnissen",

@@ -1190,6 +1190,8 @@ kind: rating
   uncountedCount: "Count",
   uncountedPick: "The answer was “{}”. What does it count as?",
   uncountedPickOne: "Choose an option.",
+  lateRevealOnly:
+    "students have seen the right answer, so their later answers will wait under Results",
   lateReveal: "Your remote’s reveal",
   lateVoided: "{} answers came after it, and will wait under Results",
   lateVoided1: "1 answer came after it, and will wait under Results",

@@ -965,6 +965,8 @@ kind: rating
   uncountedCount: "Contar",
   uncountedPick: "La respuesta fue «{}». ¿Como qué cuenta?",
   uncountedPickOne: "Elige una opción.",
+  lateRevealOnly:
+    "la clase vio la solución, así que sus respuestas posteriores esperarán en Resultados",
   lateReveal: "La solución revelada desde tu mando",
   lateVoided: "{} respuestas llegaron después y esperarán en Resultados",
   lateVoided1: "1 respuesta llegó después y esperará en Resultados",

@@ -972,6 +972,8 @@ kind: rating
   uncountedCount: "Compter",
   uncountedPick: "La réponse était « {} ». Comment la compter ?",
   uncountedPickOne: "Choisissez une option.",
+  lateRevealOnly:
+    "la classe a vu la solution, ses réponses ultérieures attendront donc sous Résultats",
   lateReveal: "La révélation sur votre télécommande",
   lateVoided: "{} réponses sont arrivées après, et attendront dans les résultats",
   lateVoided1: "1 réponse est arrivée après, et attendra dans les résultats",
