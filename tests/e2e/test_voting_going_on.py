@@ -251,3 +251,18 @@ async def answer_what_was_shown(school: School, phone: Page) -> None:
     await school.end_class()
     await school.show_class("view-term", "9a")
     await expect(school.get("term-table").locator("td:nth-of-type(5)")).to_have_text("3/6")
+
+
+async def test_pairs_that_she_left_open_at_next_are_finished_another_day(tmp_path: Path) -> None:
+    async with open_school(tmp_path, has_axe=False) as school:
+        await school.create_class("9a", "Ada")
+        await school.import_lesson(PLANETS)
+        await school.start_class("9a")
+        await school.confirm("today-paced")
+        phone = await school.open_phone("Ada")
+        await school.press("paced-next", within=phone)
+        await phone.get_by_label("Titan", exact=True).select_option(label="Saturn")
+        await school.press("paced-next", within=phone)
+        await expect(phone.get_by_test_id("poll-question")).to_contain_text("How many moons")
+        await come_back(school, phone)
+        await expect_in_grid(school, "Ada", "none", "draft", *["none"] * 4)

@@ -21,6 +21,12 @@ IS_AWAITED = """async () => {
     const connection = await (await import("/ftweb/client.js")).connect();
     await new Promise(resolve => connection.onLive("unsent", value => value !== null && resolve()));
 }"""
+LOCK_AND_UNLOCK = """() => {
+    Object.defineProperty(document, "hidden", { value: true, configurable: true });
+    document.dispatchEvent(new Event("visibilitychange"));
+    delete document.hidden;
+    document.dispatchEvent(new Event("visibilitychange"));
+}"""
 
 
 async def open_class(hall):
@@ -204,3 +210,25 @@ async def test_an_answer_is_sent_when_the_time_ends_and_near_misses_are_offered(
     await expect(stage.locator("#stage")).to_contain_text("Right: 3 of 5")
     await expect(stage.get_by_test_id("right-answer")).to_have_text("✓ São Paulo")
     await check_page(stage, "voting-near-misses", PROJECTOR)
+
+
+async def test_a_draft_that_she_deletes_or_that_follows_a_sent_answer_does_not_count(hall):
+    stage, phone = await open_class(hall)
+    field, receipt = phone.get_by_test_id("text-answer"), phone.get_by_test_id("my-vote")
+    await hall.ask("short", "Red?", key=await seal(stage, '["Mars"]:salt'), seconds=600)
+    await fill_in(stage, phone, "Red?", "Ven")
+    await phone.evaluate(LOCK_AND_UNLOCK)
+    await expect(receipt).to_contain_text("Ven")
+    await field.clear()
+    await field.press_sequentially("Mars")
+    await expect(receipt).to_be_hidden()
+    await expect(field).to_have_value("Mars")
+
+    await field.press("Enter")
+    await expect(receipt).to_contain_text("Mars")
+    await field.clear()
+    await field.fill("Mer")
+    await phone.evaluate(LOCK_AND_UNLOCK)
+    await expect(phone.get_by_text("not your unsent change")).to_be_visible()
+    await expect(receipt).to_contain_text("Mars")
+    await check_page(phone, "sent-answer-stands", PHONE)

@@ -50,7 +50,7 @@ function openBallot(connection, page, make, about) {
     try {
       await connection.send({ ...message, poll_id, run, ...(poll.named && describeVoter()) });
       const edited = !!mine.edited && !same(choice, inputs.draft?.());
-      note({ sending: undefined, recorded: choice, edited });
+      note({ sending: undefined, recorded: choice, edited, isDraft: "unfinished" in message });
       setTimeout(() => note({ recorded: undefined }), REPLY_LEADS_MS);
       return true;
     } catch (error) {
@@ -69,12 +69,13 @@ function openBallot(connection, page, make, about) {
     });
   /** @type {Inputs} */
   const inputs = make(poll, vote, { connection, poll_id });
-  const ballot = createBallot(poll, inputs, image(poll), () => {
+  function withdraw() {
     mine.edited = false;
     void request([], { type: "withdraw_vote" });
-  });
+  }
+  const ballot = createBallot(poll, inputs, image(poll), withdraw);
   ballot.element.addEventListener("input", () => (mine.edited = true));
-  return { ...about, mine, inputs, ballot };
+  return { ...about, mine, inputs, ballot, withdraw };
 }
 
 /**

@@ -27,6 +27,7 @@ interface ShownBallot {
   mine: Mine;
   inputs: Inputs;
   ballot: { element: HTMLFormElement };
+  withdraw: () => void;
 }
 
 /** What voter.js offers the late modules. */

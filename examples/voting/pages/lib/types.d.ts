@@ -161,6 +161,8 @@ interface Mine {
   edited?: boolean;
   /** What is being sent now is sent by the phone, not by its student. */
   unfinished?: boolean;
+  /** What the class has confirmed last was sent by the phone. */
+  isDraft?: boolean;
 }
 
 /** The part of a ballot that depends on its kind. `choice` is the latest one that was sent. */

@@ -43,7 +43,10 @@ export class UnsentBallots {
     this.#connection = connection;
     this.#page = page;
     this.#restrict = restrict;
-    byId("place").addEventListener("input", () => this.#record());
+    byId("place").addEventListener("input", () => {
+      this.#withdrawEmptied();
+      this.#record();
+    });
     connection.onReceive((message) => {
       const { type, tag } = /** @type {{type: string, tag: string}} */ (message);
       if (type !== "collect") return;
@@ -111,6 +114,15 @@ export class UnsentBallots {
     const poll = state?.polls[id];
     if (!state || !poll || this.#page.identifyBallot(id) !== key) return false;
     return this.#restrict(state, id, poll).status === "open";
+  }
+
+  /** Takes back a draft that its student has deleted. She never sent it, and would not expect it to count. */
+  #withdrawEmptied() {
+    for (const shown of this.#page.listBallots()) {
+      const isEmpty = !readValues(shown).some((value) => value.trim());
+      if (shown.mine.isDraft && !shown.mine.sending && isEmpty && this.#isOpen(shown))
+        shown.withdraw();
+    }
   }
 
   #handInAll() {
