@@ -73,6 +73,8 @@ def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> No
             lessons.gather_rounds(state, state["lessons"][run["lesson_id"]])
         own = {key: question[key] for key in (*_OF_POLL, "practice") if key in question}
         run["polls"][poll_id] = make_poll(state, poll_id) | own | {"status": "closed"}
+        if question.get("given") is False:  # its answers were left out, so only its reveal matters
+            del run["polls"][poll_id]["given"]
         apply_moderation(state, run["polls"][poll_id])
 
 

@@ -796,3 +796,19 @@ def test_a_key_that_a_remote_has_shown_earns_nothing_in_a_later_sitting(outage, 
     school.tap("ben", "vote", poll_id=outage.one, choice=RIGHT)
     term = school.table("term", "9a")
     assert (term["Ada"]["Marks"], term["Ben"]["Marks"]) == (late == "counted", 0)
+
+
+@everywhere
+def test_a_question_whose_answers_are_left_out_keeps_only_its_reveal(outage, school, how):
+    outage.note("remote", "open_poll", poll_id=outage.two, run=outage.run)
+    outage.vote(outage.two, ada=RIGHT)
+    outage.note("remote", "reveal", poll_id=outage.two, key="", run=outage.run)
+    outage.leave(how)
+    outage.add("ada")
+    school.start("9c")
+    assert school.table("term", "9a")["Ada"]["Possible marks"] == 1
+    school.page("goOn", outage.run)
+    school.tap("ben", "attend")
+    school.do("open_poll", poll_id=outage.two)
+    school.tap("ben", "vote", poll_id=outage.two, choice=RIGHT)
+    assert school.table("term", "9a")["Ben"]["Marks"] == 0

@@ -45,7 +45,7 @@ export class LateAddition {
   readonly #stored: Names;
   readonly #describeStudent: (id: string) => Student;
   /** By poll, a new one's question, or what a stored one has learnt. */
-  readonly #questions = new Map<string, Partial<AskedQuestion>>();
+  readonly #questions = new Map<string, Partial<AskedQuestion> & { given?: boolean }>();
   readonly #ballots = new Map<string, BallotMessage[]>();
 
   /** `describeStudent` gives the entry of a student whom the run lacks. */
@@ -55,12 +55,16 @@ export class LateAddition {
     this.#describeStudent = describeStudent;
   }
 
-  /** Adds a question that a remote has asked, or what it has revealed of one that the run has. */
-  ask(id: string, question: AskedQuestion, now: VotingState): void {
+  /**
+   * Adds a question that a remote has asked, or what it has revealed of one that the run has. A new
+   * one that is not `given` stays out of the marks while it has no answer.
+   */
+  ask(id: string, question: AskedQuestion, now: VotingState, given = true): void {
     const [poll, { practice, _revealed_at }] = [this.run.polls[id], question];
     if (!poll) {
       insertPoll(this.run, id, question, now);
-      this.#questions.set(id, question);
+      if (!given) delete this.run.polls[id]?.given;
+      this.#questions.set(id, given ? question : { ...question, given });
     } else if (practice && !poll.practice && !poll.voters) {
       poll.practice = true;
       delete poll._revealed_at;

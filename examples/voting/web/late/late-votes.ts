@@ -47,6 +47,7 @@ export interface UncountedQuestions {
   hasDeleted: boolean;
 }
 
+/** The id of the box's line for a remote's reveals. */
 export const REVEAL_LINE = "reveal";
 
 export interface LatePlan {
@@ -216,30 +217,35 @@ export function planLateAddition(
     return ballot.version && isNew ? [[poll.first ?? pollId, poll.question] as const] : [];
   });
 
-  // Reveals that change no answer go along with any other line, and else need their own.
-  const answered = phones.map(({ id }) => id);
-  const needsLine = !!reveals.voided || (answered.length === 0 && hasNewReveal(run, trial.run));
-  if (needsLine && requests.some((one) => isReveal(one) && !one.isDecided)) phones.push(reveals);
+  const answerLines = new Set(phones.map(({ id }) => id));
+  // Reveals that change no answer go along with the answers' lines, if there are any.
+  const hasRevealLine =
+    !!reveals.voided || (answerLines.size === 0 && hasNewReveal(run, trial.run));
+  if (hasRevealLine && requests.some((one) => isReveal(one) && !one.isDecided))
+    phones.push(reveals);
 
   /** Returns an addition with only the reveals. Students saw them, whichever answers are left out. */
-  function addReveals(): LateAddition {
+  function addOnlyReveals(): LateAddition {
     const addition = new LateAddition(run);
-    for (const id of Object.keys(run.polls)) addition.ask(id, questions.find(id) as Poll, now);
+    for (const id of Object.keys(trial.run.polls)) {
+      const question = questions.find(id);
+      const isShown = question?._revealed_at && !question.quick;
+      if (question && (run.polls[id] || isShown)) addition.ask(id, question, now, false);
+    }
     return addition;
   }
 
   function add(ticked: Set<string>): LateAddition {
-    const takesReveals = !needsLine || ticked.has(REVEAL_LINE);
-    const isLeftOut =
-      (answered.length > 0 || !takesReveals) && !answered.some((id) => ticked.has(id));
-    if (isLeftOut) return takesReveals ? addReveals() : new LateAddition(run);
-    const shown = new Set(answered);
+    const takesReveals = !hasRevealLine || ticked.has(REVEAL_LINE);
+    const takesAnswers = [...answerLines].some((id) => ticked.has(id));
+    if (!takesAnswers && !takesReveals) return new LateAddition(run);
+    if (!takesAnswers && answerLines.size > 0) return addOnlyReveals();
     const believed = new Set(
       phones.flatMap(({ id }) => (ticked.has(id) ? (lines.get(id)?.step.holder ?? []) : [])),
     );
     // A ballot that changes nothing today has no line, but its time may matter when others come.
     const isTaken = (step: Step): boolean =>
-      shown.has(identifyLine(step))
+      answerLines.has(identifyLine(step))
         ? ticked.has(identifyLine(step))
         : !step.doubt && (believed.has(step.holder) || (!step.holder.isUnproven && !!step.pollId));
     const taken = steps.filter(isTaken);
