@@ -98,8 +98,9 @@ def can_open(rounds: Rounds, poll_id: str) -> bool:
 
 
 def _follows_key(rounds: Rounds, poll: Round) -> bool:
-    follows_rule = any("practice" in one for one in rounds.values())
-    return follows_rule and not poll.get("practice") and is_settled(rounds.values())
+    """Return whether a marked round would take votes after the class has seen the right answer."""
+    knows_practice = any("practice" in one for one in rounds.values())  # rule 3 otherwise
+    return knows_practice and not poll.get("practice") and is_settled(rounds.values())
 
 
 def prepare_opening(rounds: Rounds, poll_id: str) -> None:

@@ -123,7 +123,7 @@ def may_count(ballot: Ballot, revealed_at: float | None) -> bool:
 
 def find_standing(ballots: list[Ballot], revealed_at: float | None) -> Ballot | None:
     """Return the ballot of a union that counts. None if she has none, or has taken it back."""
-    draft = None
+    draft = None  # her latest, which counts unless a finished answer precedes it
     for ballot in reversed(ballots):
         if not may_count(ballot, revealed_at):
             continue
