@@ -30,7 +30,7 @@ server = ftweb.init_server(
     "classroom-vote",
     state=START,
     on_quorum_loss="continue",
-    version=8,
+    version=9,
     audit=True,
     state_limit=STATE_BYTES,
 )

@@ -17,7 +17,7 @@ import lessons
 import scores
 from asking import digest
 from editing import versions
-from people import classes, seats
+from people import classes, codes, seats
 from people.cards import publish_names
 from people.roll import get_roll, list_attendees
 from rules import capacity
@@ -76,6 +76,7 @@ def pause(server: Server) -> None:
             digest.renew(poll)  # its job will not find it
         lesson_id, run = state["lesson"], state["run"]
         lesson = state["lessons"][lesson_id]
+        codes.apply_notes(lesson["names"])
         # Even an unused list is archived, since only that takes its names out of the log.
         used = bool(state["polls"] or lesson["names"]["_of"] or lesson["names"].get("_students"))
         if used:
@@ -127,15 +128,25 @@ def take_part(server: Server, run_id: str, part: int, path: list[str], value: An
             state["_reopening"] = {"run_id": run_id, "parts": 0, "run": {}}
         coming = _coming(state, run_id, part)
         coming["parts"] += 1
+        found = codes.extract_codes(_nest(path, value).get("names"))
         try:
             place = coming["run"]
             for step in path:
                 place = place[step]
             place.extend(value) if isinstance(value, list) else place.update(value)
+            if found:
+                coming["run"]["names"].setdefault("_codes", {}).update(found)
         except KeyError, TypeError, AttributeError:
             raise Refusal("bad_run", "This part does not fit the earlier ones.") from None
     make_room(server)
     check_room(server)
+
+
+def _nest(path: list[str], value: Any) -> Any:
+    """Return the object that has nothing but ``value``, at ``path``."""
+    for step in reversed(path):
+        value = {step: value}
+    return value if isinstance(value, dict) else {}
 
 
 def get_sent_run(state: Any, run_id: str, parts: int) -> Any:
@@ -214,6 +225,7 @@ def complete(state: Any, run: Any) -> dict[str, Any]:
     if "_column" in run["names"]:
         about["column"] = run["names"]["_column"].copy()
     run["names"].pop("earlier", None)  # pages work it out again, and it names students
+    codes.stop_showing(run["names"])
     if not (polls or run["names"]["_of"]):
         about["unused"] = True
     voters = [poll["voters"] for poll in polls.values()]

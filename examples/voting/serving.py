@@ -38,6 +38,7 @@ server.upgrade(5)(upgrades.to_aliases)
 server.upgrade(6)(roll_upgrade.add_ids)
 server.upgrade(7)(state_upgrade.to_one_form)
 server.upgrade(8)(catch_up_upgrade.to_sittings)
+server.upgrade(9)(upgrades.to_version_9)
 
 
 def bind_to_run[R](handler: Callable[..., R]) -> Callable[..., R]:

@@ -150,7 +150,7 @@ async def test_a_student_gets_nothing_of_a_classmate_through_takeovers(classroom
     await ask(remote, "Baghdad", (bob, "bobsthird"), (ada, "adasthird"))
 
     roll = await remote.evaluate("connection.state.lessons[connection.state.lesson].names")
-    codes = {one["name"]: one["code"].lower() for one in roll["_students"].values()}
+    codes = {roll["_students"][key]["name"]: code.lower() for key, code in roll["_codes"].items()}
     await ada.evaluate(CONNECT)  # a reply may overtake its change
     await ada.until("JSON.stringify(connection.state).includes('adasthird')")
     received = await recorder.read(ada)

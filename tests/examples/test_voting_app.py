@@ -299,7 +299,7 @@ def test_deleting_removes_the_ballots_and_reveals_no_other_question(voting: Room
 SOURCE = "".join(path.read_text("utf-8") for path in (EXAMPLES / "voting").rglob("*.py"))
 TYPES = re.findall(r'@server\.on\("(\w+)"', SOURCE)
 FOR_ALL = {"vote", "withdraw_vote", "tally", "answers", "clock"}
-FOR_ALL |= {"set_name", "claim_name", "attend", "enter_code", "not_me"}
+FOR_ALL |= {"set_name", "claim_name", "attend", "set_code", "enter_code", "not_me"}
 
 
 def test_presenter_messages_are_refused_from_students(voting: Room) -> None:

@@ -51,6 +51,18 @@ def loose_polls(state):
     return {"created": state["created"], "current": state["current"], "polls": polls}
 
 
+def with_codes_in_entries(state):
+    """An upgraded voting state as 1.4 had it, with codes in the students' entries and cards."""
+    roll = state["lessons"][state["lesson"]]["names"]
+    for key, code in roll.pop("_codes", {}).items():
+        assert "code" not in roll["_students"][key]
+        roll["_students"][key]["code"] = code
+    for device, code in roll.pop("codes", {"_of": {}})["_of"].items():
+        roll["cards"]["_of"][device]["code"] = code
+    roll.pop("code_status", None)
+    return state
+
+
 def without_ids(state, saved):
     """An upgraded voting state as 1.2 had it, which knew classes and students by name."""
     del state["run"]["_class"]
@@ -219,7 +231,7 @@ async def test_a_class_list_and_an_archived_class_are_whole(release, tmp_path, r
     server, data = load_app(VOTING), unpack(release, tmp_path, "term/") / "term" / "data"
     config = make_config(VOTING, server, data, runtime_dir=runtime_dir, audits=True)
     async with run_bridge(config) as (bridge, teacher):
-        state = copy.deepcopy(teacher.state)
+        state = with_codes_in_entries(copy.deepcopy(teacher.state))
         assert (without_ids(state, saved) if release in BEFORE_1_3 else state) == saved
         (manifest,) = find_manifests(state["_archive"])
         bearer = f"Bearer {config.identity.presenter_token}"

@@ -8,8 +8,6 @@
 
 from __future__ import annotations
 
-import re
-import unicodedata
 from typing import Final
 
 import runs
@@ -18,8 +16,9 @@ from rules.limits import NAMES
 from serving import Answer, Reply, server
 
 from ftweb import Refusal, Source
-from people import claims, classes, seats
+from people import claims, classes, codes, seats
 from people.cards import can_disown, is_fresh, publish_seat
+from people.code_notes import note_code_due
 from people.matching import fold_name, rate_likeness, split_name
 from people.roll import (
     Code,
@@ -51,10 +50,13 @@ OFFERS: Final = 10
 def set_name(
     source: Source, name: str, run: str | None = None, code: Code | None = None, ask: bool = False
 ) -> None:
-    """Give a device a name for this run. With ``ask``, a near match is offered instead.
-
-    The phone draws a new student's code, so that a merge after a network split keeps it.
-    """
+    """Give a device a name for this run. With ``ask``, a near match is offered instead."""
+    # A page of 1.4 may still hand in a name with its code. She keeps the name, and gets a new code.
+    if code is not None and not source.replayed:
+        raise Refusal(
+            "bad_message",
+            "Classmates' phones could read a code in set_name. Send it with set_code afterwards.",
+        )
     with server.change() as state:
         runs.check_current(state, run)
         roll, typed, device_id = get_roll(state), check_name(name), source.device_id
@@ -73,9 +75,19 @@ def set_name(
             return
         late = classes.note_arrival(state, device_id, server.accepted_at())
         by: Proof = "name" if student_id else "new"
-        student_id = student_id or _enrol(state, view, typed, code)
+        student_id = student_id or _enrol(state, view, typed)
         claims.drop_claims(roll, roll["_students"][student_id]["name"])
         _replace_holder(state, device_id, student_id, by, late=late)
+        if by == "new" and normalize_name(state["run"]["_name"]):
+            note_code_due(roll, device_id)
+
+
+@server.on("set_code")
+def set_code(source: Source, code: Code, run: str | None = None) -> None:
+    """Give the student who has just enrolled on this device the code that it has drawn."""
+    with server.change() as state:
+        runs.check_current(state, run)
+        codes.accept_drawn_code(get_roll(state), source.device_id, code)
 
 
 @server.on("attend")
@@ -100,7 +112,8 @@ def enter_code(source: Source, code: Answer, run: str | None = None) -> Reply:
             return {"accepted": False}
         classes.note_activity(state, server.accepted_at())
         # Otherwise a student could answer in four windows, and adopt the one that was right.
-        if _has_marked_answers(state, device_id):
+        # And an edit that the roll still lacks may have replaced this code.
+        if _has_marked_answers(state, device_id) or classes.is_list_outdated(state):
             claims.add_claim(roll, device_id, roll["_students"][student_id]["name"])
             return {"accepted": True}
         seats.fetch_parked(state, student_id, device_id)
@@ -108,6 +121,7 @@ def enter_code(source: Source, code: Answer, run: str | None = None) -> Reply:
             _release_holder(state, holder, device_id)
         seats.take_seat(state, device_id, student_id, "code", late=False)
         scores.publish(state)
+        codes.apply_notes(roll)
     return {"accepted": True}
 
 
@@ -259,11 +273,9 @@ def _offer_names(roll: Roll, view: Roll, device_id: str, typed: str) -> bool:
     return bool(names)
 
 
-def _enrol(state: State, view: Roll, name: str, code: str | None) -> str:
+def _enrol(state: State, view: Roll, name: str) -> str:
     """Add a student who has typed a name that the list lacks. Return her id."""
     student = Student(name=name)
-    if code and normalize_name(state["run"]["_name"]):
-        student["code"] = code
     if state["settings"]["moderated"]:
         student["unapproved"] = True
     if "_listed" in view and _has_listed_students(view):
@@ -304,11 +316,8 @@ def _match_code(roll: Roll, device_id: str, code: str) -> str | None:
     guesses = roll.get("_guesses", {})
     if guesses.get(device_id, 0) >= GUESSES or len(guesses) >= GUESSERS:
         raise Refusal("too_many_guesses", "Too many wrong codes. Type your name instead.")
-    typed = re.sub(r"[\W_]", "", unicodedata.normalize("NFKC", code)).upper()
-    typed = "".join(str(unicodedata.digit(one, one)) for one in typed)
-    for key, student in copy_students(roll).items():
-        if student.get("code") == typed and not student.get("deleted"):
-            return key
+    if student_id := codes.find_owner(roll, code):
+        return student_id
     roll.setdefault("_guesses", {})[device_id] = guesses.get(device_id, 0) + 1
     return None
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
+from people.code_notes import hide_codes
 from people.roll import (
     Card,
     Roll,
@@ -27,6 +28,8 @@ def publish_names(roll: Roll) -> None:
     names = _look_up_names(students, {one: seats[one]["student"] for one in seats} | owners)
     _update(roll["_of"], names, len(names))
     _withdraw_earlier_answers(roll)
+    if "code_status" in roll:
+        hide_codes(roll, set(list_newcomers(roll)))
     if "cards" not in roll:
         return
     hints = {
@@ -80,6 +83,17 @@ def can_disown(roll: Roll, device_id: str, seat: Seat) -> bool:
     return not seat.get("answered") and (seat["by"] == "device" or not has_retyped)
 
 
+def list_newcomers(roll: Roll) -> list[str]:
+    """Return the devices on which a student has enrolled in this sitting, and is still seated."""
+    owners, sitting = copy_owners(roll), roll.get("_sitting", 0)
+    return [
+        device
+        for device, seat in copy_seats(roll).items()
+        if seat["by"] == "new" and seat.get("sitting", 0) == sitting
+        if "left" not in seat and device not in owners
+    ]
+
+
 def list_proven_students(roll: Roll) -> dict[str, str]:
     """Return by device the student whose earlier answers it may show. A typed name is no proof."""
     students, owners = copy_students(roll), copy_owners(roll)
@@ -103,9 +117,6 @@ def _withdraw_earlier_answers(roll: Roll) -> None:
 
 def _make_card(roll: Roll, device_id: str, seat: Seat, name: str, students: Students) -> Card:
     card, student = Card(id=seat["student"], name=name), students[seat["student"]]
-    # On any later day, another pupil may hold the device.
-    if seat["by"] == "new" and is_fresh(roll, seat) and "code" in student:
-        card["code"] = student["code"]
     if seat["by"] == "new" and student.get("unlisted") and not student.get("into"):
         card["unlisted"] = True
     if "earlier" in roll and (

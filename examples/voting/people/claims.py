@@ -14,6 +14,7 @@ from serving import server
 from ftweb import Refusal, Source
 from people import seats
 from people.cards import is_fresh
+from people.code_notes import void_code
 from people.matching import fold_name
 from people.roll import (
     Roll,
@@ -119,7 +120,7 @@ def _grant_name(state: State, device_id: str, name: str, *, with_ballots: bool) 
             seats.move_ballots(state, earlier, device_id)
         seat = roll.get("_seats", {}).pop(earlier, None)
         if seat and seat["by"] == "new" and earlier not in same:
-            roll["_students"][seat["student"]].pop("code", None)  # a stranger has seen it
+            void_code(roll, seat["student"])
         if seat:
             seats.drop_hints(roll, earlier)
         seats.forget_removal(roll, earlier)

@@ -89,6 +89,13 @@ def finish_list(state: State, edits: int, now: float) -> None:
     roll["_listed"] = {"class": state["run"]["_class"], "edits": edits, "at": now}
 
 
+def is_list_outdated(state: State) -> bool:
+    """Return whether the class's list has edits that the run in progress has yet to get."""
+    listed = get_roll(state).get("_listed")
+    entry = listed and state["_classes"].get(listed["class"])
+    return bool(listed and entry and listed["edits"] < len(entry["edits"]))
+
+
 def apply_class(state: State) -> None:
     """File the run in progress under the class that it names, and drop the list of any other."""
     roll, run = get_roll(state), state["run"]

@@ -18,6 +18,7 @@ import runs
 from serving import Tag, Title, server
 
 from ftweb import Refusal, files
+from people.roll import get_roll
 
 ABANDONED_SECONDS: Final = 1800.0
 """After this long the parts are dropped, since they keep files alive that may get deleted."""
@@ -108,7 +109,7 @@ def _check_result(given: object, archive: dict[str, Any], edits: int) -> None:
 
 def _is_in_use(state: Any, class_id: str) -> bool:
     """Whether a run in the state is the class's, or has its list."""
-    current = {"class_id": state["run"]["_class"], **state["lessons"][state["lesson"]].copy()}
+    current = {"class_id": state["run"]["_class"], "names": get_roll(state)}
     return any(
         class_id in (run["class_id"], run["names"].get("_listed", {}).get("class"))
         for run in (current, *state["_paused"].values())

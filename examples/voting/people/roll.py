@@ -41,6 +41,7 @@ class Student(TypedDict, total=False):
 
     name: str
     code: Code
+    """A roll has it apart from her entry (codes.py)."""
     devices: Annotated[list[Annotated[str, Meta(max_length=64)]], Meta(max_length=DEVICES)]
     into: Id | None
     deleted: bool
@@ -100,7 +101,6 @@ class Card(TypedDict):
 
     id: str
     name: str
-    code: NotRequired[str]
     canDisown: NotRequired[bool]
     unlisted: NotRequired[bool]
     earlier: NotRequired[EarlierWork]
@@ -183,6 +183,12 @@ class Roll(TypedDict, total=False):
     _column: ColumnLink
     earlier: Earlier
     codes_required: bool
+
+    # Personal codes (codes.py), and the notes about them (code_notes.py).
+    _codes: dict[str, str]
+    codes: ByDevice[str]
+    _void_codes: dict[str, bool]
+    code_status: ByDevice[Literal["due", "shown"]]
 
     # Disputes (claims.py), and limits on what a phone may try (attending.py).
     claims: ByDevice[str]

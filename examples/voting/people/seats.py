@@ -12,6 +12,7 @@ from asking import digest
 from rules.limits import DEVICES
 
 from people.cards import is_fresh
+from people.code_notes import void_code
 from people.roll import (
     PARKED,
     Proof,
@@ -95,9 +96,8 @@ def withdraw_name(roll: Roll, device_id: str) -> None:
         *(one["student"] for one in copy_seats(roll).values()),
         *copy_owners(roll, parked=True).values(),
     ]
-    if student_id in in_use:
-        roll["_students"][student_id].pop("code", None)  # the device has seen it
-    else:
+    void_code(roll, student_id)
+    if student_id not in in_use:
         del roll["_students"][student_id]
 
 

@@ -6,6 +6,9 @@ from questions import clean
 from rules.limits import NAME_CHARS, NAMES
 
 from ftweb import Refusal
+from people import codes
+from people.cards import list_newcomers
+from people.code_notes import hide_codes, void_code
 from people.roll import (
     Roll,
     Student,
@@ -30,8 +33,6 @@ def check_name(name: str) -> str:
 def add_student(roll: Roll, student: Student) -> str:
     """Add a student whom the list lacks, and return her id."""
     students = copy_students(roll)
-    if any(one.get("code") == student.get("code") for one in students.values()):
-        student.pop("code", None)
     student_id = make_id(student["name"], students)
     _check_size(students | {student_id: student})
     roll.setdefault("_students", {})[student_id] = student
@@ -43,12 +44,15 @@ def put_students(roll: Roll, changes: Students) -> None:
     before, students = copy_students(roll), roll.setdefault("_students", {})
     for key, change in changes.items():
         student = before.get(key, Student(name="")) | change
+        student.pop("code", None)
         name = change.get("name") or before.get(key, {}).get("name", "")
         student["name"] = check_name(name) if name or not student.get("deleted") else ""
         students[key] = student
         if "devices" in change:
             roll.setdefault("cards", {"_of": {}})
     _reseat_early_arrivals(roll, before, changes)
+    hide_codes(roll, set(list_newcomers(roll)))
+    codes.put_codes(roll, {key: one["code"] for key, one in changes.items() if "code" in one})
     after = copy_students(roll)
     renamed = {one["name"]: after[key]["name"] for key, one in before.items() if key in after}
     claims = roll.get("claims", {"_of": {}})["_of"]
@@ -62,12 +66,14 @@ def put_students(roll: Roll, changes: Students) -> None:
 def _reseat_early_arrivals(roll: Roll, before: Students, changes: Students) -> None:
     """Give whoever typed a listed name before the list came that entry, but not its code."""
     added = {key: one for key, one in changes.items() if key not in before and "name" in one}
+    known = codes.copy_codes(roll)
     for device, seat in copy_seats(roll).items():
         own, change = before[seat["student"]], changes.get(seat["student"], {})
         if "_listed" not in roll and not change and (listed := find_student(added, own["name"])):
             roll["_students"].pop(seat["student"], None)
+            void_code(roll, seat["student"])
             roll["_seats"][device].update({"student": listed, "by": "name"})
-        elif seat["by"] == "new" and "code" in change and change["code"] != own.get("code"):
+        elif seat["by"] == "new" and change.get("code") not in (None, known.get(seat["student"])):
             roll["_seats"][device]["by"] = "name"
 
 
@@ -100,6 +106,7 @@ def drop_list(roll: Roll) -> None:
         time = times.pop(key)
         if student_id := ids.get(key.removeprefix("marks ")):
             times[f"marks {student_id}"] = time
+    codes.drop_codes(roll)
     roll.pop("_listed", None)
     roll.pop("cards", None)
     roll.pop("offers", None)

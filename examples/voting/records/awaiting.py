@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import runs
 import scores
-from people import classes
+from people import classes, codes
 from people.roll import Id, Roll, ShortId, copy_students, get_roll
 from questions import Sealed
 from serving import server
@@ -64,6 +64,7 @@ def _replace_ids(roll: Roll, ids: dict[str, str]) -> None:
     if len(students) < len(before):
         raise Refusal("bad_run", "A student has typed a name meanwhile. Try again.")
     roll["_students"] = students
+    codes.move_codes(roll, ids)
     for seat in roll.get("_seats", {}).values():
         seat["student"] = ids.get(seat["student"], seat["student"])
     times = roll.get("_changed", {})

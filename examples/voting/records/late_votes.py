@@ -16,6 +16,7 @@ from asking import digest
 from asking.casting import date_reveal, put_ballots
 from msgspec import Meta
 from people.cards import publish_names
+from people.code_notes import note_code_due
 from people.roll import Id, Seat, ShortId, Student, copy_students, get_roll
 from people.students import put_students
 from rules import union
@@ -40,7 +41,10 @@ def add_late_seats(run_id: str, seats: dict[ShortId, Seat], students: dict[Id, S
         for device_id, seat in seats.items():
             if seat["student"] not in roll["_students"]:
                 raise Refusal("bad_name", "This class has no such student.")
-            roll.setdefault("_seats", {}).setdefault(device_id, seat)
+            if device_id not in roll.setdefault("_seats", {}):
+                roll["_seats"][device_id] = seat
+                if "_listed" in roll and seat["student"] not in known:
+                    note_code_due(roll, device_id)  # it stays only if she has enrolled there
         publish_names(roll)
         scores.publish(state)
 

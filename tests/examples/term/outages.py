@@ -11,6 +11,7 @@ from tests.examples.term.inputs import (
     draw_text,
     find_spellings,
 )
+from tests.examples.term.page import join_codes
 
 PHONES = [f"phone{at}" for at in range(8)]
 STEPS = {
@@ -68,7 +69,9 @@ class RandomClass:
         if draw.random() < 0.4:
             return
         for phone, spellings in zip(draw.sample(PHONES, 5), draw.sample(NAMES, 5), strict=True):
-            self._send(phone, "set_name", name=spellings[0], code=self._draw_code())
+            code = self._draw_code()
+            self._send(phone, "set_name", name=spellings[0])
+            self._send_code(phone, code)
         self.open_poll()
         for _ in range(8):
             self.vote()
@@ -94,8 +97,16 @@ class RandomClass:
         return self.school.room.state["lessons"]["l0"]["names"]
 
     def _send(self, phone, type_, /, **members):
+        self.school.room.wait(self.draw.choice([0.25, 1, 1.3]))
+        return self._send_at_once(phone, type_, **members)
+
+    def _send_code(self, phone, code):
+        """Send a new student's code, as her page does as soon as one is due."""
+        if self.school.sees(phone)["names"].get("code_status", {}).get("mine") == "due":
+            self._send_at_once(phone, "set_code", code=code)
+
+    def _send_at_once(self, phone, type_, /, **members):
         school = self.school
-        school.room.wait(self.draw.choice([0.25, 1, 1.3]))
         page = school.phone(phone) if phone else school.teacher
         run = {"run": school.room.state["run"]["id"]} if phone else {}
         request = {"reason": "late", "device_id": page.device_id, "presenter": not phone}
@@ -163,11 +174,13 @@ class RandomClass:
         draw = self.draw
         name = draw.choice(draw.choice(NAMES) if draw.random() < 0.9 else [*UNFIT, "x" * 31])
         code = draw.choice([*[self._draw_code()] * 6, "BBBBBB", "BBBBBB", None, "no code"])
-        members = {"name": name, "code": code, "ask": draw.random() < 0.3}
-        self._act_as(self._draw_phone(is_named=False), name, "set_name", **members)
+        members = {"name": name, "ask": draw.random() < 0.3}
+        phone = self._draw_phone(is_named=False)
+        self._act_as(phone, name, "set_name", **members)
+        self._send_code(phone, code)
 
     def type_code(self):
-        students = [one for one in self.read_roll().get("_students", {}).values() if "code" in one]
+        students = [one for one in join_codes(self.read_roll()).values() if "code" in one]
         student = self.draw.choice([*students, {"name": "", "code": "ZZZZZZ"}])
         code = student["code"]
         typed = self.draw.choice(

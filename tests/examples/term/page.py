@@ -12,8 +12,19 @@ from ftweb.testing import play
 from tests.examples.conftest import EXAMPLES
 
 VOTING = EXAMPLES / "voting"
-VERSION = 8
+VERSION = 9
 """That of the app's state."""
+
+
+def join_codes(roll):
+    """Return a roll's students, each with the personal code that works for her."""
+    codes = {
+        k: v for k, v in roll.get("_codes", {}).items() if k not in roll.get("_void_codes", ())
+    }
+    return {
+        key: one | {"code": codes[key]} if key in codes else one
+        for key, one in roll.get("_students", {}).items()
+    }
 
 
 class School(ExitStack):
@@ -60,6 +71,19 @@ class School(ExitStack):
 
     def tap(self, phone, type_, /, **members):
         return self.phone(phone).send({"type": type_, **members})
+
+    def enrol(self, phone, name, code, **members):
+        """Type a name, and send the code that the phone has drawn, as its page does."""
+        self.tap(phone, "set_name", name=name, **members)
+        if self.sees(phone)["names"].get("code_status", {}).get("mine") == "due":
+            self.tap(phone, "set_code", code=code)
+
+    def read_own_code(self, phone):
+        """The personal code that a phone's page shows, or None."""
+        names = self.sees(phone)["names"]
+        return (
+            names["codes"]["mine"] if names.get("code_status", {}).get("mine") == "shown" else None
+        )
 
     def sees(self, phone):
         """The current lesson, as a phone has it."""

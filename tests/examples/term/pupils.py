@@ -96,7 +96,7 @@ class Pupils:
         """Do what a page does by itself. It shows nobody a code before they have typed a name."""
         if self.get_card(device) and "mine" not in self.see(device):
             self.school.tap(device, "attend")
-        assert "code" not in self.get_card(device)
+        assert self.school.read_own_code(device) is None
 
     def sit_down(self, student, device):
         self.phones[student] = device
@@ -121,7 +121,7 @@ class Pupils:
             return
         typed = student.name if is_new else self.misspell(student.name)
         code = "".join(self.draw.choices("BCDFGHJK23456789", k=6))
-        self.tap(student, "set_name", name=typed, code=code, ask=True)
+        self.school.enrol(device, typed, code, ask=True)
         if offer := self.see(device).get("offers", {}).get("mine"):
             assert is_new or student.name in offer["names"]
             self.tap(student, "set_name", name=student.name)

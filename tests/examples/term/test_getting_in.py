@@ -132,7 +132,7 @@ def test_names_that_were_typed_before_the_list_came_find_their_students(school):
     school.do("start_run", lesson_id="l0", name="9a")
     typed = ["anna berg", "Tavrin Zoe", "Ben Kurz", "Nemo"]
     for name in typed:
-        school.tap(name, "set_name", name=name, code=CODE)
+        school.enrol(name, name, CODE)
     quiz(school.room, **dict.fromkeys(typed, RIGHT))
     school.page("sendList")
     names = ["Anna Berg", "Zoé Tavrin", "Ben Kurz", "Nemo"]
@@ -145,8 +145,8 @@ def test_names_that_were_typed_before_the_list_came_find_their_students(school):
 
 def test_a_tablet_neither_replaces_nor_shows_the_last_pupils_answer_or_code(school):
     school.start("9a")
-    school.tap("tablet", "set_name", name="Anna", code=CODE)
-    assert see(school, "tablet")["cards"]["mine"]["code"] == CODE
+    school.enrol("tablet", "Anna", CODE)
+    assert school.read_own_code("tablet") == CODE
     quiz(school.room, tablet=RIGHT)
     school.start("9a")
     assert CODE not in str(school.phone("tablet").state)

@@ -15,6 +15,7 @@ import pytest
 
 from tests.examples.term.inputs import INPUTS, find_spellings
 from tests.examples.term.outages import RandomClass
+from tests.examples.term.page import join_codes
 
 NOT_ADDED = ["moderate"]
 """What a remote hid or approved is not added."""
@@ -103,7 +104,7 @@ def summarize(school, stored):
     """Return a finished run's ballots, counts, seats and marks. Parked keys have no meaning."""
     run = school.read(stored["run"]["id"])
     known = stored["lessons"]["l0"]["names"].get("_students", ())
-    students, seats = run["names"].get("_students", {}), run["names"].get("_seats", {})
+    students, seats = join_codes(run["names"]), run["names"].get("_seats", {})
     owners = {key: seat["student"] for key, seat in seats.items()}
     summary = {"names": run["names"]["_of"]}
     for key in owners.values():

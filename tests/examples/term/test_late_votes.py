@@ -352,7 +352,8 @@ def test_an_empty_round_that_is_opened_after_the_reveal_is_for_practice(outage, 
 @everywhere
 def test_a_newcomer_is_enrolled_as_in_time(outage, school, how):
     school.do("settings", moderated=True)
-    outage.note("dua", "set_name", name="Dua", code="BCD234")
+    outage.note("dua", "set_name", name="Dua")
+    outage.note("dua", "set_code", code="BCD234")
     outage.vote(outage.one, dua=WRONG)
     outage.note("other", "enter_code", {"accepted": True}, code="bcd-\u0662\u0663\u0664")
     outage.vote(outage.one, other=RIGHT)
@@ -374,7 +375,8 @@ def test_a_tablet_that_its_student_has_left_counts_for_the_next(outage, school, 
 
 def share_tablet(outage):
     """Dua answers on a tablet and goes on with her own phone. Then Cem answers on the tablet."""
-    outage.note("tablet", "set_name", name="Dua", code="BCD234")
+    outage.note("tablet", "set_name", name="Dua")
+    outage.note("tablet", "set_code", code="BCD234")
     outage.vote(outage.one, tablet=WRONG)
     outage.note("own", "enter_code", {"accepted": True}, code="BCD234")
     outage.note("tablet", "set_name", name="Cem")
@@ -404,7 +406,8 @@ def test_its_next_student_gets_no_added_answer_once_the_first_list_is_deleted(ou
 
 @everywhere
 def test_added_answers_stay_nameless_or_with_the_student_who_left_the_tablet(outage, school, how):
-    outage.note("tablet", "set_name", name="Dua", code="BCD234")
+    outage.note("tablet", "set_name", name="Dua")
+    outage.note("tablet", "set_code", code="BCD234")
     outage.vote(outage.one, tablet=WRONG)
     outage.note("own", "enter_code", {"accepted": True}, code="BCD234")
     outage.vote(outage.one, own=RIGHT)

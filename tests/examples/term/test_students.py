@@ -16,7 +16,7 @@ CODE = "BCD234"
 def second_week(school):
     """Anna was there last week."""
     school.start("9a")
-    school.tap("anna", "set_name", name="Anna", code=CODE)
+    school.enrol("anna", "Anna", CODE)
     quiz(school.room, anna=RIGHT)
     school.start("9A")
     return school
@@ -32,7 +32,7 @@ def test_a_phone_sees_only_its_own_entry_and_cannot_take_one_that_is_in_use(seco
     assert not [secret for secret in (CODE, "Anna") if secret in str(stranger.state)]
     quiz(second_week.room, anna=RIGHT)
     assert refused(stranger, {"type": "set_name", "name": "anna"}) == "name_taken"
-    stranger.send({"type": "set_name", "name": "Ben", "code": CODE})
+    second_week.enrol("stranger", "Ben", CODE)
     assert second_week.code_of("9a", "Ben") is None
 
 

@@ -2,6 +2,7 @@
 // come "Continue here" and other remarks, and a new code is among the settings.
 
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { getOwnCode } from "./own-code.js";
 import { explain, t } from "./words.js";
 
 /** The state may lag behind the reply to `attend`. A phone without a name after this has lost it. */
@@ -59,11 +60,12 @@ export function createBadge(send, complain) {
     setText(label, name ?? card?.name ?? "");
     setAttribute(label, "data-testid", name ? "my-name" : "taken-for");
     setText(elsewhere, t(hasAnswered ? "elsewhereAnswered" : "elsewhere"));
-    if (code.textContent !== (card?.code ?? "")) fold.open = false;
-    setText(code, card?.code ?? "");
+    const own = getOwnCode(names);
+    if (code.textContent !== own) fold.open = false;
+    setText(code, own);
     const isKnown = name || card;
     setChildren(byId("who"), [...(isKnown ? [label] : []), ...(card?.canDisown ? [notMe] : [])]);
-    if (!name || !card?.code) fold.remove();
+    if (!name || !own) fold.remove();
     else if (!fold.isConnected) byId("settings").prepend(fold);
     setChildren(element, [
       ...(isElsewhere ? [elsewhere, goOn] : []),

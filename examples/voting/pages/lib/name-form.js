@@ -1,7 +1,7 @@
 // Asks a nameless phone for a name or a personal code, and helps on if that is not enough.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { isCode, newCode } from "./codes.js";
+import { isCode } from "./codes.js";
 import { NAME_CHARS } from "./generated.js";
 import { textField } from "./inputs.js";
 import { runBusy } from "./name-badge.js";
@@ -149,7 +149,7 @@ export class NameForm {
   /** @param {boolean} ask Whether to be offered the listed names that are like this one. */
   async #setName(ask) {
     try {
-      await this.#send({ type: "set_name", name: this.#field.value, code: newCode(), ask });
+      await this.#send({ type: "set_name", name: this.#field.value, ask });
       this.#complain("");
       this.#isOffered = ask;
       this.#draw();
@@ -171,7 +171,8 @@ export class NameForm {
       this.#complain("");
     } catch (error) {
       if (needsCode && hasCode(error, "too_many_guesses")) this.#switchField();
-      this.#complain(explain(error), ...ways);
+      const isAway = hasCode(error, "needs_presenter");
+      this.#complain(isAway ? t("codeNeedsTeacher") : explain(error), ...ways);
     }
   }
 

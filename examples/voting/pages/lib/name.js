@@ -6,6 +6,7 @@
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { createBadge } from "./name-badge.js";
 import { NameForm } from "./name-form.js";
+import { watchOwnCode } from "./own-code.js";
 import { STORED as STORED_STEP } from "./paced.js";
 import { t } from "./words.js";
 
@@ -25,6 +26,7 @@ export function createName(connection) {
   /** Whoever has lost a name is asked for one even during an anonymous question. */
   let hasGivenUp = false;
 
+  watchOwnCode(connection);
   connection.onState((state) => {
     const { lessons, lesson, polls, run } = state;
     const [names, now] = [lessons[lesson]?.names, readSeen(state)];

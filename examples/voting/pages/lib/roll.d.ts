@@ -15,6 +15,7 @@ interface SchoolClass {
 interface Student {
   /** Empty once a deletion is final. */
   name: string;
+  /** The state has it apart from her entry (web/rules/codes.ts). */
   code?: string;
   /** The latest last. Missing until the student has joined. */
   devices?: string[];
@@ -82,6 +83,13 @@ interface Names {
   _sitting?: number;
   codes_required?: true;
 
+  /** The personal codes by student, and those of them that have stopped working. */
+  _codes?: Record<string, string>;
+  _void_codes?: Record<string, true>;
+  /** A new student's code. Her phone shows it only while its status says so. */
+  codes?: { mine?: string };
+  code_status?: { mine?: "due" | "shown" };
+
   /** The names that devices have asked to get back. */
   claims?: { mine?: string; _of: Record<string, string> };
   /** The names that a presenter has removed, by device. */
@@ -98,7 +106,6 @@ interface Names {
     mine?: {
       id: string;
       name: string;
-      code?: string;
       canDisown?: true;
       unlisted?: true;
       earlier?: EarlierWork;

@@ -8,6 +8,7 @@
 import { computed } from "@preact/signals";
 import { newCode } from "/lib/codes.js";
 import { explain, t } from "/lib/words.js";
+import { joinCodes } from "../rules/codes";
 import { normalizeName } from "../rules/roll";
 import { matchName } from "../rules/matching";
 import type { StudentList } from "../rules/roll";
@@ -177,7 +178,7 @@ export async function sendList(): Promise<void> {
     throw new MissingLessonsError(unread);
   }
   const isFirst = !lesson.peek().names._listed;
-  for (const changes of splitEdit(findListChanges(list, lesson.peek().names)))
+  for (const changes of splitEdit(findListChanges(list, joinCodes(lesson.peek().names))))
     await send(PUT_BY_ITSELF, { run, changes });
   await send(PUT_BY_ITSELF, { run, changes: {}, edits: edits.length });
   const codes = createMissingCodes(list);

@@ -7,6 +7,7 @@ import { applyCorrections, addUnrevealedAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { applyAmendment, stampRoll } from "../model/amendments";
 import type { SealedAmendment } from "../model/amendments";
+import { joinCodes } from "../rules/codes";
 import { attendees } from "../rules/roll";
 import { detachRoll, upgradeRoll } from "../rules/roll-upgrade";
 import { connection, send, state } from "../model/server";
@@ -31,7 +32,7 @@ export function findRunInState(now: VotingState, lesson_id: string): ArchivedRun
   if (!run) return undefined;
   // Until a run is archived, its order has the pages that were not shown, too.
   const order = lesson._order.filter((one) => one in run.polls || !now._questions[one]?.page);
-  return { ...run, title: lesson._title, order };
+  return { ...run, names: joinCodes(run.names), title: lesson._title, order };
 }
 
 export function summarizeRun({
@@ -188,7 +189,7 @@ export async function loadUncorrected(id: string, pollId: string): Promise<Archi
 
 /** Returns a file's roll in today's form, with the ids that its first amendment goes by. */
 function readRoll({ names, polls, class_id }: ArchivedRun, changes: SealedAmendment[]): Names {
-  const roll = upgradeRoll(names, polls);
+  const roll = upgradeRoll(joinCodes(names), polls);
   const filedUnder = changes.find(({ filed }) => filed)?.filed?.from ?? class_id;
   return roll._listed && roll._listed.class !== filedUnder ? detachRoll(roll) : roll;
 }

@@ -181,8 +181,18 @@ export class StudentFinder {
       student = matchCode(_students, typed) ?? matchCode(this.list, typed);
     else if (type === "set_name" && !codes_required) student = this.#findOrEnrol(message, device);
     else if (type === "attend" && !last) student = this.#recognise(device);
+    // Up to 1.4, the code came with the name.
+    if (!presenter && type === "set_name") this.#giveCode(student, typed);
+    if (!presenter && type === "set_code") this.#giveCode(last?.student, typed);
     const isProven = presenter || type === "enter_code";
     return student ? { request, device, student, isProven } : undefined;
+  }
+
+  /** Gives a student whom the requests have added the code that her phone has drawn. */
+  #giveCode(id: string | undefined, code: string): void {
+    const student = id && this.#enrolled.has(id) ? this.list[id] : undefined;
+    if (student && this.#run.name && isCode(code) && !matchCode(this.list, code))
+      student.code ??= code;
   }
 
   /** Returns the student whom a vote names. */
@@ -193,11 +203,11 @@ export class StudentFinder {
   }
 
   #findOrEnrol(
-    { name: typed, code, ask }: LateRequest["message"],
+    { name: typed, ask }: LateRequest["message"],
     device: string,
   ): string | undefined {
     const name = cleanText(readText(typed), NAME_CHARS);
-    if (!name || (code && !isCode(code))) return undefined;
+    if (!name) return undefined;
     const { _students = {}, _listed } = this.#run.names;
     const hash = hashName(name);
     const erased = this.list[hash]?.deleted && !this.list[hash].name ? hash : undefined;
@@ -207,7 +217,7 @@ export class StudentFinder {
     const alike = _listed && matchName(this.list, name);
     if (alike && (ask === true || !this.#isOnOtherPhone(alike, device))) return alike;
     const id = findFreeId(this.list, name);
-    this.list[id] = this.#createStudent(name, readText(code));
+    this.list[id] = this.#createStudent(name);
     this.#enrolled.add(id);
     return id;
   }
@@ -218,10 +228,9 @@ export class StudentFinder {
   }
 
   /** Returns the entry for a name that the list lacks, as people/attending.py makes it. */
-  #createStudent(name: string, code: string): Student {
-    const { name: className, date, names } = this.#run;
+  #createStudent(name: string): Student {
+    const { date, names } = this.#run;
     const { _listed, _seats = {}, _students = {} } = names;
-    const isFree = isCode(code) && !matchCode(this.list, code);
     const newcomers = new Set(
       Object.values(_seats).flatMap(({ student, by }) => (by === "new" ? student : [])),
     );
@@ -230,7 +239,6 @@ export class StudentFinder {
     );
     return {
       name,
-      ...(className && isFree && { code }),
       ...(this.#isModerated && { unapproved: true }),
       ...(_listed && hasListed && { unlisted: true }),
       ...(_listed && date && { enrolled: date }),

@@ -18,6 +18,8 @@ export default {
   takenOnList:
     "Der Name ist vergeben. Ist es deiner, gib deinen persönlichen Code ein oder frag die Lehrkraft:",
   wrongCode: "Niemand in dieser Klasse hat diesen Code.",
+  codeNeedsTeacher:
+    "Nur der Laptop oder die Fernbedienung deiner Lehrkraft kann einen Code prüfen, und beide sind nicht verbunden. Versuch es gleich noch einmal, oder sag Bescheid.",
   too_many_guesses: "Zu viele falsche Codes. Gib stattdessen deinen Namen ein.",
   stepBack: "Zurück",
   stepNext: "Weiter",

@@ -16,6 +16,8 @@ export default {
   continueHere: "Continue on this device",
   takenOnList: "That name is taken. If it is yours, type your personal code, or ask your teacher:",
   wrongCode: "Nobody in this class has that code.",
+  codeNeedsTeacher:
+    "Only your teacher’s laptop or remote can check a code, and neither is connected. Try again in a moment, or tell your teacher.",
   too_many_guesses: "Too many wrong codes. Type your name instead.",
   stepBack: "Back",
   stepNext: "Next",

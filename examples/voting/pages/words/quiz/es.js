@@ -17,6 +17,8 @@ export default {
   takenOnList:
     "Ese nombre está en uso. Si es el tuyo, escribe tu código personal o pídelo a tu docente:",
   wrongCode: "Nadie de esta clase tiene ese código.",
+  codeNeedsTeacher:
+    "Solo el portátil o el mando de tu docente puede comprobar un código, y ninguno está conectado. Inténtalo de nuevo en un momento, o avisa a tu docente.",
   too_many_guesses: "Demasiados códigos erróneos. Escribe tu nombre.",
   stepBack: "Atrás",
   stepNext: "Siguiente",

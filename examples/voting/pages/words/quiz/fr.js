@@ -17,6 +17,8 @@ export default {
   takenOnList:
     "Ce nom est pris. Si c’est le vôtre, saisissez votre code personnel ou demandez à l’enseignant :",
   wrongCode: "Personne dans cette classe n’a ce code.",
+  codeNeedsTeacher:
+    "Seul l’ordinateur ou la télécommande de votre enseignant peut vérifier un code, et aucun n’est connecté. Réessayez dans un instant, ou prévenez votre enseignant.",
   too_many_guesses: "Trop de codes erronés. Saisissez plutôt votre nom.",
   stepBack: "Retour",
   stepNext: "Suivant",
