@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+import hosting
 import lessons
 import scores
 from asking import digest
@@ -107,6 +108,7 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
             state["run"] = {"id": _new_id(state, tag), "_name": name, "_date": None}
             lesson.update(names={"_of": {}}, scores={"leaders": []})
             classes.apply_class(state)
+            hosting.follow_run(state)
             return
         state["run"] = {"id": run["id"], "_name": run["name"], "_date": run["date"]}
     server.move(f"/_paused/{lesson_id}/polls", "/polls")
@@ -116,6 +118,7 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
         if state["run"]["_date"] is not None:
             classes.note_activity(state, server.accepted_at())
         classes.apply_class(state)
+        hosting.follow_run(state)
         scores.publish(state)
 
 
@@ -136,6 +139,8 @@ def take_part(server: Server, run_id: str, part: int, path: list[str], value: An
             place.extend(value) if isinstance(value, list) else place.update(value)
             if found:
                 coming["run"]["names"].setdefault("_codes", {}).update(found)
+            if "_own_devices" in coming["run"].get("names", ()):
+                hosting.restrict(state)  # a page sends this first, before any answer
         except KeyError, TypeError, AttributeError:
             raise Refusal("bad_run", "This part does not fit the earlier ones.") from None
     make_room(server)

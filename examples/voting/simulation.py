@@ -43,8 +43,8 @@ def ask(person: Person, draw: random.Random) -> dict[str, Any] | None:
         poll_id = draw.choice(paced["order"])
         if person.presenter and "ended" not in paced:
             return {"type": "end_paced" if draw.random() < 0.3 else "fill_paced"}
-    elif person.presenter and draw.random() < 0.1:
-        return {"type": "start_paced"}
+    elif person.presenter and (chance := draw.random()) < 0.1:
+        return {"type": "start_paced", "phones_host": chance < 0.07}
     poll = person.state["polls"].get(poll_id)
     if person.presenter and (poll is None or "right" in poll or draw.random() < 0.03):
         return new_poll(person, draw)

@@ -257,7 +257,7 @@ class BridgeRelay(Relay, LinkListener):
         if self._holds(connection.client_id):
             self._held.add(connection, request, text)
         else:
-            self._requests.forward(connection, request)
+            super()._request(connection, request, text)
 
     def _holds(self, client_id: str) -> bool:
         return self.life.must_wait(client_id)
@@ -501,7 +501,8 @@ class BridgeRelay(Relay, LinkListener):
     def replay(self, forward: frames.Forward) -> None:
         if self._disputes is not None:
             forward = msgspec.structs.replace(forward, refuse=None)  # only a tab says so
-        self._requests.replay(forward)
+        if not self._awaits_trust():  # it is repeated
+            self._requests.replay(forward)
 
     def _recall_from_all(self) -> None:
         """Ask all nodes for missing requests, since the replica may now know what it lacks."""

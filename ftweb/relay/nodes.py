@@ -84,6 +84,7 @@ class Nodes:
         self.stuck_route = "", ""
         self._start_error = ""
         self._is_any_leaving = False
+        self._waits_elsewhere_until: float | None = None
         self.departures = Departures(replica)
         self.losses = Losses(replica=replica, registry=registry, routes=routes, loop=loop)
         self.news = News.NONE
@@ -255,6 +256,23 @@ class Nodes:
         new = source.presenter and self._replica.machine.reply_for(*key) is None
         if new and self.trust.decides(request.payload):
             self.news |= News.TRUST
+
+    def has_untrusted_node(self) -> bool:
+        """Whether a node that may not stay is still here, or at another bridge.
+
+        A bridge that cannot save applies nothing, and would keep its nodes for ever. So those at
+        other bridges count only for a while.
+        """
+        for connection in self._registry.nodes():
+            is_own = connection.node is None or connection.node.node_id == self._replica.node_id
+            if not (is_own or self.trust.admits(connection)):
+                return True
+        if all(map(self.trust.admits_elsewhere, self._routes.known_in(self._replica.epoch))):
+            self._waits_elsewhere_until = None
+            return False
+        if self._waits_elsewhere_until is None:
+            self._waits_elsewhere_until = self._loop.time() + 2 * LEAVE_SECONDS
+        return self._loop.time() < self._waits_elsewhere_until
 
     def review_trust(self, *, any_out: bool = False) -> float | None:
         """Remove the nodes that may not stay. Returns when the next of them is due, if any."""

@@ -6,7 +6,8 @@ This is what a bridge (:mod:`ftweb.relay.bridge_relay`) shares with a tab that s
 - **Consensus** frames go to their addressee. A frame is dropped if it names a sender other than
   the socket's node, or another epoch. So is a leader's message from a node that may not lead
   (:mod:`ftweb.raft.membership`).
-- **Requests** go to the host, wherever it is (:mod:`ftweb.relay.requests`).
+- **Requests** go to the host, wherever it is (:mod:`ftweb.relay.requests`). While the state
+  restricts hosting, they wait until no other device has a node (:mod:`ftweb.relay.trust`).
 - **Signals** go from client to client (:mod:`ftweb.relay.signaling`).
 - **Live values** go to the clients that watch them (:mod:`ftweb.relay.live`).
 - The **door** decides who may stay (:mod:`ftweb.relay.door`). When it changes, those who do get
@@ -47,7 +48,7 @@ from ftweb.relay.nodes import NODE_FRAMES, Nodes
 from ftweb.relay.notices import Board
 from ftweb.relay.presence import PresenceWatch
 from ftweb.relay.reach import Reach
-from ftweb.relay.requests import Requests
+from ftweb.relay.requests import HeldRequests, Requests
 from ftweb.relay.rounds import Rounds
 from ftweb.relay.stream import Stream
 from ftweb.replica.interface import Listener, NodeStatus
@@ -102,6 +103,7 @@ class Relay(Listener):
             stream=self._stream, replica=replica, reach=self.reach, rounds=self._rounds
         )
         self.inflight = self._requests.inflight
+        self._awaiting_trust = HeldRequests()
         self._directory = NodeDirectory(
             info=info, replica=replica, registry=registry, routes=self.reach.routes, loop=loop
         )
@@ -119,6 +121,7 @@ class Relay(Listener):
             known=info.door, replica=replica, registry=registry, verifier=verifier
         )
         self.trust.is_ordered = self.door.restricts_hosting
+        self.trust.follow_log()
         self._presence = PresenceWatch(
             replica=replica,
             registry=registry,
@@ -250,7 +253,23 @@ class Relay(Listener):
                 raise FrameError(f"A client may not send a {frame.__struct_config__.tag} frame.")
 
     def _request(self, connection: RelayConnection, request: frames.Request, text: str) -> None:
-        self._requests.forward(connection, request)
+        if self._awaits_trust():
+            self._awaiting_trust.add(connection, request, text)
+        else:
+            self._release_awaiting_trust()
+            self._requests.forward(connection, request)
+
+    def _awaits_trust(self) -> bool:
+        """Whether a request would now reach a device from which the state keeps it."""
+        return self.trust.is_requested and self._nodes.has_untrusted_node()
+
+    def _release_awaiting_trust(self) -> None:
+        if not self._awaiting_trust or self._awaits_trust():
+            return
+        for connection, request, text in self._awaiting_trust.take():
+            # A client that has reconnected repeats its own.
+            if self._registry.client(connection.client_id) is connection and not connection.out:
+                self._request(connection, request, text)
 
     def _see_request(self, source: frames.Source, request: frames.Request | frames.Forward) -> None:
         self._nodes.see_request(source, request)
@@ -298,6 +317,8 @@ class Relay(Listener):
             self.reach.send(frame.to, codec.encode(frame))
 
     def on_applied(self, index: int, effects: Sequence[Effect]) -> None:
+        if self.trust.follow_state():
+            self._announce_restriction()
         self._stream.on_applied(index, effects)
         for effect in effects:
             if type(effect) is Replied:
@@ -318,6 +339,12 @@ class Relay(Listener):
             self._open_epochs = list(machine.lineage.open_epochs)
             self._pass_on_departures()
 
+    def _announce_restriction(self) -> None:
+        self._welcome_again()
+        # The status comes first. A page that is refused without it takes itself for barred.
+        self.announce(News.STATUS)
+        self.announce(News.TRUST)
+
     def _follow_topics(self) -> None:
         if self._live.follow_replica():
             self._welcome_again()
@@ -333,6 +360,8 @@ class Relay(Listener):
     def on_restored(self) -> None:
         if self._door.follow_replica():  # first, so that nobody who is shut out gets the state
             self.announce(News.DOOR)
+        if self.trust.follow_log():
+            self._announce_restriction()
         self._stream.on_restored(self._replica.epoch, self._replica.machine)
         for replied in self._requests.answered_in_snapshot():
             if not self._holds(replied.client_id):
@@ -382,6 +411,7 @@ class Relay(Listener):
             self._directory_alarm.set_if_idle(self._directory.wait())
         if News.STATUS in news:
             news |= self._send_status()
+        self._release_awaiting_trust()
         return news
 
     def _door_changed(self) -> None:

@@ -35,12 +35,15 @@ type _Held = tuple[RelayConnection, frames.Request, str]
 
 
 class HeldRequests:
-    """Requests that wait for a replay to end, or for an epoch to become firm."""
+    """Requests that wait for a replay to end, an epoch to become firm, or nodes to leave."""
 
     def __init__(self) -> None:
         self._held: dict[str, dict[int, _Held]] = {}
         """By client id and serial."""
         self._chars = 0
+
+    def __bool__(self) -> bool:
+        return bool(self._held)
 
     def add(self, connection: RelayConnection, request: frames.Request, text: str) -> None:
         """Queue a request. Over the limit, drop it: its client repeats it."""

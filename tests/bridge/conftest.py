@@ -85,6 +85,10 @@ def make_server() -> Server:
                 with server.change() as state:
                     state["seen"].append("x" * size)
                 return None
+            case {"restrict": on}:
+                with server.change() as state:
+                    state["_ftweb_hosting"] = "trusted" if on else None
+                return None
             case "who":
                 return {"client": source.client_id, "presenter": source.presenter}
             case "raise":

@@ -43,7 +43,8 @@ self.addEventListener("message", ({ data }) => data.channel && listen(data.chann
 class Recorder:
     """Records all that reaches a browser: over sockets, over data channels and by HTTP."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, with_http: bool = True) -> None:
+        self._with_http = with_http  # the inspector cannot keep all that a standby loads
         self._bodies: list[asyncio.Task[bytes]] = []
         self._workers = 0
 
@@ -54,7 +55,8 @@ class Recorder:
             self._workers += 1
             await route.fulfill(body=f"{{{RECORD}}}{script}", content_type="text/javascript")
 
-        device.context.on("response", self._on_response)
+        if self._with_http:
+            device.context.on("response", self._on_response)
         await device.context.route("**/net-worker.js", serve_worker)
 
     def _on_response(self, response: Response) -> None:
@@ -91,14 +93,15 @@ async def ask(teacher: Tab, city: str, *answers: tuple[Tab, str]) -> None:
         await expect(tab.get("my-vote")).to_contain_text(text)
 
 
-async def prepare_class(teacher: Tab) -> None:
+async def import_lesson(teacher: Tab) -> None:
     await teacher.evaluate(CONNECT)
     file = {"name": "rivers.md", "mimeType": "text/markdown", "buffer": LESSON}
     await teacher.get("import").set_input_files(file)
     await expect(teacher.get("select-poll")).to_have_count(4)
     await teacher.page.locator("#notice-close").click()
-    await teacher.get("own-devices").click()
-    await expect(teacher.get("own-survives")).to_contain_text("neither this tab closing nor")
+
+
+async def start_class(teacher: Tab) -> None:
     await teacher.get("today-class").fill("9a")
     before = await teacher.evaluate("connection.joinUrl")
     await teacher.get("start-now").click()
@@ -117,7 +120,10 @@ async def let_in(teacher: Tab, name: str) -> None:
 @scene(VOTING, phones=0, fresh=True, spoils=True)
 async def test_a_student_gets_nothing_of_a_classmate_through_takeovers(classroom: Classroom):
     laptop, recorder = classroom.presenter, Recorder()
-    await prepare_class(laptop)
+    await import_lesson(laptop)
+    await laptop.get("own-devices").click()
+    await expect(laptop.get("own-survives")).to_contain_text("neither this tab closing nor")
+    await start_class(laptop)
     origin = classroom.bridge.join_url.partition("#")[0]
     token = classroom.bridge.presenter_url.partition("#")[2].partition("&")[0]
     link = f"{origin}#{(await laptop.evaluate('connection.joinUrl')).partition('#')[2]}"
@@ -162,3 +168,46 @@ async def test_a_student_gets_nothing_of_a_classmate_through_takeovers(classroom
     assert [(one, path) for one in secrets for path in received if one in received[path]] == []
     # These frames carry the log and snapshots, which a search might not see through.
     assert '"type":"raft"' not in received["socket"] + received["channel"]
+
+
+@scene(VOTING, phones=0, fresh=True, spoils=True)
+async def test_marked_work_takes_the_phones_out_until_its_class_ends(classroom: Classroom):
+    laptop, recorder = classroom.presenter, Recorder(with_http=False)
+    await import_lesson(laptop)
+    await start_class(laptop)
+    origin = classroom.bridge.join_url.partition("#")[0]
+    link = f"{origin}#{(await laptop.evaluate('connection.joinUrl')).partition('#')[2]}"
+    ada, bob = await asyncio.gather(
+        open_phone(classroom, "phone1", link, recorder), open_phone(classroom, "phone2", link)
+    )
+    for tab, name in ((ada, "Ada"), (bob, "Bob")):
+        await write(tab.page, "name", name)
+        await tab.until("s.standby === 'ready'")
+    await ask(laptop, "Cairo", (bob, "bobsled"))
+
+    await laptop.get("start-paced").click()
+    await expect(laptop.get("paced-hosting")).to_contain_text("Use your phone as a remote")
+    await expect(laptop.get("paced-phones")).not_to_be_checked()
+    await check_page(laptop.page, "paced-start-marked", LAPTOP)
+    await laptop.get("confirm-delete").click()
+    await bob.get("paced-overview").click()
+    await bob.get("paced-step").nth(1).click()
+    await write(bob.page, "text-answer", "bobsmarked")
+    await expect(bob.get("my-vote")).to_contain_text("bobsmarked")
+    await ada.until("s.standby === 'unable'")
+    await laptop.get("to-start").click()
+    await laptop.get("own-survives").scroll_into_view_if_needed()
+    await expect(laptop.get("own-devices")).to_be_disabled()
+    await check_page(laptop.page, "own-devices-paced", LAPTOP)
+    received = await recorder.read(ada)
+    assert "bobsled" in received["socket"], "she stood by in the led lesson"
+    assert [path for path in received if "bobsmarked" in received[path]] == []
+
+    lesson_id = await laptop.evaluate("connection.state.lesson")
+    await laptop.send({"type": "start_run", "lesson_id": lesson_id, "name": "9b"})
+    for tab in (ada, bob):
+        await tab.until("s.standby === 'ready'")
+    await expect(laptop.get("own-devices")).not_to_be_checked()
+    await classroom.can_lose(1)
+    await classroom.kill_browser(laptop)
+    assert await classroom.host_tab() in (ada, bob)

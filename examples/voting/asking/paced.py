@@ -9,12 +9,14 @@
    the finale, any presenter's page can take over from there, unless the keys are ``withheld``.
 4. Putting anything on the screen interrupts it (``lessons.present``). Its polls keep ``_paced``,
    also in the archive, and starting again continues.
+5. Marked work runs on the teacher's devices (``hosting.py``).
 """
 
 from __future__ import annotations
 
 from typing import Any, Final
 
+import hosting
 import lessons
 import msgspec
 import runs
@@ -36,7 +38,7 @@ CLASS_SIZE: Final = 30
 
 
 @server.on("start_paced", presenter=True)
-def start_paced(run: str | None = None) -> Reply:
+def start_paced(run: str | None = None, phones_host: bool = False) -> Reply:
     """Give the current lesson to the phones. ``left`` counts the steps that they still lack."""
     runs.make_room(server)
     with server.change() as state:
@@ -48,6 +50,8 @@ def start_paced(run: str | None = None) -> Reply:
             state["run"].pop("withheld", None)
             state["run"]["paced"] = {"order": []}
             state["lessons"][state["lesson"]]["quiz"] = True  # phones ask for a name
+        if phones_host:
+            hosting.let_phones_host(state)
     return fill_paced()
 
 
@@ -66,6 +70,7 @@ def fill_paced() -> Reply:
                 _open(state, poll_id)
                 given.add(poll_id)
         paced["order"] = [one for one in steps if one in given]
+        hosting.protect_paced_work(state)
         return {"left": len(steps) - len(paced["order"])}
 
 

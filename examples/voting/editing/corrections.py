@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import zip_longest
 from typing import Any, Final
 
+import hosting
 import lessons
 import scores
 from rules import union
@@ -108,6 +109,7 @@ def correct(state: Any, poll_id: str, question: dict[str, Any], opened: str) -> 
         _copy(question, state["_questions"][round_id], lessons.WRITTEN_DOWN)
         if round_id in polls:
             _correct_poll(polls[round_id], question, opened)
+    hosting.protect_paced_work(state)
     scores.publish(state)
 
 

@@ -181,6 +181,8 @@ class Roll(TypedDict, total=False):
     """How often the run has been reopened. Tablets change hands between two sittings."""
     _catch_up: str
     _column: ColumnLink
+    _own_devices: bool
+    """The run has had marked self-paced work (hosting.py)."""
     earlier: Earlier
     codes_required: bool
 

@@ -357,6 +357,9 @@ class SimulatedRoom:
             self.native_hosts or any(page.has_replica for page in self.pages)
         ):
             self.join()  # a bridge runs no handlers: without a tab nobody would answer
+        is_restricted = any(bridge.relay.trust.is_requested for bridge in self.bridges)
+        if is_restricted and not any(page.presenter and page.has_replica for page in self.pages):
+            self.join(local=True)  # the app's state lets no phone host
         world.run(world.now + 50.0)
 
     def do_without_the_leader(self) -> None:

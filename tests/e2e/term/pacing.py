@@ -38,8 +38,10 @@ async def start_self_paced(school):
     for wanted in ("true", "false"):
         await school.press("paced-names")
         await school.wait_for(f"c.state.settings.names === {wanted}")
+    await school.press("paced-phones")
     await press_enter(school.page, "confirm-delete")
     await expect(get("paced-grid")).to_be_visible()
+    await school.wait_for("c.state.run.paced._phones_host && !c.state._ftweb_hosting")
     await school.join("Bob", {first: "1", last: "5"})
 
 

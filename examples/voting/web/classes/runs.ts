@@ -215,6 +215,8 @@ export async function reopenRun(run: ArchivedRun): Promise<void> {
     saved,
   );
   const parts = splitIntoParts({ ...run, names, polls: Object.fromEntries(polls) });
+  // The further parts then wait until no student's phone stands by (hosting.py).
+  if (names._own_devices) parts.unshift({ path: [], value: { names: { _own_devices: true } } });
   for (const [part, content] of parts.entries()) {
     // oxlint-disable-next-line no-await-in-loop -- each part builds on those before
     await send("reopen_part", { run_id: run.id, part, ...content });

@@ -85,6 +85,7 @@ const RollEntry = describeObject(
     _former: mapTo(text),
     _removed: texts,
     _catch_up: text,
+    _own_devices: flag,
     _column: v.strictObject({ of: v.nullable(Id), at: number }),
   },
 );

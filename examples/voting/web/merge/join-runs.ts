@@ -150,6 +150,7 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   if (!theirs.isRewritten) joinBallots(run, rest.run, !!erasedAt);
   const column = pickLaterLink(mine.run.names._column, other.run.names._column);
   if (column) run.names._column = column;
+  if (other.run.names._own_devices ?? mine.run.names._own_devices) run.names._own_devices = true;
   const filedAt = filing.names._changed?.["class"];
   if (filedAt) run.names._changed = { ...run.names._changed, class: filedAt };
   const { id, lesson_id, title } = own.run;

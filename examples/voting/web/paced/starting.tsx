@@ -3,16 +3,33 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
+import { isHostedByOtherTab, isHostingRestricted, isRestrictedByRun } from "../model/hosting";
 import { chosenLesson, goTo } from "../model/place";
 import { lesson, send, state } from "../model/server";
 import { wantsAnswer } from "../rules/generated";
 import { SlidesOnPhonesSwitch } from "../slides/phones-switch";
 import { Switch } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
-import { flaggedIds, questionNumbers, steps } from "./state";
+import { flaggedIds, hasMarkedStep, questionNumbers, steps } from "./state";
 
 export const describeFlagged = (): string =>
   t("pacedFlagged", flaggedIds.value.map((id) => questionNumbers.value[id]).join(", "));
+
+/** Says where marked work runs and what that needs, and offers the students' phones instead. */
+const HostingFields = (): VNode => (
+  <>
+    <p data-testid="paced-hosting">{t("pacedOwnDevices", t("remote"))}</p>
+    {(isRestrictedByRun.value || !isHostingRestricted.value) && (
+      <label class="switch">
+        <input type="checkbox" name="phones" data-testid="paced-phones" />
+        <span>
+          {t("pacedPhones")}
+          <small class="soft">{t("pacedPhonesHow")}</small>
+        </span>
+      </label>
+    )}
+  </>
+);
 
 function StartFields(): VNode {
   const { _questions: questions, polls, settings } = state.value;
@@ -36,8 +53,16 @@ function StartFields(): VNode {
       )}
       <SlidesOnPhonesSwitch lesson={state.value.lesson} />
       {!_on_phones && _order.some((id) => questions[id]?.page) && <p>{t("pacedNoPages")}</p>}
+      {hasMarkedStep.value && <HostingFields />}
     </>
   );
+}
+
+async function sendStart(run: string, form: FormData): Promise<void> {
+  const phones_host = form.has("phones");
+  const mayPhoneHost = isHostedByOtherTab.value && !isHostingRestricted.value;
+  if (hasMarkedStep.value && mayPhoneHost && !phones_host) throw new Error(t("pacedNeedsLaptop"));
+  await send("start_paced", { run, phones_host });
 }
 
 export async function startPaced(): Promise<void> {
@@ -46,9 +71,7 @@ export async function startPaced(): Promise<void> {
     if (!(await showDialog(describeFlagged(), t("pacedToEdit")))) return;
     chosenLesson.value = undefined;
     goTo("edit");
-  } else if (
-    await showDialog(<StartFields />, t("pacedStart"), () => send("start_paced", { run }))
-  ) {
+  } else if (await showDialog(<StartFields />, t("pacedStart"), (form) => sendStart(run, form))) {
     goTo("present");
   }
 }

@@ -7,9 +7,10 @@ import type { PollWithId } from "../model/polls";
 import { numberQuestions } from "../model/rounds";
 import { keptOpenId, students } from "../model/scene";
 import { lesson, send, state } from "../model/server";
-import { wantsAnswer } from "../rules/generated";
+import { canBeMarkedByHand, wantsAnswer } from "../rules/generated";
 import { showNotice } from "../ui/notice";
 import { listPacedSteps } from "../rules/paced";
+import { createPoll } from "../rules/serving";
 import { hasAnswered } from "./steps";
 
 export const paced = computed(() => state.value.run.paced);
@@ -22,6 +23,18 @@ export const flaggedIds = computed(() =>
   lesson.value._order.filter((id) => storedQuestions.value[id]?._flag),
 );
 export const steps = computed(() => listPacedSteps(state.value, lesson.value));
+
+/** Whether a step's answers can earn marks, as in hosting.py. */
+export const hasMarkedStep = computed(() => {
+  const now = state.value;
+  const run = { lesson_id: now.lesson, polls: now.polls };
+  return steps.value.some((id) => {
+    const question = now._questions[id];
+    if (!question) return false;
+    const poll = now.polls[id] ?? createPoll(now, run, id, question);
+    return !!poll.commitment || (canBeMarkedByHand(poll) && !!poll.named && poll.weight !== 0);
+  });
+});
 
 const pollsOnPhones = computed(() =>
   (paced.value?.order ?? []).flatMap((id): PollWithId[] => {

@@ -7,7 +7,7 @@ import { t } from "/lib/words.js";
 import { sortByName } from "../classes/roll-call";
 import { arrived } from "../handover/attendee-rows";
 import { chooseFailoverHint } from "../model/failover-hint";
-import { isHostingRestricted, setTrust, trustedDevices } from "../model/hosting";
+import { isHostingRestricted, isRestrictedByRun, setTrust, trustedDevices } from "../model/hosting";
 import { connection, status } from "../model/server";
 import { Problems, Switch } from "../ui/controls";
 import { showDialog } from "../ui/dialog";
@@ -38,11 +38,12 @@ export const OwnDevices = (): VNode => (
     <Switch
       data-testid="own-devices"
       on={isHostingRestricted.value}
+      disabled={isRestrictedByRun.value}
       onSwitch={(on) => restrictHosting(connection, on)}
     >
       {t("ownSwitch")}
     </Switch>
-    <p class="soft small">{t("ownHow")}</p>
+    <p class="soft small">{t(isRestrictedByRun.value ? "ownForPaced" : "ownHow")}</p>
     {isHostingRestricted.value && (
       <>
         <p class="small" data-testid="own-survives">

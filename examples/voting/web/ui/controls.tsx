@@ -75,6 +75,7 @@ export function Button({ onPress, row, ...rest }: ButtonProps): VNode {
 }
 
 interface SwitchProps {
+  disabled?: boolean;
   on: boolean;
   onSwitch: (on: boolean) => unknown;
   name?: string;

@@ -593,6 +593,13 @@ kind: rating
   pacedTitle: "„{}“ selbstständig bearbeiten lassen",
   pacedHow:
     "Alle geben einen Namen an und bekommen alle Fragen auf einmal, ohne Zeitlimit. Lösungen und Bewertung kommen, wenn du beendest.",
+  pacedOwnDevices:
+    "Benotete Arbeit läuft nur auf deinen Geräten, damit kein Handy der Klasse fremde Antworten hat. Damit sie weitergeht, falls der Laptop ausfällt, muss dein Handy dabei und wach sein: „{}“.",
+  pacedPhones: "Handys der Klasse dürfen mithelfen",
+  pacedPhonesHow:
+    "Dann geht sie auch ohne deine Geräte weiter, aber wer sich auskennt, kann die Antworten der anderen lesen.",
+  pacedNeedsLaptop:
+    "Der Laptop ist weg, und vielleicht führt ein Handy der Klasse die Stunde. Starte ftweb neu, oder lass die Handys mithelfen.",
   pacedNoPages: "Sonst werden die Seiten deines PDFs ausgelassen.",
   pacedNames: "Namen auch bei Fragen ohne richtige Antwort erfassen",
   pacedFlagged:
@@ -1279,6 +1286,8 @@ kind: rating
   checkTryAgain:
     "Der Laptop hat noch nicht gesagt, ob diese Ergebnisse geprüft sind. Versuche es gleich noch einmal.",
   ownSwitch: "Nur meine Geräte führen die Stunde",
+  ownForPaced:
+    "Das ist für benotete Arbeit im eigenen Tempo eingeschaltet, bis du die Klasse beendest oder die Stunde wechselst.",
   ownHow:
     "Die Handys der Klasse haben dann keine fremden Antworten. Schalte das ein, bevor die Klasse beitritt.",
   ownSurvivesNothing: "Im Moment ginge es weder ohne diesen Tab noch ohne den Laptop weiter.",

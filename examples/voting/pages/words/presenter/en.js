@@ -524,6 +524,13 @@ kind: rating
   pacedTitle: "Let students work through “{}”",
   pacedHow:
     "They give a name and get all questions at once, without time limits. Right answers and marks come when you end it.",
+  pacedOwnDevices:
+    "Marked work runs only on your devices, so no student’s phone holds the others’ answers. For it to go on if the laptop fails, press “{}” under Start, and keep that phone awake.",
+  pacedPhones: "Let students’ phones help to run it",
+  pacedPhonesHow:
+    "It then goes on without your devices, but a skilled student can read the others’ answers.",
+  pacedNeedsLaptop:
+    "The laptop is away, and a student’s phone may be running the class. Start ftweb again, or let students’ phones help.",
   pacedNoPages: "Otherwise the pages of your PDF are left out.",
   pacedNames: "Ask for names also in questions without a right answer",
   pacedFlagged: "Students get a flagged question only after you have looked at it. Flagged: {}",
@@ -1108,6 +1115,7 @@ kind: rating
   checkTryAgain:
     "The laptop has not said yet whether these results are checked. Try again in a moment.",
   ownSwitch: "Only my devices run the class",
+  ownForPaced: "It is on for marked self-paced work, until this class ends or has another lesson.",
   ownHow: "Students’ phones then hold nobody else’s answers. Switch it on before the class joins.",
   ownSurvivesNothing:
     "Right now the class would survive neither this tab closing nor the laptop failing.",

@@ -594,6 +594,13 @@ kind: rating
   pacedTitle: "Dejar que trabajen «{}» a su ritmo",
   pacedHow:
     "Dan un nombre y reciben todas las preguntas a la vez, sin límite de tiempo. Las soluciones y las notas llegan cuando termines.",
+  pacedOwnDevices:
+    "El trabajo con nota solo se ejecuta en tus dispositivos, así ningún móvil de la clase guarda respuestas ajenas. Para seguir si falla el portátil, necesita tu móvil con la pantalla encendida: «{}».",
+  pacedPhones: "Dejar que ayuden los móviles de los estudiantes",
+  pacedPhonesHow:
+    "Así sigue sin tus dispositivos, pero un estudiante hábil puede leer las respuestas de los demás.",
+  pacedNeedsLaptop:
+    "El portátil no está, y puede que el móvil de un estudiante lleve la clase. Vuelve a iniciar ftweb o deja que ayuden los móviles.",
   pacedNoPages: "Si no, se omiten las páginas del PDF.",
   pacedNames: "Pedir nombres también en preguntas sin respuesta correcta",
   pacedFlagged: "Una pregunta señalada solo llega a la clase cuando la has revisado. Señaladas: {}",
@@ -1269,6 +1276,8 @@ kind: rating
   checkTryAgain:
     "El portátil aún no ha dicho si estos resultados están comprobados. Inténtalo de nuevo en un momento.",
   ownSwitch: "Solo mis dispositivos llevan la clase",
+  ownForPaced:
+    "Está activado para el trabajo con nota a ritmo propio, hasta que esta clase termine o pase a otra lección.",
   ownHow:
     "Así los móviles de los estudiantes no guardan respuestas ajenas. Actívalo antes de que entre la clase.",
   ownSurvivesNothing: "Ahora mismo la clase no seguiría sin esta pestaña ni sin el portátil.",

@@ -594,6 +594,13 @@ kind: rating
   pacedTitle: "Laisser les élèves parcourir « {} »",
   pacedHow:
     "Ils donnent un nom et reçoivent toutes les questions, sans limite de temps. Les bonnes réponses et les notes arrivent quand vous terminez.",
+  pacedOwnDevices:
+    "Un travail noté ne tourne que sur vos appareils, pour qu’aucun téléphone d’élève n’ait les réponses des autres. Pour continuer si l’ordinateur lâche, il lui faut votre téléphone, écran allumé : « {} ».",
+  pacedPhones: "Laisser les téléphones des élèves aider",
+  pacedPhonesHow:
+    "Il continue alors sans vos appareils, mais un élève habile peut lire les réponses des autres.",
+  pacedNeedsLaptop:
+    "L’ordinateur est absent, et le téléphone d’un élève fait peut-être tourner la classe. Relancez ftweb, ou laissez les téléphones aider.",
   pacedNoPages: "Sinon, les pages du PDF sont omises.",
   pacedNames: "Demander les noms aussi pour les questions sans bonne réponse",
   pacedFlagged:
@@ -1280,6 +1287,8 @@ kind: rating
   checkTryAgain:
     "L’ordinateur n’a pas encore dit si ces résultats sont vérifiés. Réessayez dans un instant.",
   ownSwitch: "Seuls mes appareils font tourner la classe",
+  ownForPaced:
+    "Ce réglage est activé pour un travail noté en autonomie, jusqu’à la fin de ce cours ou au passage à une autre leçon.",
   ownHow:
     "Les téléphones des élèves n’ont alors pas les réponses des autres. Activez ce réglage avant l’arrivée de la classe.",
   ownSurvivesNothing:
