@@ -87,7 +87,12 @@ async def hand_out_codes(school):
     before = await codes.all_inner_texts()
     await school.confirm("renew-code", within=school.find_student("Eva Roth"))
     await expect(codes.first).not_to_have_text(before[0])
-    after = [await codes.first.inner_text(), *before[1:]]
+    before = [await codes.first.inner_text(), *before[1:]]
+    await expect(codes).to_have_text(before)
+    await school.confirm("renew-codes")
+    await expect(codes.last).not_to_have_text(before[-1])
+    after = await codes.all_inner_texts()
+    assert not set(before) & set(after)
     (sheet,) = await school.save_sheets("export-codes")
     assert sheet[1:] == list(zip(["Eva Roth", "Sabine L.", "Tom", "Uma W."], after, strict=True))
     await school.page.evaluate("() => { print = () => { globalThis.hasPrinted = true; }; }")

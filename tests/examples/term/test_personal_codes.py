@@ -6,6 +6,7 @@ import pytest
 
 from ftweb.testing import play
 from tests.examples.conftest import refused
+from tests.examples.term.laptops import Laptop
 from tests.examples.term.page import VERSION, VOTING, School, join_codes
 from tests.examples.term.test_upgraded_terms import RECORDED
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
@@ -118,6 +119,19 @@ def test_a_name_cannot_bring_a_code(lesson):
     assert refused(lesson.phone("dan"), message) == "bad_message"
 
 
+def test_a_merge_keeps_a_new_students_code_unless_it_came_with_her_name(lesson):
+    for phone, message in (
+        ("dan", {"type": "set_name", "name": "Dan"}),
+        ("dan", {"type": "set_code", "code": OTHER}),
+        ("of 1.4", {"type": "set_name", "name": "Eve", "code": "KKK222"}),
+    ):
+        lesson.phone(phone).send(message, replayed=True, accepted_at=lesson.do("clock"))
+    assert (lesson.read_own_code("dan"), lesson.code_of("9a", "Dan")) == (OTHER, OTHER)
+    names = lesson.sees("of 1.4")["names"]
+    assert (names["mine"], names["code_status"]["mine"]) == ("Eve", "due")
+    assert "KKK222" not in str(lesson.room.state)
+
+
 def test_only_a_new_student_sets_a_code_and_only_once(lesson):
     before = list_codes(lesson)
     lesson.tap("prankster", "set_name", name="Anna")
@@ -204,3 +218,78 @@ def test_the_upgrade_and_reopening_move_every_code_and_change_none(script, term,
         school.do("reopen_part", run_id=run_id, part=0, path=[], value=file)
         school.do("reopen_run", run_id=run_id, parts=1)
         check(get_roll(school.room.state), file["names"])
+
+
+# --- renewing -------------------------------------------------------------------------------
+
+
+def renew_codes(school):
+    """Renew the codes of 9a, and return the old and the new ones by name."""
+    old = list_codes(school)
+    school.page("renewAllCodes", "9a")
+    new = list_codes(school)
+    assert (old.keys(), set(old.values()) & set(new.values())) == (new.keys(), set())
+    return old, new
+
+
+def check_renewed(school, old, new):
+    assert list_codes(school) == new
+    assert [name for name in old if is_accepted(school, old[name])] == []
+    assert is_accepted(school, new["Anna"])
+
+
+def test_renewing_during_a_lesson_holds_at_once_and_next_week(lesson):
+    lesson.page("merge", "9a", "Ben", "Cleo")
+    lesson.tap("thief", "enter_code", code=lesson.code_of("9a", "Anna"))
+    old, new = renew_codes(lesson)
+    assert [one for one in (CODE, new["Cleo"]) if one in str(lesson.phone("cleo").state)] == []
+    check_renewed(lesson, old, new)
+    lesson.start("9a")
+    assert "mine" not in lesson.sees("thief")["names"]["cards"]
+    check_renewed(lesson, old, new)
+
+
+def test_a_student_who_is_brought_back_has_a_new_code_too(lesson):
+    lesson.page("setDeleted", "9a", "Ben", True)
+    old, new = renew_codes(lesson)
+    lesson.page("setDeleted", "9a", "Ben", False)
+    check_renewed(lesson, old, new)
+
+
+@pytest.mark.parametrize("how", ["paused", "reopened", "sitting"])
+def test_old_codes_do_not_come_back_with_an_earlier_lesson(lesson, how):
+    quiz(lesson.room, cleo=RIGHT)
+    run_id = lesson.room.state["run"]["id"]
+    if how == "paused":
+        lesson.do("select_lesson", **lesson.do("create_lesson"))
+    else:
+        lesson.start("")
+    old, new = renew_codes(lesson)
+    if how == "paused":
+        lesson.do("select_lesson", lesson_id="l0")
+    else:
+        lesson.page("reopen" if how == "reopened" else "goOn", run_id)
+    assert not is_accepted(lesson, old["Anna"])
+    lesson.page("sendList")
+    check_renewed(lesson, old, new)
+    lesson.start("9a")
+    check_renewed(lesson, old, new)
+
+
+@pytest.mark.parametrize("renewed_first", [True, False])
+def test_renewed_codes_win_over_those_of_a_laptop_that_taught_later(script, stack, renewed_first):
+    school = stack.enter_context(Laptop(script))
+    lesson_id = school.prepare("Waves")
+    school.page("add", "9a", ["Anna", "Ben"])
+    school.teach("9a", lesson_id, {"Anna": 0})
+    home = stack.enter_context(Laptop.restore(script, school))
+    old, new = renew_codes(school)
+    home.room.wait(3600)
+    home.teach("9a", home.prepare("Light", tag="homemade"), {"Ben": 0})
+    school.room.wait(7200)
+    laptops = (school, home) if renewed_first else (home, school)
+    for one, other in (laptops, laptops[::-1]):
+        assert one.add(other) is None
+    for laptop in laptops:
+        laptop.start("9a", lesson_id)
+        check_renewed(laptop, old, new)

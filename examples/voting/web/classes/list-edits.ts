@@ -28,3 +28,9 @@ export const setDeleted = (list: StudentList, id: string, deleted: boolean): Lis
  */
 export const renewCode = (list: StudentList, id: string): ListEdit =>
   Object.fromEntries(listMergedIds(list, id).map((one) => [one, { code: newCode(), devices: [] }]));
+
+/** Returns the edit that does the same for a whole class, and for all who can be brought back. */
+export function renewAllCodes(list: StudentList): ListEdit {
+  const ids = Object.keys(list).filter((id) => list[id]?.name);
+  return Object.fromEntries(ids.map((id) => [id, { code: newCode(), devices: [] }]));
+}

@@ -1,11 +1,13 @@
-// Lets the teacher require a class's personal codes, and show, print or save them.
+// Lets the teacher require a class's personal codes, and show, print, save or renew them.
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { createMissingCodes, editClass } from "../classes/class-store";
 import type { LoadedClass } from "../classes/class-store";
+import { renewAllCodes } from "../classes/list-edits";
 import { send } from "../model/server";
 import { Button, Switch } from "../ui/controls";
+import { showDialog } from "../ui/dialog";
 import { saveXlsx, translateHeadings } from "./export";
 import { sanitizeFileName } from "./file-names";
 import { printSlips } from "./slips";
@@ -25,6 +27,10 @@ export function PersonalCodes({ group, shown, onShow }: Props): VNode {
     await send("require_codes", { name: group.name, on });
   }
   const print = async (): Promise<void> => printSlips(group.name, await issueCodes(group));
+  const renew = (): Promise<boolean> =>
+    showDialog(t("renewCodesSure", `\u2068${group.name}\u2069`), t("renewCodes"), () =>
+      editClass(group, renewAllCodes(group.list)),
+    );
   return (
     <div class="row">
       <Switch on={group.codesRequired} onSwitch={requireCodes} data-testid="require-codes">
@@ -38,6 +44,9 @@ export function PersonalCodes({ group, shown, onShow }: Props): VNode {
       </Button>
       <Button class="quiet" data-testid="export-codes" onPress={() => saveCodes(group)}>
         {t("saveCodes")}
+      </Button>
+      <Button class="quiet" data-testid="renew-codes" onPress={renew}>
+        {t("renewCodes")}
       </Button>
     </div>
   );

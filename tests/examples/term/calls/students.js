@@ -38,5 +38,6 @@ export default {
   merge: (name, one, into) => edit(name, (_, id) => edits.mergeStudent(id(one), into && id(into))),
   setDeleted: (name, one, on) => edit(name, (list, id) => edits.setDeleted(list, id(one), on)),
   renewCode: (name, one) => edit(name, (list, id) => edits.renewCode(list, id(one))),
+  renewAllCodes: (name) => edit(name, edits.renewAllCodes),
   list: async (name) => Object.values((await loadClass(name)).list),
 };

@@ -523,6 +523,9 @@ kind: rating
   renewCode: "Neuer Code",
   renewCodeSure:
     "„{}“ einen neuen Code geben? Der alte gilt dann nicht mehr, und die Handys werden nicht mehr erkannt.",
+  renewCodes: "Neue Codes für alle",
+  renewCodesSure:
+    "Allen in „{}“ einen neuen Code geben? Die alten Codes und Zettel gelten dann nicht mehr, und ein Handy wird erst wieder erkannt, wenn darauf der Name oder der neue Code eingegeben wurde.",
   deletedUntil: "Gelöscht. Bis zur nächsten Stunde kannst du das zurücknehmen.",
   neverJoined: "noch nicht beigetreten",
   restoreStudent: "Zurückholen",

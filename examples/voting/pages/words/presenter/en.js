@@ -455,6 +455,9 @@ kind: rating
   renewCode: "New code",
   renewCodeSure:
     "Give “{}” a new code? The old one stops working, and their phones are not recognised any more.",
+  renewCodes: "New codes for all",
+  renewCodesSure:
+    "Give every student of “{}” a new code? The old codes and slips stop working, and no phone is recognised until its student has typed her name or new code.",
   deletedUntil: "Deleted. You can undo that until the next lesson.",
   neverJoined: "has not joined yet",
   restoreStudent: "Bring back",

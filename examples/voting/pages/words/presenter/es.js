@@ -523,6 +523,9 @@ kind: rating
   renewCode: "Código nuevo",
   renewCodeSure:
     "¿Dar un código nuevo a «{}»? El anterior deja de valer y sus móviles ya no se reconocen.",
+  renewCodes: "Códigos nuevos para todos",
+  renewCodesSure:
+    "¿Dar un código nuevo a cada estudiante de «{}»? Los códigos y las papeletas anteriores dejan de valer, y un móvil solo se vuelve a reconocer tras escribir en él el nombre o el código nuevo.",
   deletedUntil: "Eliminado. Puedes deshacerlo hasta la próxima lección.",
   neverJoined: "aún no se ha unido",
   restoreStudent: "Recuperar",

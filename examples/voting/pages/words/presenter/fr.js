@@ -525,6 +525,9 @@ kind: rating
   renewCode: "Nouveau code",
   renewCodeSure:
     "Donner un nouveau code à « {} » ? L’ancien ne vaudra plus, et ses téléphones ne seront plus reconnus.",
+  renewCodes: "Nouveaux codes pour tous",
+  renewCodesSure:
+    "Donner un nouveau code à chaque élève de « {} » ? Les anciens codes et coupons ne vaudront plus, et un téléphone ne sera reconnu qu’après la saisie du nom ou du nouveau code.",
   deletedUntil: "Supprimé. Vous pouvez annuler jusqu’à la prochaine leçon.",
   neverJoined: "n’a pas encore participé",
   restoreStudent: "Rétablir",
