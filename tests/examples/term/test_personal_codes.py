@@ -10,6 +10,7 @@ from tests.examples.term.laptops import Laptop
 from tests.examples.term.page import VERSION, VOTING, School, join_codes
 from tests.examples.term.test_upgraded_terms import RECORDED
 from tests.examples.test_voting_claims import RIGHT, WRONG, quiz
+from tests.examples.test_voting_pages import run
 
 CODE, OTHER = "BCD234", "XZW987"
 PRIVATE = ("_classes", "_archive", "_paused", "_reopening")
@@ -201,8 +202,8 @@ def test_the_upgrade_and_reopening_move_every_code_and_change_none(script, term,
         school.files |= term["files"]
         state, saved = school.room.state, term["state"]
         check(get_roll(state), get_roll(saved))
-        for lesson_id, run in state["_paused"].items():
-            check(run["names"], saved["_paused"][lesson_id]["names"])
+        for lesson_id, paused in state["_paused"].items():
+            check(paused["names"], saved["_paused"][lesson_id]["names"])
         cards = get_roll(saved).get("cards", {"_of": {}})["_of"] if version >= 6 else {}
         shown = {device: card["code"] for device, card in cards.items() if "code" in card}
         assert shown.items() <= get_roll(state).get("codes", {"_of": {}})["_of"].items()
@@ -210,10 +211,10 @@ def test_the_upgrade_and_reopening_move_every_code_and_change_none(script, term,
         # A run that has moved to another class drops its list when it is reopened.
         labels = {key: item["about"] for key, item in state["_archive"].items()}
         run_id, file = next(
-            (key, run | {"name": labels[key]["name"]})
-            for key, run in term["files"].items()
-            if read_saved(run["names"])
-            if run["names"].get("_listed", {}).get("class") == labels[key]["class_id"]
+            (key, one | {"name": labels[key]["name"]})
+            for key, one in term["files"].items()
+            if read_saved(one["names"])
+            if one["names"].get("_listed", {}).get("class") == labels[key]["class_id"]
         )
         school.do("reopen_part", run_id=run_id, part=0, path=[], value=file)
         school.do("reopen_run", run_id=run_id, parts=1)
@@ -293,3 +294,48 @@ def test_renewed_codes_win_over_those_of_a_laptop_that_taught_later(script, stac
     for laptop in laptops:
         laptop.start("9a", lesson_id)
         check_renewed(laptop, old, new)
+
+
+# --- the phone ------------------------------------------------------------------------------
+
+PHONE = """
+import { watchOwnCode } from "./lib/own-code.js";
+const [sent, timers] = [[], []];
+globalThis.setTimeout = (work) => timers.push(work);
+let onState;
+const connection = {
+  onState: (listener) => (onState = listener),
+  async send(message) {
+    sent.at(-1).push(message);
+    throw { code: "needs_presenter" };
+  },
+};
+watchOwnCode(connection);
+for (const state of given) {
+  sent.push([]);
+  if (state) onState((connection.state = state));
+  else for (const work of timers.splice(0)) work();
+  await new Promise(setImmediate);
+}
+console.log(JSON.stringify(sent));
+"""
+
+
+def test_a_phone_sends_the_same_code_until_it_is_stored_and_then_takes_it_away(lesson, tmp_path):
+    phone, later = lesson.phone("tablet"), None
+    nameless = phone.state
+    lesson.tap("tablet", "set_name", name="Dan")
+    due = phone.state
+    lesson.tap("tablet", "set_code", code=OTHER)
+    shown = phone.state
+    allow(lesson, "own phone", "Dan")
+    left = phone.state
+    # In a merge she is nameless for a moment, and her name comes back before her code.
+    steps = [nameless, due, due, later, shown, later, nameless, due, left]
+    sent = run(tmp_path, PHONE, steps)
+    assert [len(messages) for messages in sent] == [0, 1, 0, 1, 0, 0, 0, 1, 1]
+    assert sent[1] == sent[3] == sent[7] != sent[8]
+    assert OTHER in str(left)
+    phone.send(sent[8][0])
+    assert OTHER not in str(phone.state)
+    assert lesson.code_of("9a", "Dan") == OTHER
