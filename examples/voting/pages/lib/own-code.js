@@ -32,5 +32,5 @@ export function watchOwnCode(connection) {
     }, RETRY_MS);
   }
 
-  connection.onState(sendCode);
+  connection.onState(() => void sendCode());
 }

@@ -202,10 +202,7 @@ export class StudentFinder {
     return this.#findOrEnrol({ name, ask: true }, device);
   }
 
-  #findOrEnrol(
-    { name: typed, ask }: LateRequest["message"],
-    device: string,
-  ): string | undefined {
+  #findOrEnrol({ name: typed, ask }: LateRequest["message"], device: string): string | undefined {
     const name = cleanText(readText(typed), NAME_CHARS);
     if (!name) return undefined;
     const { _students = {}, _listed } = this.#run.names;
