@@ -76,6 +76,7 @@ CODES: Final[dict[str, str]] = {
     "no_handler": "The app has no handler for such a message.",
     "bad_message": "The message is not what the app's handler takes; the text says what is wrong.",
     "presenters_only": "Only a presenter may ask for that.",
+    "needs_presenter": "Only a presenter's page can do that, and another device is hosting.",
     "unknown_topic": "The app has no such topic of live values; declare it with server.live().",
     "not_in_group": "Only a group's members may send live values to it.",
     "too_many_values": "The client has too many live values at a time; withdraw one first.",

@@ -25,6 +25,13 @@ its envelope, and room for escapes and aliases."""
 PAYLOAD_BYTES: Final = 64 * 1024
 """Largest app payload (request, reply, message) once encoded."""
 
+SEALED_PAYLOAD_BYTES: Final = PAYLOAD_BYTES * 4 // 3 + 1024
+"""Largest sealed request: the largest message in base 64, with its type and its keys."""
+
+PRESENTER_WAIT_SECONDS: Final = 60.0
+"""How long a presenter's request waits for a presenter's tab to host, if it needs private data. A
+page that has just been opened loads Python in less."""
+
 JSON_DEPTH: Final = 32
 """Deepest nesting of an app payload. Python's and the browsers' recursive walkers (patch,
 draft, digest) stay far from their stack limits, also under Pyodide, whose stack is small."""

@@ -56,6 +56,7 @@ from ftweb.tab.patches import apply_patches
 from pyodide_app import one_thread, passwords, time_zone, writes
 from pyodide_app.mailbox import Mailbox
 from pyodide_app.output import Tee
+from pyodide_app.presenter_keys import BrowserKeys
 from pyodide_app.scheduler import Scheduler
 from pyodide_app.warm_up import warm_up
 from pyodide_app.websocket import SendBytes, open_socket
@@ -76,7 +77,11 @@ type Download = Callable[[str], Awaitable[Any]]
 
 
 async def start(
-    options: str, download: Download, post: Callable[[str], None], send_bytes: SendBytes
+    options: str,
+    download: Download,
+    post: Callable[[str], None],
+    send_bytes: SendBytes,
+    keys: Any = None,
 ) -> Callable[[str], None] | None:
     """Boot the app and the node.
 
@@ -85,6 +90,7 @@ async def start(
         download: see :data:`Download`.
         post: posts a message to the net worker, as JSON text.
         send_bytes: see :data:`pyodide_app.websocket.SendBytes`.
+        keys: see :mod:`pyodide_app.presenter_keys`; only in a presenter's tab.
 
     Returns:
         The handler for the net worker's JSON messages; None if the start failed, in
@@ -130,6 +136,7 @@ async def start(
         tell=mailbox.tell,
         http_url=chosen.http_url,
         open_socket=partial(open_socket, send_bytes),
+        keys=None if keys is None else BrowserKeys(keys),
         # Live reload is for localhost only: phones never accept a new version.
         load=load if LOCAL.match(chosen.bundle_url) else None,
     )

@@ -7,7 +7,7 @@ kind                  when
 ``open``              a client asks for a session; the entry's index becomes its number
 ``request``           a request was handled, or is answered with an error
 ``runs``              jobs have run, or devices have come or gone
-``piece``             a part of the writes of the request, run or replacement that comes next
+``piece``             a part of the request, run or replacement that comes next
 ``replace``           a site's bridge has migrated or edited the data
 ``setup``             the host's app has other timers, or another ``leave_after``, than the log
 ``bridges``           a bridge joins the history, or a missing one returns or is overdue
@@ -47,7 +47,10 @@ RUN_PREFIXES: Final = ("job-", "join-", "leave-")
 """Where a run stands in for a client, its id begins with one of these. No client's does."""
 
 IN_PIECES: Final = "*"
-"""Stands for writes that are in the entries just before."""
+"""Stands for writes, or a shared change, that are in the entries just before."""
+
+_SHARED_CHARS: Final = 4 * 1024
+"""A longer shared change goes in pieces, since its entry needs the room for the locked one."""
 
 
 class _Command(
@@ -70,6 +73,8 @@ class Genesis(_Command, frozen=True, kw_only=True, tag="genesis"):
     """The bridge that begins the history."""
     version: Positive = 1
     """The app's own number for the shape of its state."""
+    locked: str = ""
+    """On the wire and in a partial replica, the state's private part."""
 
 
 class Open(_Command, frozen=True, kw_only=True, tag="open"):
@@ -130,6 +135,18 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     """That epoch gave the client a different answer, so send it the new one."""
     early: bool = False
     """Its reply need not wait for the commit (:mod:`ftweb.relay.early`)."""
+    private: bool = False
+    """It concerns a private place (:mod:`ftweb.app.state.private`)."""
+    shared: str = ""
+    """What a partial replica does instead (:mod:`ftweb.app.machine.vault`)."""
+    hides: bool = False
+    """Something has become private, so no newcomer may get the entries before this one."""
+    locked: str = ""
+    """On the wire and in a partial replica, its change (:mod:`ftweb.replica.locking`)."""
+    archives: bool = False
+    """Its private change archives a value."""
+    opened: Any = None
+    """The message of a sealed request. A whole replica adds it on arrival, and never sends it."""
 
 
 class Run(
@@ -153,6 +170,10 @@ class Run(
     stamp: Stamp | None = None
     error: Failure | None = None
     seed: Count | None = None
+    private: bool = False
+    shared: str = ""
+    hides: bool = False
+    locked: str = ""
 
     @property
     def id(self) -> str:
@@ -173,7 +194,7 @@ class Piece(_Command, frozen=True, kw_only=True, tag="piece"):
     offset: Count
     text: str
     replaces: bool = False
-    """It belongs to a :class:`Replace`, which may be longer than any request's writes."""
+    """It belongs to a :class:`Replace` or a shared change, which may be longer than any writes."""
 
 
 class Replace(_Command, frozen=True, kw_only=True, tag="replace"):
@@ -213,6 +234,10 @@ class SetClock(_Command, frozen=True, kw_only=True, tag="clock"):
 
 class Archived(_Command, frozen=True, kw_only=True, tag="archived"):
     saved: ArchiveFile
+    private: bool = False
+    shared: str = ""
+    hides: bool = False
+    locked: str = ""
 
 
 class Tokens(_Command, frozen=True, kw_only=True, tag="tokens"):
@@ -294,7 +319,7 @@ def check(command: Command) -> Command:
         FrameError: ``bad_frame``.
     """
     for result in results(command):
-        _check_change(result.change)
+        check_change(result.change)
     if type(command) is Request and command.serial < 1:
         raise FrameError("A log entry holds a request without a serial.")
     return command
@@ -307,7 +332,8 @@ def results(command: Command) -> Sequence[Request | Run]:
     return command.runs if type(command) is Runs else ()
 
 
-def _check_change(change: list[dict[str, Any]]) -> None:
+def check_change(change: list[dict[str, Any]]) -> None:
+    """Check the form of a logged change, or raise ``FrameError``."""
     moves = 0
     for operation in change:
         op = operation.get("op")
@@ -345,14 +371,19 @@ def check_size[C: Command | Run](command: C) -> C:
 def in_pieces(command: Command) -> Sequence[Command]:
     """Split a host's command into log entries. Long writes go ahead of it, as pieces.
 
-    A run with long writes is always alone in its command.
+    So does a long shared change. A run that has either is always alone in its command.
     """
     found = results(command)
-    if len(found) != 1 or not (text := found[0].writes) or payload.size(command) <= PIECE_CHARS:
+    if len(found) != 1:
         return (command,)
-    rest = msgspec.structs.replace(found[0], writes=IN_PIECES)
+    if (text := found[0].writes) and payload.size(command) > PIECE_CHARS:
+        rest = msgspec.structs.replace(found[0], writes=IN_PIECES)
+    elif len(text := found[0].shared) > _SHARED_CHARS:
+        rest = msgspec.structs.replace(found[0], shared=IN_PIECES)
+    else:
+        return (command,)
     last = Runs(at=command.at, runs=[rest]) if isinstance(rest, Run) else rest
-    return [*split_text(text, at=command.at), last]
+    return [*split_text(text, at=command.at, replaces=rest.shared == IN_PIECES), last]
 
 
 def split_text(text: str, *, at: int, replaces: bool = False) -> list[Piece]:

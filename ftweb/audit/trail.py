@@ -278,7 +278,7 @@ class Trail(Witness):
         if (fetch := self._fetch) is None or connection is not fetch.source:
             return
         try:
-            entries = msgspec.convert(piece.items, list[Entry])
+            entries = self._replica.locker.unlock_entries(msgspec.convert(piece.items, list[Entry]))
         except msgspec.ValidationError as error:
             raise FrameError(f"A recalled entry is malformed: {error}.") from None
         fetch.size += size

@@ -17,6 +17,7 @@ from ftweb.bridge.base.sealed_requests import RequestOpener
 from ftweb.bridge.base.unrepeatable import UnrepeatableHandlers
 from ftweb.bridge.replica.bootstrap import log_saved_state
 from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.client.presenter_keys import TokenKeys
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.protocol.proof import Verifier
@@ -66,6 +67,7 @@ class Member(Listener):
     ) -> None:
         loop = asyncio.get_running_loop()
         self._version = None if config.app_dir is None else config.version
+        self.presenter_token = config.identity.presenter_token
         self._reported: dict[str, float] = {}
         """Until when each function's failures go unreported."""
         self.archive_changed = asyncio.Event()
@@ -88,6 +90,7 @@ class Member(Listener):
             listener=self,
             settings=config.settings,
             checker=self._checker,
+            keys=TokenKeys(self.presenter_token),
         )
         self.relay = BridgeRelay(
             info=here,

@@ -161,7 +161,11 @@ class _HostProcess:
             relay.info, self._supervisor.connection, node_id=replica.node_id, time=0, door=None
         )
         orders = HostOrders(
-            port=port, secret=self._secret, folder=str(folder.path), welcome=greeting
+            port=port,
+            secret=self._secret,
+            folder=str(folder.path),
+            welcome=greeting,
+            presenter_token=self._member.presenter_token,
         )
         assert process.stdin is not None
         process.stdin.write(msgspec.json.encode(orders))

@@ -438,6 +438,7 @@ def _relay_info(
         helpers=config.helpers,
         door=config.door.with_orders([sign_order(order, config.identity)] if order else []),
         standbys=config.standbys,
+        sealed=config.sealed,
         ack=config.ack,
         audits=config.audits,
         serves_http=config.serves_http,

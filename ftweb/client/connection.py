@@ -154,7 +154,14 @@ class Connection:
             ConnectError: the connection has ended for good.
         """
         self._check_open()
-        serial = self.session.request(_encode_payload(payload), self._loop.time())
+        sent = _encode_payload(payload)
+        if isinstance(payload, dict) and payload.get("type") in self._welcome.sealed:
+            from ftweb.client.presenter_keys import seal_message
+
+            sealed = seal_message(payload, self.client_id, self._welcome.sealing_key)
+            serial = self.session.request(sealed, self._loop.time(), message=sent)
+        else:
+            serial = self.session.request(sent, self._loop.time())
         self.flush()
         future: asyncio.Future[events.ReplyReceived] = self._loop.create_future()
         self._replies[serial] = future

@@ -86,7 +86,7 @@ def seal(value: bytes, to: str) -> str:
     """
     filled = value + b" " * (-len(value) % _BLOCK)
     try:
-        return _SUITE.encrypt(filled, _to_x25519(bytes.fromhex(to)), _INFO).hex()
+        return _SUITE.encrypt(filled, to_x25519(bytes.fromhex(to)), _INFO).hex()
     except TypeError, ValueError:
         raise _no_key() from None
 
@@ -135,7 +135,7 @@ def open_sealed(sealed: Any, pairs: Iterable[KeyPair]) -> Any:
     raise RequestError("This was sealed for somebody else, or damaged.", code="bad_seal")
 
 
-def _to_x25519(key: bytes) -> X25519PublicKey:
+def to_x25519(key: bytes) -> X25519PublicKey:
     """The same point on the other curve, by the map of RFC 7748, section 4.1."""
     if len(key) != _KEY:
         raise ValueError("not the length of a key")

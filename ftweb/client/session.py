@@ -81,6 +81,8 @@ class RequestSigner(Protocol):
 @dataclass(kw_only=True, slots=True)
 class _PendingRequest:
     payload: Any
+    message: Any
+    """What the script has sent. It is the payload, unless that is sealed."""
     sent_at: float | None = None
     """When it was last sent in the current session, on whatever socket; None: never."""
 
@@ -169,8 +171,11 @@ class ClientSession:
                 self._refusals = 0
                 self._fail_sent(refusal)
 
-    def request(self, payload: Any, now: float) -> int:
+    def request(self, payload: Any, now: float, *, message: Any = None) -> int:
         """Take a request, already checked to be JSON and within bounds.
+
+        Args:
+            message: what is in the payload, if that is sealed.
 
         Returns:
             Its serial; exactly one :class:`ReplyReceived` will carry it.
@@ -186,7 +191,8 @@ class ClientSession:
                 code="too_many_pending",
             )
         self._last_serial += 1
-        self._pending[self._last_serial] = pending = _PendingRequest(payload=payload)
+        pending = _PendingRequest(payload=payload, message=payload if message is None else message)
+        self._pending[self._last_serial] = pending
         if self._route is not None and self._session is not None:
             self._send(self._last_serial, pending, now)
         elif self._route is not None:
@@ -384,7 +390,7 @@ class ClientSession:
         self._events.append(
             ReplyReceived(serial=reply.serial, payload=reply.payload, error=reply.error)
         )
-        self._answered[reply.serial] = (pending.payload, reply)
+        self._answered[reply.serial] = (pending.message, reply)
         if len(self._answered) > ANSWERS_KEPT:
             del self._answered[next(iter(self._answered))]
         if reply.error is not None and reply.error.ftweb_code == "session_expired":

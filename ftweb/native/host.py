@@ -39,6 +39,7 @@ from ftweb.app.api.loader import follows_gunicorn, uses_disk
 from ftweb.app.disk import held_threads
 from ftweb.app.disk.workspace import CALLER
 from ftweb.app.web_app import read_web_app
+from ftweb.client.presenter_keys import TokenKeys
 from ftweb.errors import AppLoadError
 from ftweb.flyweb.replicated import HOST_CHANGED
 from ftweb.flyweb.route import Route
@@ -209,6 +210,7 @@ class _Host:
             tell=self._tell,
             http_url="bridge",
             open_socket=self._open_http,
+            keys=TokenKeys(self._orders.presenter_token),
         )
         lender.serve(node)
         self._link.on_message, self._link.on_close = self._take, is_closed.set

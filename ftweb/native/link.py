@@ -42,6 +42,8 @@ class HostOrders(msgspec.Struct, frozen=True, kw_only=True):
     folder: str
     """See :mod:`ftweb.native.folder`."""
     welcome: frames.Welcome
+    presenter_token: str
+    """It opens sealed requests and private data."""
 
 
 class HostHello(msgspec.Struct, frozen=True, kw_only=True):

@@ -230,6 +230,8 @@ class Welcome(_Frame, frozen=True, tag="welcome"):
     """The app's, as far as the relay knows yet."""
     time_zone: str = ""
     """The laptop's, such as ``Europe/Berlin``. The app's Python has it in any tab."""
+    sealed: list[str] = []
+    """The types of message that clients seal. Only bridges know them."""
 
 
 class Error(_Frame, frozen=True, tag="error"):
@@ -734,6 +736,8 @@ class Signal(_Frame, frozen=True, tag="signal"):
     kind: Literal["offer", "answer", "refuse"]
     sdp: Annotated[str, msgspec.Meta(max_length=SIGNAL_CHARS)] = ""
     """The session description with all its candidates."""
+    proof: OwnProof = ""
+    """A presenter's signature on the description's fingerprints, if a tab relays."""
     source: Source | None = None
     """Who sent it. Filled in by the relay, whatever the sender says."""
     node_id: Id | None = None
@@ -778,6 +782,8 @@ class LinkWelcome(_Frame, frozen=True, tag="link_welcome"):
     """Whether the app allows early replies."""
     audits: bool = False
     """The app wants its results checked."""
+    sealed: list[str] = []
+    """As in ``welcome``."""
     door: list[Any] = []
     """The signed orders that make up the door (:mod:`ftweb.app.machine.door`)."""
 

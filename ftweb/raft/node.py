@@ -64,7 +64,9 @@ class Node(NodeView):
         snapshot: the last one saved; the state machine has already been restored from it.
         entries: the saved log. A first node begins with a CONFIGURATION entry (index 1, term 1)
             that makes it the only voter.
-        check_snapshot, check_entries: raise FrameError to keep what a leader sent out of the log.
+        admit_snapshot, check_entries: raise FrameError to keep what a leader sent out of the log.
+            The first returns the snapshot as it is to be saved.
+        export_snapshot: returns a saved snapshot as it is to be sent.
     """
 
     def __init__(
@@ -77,7 +79,8 @@ class Node(NodeView):
         hard_state: HardState | None = None,
         snapshot: Snapshot | None = None,
         entries: Sequence[Entry] = (),
-        check_snapshot: Callable[[Snapshot], None] = lambda snapshot: None,
+        admit_snapshot: Callable[[Snapshot], Snapshot] = lambda snapshot: snapshot,
+        export_snapshot: Callable[[Snapshot], Snapshot] = lambda snapshot: snapshot,
         check_entries: Callable[[Sequence[Entry]], None] | None = None,
     ) -> None:
         self._state = RaftState(
@@ -88,6 +91,7 @@ class Node(NodeView):
             hard_state=hard_state,
             snapshot=snapshot,
             entries=entries,
+            export_snapshot=export_snapshot,
         )
         self._presence = PeerPresence(settings)
         self._state.role = self._state.passive_role()
@@ -95,7 +99,7 @@ class Node(NodeView):
         self.membership = Membership(self._state, self._election)
         self._follower = Follower(self._state)
         self.tally = Tally(self._state)
-        self._check_snapshot, self._check_entries = check_snapshot, check_entries
+        self._admit_snapshot, self._check_entries = admit_snapshot, check_entries
         self._leadership: Leadership | None = None
         """Exists exactly while this node leads."""
         self._configuration = self._state.configuration
@@ -372,8 +376,7 @@ class Node(NodeView):
                 self._check_entries(new)
             self._follower.append(message)
         elif (snapshot := self._follower.add_chunk(message)) is not None:
-            self._check_snapshot(snapshot)
-            self._follower.install(snapshot, message)
+            self._follower.install(self._admit_snapshot(snapshot), message)
         self._fit_configuration()
 
     def _on_answer(self, message: AppendEntriesResponse | InstallSnapshotResponse) -> None:

@@ -179,7 +179,7 @@ class Replication:
         snapshot = self._state.snapshot
         if snapshot is None:
             raise AssertionError("the log is compacted, yet there is no snapshot")
-        progress.send_snapshot(snapshot)
+        progress.send_snapshot(self._state.export_snapshot(snapshot))
 
     def _send_chunk(self, node: NodeId, sending: Sending) -> None:
         state = self._state

@@ -33,6 +33,7 @@ class RaftState:
         "applied_index",
         "commit_index",
         "election_timeout",
+        "export_snapshot",
         "jitter",
         "leader_commit",
         "leader_id",
@@ -59,7 +60,9 @@ class RaftState:
         hard_state: HardState | None,
         snapshot: Snapshot | None,
         entries: Sequence[Entry],
+        export_snapshot: Callable[[Snapshot], Snapshot] = lambda snapshot: snapshot,
     ) -> None:
+        self.export_snapshot = export_snapshot
         self.node_id = node_id
         self.settings = settings
         self.jitter = jitter

@@ -32,6 +32,7 @@ import msgspec
 from ftweb.app import Machine, Sent, commands
 from ftweb.app.machine.lineage import OpenEpoch, Replayable
 from ftweb.app.machine.machine import make_sent_effects
+from ftweb.app.state.private import Places
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
 from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS, SITE_MACHINES
@@ -106,7 +107,10 @@ def build_epoch(
         machine.guid, machine.name = genesis.guid, genesis.name
         machine.bundle = machine.bundle if is_site(saved) else genesis.bundle
         if upgrade is not None:
+            had_places = bool(Places(machine.state))
             upgrade(machine)
+            if Places(machine.state) and not had_places:
+                machine.lineage.mark_journal_private()
         term, index = end_of(saved)
         base = machine.applied_index = first_index(index, epoch)
         machine.sessions.reissue(range(index - len(saved.entries) + 1, index + 1), base + 1)

@@ -40,6 +40,7 @@ from ftweb.limits import (
     SETTLE_SECONDS,
 )
 from ftweb.protocol import codec, frames
+from ftweb.protocol.sealed import get_size_limit
 from ftweb.rejoin import withheld
 from ftweb.rejoin.backlog import Backlog
 from ftweb.rejoin.recall import RecallSource
@@ -378,7 +379,7 @@ class Replay:
             ),
         )
         try:
-            payload.check(item.request)
+            payload.check(item.request, limit=get_size_limit(item.request))
         except LimitError, ValueError:
             return None
         return forward if len(codec.encode(forward)) <= COMMAND_BYTES else None

@@ -17,12 +17,14 @@ import msgspec
 
 from ftweb.app import Machine, commands
 from ftweb.app.host.provenance import ProofVerifier, is_backed
+from ftweb.app.machine.vault import PresenterKeys
 from ftweb.epochs import Summary
 from ftweb.errors import FrameError, StorageError
 from ftweb.raft import Entry, HardState
 from ftweb.raft.snapshot import is_intact
 from ftweb.rejoin.genesis import apply_log, end_of, last_configurations
 from ftweb.replica import admission
+from ftweb.replica.locking import Locker
 from ftweb.replica.storage import Saved
 
 
@@ -53,13 +55,22 @@ class TabCopy:
         return (self.machine.lineage.work.last.count, self.saved.epoch, *end_of(self.saved))
 
 
-def write_copy(saved: Saved | None) -> str:
+def write_copy(saved: Saved | None, keys: PresenterKeys | None = None) -> str:
     """Encode a replica as JSON. Return an empty string if the node has no log."""
-    return msgspec.json.encode(saved).decode() if saved and end_of(saved)[1] else ""
+    if not (saved and end_of(saved)[1]):
+        return ""
+    locker = Locker(keys)
+    snapshot = saved.snapshot and locker.lock_snapshot(saved.snapshot)
+    locked = replace(saved, snapshot=snapshot, entries=locker.lock_entries(saved.entries))
+    return msgspec.json.encode(locked).decode()
 
 
 def read_copy(
-    text: str, guid: str, verifier: ProofVerifier, upgrade: Callable[[Saved], Saved]
+    text: str,
+    guid: str,
+    verifier: ProofVerifier,
+    upgrade: Callable[[Saved], Saved],
+    keys: PresenterKeys | None = None,
 ) -> TabCopy:
     """Decode a copy, and check it like anything from a leader.
 
@@ -67,6 +78,7 @@ def read_copy(
 
     Args:
         upgrade: converts stored data to today's form. A page may outlast an upgrade of ftweb.
+        keys: unlock the app's private data.
 
     Raises:
         FrameError: it is malformed, or of another server.
@@ -75,12 +87,14 @@ def read_copy(
     def is_signed(entry: Entry) -> bool:
         return type(entry.data) is not commands.Request or is_backed(entry.data, verifier)
 
+    locker = Locker(keys)
     try:
         saved = upgrade(msgspec.json.decode(text, type=Saved))
         _check_order(saved)
         if saved.snapshot is not None:
             admission.check_snapshot(saved.snapshot, after=0, epoch=saved.epoch)
-        entries = tuple(takewhile(is_signed, admission.read_entries(saved.entries)))
+            saved = replace(saved, snapshot=locker.unlock_snapshot(saved.snapshot))
+        entries = locker.unlock_entries(takewhile(is_signed, admission.read_entries(saved.entries)))
         hard_state = HardState(term=end_of(saved)[0], vote=None)
         saved = replace(saved, entries=entries, hard_state=hard_state)
         copy = TabCopy(saved, apply_log(saved, Machine()))

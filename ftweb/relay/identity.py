@@ -58,6 +58,8 @@ class RelayInfo:
     join_url: str
     join_code: str = ""
     sealing_key: str = ""
+    sealed: Sequence[str] = ()
+    """The types of message that clients seal."""
     urls: tuple[str, ...] = ()
     """Origins at which pages reach it, best first."""
     names: tuple[str, ...] = ()
@@ -129,6 +131,7 @@ def welcome(
         names=list(info.names),
         topics=topics or {},
         time_zone=info.time_zone,
+        sealed=list(info.sealed),
     )
 
 

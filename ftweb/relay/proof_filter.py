@@ -18,6 +18,7 @@ from ftweb.raft import Entry, EntryKind
 from ftweb.raft.messages import AppendEntries
 from ftweb.relay.connection import RelayConnection
 from ftweb.replica import admission
+from ftweb.replica.locking import Locker
 from ftweb.replica.replica import Replica
 
 
@@ -47,7 +48,7 @@ class ProofFilter:
             entry.index: entry for entry in self._replica.node.entries_after(entries[0].index - 1)
         }
         for place, entry in enumerate(entries):
-            if _is_forged(entry, own.get(entry.index), self._verifier):
+            if _is_forged(entry, own.get(entry.index), self._verifier, self._replica.locker):
                 signed = msgspec.structs.replace(
                     message, to=self._replica.node_id, entries=entries[:place]
                 )
@@ -75,12 +76,15 @@ class ProofFilter:
             raise FrameError("This request is another client's.", code="bad_proof")
 
 
-def _is_forged(entry: Entry, own: Entry | None, verifier: ProofVerifier) -> bool:
-    """Whether a leader has invented the request in an entry, or granted one that its sender may
-    not make. ``own`` is the entry at that index in the bridge's log."""
+def _is_forged(entry: Entry, own: Entry | None, verifier: ProofVerifier, locker: Locker) -> bool:
+    """Whether a leader has invented an entry's request or private change, or granted a request that
+    its sender may not make. ``own`` is the entry at that index in the bridge's log."""
     if entry.kind is not EntryKind.COMMAND:
         return False
-    command = commands.parse(entry.data)
+    try:
+        command = commands.parse(locker.unlock_entries([entry])[0].data)
+    except FrameError:
+        return True
     if (
         own
         and own.kind is entry.kind

@@ -24,6 +24,7 @@ from ftweb.app.state import payload
 from ftweb.errors import LimitError
 from ftweb.limits import HELD_CHARS, PENDING_REQUESTS, SESSIONS
 from ftweb.protocol import codec, frames
+from ftweb.protocol.sealed import get_size_limit
 from ftweb.relay.connection import RelayConnection
 from ftweb.relay.inflight import InFlight, Key
 from ftweb.relay.reach import Reach
@@ -103,7 +104,9 @@ class Requests:
     def is_valid(self, connection: RelayConnection, request: frames.Request) -> bool:
         """Check a request's payload, and refuse it if no host could run it."""
         try:
-            payload.check(request.payload, what="The request")
+            payload.check(
+                request.payload, what="The request", limit=get_size_limit(request.payload)
+            )
         except (LimitError, ValueError) as error:
             code = error.code if isinstance(error, LimitError) else "bad_reply"
             failure = frames.Failure(code=code, message=str(error))

@@ -46,6 +46,7 @@ import msgspec
 from ftweb.alarm import Alarm
 from ftweb.app import Changed, ChangedReply, Effect, Machine, Replied, Sent, SessionOpened
 from ftweb.app.state import view
+from ftweb.app.state.private import Places
 from ftweb.limits import (
     BURST_BYTES_PER_CLIENT,
     CHANGES_IN_ALL_PER_SECOND,
@@ -227,7 +228,10 @@ class Stream:
         index, presenter = hello.state_index, connection.presenter
         if presenter:
             self._changes.expect_presenter()
-        if hello.epoch == self._epoch and self._changes.reach_back(index, presenter=presenter):
+        # A presenter's last relay may have had placeholders where this one has the values.
+        may_differ = presenter and Places(self._machine.state)
+        is_known = hello.epoch == self._epoch and not may_differ
+        if is_known and self._changes.reach_back(index, presenter=presenter):
             connection.state_epoch = hello.epoch
             connection.state_index = connection.seen_index = index
         self._catch_up(connection, {})

@@ -27,6 +27,7 @@ import msgspec
 
 from ftweb.app import Machine, Server, commands
 from ftweb.app.machine.lineage import Replayable
+from ftweb.app.machine.vault import PresenterKeys
 from ftweb.errors import FrameError, FtwebError, StorageError
 from ftweb.protocol import codec, frames
 from ftweb.protocol.senders import Unverified
@@ -36,6 +37,7 @@ from ftweb.raft.types import Entry, EntryKind, NodeId, Role, Snapshot
 from ftweb.replica import admission
 from ftweb.replica.checker import OBJECTION, Checker, DisputeError, objection
 from ftweb.replica.interface import Clock, Listener, NodeStatus, Wakeups, Witness
+from ftweb.replica.locking import Locker
 from ftweb.replica.neighbours import Neighbours
 from ftweb.replica.retained_log import RetainedLog, branch, hand_in
 from ftweb.replica.runner import RequestRunner, has_applied_own_term
@@ -71,6 +73,8 @@ class Replica:
         settings: the core's timing and sizes.
         machine: an empty state machine; a simulator passes one with small limits.
         compact_entries: take a snapshot after this many applied entries.
+        keys: make it a whole replica, which has the app's private data
+            (:mod:`ftweb.replica.locking`).
     """
 
     def __init__(
@@ -86,13 +90,15 @@ class Replica:
         settings: Settings | None = None,
         machine: Machine | None = None,
         compact_entries: int = COMPACT_ENTRIES,
+        keys: PresenterKeys | None = None,
     ) -> None:
         self.node_id = node_id
         self.clock = clock
         self.listener = listener
         self.wakeups = wakeups or Wakeups()
         self.machine = machine or Machine()
-        self.runner = RequestRunner(server, clock, listener, self.wakeups)
+        self.runner = RequestRunner(server, clock, listener, self.wakeups, keys)
+        self.locker = Locker(keys)
         self.time = self.runner.time
         self.retained = RetainedLog()
         if checker is None and server is not None and server.replication == "active":
@@ -130,7 +136,8 @@ class Replica:
             hard_state=saved.hard_state,
             snapshot=saved.snapshot,
             entries=saved.entries,
-            check_snapshot=self._check_snapshot,
+            admit_snapshot=self._admit_snapshot,
+            export_snapshot=self.locker.lock_snapshot,
             check_entries=None if self.checker is None else self._check_entries,
         )
         if self.checker is not None:
@@ -295,6 +302,7 @@ class Replica:
                 self.node.tick(now)
             self.runner.tick(now)
             self._drain()
+            self._hand_over_to_presenter()
             if self.runner.is_copying:
                 self.runner.review(self.node, self.machine, self.epoch)
             if self._propose_clock() | self._propose_bridges():
@@ -305,6 +313,20 @@ class Replica:
             self._transferring = self.node.transferring
             self.wakeups.need_serving()
         self._tell_status()
+
+    def _hand_over_to_presenter(self) -> None:
+        """Give way to a presenter's tab, however slow, if a request needs private data."""
+        if (host := self.runner.idle_host) is None or not host.needs_presenter:
+            return
+        host.needs_presenter = False
+        peers = self._neighbours.peers(self.machine.lineage)
+        able = {one.node_id for one in peers if one.presenter and (one.visible or one.local)}
+        for successor in self.node.configuration.successors:
+            if successor in able and self.node.transfer_leadership(
+                successor, self.clock.monotonic()
+            ):
+                self._drain()
+                return
 
     def _stop_at(self, error: FtwebError) -> None:
         """Stop until the failed save can be repeated, or for good after any other error."""
@@ -339,7 +361,9 @@ class Replica:
                     self._enter_epoch(frame.epoch)
             case frames.Recall(entries=True):
                 log = self.node.entries_after(0)
-                for piece in self.retained.list_entries(self.epoch, log, after=frame.index):
+                for piece in self.retained.list_entries(
+                    self.epoch, log, after=frame.index, lock=self.locker.lock_entries
+                ):
                     self.listener.send(piece)
             case frames.Recall():
                 for piece in self.retained.answer(frame):
@@ -393,7 +417,8 @@ class Replica:
                 self.listener.send(objection(frame, self.node_id))
             return
         try:
-            self.node.step(admission.read_message(frame), self.clock.monotonic())
+            message = self.locker.unlock_message(admission.read_message(frame))
+            self.node.step(message, self.clock.monotonic())
         except DisputeError as error:
             if self.checker is not None and self.checker.dispute(frame.sender, error):
                 self.listener.send(objection(frame, self.node_id))
@@ -407,10 +432,11 @@ class Replica:
         assert self.checker is not None
         self.checker.check_entries(entries, self.node, self.machine)
 
-    def _check_snapshot(self, snapshot: Snapshot) -> None:
+    def _admit_snapshot(self, snapshot: Snapshot) -> Snapshot:
         if self.checker is not None:
             self.checker.check_snapshot()
         admission.check_snapshot(snapshot, after=self.node.last_index, epoch=self.epoch)
+        return self.locker.unlock_snapshot(snapshot)
 
     def _enter_epoch(self, epoch: int) -> None:
         """Join a newer epoch with an empty log. The old entries are retained for recall."""
@@ -456,9 +482,8 @@ class Replica:
             new = Saved(epoch=self.epoch, hard_state=state, snapshot=snapshot, entries=entries)
             self._save(partial(self._storage.save, new), again=partial(self._carry_out, ready))
         for message in ready.messages:
-            self.listener.send(
-                codec.encode_message(self._count_own_answer(message), epoch=self.epoch)
-            )
+            locked = self.locker.lock_message(self._count_own_answer(message))
+            self.listener.send(codec.encode_message(locked, epoch=self.epoch))
         if snapshot is not None:
             self.runner.stop()
             self.machine.restore(snapshot.data)
@@ -484,8 +509,13 @@ class Replica:
         bridges = len(self.machine.lineage.bridges)
         command = commands.parse(entry.data)
         effects = self.machine.apply(entry.index, command, epoch=self.epoch, term=entry.term)
-        if type(command) is commands.Archived and effects:
+        if type(command) is commands.Archived and (effects or command.locked):
             self._archived, self._archivist_had = entry.index, command.saved.index
+        is_locked = False
+        for result in commands.results(command):
+            is_locked |= bool(result.locked)
+            if result.hides:
+                self._archived = entry.index
         if len(self.machine.lineage.bridges) != bridges:
             self._tell_peers()
         self.runner.on_applied(entry)
@@ -495,11 +525,13 @@ class Replica:
         if self.witness is not None:
             self.witness.on_applied(entry)
         self.listener.on_applied(entry.index, effects)
+        if is_locked:
+            self._tell_restored()  # no patch describes it
         if self.runner.server is not None:
             self.runner.server.notify_changed()
 
     def _consider_compacting(self) -> None:
-        # A newcomer must not get the entries that made what has been archived.
+        # A newcomer must not get the entries that made what has been archived, or is private now.
         forgets = self._archived > self._compacted
         size, entries = self.machine.disk.size, self.node.applied_index - self._compacted
         is_long = entries >= self._compact_entries * (1 + size // COMPACT_BYTES)

@@ -20,7 +20,7 @@ from __future__ import annotations
 
 import zlib
 from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import accumulate, batched, chain, groupby
 from typing import Final
 
@@ -140,21 +140,26 @@ class RetainedLog:
         return items[len(items) - fitting :]
 
     def list_entries(
-        self, epoch: int, log: Sequence[Entry], *, after: int
+        self,
+        epoch: int,
+        log: Sequence[Entry],
+        *,
+        after: int,
+        lock: Callable[[Iterable[Entry]], Iterable[Entry]] = iter,
     ) -> Iterator[frames.Recalled]:
         """Yield the entries after an index, of all epochs, in pieces.
 
         Those that are no commands show that another tab's command at their index was overwritten.
+        ``lock`` gives them the form in which they may be sent.
         """
         for one, entries in self._list_logs(epoch, log):
             items: list[Entry] = []
             size = 0
-            for entry in entries:
-                if entry.index > after:
-                    if (size := size + (more := data_size(entry.data))) > RECALL_CHARS and items:
-                        yield frames.Recalled(epoch=one, items=items, last=False, entries=True)
-                        items, size = [], more
-                    items.append(entry)
+            for entry in lock(entry for entry in entries if entry.index > after):
+                if (size := size + (more := data_size(entry.data))) > RECALL_CHARS and items:
+                    yield frames.Recalled(epoch=one, items=items, last=False, entries=True)
+                    items, size = [], more
+                items.append(entry)
             yield frames.Recalled(epoch=one, items=items, last=False, entries=True)
         yield frames.Recalled(epoch=epoch, items=[], last=True, entries=True)
 

@@ -24,6 +24,7 @@ from ftweb.app import Host, Machine, Server, commands
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.disk.head import DiskHead
 from ftweb.app.host.state_copy import GradualCopy
+from ftweb.app.machine.vault import PresenterKeys
 from ftweb.errors import NotLeaderError
 from ftweb.limits import CONNECTIONS, FEW_BRIDGES, ROUND_MS_PER_BRIDGE, RUNS_GIVEN_UP
 from ftweb.protocol import frames
@@ -81,8 +82,14 @@ class RequestRunner:
     """
 
     def __init__(
-        self, server: Server | None, clock: Clock, listener: Listener, wakeups: Wakeups
+        self,
+        server: Server | None,
+        clock: Clock,
+        listener: Listener,
+        wakeups: Wakeups,
+        keys: PresenterKeys | None = None,
     ) -> None:
+        self._keys = keys
         self.server = server
         self.bundle = ""
         self._clock = clock
@@ -202,6 +209,7 @@ class RequestRunner:
                 on_wait=self._listener.handler_begins,
                 on_hashed=self.queue,
                 copy=copy,
+                keys=self._keys,
             )
             self._term = _Term(host, node, epoch, since=self._clock.monotonic())
             self._wakeups.need_serving()
@@ -314,6 +322,8 @@ class RequestRunner:
             return  # meant for another host; its client will retry
         command = await term.host.run(forward)
         term.computed = [] if command is None else [command]
+        if term.host.needs_presenter:
+            self._wakeups.need_turn()
         if self._term is term and (waited := term.host.next(forward)) is not None:
             self._requests.appendleft(waited)
 
@@ -321,7 +331,7 @@ class RequestRunner:
         computed, term.computed = term.computed, []
         try:
             for command in computed:
-                for entry in commands.in_pieces(command) if term.host.disk else (command,):
+                for entry in commands.in_pieces(command):
                     term.node.propose(entry, self._clock.monotonic())
         except NotLeaderError:
             self.stop()

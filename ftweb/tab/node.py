@@ -33,6 +33,7 @@ from ftweb.alarm import Alarm
 from ftweb.app import Effect, Server
 from ftweb.app.api.server import HTTP_CLIENT
 from ftweb.app.host.provenance import ProofVerifier
+from ftweb.app.machine.vault import PresenterKeys
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.port import HttpPort, OpenSocket
@@ -76,6 +77,7 @@ class TabNode(Listener):
         http_url: the WebSocket through which HTTP is answered.
         open_socket: opens that socket; None turns HTTP off.
         load: loads another version of the app, by the hash of its bundle.
+        keys: those of a presenter's tab or a native host, which then has the app's private data.
         senders, make_replica, make_epoch: let the simulator set small limits and observe storage.
     """
 
@@ -91,6 +93,7 @@ class TabNode(Listener):
         http_url: str = "",
         open_socket: OpenSocket | None = None,
         load: Callable[[str], Awaitable[Server]] | None = None,
+        keys: PresenterKeys | None = None,
         senders: ProofVerifier | None = None,
         make_replica: Callable[..., Replica] = Replica,
         make_epoch: Callable[..., Saved] = build_epoch,
@@ -111,7 +114,7 @@ class TabNode(Listener):
             clock = dataclasses.replace(clock, monotonic=views.read, unpaused=clock.monotonic)
         storage = self._storage = TabStorage(tell)
         self._replica = make_replica(
-            node_id=node_id, storage=storage, clock=clock, listener=self, server=server
+            node_id=node_id, storage=storage, clock=clock, listener=self, server=server, keys=keys
         )
         self._replica.runner.bundle = welcome.bundle
         self._epochs: tab_epochs.TabEpochs | None = None
@@ -194,7 +197,11 @@ class TabNode(Listener):
             case messages.Linked(bridge=bridge):
                 self._set_linked(bridge)
             case messages.Copy():
-                self._tell(messages.Copied(text=write_copy(self._storage.load())))
+                self._tell(
+                    messages.Copied(
+                        text=write_copy(self._storage.load(), self._replica.locker.keys)
+                    )
+                )
             case messages.WakeNode():
                 self._replica.wake()
             case messages.Sought() if self._epochs is not None:

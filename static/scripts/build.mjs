@@ -131,6 +131,7 @@ const inFolder = await Promise.all(
     "client/notices.css",
     "notices.ts",
     "passwords.ts",
+    "presenter-keys.ts",
     "qr.ts",
     "questions-worker.ts",
     "rtc.ts",

@@ -199,6 +199,7 @@ export class Runtime {
       runtime: start.runtime,
       rtc: start.rtc,
       positions: start.positions ?? "",
+      presenterToken: start.secrets.presenterToken,
       visible: this.#visible,
       barred,
       spawnNode: (url) => deps.spawnNode(url),
@@ -279,8 +280,8 @@ export class Runtime {
     this.#resyncing = false;
     if (isTab(target.name) && before !== undefined) {
       // Keep the fields that only a bridge can supply.
-      const { join_url, join_code, runtime, local, ticket } = before;
-      welcome = { ...welcome, join_url, join_code, runtime, local, ticket };
+      const { join_url, join_code, runtime, local, ticket, sealed } = before;
+      welcome = { ...welcome, join_url, join_code, runtime, local, ticket, sealed };
     }
     welcome = { ...welcome, sealing_key: this.#sealingKey(welcome, target) };
     this.#status.update({

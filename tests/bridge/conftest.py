@@ -27,6 +27,7 @@ from ftweb.app import Effect, Server, init_server
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import load_bridge_id
+from ftweb.client.presenter_keys import TokenKeys
 from ftweb.client.socket import ClientSocket, SocketClosedError
 from ftweb.flyweb import wire as http_wire
 from ftweb.flyweb.port import HttpPort
@@ -250,7 +251,9 @@ class Tab(Client):
 
     said_http: http_wire.HttpHello
 
-    def __init__(self, url: str, hello: frames.Hello, prover: Prover, server: Server) -> None:
+    def __init__(
+        self, url: str, hello: frames.Hello, prover: Prover, server: Server, keys: Any = None
+    ) -> None:
         super().__init__(url, hello, prover)
         self.node_id = NodeId(secrets.token_hex(16))
         self.effects: list[Effect] = []
@@ -266,6 +269,7 @@ class Tab(Client):
             server=server,
             listener=_Told(self),
             settings=QUICK,
+            keys=keys,
         )
         self.submitter = Submitter(self.replica)
         self.port: HttpPort | None = None
@@ -419,10 +423,13 @@ class Bridge:
         await client.wait(frames.Welcome)
         return client
 
-    async def tab(self, server: Server | None = None, prover: Prover | None = None) -> Tab:
-        """A tab whose node is up."""
+    async def tab(
+        self, server: Server | None = None, prover: Prover | None = None, *, whole: bool = True
+    ) -> Tab:
+        """A tab whose node is up. A ``whole`` one has the app's private data, whoever it is."""
+        keys = TokenKeys(self.config.identity.presenter_token) if whole else None
         prover = prover or self.prover()
-        tab = Tab(self.socket_url, self.hello(), prover, server or make_server())
+        tab = Tab(self.socket_url, self.hello(), prover, server or make_server(), keys)
         self._clients.append(tab)
         await tab.open()
         return tab

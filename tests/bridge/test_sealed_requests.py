@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from ftweb.bridge.base.sealed_requests import RequestOpener, derive_cipher
+from ftweb.bridge.base.sealed_requests import RequestOpener
+from ftweb.client.presenter_keys import derive_cipher
 from ftweb.client.sealing import KeyPair
 from ftweb.protocol import frames
 

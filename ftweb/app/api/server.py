@@ -38,6 +38,7 @@ from ftweb.app.api.transaction import CURRENT, ON_DEMAND, Transaction
 from ftweb.app.disk.workspace import IMPORTING, Workspace
 from ftweb.app.machine.agenda import Agenda
 from ftweb.app.state import payload
+from ftweb.app.state.private import Places
 from ftweb.app.state.view import view
 from ftweb.errors import FtwebError
 from ftweb.limits import CHANGE_BYTES, CONNECTIONS, STANDBYS, STATE_BYTES, STATE_BYTES_MOST
@@ -90,6 +91,7 @@ class Server:
         web: the ASGI or WSGI application that answers HTTP; None until :meth:`mount` is used.
         replicates_http: whether requests to it go through the log when they may change something.
         http_handler: runs those requests; set by the tab (:mod:`ftweb.flyweb.replicated`).
+        sealed_types: the types of message that clients seal.
         shows_errors: tells everybody what a handler raised, not only presenters; for simulations.
     """
 
@@ -141,11 +143,17 @@ class Server:
         self.replicates_http = True
         self.http_handler: Handler | None = None
         self.shows_errors = False
+        self.sealed_types: list[str] = []
         self._handlers: dict[str, MessageHandler] = {}
         self._takes_source = False
         self._initial = payload.check(
             {} if state is None else state, what="The initial state", limit=CHANGE_BYTES
         )
+        if Places(self._initial) and (replication, on_quorum_loss) != ("passive", "continue"):
+            raise ValueError(
+                'Private places need replication="passive" and on_quorum_loss="continue". '
+                'Use hosting="trusted" to keep the state from phones.'
+            )
         self._committed: Committed = _Initial(self._initial, Agenda())
         self._clock: Callable[[], float] = lambda: time.time() * 1000
         self._commit_event: asyncio.Event | None = None
@@ -160,7 +168,9 @@ class Server:
         """
         return cast("TypedServer[S]", self)
 
-    def on[F: Handler](self, message_type: str, *, presenter: bool = False) -> Callable[[F], F]:
+    def on[F: Handler](
+        self, message_type: str, *, presenter: bool = False, sealed: bool = False
+    ) -> Callable[[F], F]:
         """Decorator: this function answers messages of one type.
 
         ``{"type": "vote", "choice": "A"}`` calls the function of ``@server.on("vote")`` with
@@ -172,6 +182,8 @@ class Server:
         Args:
             message_type: the ``type`` of the messages.
             presenter: only presenters may send them; others are refused (``presenters_only``).
+            sealed: clients encrypt them, and only a presenter's tab runs the function. So a phone
+                that stands by or hosts cannot read them.
 
         Raises:
             TypeError: the function cannot be called with what is in a message.
@@ -188,6 +200,7 @@ class Server:
             self._handlers[message_type] = MessageHandler(
                 message_type, function, presenter=presenter
             )
+            self.sealed_types += [message_type] * sealed
             return function
 
         return decorate
@@ -500,9 +513,10 @@ class Server:
         """
         transaction = self._current_transaction()
         root = self._committed.state if transaction is None else transaction.recorder.root
+        measure = payload.size if transaction is None else transaction.recorder.measure
         if member is None:
-            return payload.size(root)
-        return payload.size(root[member]) if isinstance(root, dict) and member in root else 0
+            return measure(root)
+        return measure(root[member]) if isinstance(root, dict) and member in root else 0
 
     def has_room(self, size: int) -> bool:
         """Whether the state could grow by so many bytes, and stay within its limit.
@@ -520,9 +534,9 @@ class Server:
         To read part of a large state without copying it all, use :meth:`change`. Outside a handler,
         this returns the state last committed here, or the initial state.
         """
-        transaction = self._current_transaction()
-        root = self._committed.state if transaction is None else transaction.recorder.root
-        return payload.clone(root)
+        if (transaction := self._current_transaction()) is None:
+            return payload.clone(self._committed.state)
+        return payload.clone(transaction.recorder.check_whole(transaction.recorder.root))
 
     def time(self) -> float:
         """Seconds since 1970, like :func:`time.time`, on a clock that all hosts share.

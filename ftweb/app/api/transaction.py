@@ -29,6 +29,7 @@ from ftweb.app.machine.agenda import Agenda, job_id, weight
 from ftweb.app.state import patch, payload
 from ftweb.app.state.diff import diff
 from ftweb.app.state.draft import Scope
+from ftweb.app.state.private import Places
 from ftweb.app.state.recorder import Recorded, Recorder
 from ftweb.errors import FtwebError, LimitError
 from ftweb.limits import (
@@ -92,6 +93,10 @@ class Transaction:
         self.bytes_before: float = math.inf
         """An upper bound of the state's size before this transaction."""
         self.request = request
+        self.opened: Json = None
+        """The message in that request, if it is sealed and could be opened."""
+        self.places = Places(root)
+        """The private places before it."""
         self.disk: DiskHead | None = None
         """The app's databases and files, while this transaction has them."""
         self.visit = Visit()
@@ -204,7 +209,7 @@ class Transaction:
         """Whether the state has at most so many bytes. It is measured only if it may have more."""
         recorder = self.recorder
         bound = self.bytes_before + payload.size(recorder.operations)
-        return bound <= size or payload.size(recorder.root) <= size
+        return bound <= size or recorder.measure(recorder.root) <= size
 
     def commit_state(self, value: Any, *, limit: int = STATE_BYTES) -> None:
         """Replace the whole state by one of at most ``limit`` bytes.

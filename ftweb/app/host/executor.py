@@ -10,6 +10,8 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
+from msgspec.structs import replace
+
 from ftweb.app import commands
 from ftweb.app.api import hashing
 from ftweb.app.api.hooks import name_of
@@ -24,11 +26,15 @@ from ftweb.app.host.stamping import Stamper
 from ftweb.app.host.state_copy import GradualCopy
 from ftweb.app.machine import archive, door, trust
 from ftweb.app.machine.machine import Machine
+from ftweb.app.machine.vault import PresenterKeys, describe_private_change, lock_value
 from ftweb.app.state import patch, payload
+from ftweb.app.state.placeholder import PrivateDataNeeded, measure_whole
+from ftweb.app.state.private import Places
 from ftweb.errors import CODES, AppLoadError, FtwebError, LimitError
-from ftweb.limits import VIEW_SECONDS
+from ftweb.limits import COMMAND_BYTES, VIEW_SECONDS
 from ftweb.protocol import frames
 from ftweb.protocol.frames import Failure, Forward
+from ftweb.protocol.sealed import is_sealed
 from ftweb.raft.types import Json
 
 
@@ -57,8 +63,10 @@ class Executor:
         state_bytes: int | None,
         at: int,
         copy: GradualCopy | None = None,
+        keys: PresenterKeys | None = None,
     ) -> None:
         self.server = server
+        self._keys = keys
         self._machine = machine
         self._on_begin = on_begin
         self._on_end = on_end
@@ -66,7 +74,8 @@ class Executor:
         self._seconds = seconds
         self._state_bytes = state_bytes
         self.state: Json = payload.clone(machine.state) if copy is None else copy.value
-        self.bytes = payload.size(self.state)
+        self._is_partial = bool(machine.vault)
+        self.bytes = measure_whole(self.state, is_partial=self._is_partial)
         self.disk: DiskHead | None = None
         self.stamper = Stamper(machine, at)
 
@@ -89,7 +98,11 @@ class Executor:
     async def request(
         self, forward: Forward, at: int, transaction: Transaction
     ) -> commands.Request:
-        """Run the handler, and build a command from its result or its error."""
+        """Run the handler, and build a command from its result or its error.
+
+        Raises:
+            PrivateDataNeeded: only a host with the whole state can run it. Nothing was changed.
+        """
         try:
             return await self._run_handler(forward, at, transaction)
         except BaseException as error:
@@ -103,13 +116,15 @@ class Executor:
         transaction.abandon()
         self.state = transaction.recorder.root
 
-    def archive(self, saved: frames.ArchiveFile) -> bool:
-        """Replace a waiting value by its saved file. Return False if that value is not waiting."""
+    def archive(self, saved: frames.ArchiveFile, at: int) -> commands.Archived | None:
+        """Replace a waiting value by its saved file. Return None if that value is not waiting."""
         if not archive.is_current(self.state, saved):
-            return False
-        self.state = patch.apply(self.state, archive.change(self.state, saved))
-        self.bytes = payload.size(self.state)
-        return True
+            return None
+        places, change = Places(self.state), archive.change(self.state, saved)
+        self.state = patch.apply(self.state, change)
+        self.bytes = measure_whole(self.state, is_partial=self._is_partial)
+        command = commands.Archived(at=at, saved=saved)
+        return replace(command, **self._describe_privacy(places, change, self.state))
 
     async def _run_handler(
         self, forward: Forward, at: int, transaction: Transaction
@@ -126,7 +141,10 @@ class Executor:
         if handler is None:
             raise CallError("no_handler", results.describe_missing_handler(forward.payload))
         try:
-            message = payload.check(forward.payload, what="The request")
+            sent = transaction.opened if is_sealed(forward.payload) else forward.payload
+            if sent is None and forward.payload is not None:
+                raise CallError("bad_seal", CODES["bad_seal"])
+            message = payload.check(sent, what="The request")
         except LimitError as error:
             raise CallError(error.code, error.message) from None
         except (TypeError, ValueError) as error:
@@ -189,6 +207,7 @@ class Executor:
     ) -> Any:
         if transaction.recorder.root is self.state:  # a dry run has another, whose size is unknown
             transaction.bytes_before = self.bytes
+        transaction.recorder.is_partial = self._is_partial
         is_http = watched.source.client_id.startswith(HTTP_CLIENT)
         seconds = VIEW_SECONDS if is_http and not self.server.atomic_requests else self._seconds
         if self.disk is not None and self.disk.owner not in (None, transaction):
@@ -226,7 +245,7 @@ class Executor:
             transaction.undo()
             await attempts.fetch()
 
-    def _build_result[R](
+    def _build_result[R: (commands.Request, Run)](
         self,
         transaction: Transaction,
         name: str,
@@ -252,11 +271,12 @@ class Executor:
                 seed=transaction.seed,
                 **transaction.jobs,
             )
+            result = self._mark_if_private(result, transaction)
         except FtwebError as error:
             raise CallError(error.code, f"{name}: {error.message}") from None
         bound, limit = self.bytes + recorded.size, self._state_bytes or self.server.state_limit
         if bound > limit:  # the state is measured only when it may be too large
-            bound = payload.size(transaction.recorder.root)
+            bound = transaction.recorder.measure(transaction.recorder.root)
             if bound > limit:
                 raise CallError(
                     "state_too_large",
@@ -268,6 +288,34 @@ class Executor:
         transaction.close()
         self.state = transaction.recorder.root
         return result
+
+    def _mark_if_private[R: (commands.Request, Run)](
+        self, result: R, transaction: Transaction
+    ) -> R:
+        """Add what other replicas need to know of a result that concerns a private place.
+
+        Raises:
+            LimitError: it would not fit into a log entry once it is locked.
+        """
+        root, change = transaction.recorder.root, result.change
+        if not (members := self._describe_privacy(transaction.places, change, root)):
+            return result
+        if self._keys is not None and payload.size(result) > COMMAND_BYTES // 2:
+            commands.check_size(replace(result, change=[], locked=lock_value(change, self._keys)))
+        if isinstance(result, commands.Request):
+            members["archives"] = archive.is_used(change)
+        return replace(result, **members)
+
+    def _describe_privacy(self, before: Places, change: patch.Patch, state: Json) -> dict[str, Any]:
+        """Return the members that a private change adds to its command; none for any other."""
+        if not before.is_touched(change) or not (before or Places(state)):
+            return {}
+        if self._is_partial:
+            raise PrivateDataNeeded
+        if self._keys is None:
+            return {"private": True}  # a test or a check, whose results go to no phone
+        shared, hides = describe_private_change(before, change, state, self._keys)
+        return {"private": True, "shared": shared, "hides": hides}
 
     async def perform(self, run: Run, transaction: Transaction, give_up: Failure | None) -> Run:
         """Call a run's function, and apply the result to the transaction's state and agenda."""
@@ -286,9 +334,12 @@ class Executor:
             result = self._build_result(transaction, name, partial(results.with_result, run))
         except BaseException as error:
             self.undo(transaction)
-            if not isinstance(error, CallError):
+            if isinstance(error, PrivateDataNeeded):  # to wait would hold up all later jobs
+                failure = results.NEEDS_PRESENTER
+            elif isinstance(error, CallError):
+                failure = self._redact_failure(error.failure, presenter=True)
+            else:
                 raise
-            failure = self._redact_failure(error.failure, presenter=True)
             result = results.with_result(run, error=failure, seed=transaction.seed)
         agenda.end(result, at)
         return result

@@ -18,6 +18,9 @@ returned are applied.
   has applied it can look it up (:meth:`ftweb.app.machine.machine.Machine.reply_for`).
 - An HTTP route begins its request by itself, when it first uses the state (:meth:`Host.reserve`).
 - Jobs and presence run between requests (:meth:`Host.run_due`), on the same head.
+- A host without the presenter's keys cannot run a sealed request, or one that needs a private
+  place. It refuses a student's. A presenter's or a replayed one gets no answer, so it is repeated
+  until a presenter's tab hosts. If none does in time, it refuses a presenter's too.
 - Once all commands are applied, the head equals the committed state (:meth:`Host.assert_in_step`).
 """
 
@@ -46,15 +49,20 @@ from ftweb.app.host.state_copy import GradualCopy
 from ftweb.app.machine.agenda import Agenda
 from ftweb.app.machine.machine import Machine
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus
+from ftweb.app.machine.vault import PresenterKeys
 from ftweb.app.state import payload
+from ftweb.app.state.placeholder import PrivateDataNeeded
+from ftweb.app.state.private import Places
 from ftweb.errors import AppLoadError, FtwebError
 from ftweb.limits import (
     EARLY_REQUESTS,
     HANDLER_SECONDS,
+    PRESENTER_WAIT_SECONDS,
     SESSION_SECONDS,
 )
 from ftweb.protocol import frames
 from ftweb.protocol.frames import Failure, Forward
+from ftweb.protocol.sealed import is_sealed, open_message
 from ftweb.raft.types import Index, Json
 
 RUNS_AT_ONCE: Final = 256
@@ -77,6 +85,10 @@ class Host:
         seconds: the timeout for asynchronous handlers. Only a watchdog can end synchronous ones.
         state_bytes: the largest state, in place of the app's limit; tests pass a small one.
         copy: a whole copy of the machine's state, if one was made beforehand.
+        keys: those of a presenter's tab.
+
+    Attributes:
+        needs_presenter: a request has been left for a presenter's tab. Its reader clears it.
 
     Raises:
         AppLoadError: the state is of another version than the app.
@@ -96,6 +108,7 @@ class Host:
         seconds: float = HANDLER_SECONDS,
         state_bytes: int | None = None,
         copy: GradualCopy | None = None,
+        keys: PresenterKeys | None = None,
     ) -> None:
         if machine.version != server.version:
             raise AppLoadError(
@@ -116,7 +129,12 @@ class Host:
             state_bytes=state_bytes,
             at=max(machine.clock, int(clock())),
             copy=copy,
+            keys=keys,
         )
+        self._keys = keys
+        self.needs_presenter = False
+        self._waiting_since: dict[str, int] = {}
+        """When this host first left a request unanswered, by the presenter's client id."""
         self._postponed = Postponed(self._executor, on_hashed)
         self._sessions = machine.sessions.copy()
         self._agenda = machine.agenda.copy()
@@ -194,15 +212,18 @@ class Host:
                 if reserved is not None and reserved.running:  # its session has refused it
                     self._executor.undo(reserved)
 
-    async def dry_run(self, forward: Forward, *, at: int, seed: int) -> commands.Request:
+    async def dry_run(
+        self, forward: Forward, *, at: int, seed: int, opened: Json = None
+    ) -> commands.Request:
         """Compute a request's result on the machine's state, then undo its changes.
 
         For :mod:`ftweb.app.host.rerun`. A host that does this has no head, and must not handle
-        requests.
+        requests. ``opened`` is the message of a sealed request.
         """
         transaction = _begin_transaction(
             forward, self._machine.state, self._machine.agenda, at, seed
         )
+        transaction.opened = opened
         try:
             return await self._executor.request(forward, at, transaction)
         finally:
@@ -280,9 +301,9 @@ class Host:
         return command
 
     def _make_archived_command(self, saved: frames.ArchiveFile) -> commands.Archived | None:
-        if not self._executor.archive(saved):
+        if (command := self._executor.archive(saved, self.now())) is None:
             return None
-        self._pending.append(command := commands.Archived(at=self.now(), saved=saved))
+        self._pending.append(command)
         self._sessions.advance(command.at)
         return command
 
@@ -349,18 +370,48 @@ class Host:
         if (awaited := self._find_predecessor(forward)) is not None:
             self._hold(forward, awaited)
             return None
+        if self._is_forged(forward):
+            return None
         if self._agenda.leave_after and self._waits_for_join(forward):
             return None
         transaction = self._reserved or _begin_transaction(
             forward, self._executor.state, self._agenda, at, self._chance
         )
         runs = self._executor if self._executor.server.hasher is None else self._postponed
-        if (done := await runs.request(forward, at, transaction)) is None:
+        try:
+            if is_sealed(forward.payload) and forward.refuse is None:
+                transaction.opened = self._open_message(forward)
+            done = await runs.request(forward, at, transaction)
+        except PrivateDataNeeded:
+            done = self._leave_to_presenter(forward, at)
+        if done is None:
             return None
         self._agenda.schedule(done.scheduled, done.cancelled)
         if done.regrouped:
             self._agenda.groups.apply(done.regrouped)
         return self._record_pending(forward, done, adopt=adopt, status=status)
+
+    def _is_forged(self, forward: Forward) -> bool:
+        """Whether somebody poses as a presenter to get at private data, while no bridge checks."""
+        if self._keys is None or not (forward.source.presenter and Places(self._executor.state)):
+            return False
+        return not self._keys.is_signed(forward, self._machine.guid)
+
+    def _leave_to_presenter(self, forward: Forward, at: int) -> commands.Request | None:
+        """Ask for a presenter's tab as host. Return a refusal if the request is not to wait."""
+        self.needs_presenter = True
+        if forward.replay is not None:
+            return None  # it has been confirmed
+        if forward.source.presenter:
+            since = self._waiting_since.setdefault(forward.source.client_id, at)
+            if at - since < 1000 * PRESENTER_WAIT_SECONDS:
+                return None
+        return results.refusal(forward, at, results.NEEDS_PRESENTER)
+
+    def _open_message(self, forward: Forward) -> Json:
+        if self._keys is None:
+            raise PrivateDataNeeded
+        return open_message(forward.payload, forward.source.client_id, self._keys.open_request)
 
     def _hold(self, forward: Forward, awaited: tuple[str, int]) -> None:
         self._early[awaited] = forward

@@ -177,7 +177,8 @@ class Rerun:
         if error is not None and (logged.replay or error.ftweb_code in GIVEN_UP):
             own = results.refusal(forward, at, error)
         else:
-            own = await self._dry_host().dry_run(forward, at=at, seed=logged.seed or 0)
+            seed, opened = logged.seed or 0, logged.opened
+            own = await self._dry_host().dry_run(forward, at=at, seed=seed, opened=opened)
         return replace(own, adopt=logged.adopt, replay=logged.replay, accepted=logged.accepted)
 
     async def _recompute_runs(self, logged: commands.Runs, at: int) -> commands.Runs:
@@ -222,6 +223,8 @@ class Rerun:
             return None  # replicas ignore its result
         if error is not None and (has_effect(command) or command.reply is not None):
             return report("it failed, and yet has an effect")
+        if error == results.NEEDS_PRESENTER:
+            return None  # its host could as well have ignored it, and any phone can cause this
         if error is not None and error.ftweb_code in GIVEN_UP:
             return report(f"the host gave it up ({error.code})", wrong=False)
         if error == _FULL and trust.read(command.request) is not None:
@@ -286,7 +289,9 @@ class Rerun:
         """Return how the logged result differs, and the app's own."""
         forward = _to_forward(logged, source)
         try:
-            own = await self._dry_host().dry_run(forward, at=logged.at, seed=logged.seed or 0)
+            own = await self._dry_host().dry_run(
+                forward, at=logged.at, seed=logged.seed or 0, opened=logged.opened
+            )
         except TooLong:
             return TOO_LONG, None
         return self._describe_difference(own, logged, []), own

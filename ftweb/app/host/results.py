@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Final
 
 import msgspec
 
@@ -14,9 +14,12 @@ from ftweb.app.host.calls import ERROR_CHARS, CallError, encodable
 from ftweb.app.machine.agenda import GIVEN_UP
 from ftweb.app.machine.sessions import CachedReply
 from ftweb.app.state import payload
+from ftweb.errors import CODES
 from ftweb.limits import BATCH_BYTES, ID_CHARS
 from ftweb.protocol.frames import Failure, Forward
 from ftweb.raft.types import Json
+
+NEEDS_PRESENTER: Final = Failure(code="needs_presenter", message=CODES["needs_presenter"])
 
 
 def with_result(run: Run, **result: Any) -> Run:
@@ -24,12 +27,16 @@ def with_result(run: Run, **result: Any) -> Run:
 
 
 def entries(runs: list[Run], at: int) -> list[commands.Runs]:
-    """Pack runs into commands. One that was given up is alone, since it cannot be checked."""
+    """Pack runs into commands.
+
+    One that was given up is alone, since it cannot be checked. So is a private one, which grows
+    when it is locked.
+    """
     packed: list[list[Run]] = []
     room = 0
     for run in runs:
         size = payload.size(run)
-        if run.error is not None and run.error.ftweb_code in GIVEN_UP:
+        if run.private or (run.error is not None and run.error.ftweb_code in GIVEN_UP):
             size = BATCH_BYTES + 1
         if size > room:
             packed.append([])

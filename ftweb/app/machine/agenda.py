@@ -25,7 +25,7 @@ from ftweb.limits import JOB_PAUSE_SECONDS, JOBS, JOBS_CHARS, PRESENT
 from ftweb.protocol.frames import Count, Id, Source, Topics
 from ftweb.raft.types import Json
 
-GIVEN_UP: Final = frozenset({"handler_timeout", "not_repeatable"})
+GIVEN_UP: Final = frozenset({"handler_timeout", "not_repeatable", "needs_presenter"})
 """Errors that a host logs in place of the handler's result."""
 
 _TIMER: Final = "every-"

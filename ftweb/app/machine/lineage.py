@@ -85,6 +85,8 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     that never had a bridge may hand in requests of any age."""
     stored: bool = False
     """A browser has brought it from its storage, so it belongs to a visit that is over."""
+    private: bool = False
+    """It is from before the app had private places, so its message may be about one."""
     stamp: Stamp | None = None
     """What it did to the app's databases and folders."""
 
@@ -99,7 +101,7 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             reply=command.reply,
             error=command.error,
             at=command.accepted or command.at,
-            archives=archive.is_used(command.change),
+            archives=_archives(command),
             stamp=command.stamp,
             withheld=(
                 command.request is None
@@ -118,9 +120,13 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return payload.weight(msgspec.to_builtins(self))
 
 
+def _archives(command: commands.Request) -> bool:
+    return command.archives or archive.is_used(command.change)
+
+
 def _is_work(command: commands.Request) -> bool:
     """Whether a request leaves something behind. Orders for the door and for helpers do."""
-    if command.change or command.writes or command.regrouped:
+    if command.change or command.private or command.writes or command.regrouped:
         return True
     if command.scheduled or command.cancelled:
         return True
@@ -251,6 +257,16 @@ class Lineage:
         """
         self._tail = epoch, list(earlier)
 
+    def mark_journal_private(self) -> None:
+        """Keep the requests that have been journaled so far from partial replicas."""
+
+        def mark(items: list[Replayable]) -> list[Replayable]:
+            return [msgspec.structs.replace(item, private=True) for item in items]
+
+        self.journal = mark(self.journal)
+        self._chars = sum(item.weight for item in self.journal)
+        self._tail = self._tail and (self._tail[0], mark(self._tail[1]))
+
     def fork(self, fork: Fork, bridge: str, old: OpenEpoch | None = None) -> None:
         """Record that a bridge begins a new epoch. ``old`` describes the one before."""
         self._join(bridge)
@@ -282,7 +298,7 @@ class Lineage:
         match command:
             case commands.Request() if is_automatic(command.request):
                 self.record(command)
-                if archive.is_used(command.change):
+                if _archives(command):
                     work = replace(work, archived_at=command.accepted or command.at)
                 if _is_work(command):
                     self.work = replace(work, runs=increment_count(work.runs))
@@ -291,9 +307,11 @@ class Lineage:
                 if _is_work(command):
                     at = max(command.accepted, work.last.at) if command.accepted else command.at
                     last = work.last.followed_by(position, at)
-                    finished = last if archive.is_used(command.change) else work.finished
+                    finished = last if _archives(command) else work.finished
                     self.work = replace(work, last=last, finished=finished)
-            case commands.Runs() if any(run.change or run.writes for run in command.runs):
+            case commands.Runs() if any(
+                run.change or run.private or run.writes for run in command.runs
+            ):
                 self.work = replace(work, runs=increment_count(work.runs))
             case commands.Replace() if command.stamp is not None:
                 last = work.last.followed_by(position, command.at)

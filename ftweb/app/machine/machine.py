@@ -14,6 +14,7 @@ from __future__ import annotations
 
 import logging
 import string
+from contextlib import suppress
 from typing import Any, Final
 
 import msgspec
@@ -36,7 +37,9 @@ from ftweb.app.machine.effects import (
 from ftweb.app.machine.lineage import Lineage
 from ftweb.app.machine.replacement import AppData, apply_difference
 from ftweb.app.machine.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
+from ftweb.app.machine.vault import read_shared_change
 from ftweb.app.state import patch, payload
+from ftweb.app.state.private import Places
 from ftweb.epochs import Position
 from ftweb.errors import CODES, FrameError, StorageError
 from ftweb.limits import REPLACEMENT_BYTES, WRITES_CHARS
@@ -65,6 +68,8 @@ class Machine:
 
     Attributes:
         state: the app's committed state. Read-only.
+        vault: the locked changes that add up to its private part, if this replica is partial
+            (:mod:`ftweb.app.machine.vault`).
         disk: its committed databases and files.
         ancestry: the writes that they contain.
         written: the characters of all writes to them that this object has applied.
@@ -80,6 +85,7 @@ class Machine:
 
     def __init__(self, *, sessions: Sessions | None = None, lineage: Lineage | None = None) -> None:
         self.state: Json = None
+        self.vault: list[str] = []
         self.disk = DiskImage()
         self.ancestry = Ancestry()
         self.written = 0
@@ -191,6 +197,8 @@ class Machine:
     def _apply_genesis(self, index: Index, command: commands.Genesis) -> list[Effect]:
         self.guid, self.name, self.bundle = command.guid, command.name, command.bundle
         self.state, self.version = payload.clone(command.state), command.version
+        if command.locked:
+            self.vault = [command.locked]
         self.sessions.advance(command.at)
         whole = {"op": "replace", "path": "", "value": command.state}
         return [Changed(index=index, patch=[whole])]
@@ -290,6 +298,10 @@ class Machine:
 
     def _apply_archived(self, index: Index, command: commands.Archived) -> list[Effect]:
         self.sessions.advance(command.at)
+        if command.locked:
+            with suppress(FrameError):
+                self._apply_shared_change(command.shared)
+            return []
         if not (change := archive.change(self.state, command.saved)):
             return []
         self.state = patch.apply(self.state, change)
@@ -301,7 +313,12 @@ class Machine:
             writes, self._pieces = self._pieces.decode(), bytearray()
         try:
             changes = self.disk.decode(writes) if result.writes else None
-            self.state = patch.apply(self.state, result.change)
+            if result.locked:
+                self._apply_shared_change(result.shared)
+            elif not result.private and _is_private(self.state, result.change):
+                raise FrameError("It concerns private data, which its host does not have.")
+            else:
+                self.state = patch.apply(self.state, result.change)
         except FrameError as error:
             _log.error("A faulty host appended entry %d: %s", index, error)
             nothing: dict[str, Any] = {"change": [], "outbox": [], "scheduled": [], "cancelled": []}
@@ -315,8 +332,16 @@ class Machine:
             self.written += len(writes)
         if result.stamp is not None:
             self.ancestry.add_stamp(result.stamp)
+        if result.private and isinstance(result, commands.Request):
+            self._archives |= result.archives
         self._archives = self._archives or archive.is_used(result.change)
         return result
+
+    def _apply_shared_change(self, text: str) -> None:
+        """Follow a private change that this replica cannot read, or raise ``FrameError``."""
+        change = read_shared_change(self._pieces.decode() if text == commands.IN_PIECES else text)
+        self.state = patch.apply(self.state, change.operations)
+        self.vault.append(change.box)
 
     # --- reading ------------------------------------------------------------------------------
 
@@ -385,6 +410,8 @@ class Machine:
             "archives": self._archives,
             **self._content(),
         }
+        if self.vault:
+            saved["vault"] = self.vault
         return payload.encode(saved).decode()
 
     def restore(self, text: str) -> None:
@@ -410,6 +437,7 @@ class Machine:
             state: Json = content["state"]
             disk = DiskImage.load(content["disk"]) if "disk" in content else DiskImage()
             ancestry = msgspec.convert(content.get("ancestry", {}), Ancestry)
+            vault = msgspec.convert(content.get("vault", []), list[str])
             pieces = bytearray(content.get("pieces", ""), "ascii")
             index, archives = int(content["applied_index"]), bool(content["archives"])
             if any(helper.number > index for helper in helpers):
@@ -425,7 +453,7 @@ class Machine:
         self.lineage, self.agenda, self.version = lineage, agenda, version
         self.helpers = {one.device_id: one for one in helpers}
         self.door, self.disk, self.ancestry, self._pieces = door, disk, ancestry, pieces
-        self._archives = archives
+        self._archives, self.vault = archives, vault
 
     def empty(self) -> Machine:
         """Return a new machine with the same limits."""
@@ -461,6 +489,10 @@ class Machine:
         if self.agenda or self.version > 1 or self.door.latest or self.disk.prepared_for:
             content |= {"agenda": self.agenda.to_json(), "app_version": self.version}
         return content
+
+
+def _is_private(state: Json, change: patch.Patch) -> bool:
+    return bool(change and (places := Places(state)) and places.is_touched(change))
 
 
 def _make_changed(

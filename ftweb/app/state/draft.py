@@ -35,6 +35,7 @@ from collections.abc import (
 from typing import Any, SupportsIndex, cast, overload
 
 from ftweb.app.state import cut, payload
+from ftweb.app.state.placeholder import PLACEHOLDER, PrivateDataNeeded
 from ftweb.app.state.recorder import Container, Recorder
 from ftweb.errors import FtwebError
 from ftweb.raft.types import Json
@@ -81,6 +82,9 @@ class _Draft:
     def _read(self) -> Any:
         self._scope.recorder.check_alive()
         return self._data
+
+    def _clone(self, value: Json) -> Json:
+        return payload.clone(self._scope.recorder.check_whole(value))
 
     def _place(self) -> tuple[str, int, bool]:
         """Path, depth, and whether an operation already holds this container.
@@ -131,7 +135,7 @@ class _Draft:
         return str(step)
 
     def __ftweb_plain__(self) -> Json:
-        return self._read()
+        return self._scope.recorder.check_whole(self._read())
 
     def _rewrite(self, content: Container) -> None:
         """Replace the container's content in place."""
@@ -162,10 +166,10 @@ class _Draft:
         return repr(self._data)
 
     def __copy__(self) -> Any:
-        return payload.clone(self._read())
+        return self._clone(self._read())
 
     def __deepcopy__(self, memo: dict[int, Any]) -> Any:
-        return payload.clone(self._read())
+        return self._clone(self._read())
 
 
 class DraftDict(_Draft, MutableMapping[str, Any]):
@@ -228,7 +232,7 @@ class DraftDict(_Draft, MutableMapping[str, Any]):
         if len(default) > 1:
             raise TypeError(f"pop takes a key and at most one default, not {1 + len(default)}")
         if key in self._read():
-            value = payload.clone(self._data[key])
+            value = self._clone(self._data[key])
             del self[key]
             return value
         if default:
@@ -253,7 +257,7 @@ class DraftDict(_Draft, MutableMapping[str, Any]):
 
     def copy(self) -> dict[str, Json]:
         """Return a plain deep copy."""
-        return cast(dict[str, Json], payload.clone(self._read()))
+        return cast(dict[str, Json], self._clone(self._read()))
 
     def __or__(self, other: Any) -> Any:
         if not isinstance(other, Mapping):
@@ -402,7 +406,7 @@ class DraftList(_Draft, MutableSequence[Any]):
 
     def copy(self) -> list[Json]:
         """Return a plain deep copy."""
-        return cast(list[Json], payload.clone(self._read()))
+        return cast(list[Json], self._clone(self._read()))
 
     def index(self, value: Any, start: int = 0, stop: int | None = None) -> int:
         data = self._read()
@@ -491,6 +495,8 @@ class DraftList(_Draft, MutableSequence[Any]):
 def wrap(value: Json, scope: Scope, parent: _Draft | None, step: Step) -> Any:
     """A draft of a container, or the value itself."""
     if type(value) is dict:
+        if PLACEHOLDER in value and scope.recorder.is_partial:
+            raise PrivateDataNeeded
         return DraftDict(value, scope, parent, step)
     if type(value) is list:
         return DraftList(value, scope, parent, step)

@@ -23,6 +23,7 @@ from __future__ import annotations
 from typing import Any
 
 from ftweb.app.state import cut, payload
+from ftweb.app.state.placeholder import PrivateDataNeeded, has_placeholder, measure_whole
 from ftweb.errors import FtwebError, LimitError
 from ftweb.limits import CHANGE_BYTES
 from ftweb.raft.types import Json, Record
@@ -58,6 +59,8 @@ class Recorder:
         self.root = root
         self.alive = True
         """Whether drafts may still be read. Cleared when the request ends."""
+        self.is_partial = False
+        """Whether the state has placeholders in its private places."""
         self.operations: list[dict[str, Json]] = []
         self._undo: list[tuple[Any, ...]] = []
         self._fresh: dict[int, Container] = {}
@@ -75,6 +78,16 @@ class Recorder:
         """Whether any container is fresh. Most requests add none, so drafts skip
         :meth:`is_fresh`."""
         return bool(self._fresh)
+
+    def check_whole(self, value: Json) -> Json:
+        """Return a part of the state, or raise ``PrivateDataNeeded`` if it has a placeholder."""
+        if self.is_partial and has_placeholder(value):
+            raise PrivateDataNeeded
+        return value
+
+    def measure(self, value: Json) -> int:
+        """Return the bytes of a part of the state as JSON, with its private values."""
+        return measure_whole(value, is_partial=self.is_partial)
 
     def note(self, op: str, path: str, value: Json = None) -> None:
         """Record an operation that has been performed."""

@@ -6,16 +6,19 @@ import hashlib
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Literal
+from typing import Any, Literal
 
 import msgspec
 
 from ftweb.app.host.provenance import verified_sender
+from ftweb.app.machine.lineage import Replayable
 from ftweb.bridge.backups.set_aside import REQUESTS_FILE, read_requests, read_set_aside_records
 from ftweb.bridge.base.config import Identity
 from ftweb.bridge.base.private import DATABASE_FILE
+from ftweb.client.presenter_keys import TokenKeys
 from ftweb.errors import StorageError
 from ftweb.protocol.proof import Verifier
+from ftweb.protocol.sealed import is_sealed, open_message
 from ftweb.raft.types import Json
 from ftweb.rejoin.set_aside import Reason
 
@@ -99,6 +102,13 @@ def find_earlier_data(data_dir: Path, wanted: str, kind: Kind) -> EarlierData:
     )
 
 
+def read_message(request: Replayable, keys: TokenKeys) -> Any:
+    """Return what a request says. A sealed one that cannot be opened stays as it is."""
+    if not is_sealed(request.request):
+        return request.request
+    return open_message(request.request, request.client_id, keys.open_request) or request.request
+
+
 def read_proven_requests(folder: Path, identity: Identity) -> list[ProvenRequest]:
     """Return the requests in a folder, except those that their sender did not sign.
 
@@ -107,13 +117,14 @@ def read_proven_requests(folder: Path, identity: Identity) -> list[ProvenRequest
     verifier = Verifier(
         guid=identity.guid, presenter_token=identity.presenter_token, accepts_replaced=True
     )
+    keys = TokenKeys(identity.presenter_token)
     return [
         ProvenRequest(
             reason=one.reason,
             device_id=sender.device_id,
             presenter=sender.presenter,
             at=one.request.at / 1000,
-            message=one.request.request,
+            message=read_message(one.request, keys),
             reply=one.request.reply,
         )
         for one in read_requests(folder)

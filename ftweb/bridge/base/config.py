@@ -92,6 +92,8 @@ class BridgeConfig:
     """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
     standbys: int = STANDBYS
     """How many devices the app wants to stand by (:mod:`ftweb.relay.invitations`)."""
+    sealed: Sequence[str] = ()
+    """The types of message that clients seal (:mod:`ftweb.protocol.sealed`)."""
     helpers: Sequence[Helper] | None = None
     """Who may host besides presenters (:mod:`ftweb.relay.trust`); None means any device."""
     door: DoorState = field(default_factory=DoorState, compare=False)

@@ -24,6 +24,7 @@ from ftweb.bridge.notices import contents, wording
 from ftweb.bridge.replica.chunks import Chunks
 from ftweb.bridge.replica.inventory import RequiredFile, describe_files
 from ftweb.bridge.replica.migration import upgrade_replica
+from ftweb.client.presenter_keys import TokenKeys
 from ftweb.errors import FrameError
 from ftweb.limits import SESSION_SECONDS
 from ftweb.protocol.proof import Verifier
@@ -176,7 +177,7 @@ class ReplicaCollector:
         self.on_answer(source)
         if not (text and self.is_of_interest(voucher)):
             return
-        copy = read_copy(text, voucher.guid, verifier, upgrade_replica)
+        copy = read_copy(text, voucher.guid, verifier, upgrade_replica, TokenKeys(self._token))
         offer = ReplicaOffer(
             copy=copy, voucher=voucher, presenter=source.presenter, address=address
         )

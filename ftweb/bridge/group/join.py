@@ -93,6 +93,7 @@ class JoinedServer:
     ack: Literal["quorum", "leader"] = "quorum"
     audits: bool = False
     standbys: int = STANDBYS
+    sealed: list[str] = field(default_factory=list)
     helpers: list[frames.Helper] | None = None
     """Who was allowed to host then (:mod:`ftweb.relay.trust`); None means any device."""
     door: list[Any] = field(default_factory=list)
@@ -217,6 +218,7 @@ def save_joined(data_dir: Path, welcome: frames.LinkWelcome, data: bytes | None)
         ack=welcome.ack,
         audits=welcome.audits,
         standbys=welcome.standbys,
+        sealed=welcome.sealed,
         helpers=welcome.helpers,
         door=welcome.door,
     )
@@ -240,6 +242,7 @@ def to_config_fields(joined: JoinedServer, bundle: Bundle) -> dict[str, Any]:
         "on_quorum_loss": joined.on_quorum_loss,
         "serves_http": joined.serves_http,
         "standbys": joined.standbys,
+        "sealed": joined.sealed,
         "ack": joined.ack,
         "audits": joined.audits,
         "helpers": joined.helpers,

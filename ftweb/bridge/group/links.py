@@ -178,6 +178,7 @@ class LinkEndpoint:
             presenter_page=self._presenter_page,
             on_quorum_loss=config.on_quorum_loss,
             standbys=config.standbys,
+            sealed=list(config.sealed),
             ack=config.ack,
             audits=config.audits,
             serves_http=config.serves_http,

@@ -71,6 +71,8 @@ class AppFacts:
     """``on_quorum_loss``, ``hosting``, ``replication``, ``ack``."""
     standbys: int
     """How many devices stand by."""
+    sealed: list[str]
+    """The types of message that clients seal."""
     messages: str | None
     """The names of the message handlers; None if there are none."""
     serves_http: bool
@@ -327,6 +329,7 @@ def _list_facts(server: Server) -> dict[str, Any]:
         "state": server.initial_state,
         "version": server.version,
         "standbys": server.standbys,
+        "sealed": server.sealed_types,
         "options": {
             "on_quorum_loss": server.on_quorum_loss,
             "hosting": server.hosting,

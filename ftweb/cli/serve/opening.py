@@ -19,6 +19,7 @@ import msgspec
 from ftweb.app.api.describing import PastRequest
 from ftweb.app.api.messages import Source
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.backups.earlier import read_message
 from ftweb.bridge.backups.set_aside import (
     SetAsideRecord,
     SetAsideRequest,
@@ -42,6 +43,7 @@ from ftweb.cli.serve import banner
 from ftweb.cli.serve.run import app_to_check, open_page, presenter_page
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background
+from ftweb.client.presenter_keys import TokenKeys
 from ftweb.errors import FrameError, StorageError
 from ftweb.protocol.senders import split
 
@@ -131,13 +133,21 @@ def _configure(folder: Path, name: str, app: Path | None) -> tuple[BridgeConfig,
 def _print_requests(
     folder: Path, record: SetAsideRecord, *, app: Path | None, as_json: bool
 ) -> None:
-    requests = read_requests(folder)
+    data_dir, token = folder.resolve().parent.parent, ""
+    with contextlib.suppress(OSError):
+        identity = parse_identity((data_dir / IDENTITY_FILE).read_bytes())
+        token = identity.presenter_token if identity else ""
+    keys, replace = TokenKeys(token), msgspec.structs.replace
+    requests = [
+        replace(one, request=replace(one.request, request=read_message(one.request, keys)))
+        for one in read_requests(folder)
+    ]
     if as_json:
         for kept in requests:
             click.echo(json.dumps(msgspec.to_builtins(kept)))
     else:
         click.echo(str(describe_set_aside(record, "this laptop", list_exports(folder))))
-        texts = _ask_app(folder.resolve().parent.parent, requests, app)
+        texts = _ask_app(data_dir, token, requests, app)
         for kept, text in zip(requests, texts, strict=True):
             click.echo(_in_words(kept, text))
     if (missing := record.left_out + record.changed - len(requests)) > 0:
@@ -147,16 +157,14 @@ def _print_requests(
         )
 
 
-def _ask_app(data_dir: Path, requests: list[SetAsideRequest], app: Path | None) -> list[str]:
+def _ask_app(
+    data_dir: Path, token: str, requests: list[SetAsideRequest], app: Path | None
+) -> list[str]:
     """Return the app's words for each request, or "" where there are none."""
     app_dir = find_app(app) if app else find_own_app(data_dir)
     if app_dir is None or (machine := read_machine(data_dir)) is None:
         return [""] * len(requests)
-    identity = None
-    with contextlib.suppress(OSError):
-        identity = parse_identity((data_dir / IDENTITY_FILE).read_bytes())
-    inventory = Inventory(identity.presenter_token if identity else "")
-    archive = inventory.read_archive(machine.state, Chunks(data_dir).read)
+    archive = Inventory(token).read_archive(machine.state, Chunks(data_dir).read)
     past = [PastRequest(message=one.request.request, source=_find_source(one)) for one in requests]
     return describe_requests(app_dir, machine, past, archive)
 

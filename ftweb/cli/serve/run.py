@@ -123,6 +123,7 @@ def _run(options: RunOptions) -> None:
         initial_state=facts.state,
         version=facts.version,
         standbys=facts.standbys,
+        sealed=facts.sealed,
         ack=facts.options["ack"],
         on_quorum_loss=facts.options["on_quorum_loss"],
         native=options.native,

@@ -14,6 +14,7 @@ from typing import Any
 
 from ftweb.app import Effect, Machine, Server, commands
 from ftweb.app.machine.sessions import Sessions
+from ftweb.app.machine.vault import PresenterKeys
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.raft import NodeId, Settings
@@ -153,6 +154,7 @@ class SimulatedNode(Listener, Wakeups):
         server: Server | None = None,
         checks: Server | None = None,
         processor: Processor | None = None,
+        keys: PresenterKeys | None = None,
     ) -> None:
         self.id: str = node_id
         self._listener = listener
@@ -179,6 +181,7 @@ class SimulatedNode(Listener, Wakeups):
             settings=setting.settings,
             machine=CheckedMachine(setting, self),
             compact_entries=setting.compact_entries,
+            keys=keys,
         )
         self.applied_upto = self.replica.node.applied_index
         self.seen_epoch = self.replica.epoch

@@ -106,6 +106,9 @@ class SharedConnection {
   readonly outcomeWatchers = new Subscribers<Outcome>();
   readonly liveWatchers = new Subscribers<LiveCall>();
   lastId = 0;
+  #sealer: Sealer | undefined;
+  /** What waits for the sealing script, so that requests keep their order. */
+  #queued: (() => void)[] | undefined;
   /** Without the token, which may be replaced. */
   #chosenJoinUrl: string | undefined;
 
@@ -132,6 +135,30 @@ class SharedConnection {
     const urls = this.joinUrls;
     this.#chosenJoinUrl = urls[(urls.indexOf(this.joinUrl) + 1) % urls.length]?.split("#")[0];
     this.statusWatchers.notify(this.status);
+  }
+
+  /** Pass a request to the net worker, sealed if the app wants that. */
+  request(id: number, payload: Json): void {
+    const isSealed = this.welcome.sealed?.includes((Object(payload) as { type: string }).type);
+    if (isSealed && !this.#sealer && !this.#queued) void this.#loadSealer();
+    this.inOrder(() => {
+      const sent = isSealed ? this.#sealer?.sealRequest(payload, this.welcome) : payload;
+      if (sent !== undefined) return this.port.postMessage({ kind: "request", id, payload: sent });
+      this.waiting.get(id)?.reject(new RequestError("connect_failed", "Please try again."));
+      this.waiting.delete(id);
+    });
+  }
+
+  inOrder(step: () => void): void {
+    if (this.#queued) this.#queued.push(step);
+    else step();
+  }
+
+  async #loadSealer(): Promise<void> {
+    const queued = (this.#queued = [] as (() => void)[]);
+    this.#sealer = await this.port.sealer().catch(() => undefined);
+    this.#queued = undefined;
+    for (const step of queued) step();
   }
 
   connect(): Connection {
@@ -180,9 +207,10 @@ class SharedConnection {
         break;
       }
       case "turned": {
-        const { error, before } = message.turned;
+        const { request, error, before } = message.turned;
         this.outcomeWatchers.notify({
           ...message.turned,
+          request: this.#sealer?.openOwnRequest(request) ?? request,
           error: toError(error),
           before: { reply: before.reply, error: toError(before.error) },
         });
@@ -316,8 +344,10 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
       const id = ++shared.lastId;
       const checked = toPayload(payload, shared.welcome.limits);
       shared.waiting.set(id, { owner: this, resolve, reject });
-      shared.port.postMessage({ kind: "request", id, payload: checked });
-      signal?.addEventListener("abort", () => shared.port.postMessage({ kind: "abort", id }));
+      shared.request(id, checked);
+      signal?.addEventListener("abort", () =>
+        shared.inOrder(() => shared.port.postMessage({ kind: "abort", id })),
+      );
     }) as Promise<Answer<Requests, Type>>;
   }
 

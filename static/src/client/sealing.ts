@@ -16,7 +16,9 @@ import { sha512 } from "@noble/hashes/sha2.js";
 import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes as utf8 } from "@noble/hashes/utils.js";
 import { CipherSuite, KEM_DHKEM_X25519_HKDF_SHA256 as NATIVE_KEM } from "hpke";
 
+import { agreeWithPresenters, decrypt, encrypt, toBase64 } from "../protocol/boxes";
 import type { RequestError } from "../protocol/errors";
+import type { Welcome } from "../protocol/frames";
 import type { Json } from "../protocol/json";
 import type { Secrets } from "../protocol/proof";
 import type { Addressee } from "./addressee";
@@ -34,6 +36,7 @@ export class Sealer {
   /** The device's public key: 64 hex digits. */
   readonly key: string;
   private readonly secrets: readonly Uint8Array[];
+  private agreed: { to: string; key: string; secret: Uint8Array } | undefined;
 
   /** @param error - the page's class. This bundle's own copy would fail `instanceof` checks. */
   constructor(
@@ -68,6 +71,22 @@ export class Sealer {
         "That is not the addressee's sealing key. Take the one that the device's own page gives.",
       );
     }
+  }
+
+  /** Returns the payload of a sealed request (ftweb/protocol/sealed.py). */
+  sealRequest(message: Json, { client_id, sealing_key: to }: Welcome): Json {
+    if (this.agreed?.to !== to) this.agreed = { to, ...agreeWithPresenters(to) };
+    const box = encrypt(this.agreed.secret, utf8(JSON.stringify([client_id, message])));
+    const { type } = message as { type: string };
+    return { type, ftweb_sealed: [this.agreed.key, toBase64(box)] };
+  }
+
+  /** Returns the message in a payload from `sealRequest`. Any other stays as it is. */
+  openOwnRequest(payload: Json): Json {
+    const { ftweb_sealed: [, text = ""] = [] } = Object(payload) as { ftweb_sealed?: string[] };
+    const box = Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+    const content = this.agreed && decrypt([this.agreed.secret], box);
+    return content ? (JSON.parse(new TextDecoder().decode(content)) as [string, Json])[1] : payload;
   }
 
   /** @throws RequestError - `bad_seal`. */

@@ -76,6 +76,7 @@ const Welcome = v.object({
   voucher: v.optional(v.string()),
   names: v.optional(v.array(v.string())),
   time_zone: v.optional(v.string()),
+  sealed: v.optional(v.array(v.string())),
   door: v.optional(Door),
   notices: v.optional(v.array(Notice)),
 });
@@ -186,6 +187,7 @@ const Signal = v.object({
   link: v.string(),
   kind: v.picklist(["offer", "answer", "refuse"]),
   sdp: v.optional(v.string(), ""),
+  proof: v.optional(v.string()),
   source: v.optional(v.nullable(Source), null),
   node_id: v.optional(v.nullable(v.string()), null),
 });
@@ -350,6 +352,7 @@ export type Sent =
       readonly link: string;
       readonly kind: Signal["kind"];
       readonly sdp?: string;
+      readonly proof?: string | undefined;
     };
 
 export function encode(frame: Sent): string {

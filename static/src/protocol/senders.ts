@@ -5,6 +5,7 @@ import { sha512 } from "@noble/hashes/sha2.js";
 
 import type { Source } from "./frames";
 import type { Json } from "./json";
+import { canonical } from "./proof";
 
 const KEY_BYTES = 32;
 const PAGE_BYTES = 16;
@@ -17,7 +18,6 @@ const STRICT = { zip215: false };
 /**
  * Whether `source` has signed these words.
  *
- * @param words - a flat list, whose JSON is canonical as it is.
  * @param presenterKey - the presenters' public key, in hex digits.
  */
 export function isSignedBy(
@@ -33,7 +33,7 @@ export function isSignedBy(
     const head = bytes.slice(0, -SIGNATURE_BYTES);
     const device = head.slice(0, KEY_BYTES);
     const pass = head.slice(KEY_BYTES + PAGE_BYTES);
-    const said = etc.concatBytes(head, new TextEncoder().encode(JSON.stringify(words)));
+    const said = etc.concatBytes(head, new TextEncoder().encode(canonical(words)));
     return (
       source.device_id === idOf("device", device) &&
       source.client_id === idOf("client", head.slice(0, KEY_BYTES + PAGE_BYTES)) &&

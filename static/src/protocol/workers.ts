@@ -180,6 +180,8 @@ export type NetToNode =
       readonly bundle: string;
       /** What a presenter shows for the bundle. Everybody else has the welcome's ticket. */
       readonly bundleProof?: string;
+      /** It gives a presenter's node the app's private data. */
+      readonly presenterToken?: string;
       readonly visible: boolean;
       readonly welcome: Welcome;
       /** The WebSocket through which it answers HTTP. */

@@ -45,6 +45,8 @@ export interface StandbyDependencies {
   readonly rtc: boolean;
   /** What an earlier load of this tab has stored (final-positions.ts). */
   readonly positions: string;
+  /** Empty unless this is a presenter. */
+  readonly presenterToken: string;
   readonly visible: boolean;
   /** This device has crashed too often to run a node (crashes.ts). */
   readonly barred: boolean;

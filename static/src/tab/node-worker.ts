@@ -10,6 +10,7 @@ import type { PyBuffer, PyCallable } from "pyodide/ffi";
 import { sharePrinted } from "../dev/printed";
 import type { NetToNode, NodeToNet } from "../protocol/workers";
 import { IPAD } from "./apple";
+import type { PresenterKeys } from "./presenter-keys";
 import { isUnsupported, loadPython, prefetch } from "./python";
 import { PING, PONG } from "./watchdog";
 
@@ -23,6 +24,7 @@ interface Boot {
     download: (url: string) => Promise<ArrayBuffer>,
     post: (text: string) => void,
     sendBytes: (socket: WebSocket, bytes: PyBuffer) => void,
+    keys: PresenterKeys | undefined,
   ): Promise<PyCallable | undefined>;
 }
 
@@ -48,12 +50,23 @@ function sendBytes(socket: WebSocket, bytes: PyBuffer): void {
   }
 }
 
-async function boot(options: Start): Promise<Receive | undefined> {
+async function loadKeys(runtime: string, token: string): Promise<PresenterKeys> {
+  const script = (await import(`${runtime}presenter-keys.js`)) as {
+    PresenterKeys: typeof PresenterKeys;
+  };
+  return new script.PresenterKeys(token);
+}
+
+async function boot({ presenterToken, ...options }: Start): Promise<Receive | undefined> {
   performance.mark("ftweb:start");
   const download = prefetch(options.bundleUrl, options.bundleProof ?? options.welcome.ticket);
   let python: PyodideAPI;
+  let keys: PresenterKeys | undefined;
   try {
-    python = await loadPython(`${options.runtime}pyodide/`);
+    [python, keys] = await Promise.all([
+      loadPython(`${options.runtime}pyodide/`),
+      presenterToken ? loadKeys(options.runtime, presenterToken) : undefined,
+    ]);
   } catch (error) {
     tell({
       kind: "failed",
@@ -70,6 +83,7 @@ async function boot(options: Start): Promise<Receive | undefined> {
       download,
       (text) => self.postMessage(text),
       sendBytes,
+      keys,
     );
     performance.mark("ftweb:booted");
     return receive === undefined ? undefined : (text) => void receive(text);

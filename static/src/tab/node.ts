@@ -170,6 +170,7 @@ export class NodeSupervisor {
     private readonly access: (origin: string, nonce: string) => HttpAccess,
     /** What an earlier load of this tab has stored. */
     positions = "",
+    private readonly presenterToken = "",
   ) {
     this.finalPositions = new FinalPositions(positions);
     this.origin = home;
@@ -426,6 +427,7 @@ export class NodeSupervisor {
       bundleUrl: new URL(`/ftweb/bundle/${welcome.bundle}.zip`, origin).href,
       bundle: welcome.bundle,
       ...(welcome.presenter ? { bundleProof: this.access(origin, BUNDLE_NONCE).proof } : {}),
+      ...(this.presenterToken ? { presenterToken: this.presenterToken } : {}),
       visible: this.visible,
       welcome,
       httpUrl: this.httpUrl,

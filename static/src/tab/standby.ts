@@ -14,6 +14,7 @@ import { isRemoved, mayIntroduce } from "../peers/admission";
 import { RelayChannels } from "../peers/relay-channels";
 import type { HostTerm, Peer } from "../peers/peer";
 import { isOfAnotherEpoch } from "../peers/envelope";
+import type { OwnSignal } from "../peers/go-between";
 import { Peers } from "../peers/peers";
 import {
   isRecalled,
@@ -45,6 +46,10 @@ const NAME_CHANNELS_MS = 1_000;
 
 /** A signal is signed like a hello to this host, which no bridge has. */
 const SIGNAL_HOST = "signal.invalid";
+
+/** Returns the part of a signal that says whose channel it opens. Relays add to the rest. */
+const describeKeys = ({ link, kind, sdp = "" }: OwnSignal): string =>
+  JSON.stringify([link, kind, sdp.match(/a=fingerprint:.*/gi)]);
 
 const BARRED = {
   code: "node_failed",
@@ -113,7 +118,15 @@ export class Standby {
       keep: (left, items) => kept.add(left, items),
     };
     const home = new URL(deps.runtime).origin;
-    this.supervisor = new NodeSupervisor(spawn, home, clock, events, access, deps.positions);
+    this.supervisor = new NodeSupervisor(
+      spawn,
+      home,
+      clock,
+      events,
+      access,
+      deps.positions,
+      deps.presenterToken,
+    );
     this.rest = new Rest({
       clock,
       silentFor: () => socket.silentFor,
@@ -138,10 +151,14 @@ export class Standby {
   private createPeers({ cannotListen }: Browser): Peers {
     const { deps } = this;
     const ability = cannotListen === true ? "calls" : "calls and listens";
+    const sign = (words: string): string => deps.credentials(`http://${SIGNAL_HOST}`, words).proof;
     return new Peers(deps.clock, deps.rtc ? ability : "none", {
       toPage: (order) => deps.toPage(order),
-      signal: (frame) => deps.socket.send(frame),
-      sign: (words) => deps.credentials(`http://${SIGNAL_HOST}`, words).proof,
+      signal: (frame) => {
+        const isDoubted = deps.presenterToken !== "" && isTab(deps.status.facts.via);
+        deps.socket.send(isDoubted ? { ...frame, proof: sign(describeKeys(frame)) } : frame);
+      },
+      sign,
       admits: (...told) => this.admits(...told),
       forNode: (text) => {
         const { withoutBridge, channels } = this.failover.paths;
@@ -321,7 +338,13 @@ export class Standby {
     this.reportReachable();
   }
 
+  /** A presenter is sent private data, so a relay in a tab cannot vouch that somebody is one. */
   handleSignal(frame: Signal): void {
+    const { via, welcome } = this.deps.status.facts;
+    if (frame.source?.presenter === true && frame.kind !== "refuse" && isTab(via)) {
+      const words = ["hello", "http", SIGNAL_HOST, describeKeys(frame)];
+      if (!isSignedBy(frame.source, frame.proof ?? "", words, welcome?.sealing_key ?? "")) return;
+    }
     this.peers.handleSignal(frame);
   }
 

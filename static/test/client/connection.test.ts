@@ -312,3 +312,20 @@ test("a store of live values has each device's newest, and ends its subscription
   assert.deepEqual(shown, [{}, { ada: 2 }, { ada: 0 }]);
   assert.deepEqual(said.at(-1), { kind: "live", id: 1 });
 });
+
+test("the types that the app names are sealed, and later requests wait for their turn", async () => {
+  const { connection, said, hear } = await joined();
+  const welcome = { ...WELCOME, sealed: ["edit"], sealing_key: SEALER.key };
+  hear({ kind: "welcome", welcome, another: false });
+  const outcomes: Json[] = [];
+  connection.onOutcome(({ request }) => outcomes.push(request));
+  const [edit, vote] = [{ type: "edit", text: "secret" }, { type: "vote" }];
+  for (const message of [edit, vote]) void connection.send(message);
+  await new Promise((resolve) => setImmediate(resolve));
+  const [first, second] = said.flatMap((one) => (one.kind === "request" ? [one.payload] : []));
+  assert.deepEqual(Object.keys(first as object), ["type", "ftweb_sealed"]);
+  assert.deepEqual(second, vote);
+  const before = { reply: null, error: null };
+  hear({ kind: "turned", turned: { request: first ?? null, reply: 1, error: null, before } });
+  assert.deepEqual(outcomes, [edit]);
+});
