@@ -18,6 +18,7 @@ from typing import Annotated, Any
 # The modules that are unused here have further handlers.
 import ballots
 import lessons
+import privacy
 import runs
 import scores
 from asking import ahead, collecting, digest, paced  # noqa: F401
@@ -278,19 +279,29 @@ def settings(
 # --- classes --------------------------------------------------------------------------------
 
 
-@server.on("start_run", presenter=True)
+@server.on("start_run", presenter=True, sealed=True)
 def start_run(
-    lesson_id: str, name: Title = "", tag: Tag | None = None, run: str | None = None
+    lesson_id: str,
+    name: Title = "",
+    tag: Tag | None = None,
+    run: str | None = None,
+    waiting: bool = False,
 ) -> None:
-    """Archive the results so far, and give a lesson to a new class."""
+    """Archive the results so far, and give a lesson to a new class.
+
+    If it is ``waiting``, no class has come for it yet, and phones do not get its handouts.
+    """
     with server.change() as state:
         if state["polls"]:  # another run may give way while it has been asked nothing
             runs.check_current(state, run)
     runs.finish(server)
     runs.resume(server, lesson_id, name, tag)
+    if not waiting:
+        with server.change() as state:
+            privacy.share_handouts(state)
 
 
-@server.on("restart_lesson", presenter=True)
+@server.on("restart_lesson", presenter=True, sealed=True)
 def restart_lesson(lesson_id: str, name: Title = "", tag: Tag | None = None) -> None:
     """Start a new class as ``start_run`` does, if a name or a tag shows that this is meant."""
     if not (name or tag):
@@ -308,10 +319,10 @@ def end_idle_run() -> None:
     with server.change() as state:
         lesson_id, is_idle = state["lesson"], classes.is_idle(state, server.accepted_at())
     if is_idle:
-        start_run(lesson_id)
+        start_run(lesson_id, waiting=True)
 
 
-@server.on("reopen_part", presenter=True)
+@server.on("reopen_part", presenter=True, sealed=True)
 def reopen_part(run_id: str, part: int, path: list[str], value: dict[str, Any] | list[Any]) -> None:
     """Take a part of an archived run, which only a presenter's page can read."""
     runs.take_part(server, run_id, part, path, value)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 import lessons
+import privacy
 from people import classes
 from rules.limits import STATE_BYTES
 
@@ -23,6 +24,7 @@ START: Final = {
     "_paused": {},
     "_archive": {},
     "_classes": {},
+    privacy.RULE: privacy.make_rule("l0"),
 }
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.

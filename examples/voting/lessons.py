@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any, Final
 
+import privacy
 import scores
 from asking import digest
 from rules.kinds import BY_HAND, SOLVED
@@ -75,8 +76,9 @@ def find_poll(state: Any, poll_id: str, *, presenter: bool = True) -> Any:
     """Return the poll that a message is about. With ``presenter``, paused runs count too."""
     if poll_id in state["polls"]:
         return state["polls"][poll_id]
-    polls = polls_of(state, lesson_of(state, poll_id))
-    if not presenter or poll_id not in polls:
+    is_known = poll_id in state["_questions"]  # a phone that hosts cannot look into other lessons
+    polls = polls_of(state, lesson_of(state, poll_id)) if presenter or not is_known else {}
+    if poll_id not in polls:
         raise Refusal("poll_closed", "This question has not been asked in this class.")
     return polls[poll_id]
 
@@ -134,6 +136,7 @@ def add_round(state: Any, poll_id: str, tag: str | None) -> str:
     state["_questions"][made] = asked | limit | again
     order = state["lessons"][state["lesson"]]["_order"]
     order.insert(order.index(earlier[-1]) + 1, made)
+    privacy.share_questions(state, state["lesson"], [made])
     return made
 
 
@@ -169,6 +172,8 @@ def present(server: Server, state: Any, poll_id: str | None) -> None:
             update(server, state, before, status="closed", _interrupted=True)
         digest.renew(state["polls"][before])
     state["current"] = poll_id
+    if poll_id is not None:
+        privacy.share_lesson(state)
     if state["run"].pop("finale", None) and state["settings"].get("at_end"):
         scores.publish(state)
 
@@ -176,8 +181,8 @@ def present(server: Server, state: Any, poll_id: str | None) -> None:
 def announce(state: Any) -> None:
     """Tell phones what the current lesson needs. They ask for a name before any timer runs."""
     lesson = state["lessons"][state["lesson"]]
-    if "_handouts" in lesson:
-        lesson["handouts"] = lesson["_handouts"].copy()
+    if privacy.has_shared_handouts(state):
+        privacy.share_handouts(state)
     if any("commitment" in state["_questions"][one] for one in lesson["_order"]):
         lesson["quiz"] = True
     note_maths(state)
@@ -285,4 +290,5 @@ def bring_back(state: Any, run: Any) -> None:
             question = {name: poll[name] for name in _ASKED if name in poll}
             state["_questions"][poll_id] = question | {"quick": True}
             order.insert(place, poll_id)
+            privacy.share_questions(state, run["lesson_id"], [poll_id])
         place = order.index(poll_id) + 1

@@ -3,7 +3,7 @@
 1. One run is in progress. It has ``run``, ``polls``, and the ``names`` of the current lesson. No
    other run is in a part of the state that students' pages get.
 2. Switching to another lesson *pauses* it: it moves to ``_paused``, from where it can be resumed.
-3. *Finishing* archives it, and all paused ones too: a phone that stands by has the whole state.
+3. *Finishing* archives it, and all paused ones too. Both are private (``privacy.py``).
 4. A presenter's page *reopens* an archived run by sending its contents back, in parts.
 
 A run is far larger than one change may be, so it is moved, between ``change()`` blocks.
@@ -15,6 +15,7 @@ from typing import Any, Final
 
 import hosting
 import lessons
+import privacy
 import scores
 from asking import digest
 from editing import versions
@@ -102,6 +103,7 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
     with server.change() as state:
         lesson = lessons.find(state, lesson_id)
         state["lesson"] = lesson_id
+        privacy.hide_lessons(state)
         lessons.announce(state)
         run = state["_paused"].get(lesson_id)
         if run is None:
@@ -120,6 +122,8 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
         classes.apply_class(state)
         hosting.follow_run(state)
         scores.publish(state)
+        if state["polls"]:
+            privacy.share_lesson(state)
 
 
 def take_part(server: Server, run_id: str, part: int, path: list[str], value: Any) -> None:

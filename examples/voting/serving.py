@@ -9,6 +9,7 @@ from typing import Annotated, Any, Final
 
 import ballots
 import lessons
+import privacy
 import runs
 import upgrades
 from asking import digest
@@ -127,6 +128,7 @@ def check_seen(state: Any, poll_id: str | None) -> None:
 def ask(state: Any, poll_id: str, *, timed: bool = True) -> Reply:
     """Open a question's poll, and start its timer. A slide takes no votes."""
     classes.note_activity(state, server.accepted_at())
+    privacy.share_lesson(state)
     if poll_id not in state["polls"]:
         check_seen(state, poll_id)
         runs.check_room(server)

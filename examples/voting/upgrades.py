@@ -7,7 +7,7 @@ from typing import Any
 import runs
 from asking import digest
 from ballots import adopt
-from migrations import code_upgrade, moderation_upgrade
+from migrations import code_upgrade, moderation_upgrade, privacy_upgrade
 
 
 def to_lessons(state: dict[str, Any]) -> None:
@@ -79,3 +79,4 @@ def to_aliases(state: dict[str, Any]) -> None:
 def to_version_9(state: dict[str, Any]) -> None:
     """Put what students' phones must not get where it can be kept from them."""
     code_upgrade.move_codes_apart(state)
+    privacy_upgrade.add_private_places(state)

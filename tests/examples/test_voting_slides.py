@@ -85,8 +85,16 @@ def test_students_see_only_the_handouts_of_their_lesson(voting):
     other = do(voting, "create_lesson")
     teacher(voting).send(LINK | {"url": "https://example.org/"})
     do(voting, "add_handout", **other, tag=tag(1), name="Exam", manifest=manifest("Exam"))
+    assert seen() == []  # she may only be preparing it
+    do(voting, "start_run", lesson_id="l0")
+    assert seen() == ["Reading"]
+    do(voting, "start_run", lesson_id="l0", waiting=True)
+    assert seen() == []
+    do(voting, "quick_poll", kind="rating", question="?")
     assert seen() == ["Reading"]
     do(voting, "select_lesson", **other)
+    assert seen() == []
+    do(voting, "start_run", **other)
     assert seen() == ["Exam"]
     do(voting, "remove_handout", **other, tag=tag(1))
     assert seen() == files_in(voting.state) == []

@@ -20,8 +20,8 @@ from ftweb import Refusal, files
 type FileId = Annotated[str, Meta(pattern=r"^[0-9a-f]{64}\Z")]
 
 
-@server.on("load_ahead", presenter=True)
-@server.on("automatic:load_ahead", presenter=True)
+@server.on("load_ahead", presenter=True, sealed=True)
+@server.on("automatic:load_ahead", presenter=True, sealed=True)
 def load_ahead(
     run: str,
     locked: Annotated[dict[FileId, dict[str, Any]], Meta(max_length=LOCKED_FILES)],

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from typing import Annotated, Any, Final
 
 import lessons
+import privacy
 import runs
 from lessons import lesson_of
 from msgspec import Meta
@@ -29,7 +30,7 @@ class Tagged(Draft):
     tag: Tag | None = None
 
 
-@server.on("create_poll", presenter=True)
+@server.on("create_poll", presenter=True, sealed=True)
 @accept_settings
 def create_poll(
     kind: Kind,
@@ -89,7 +90,7 @@ def _create(
     return {"poll_id": poll_id}
 
 
-@server.on("add_polls", presenter=True)
+@server.on("add_polls", presenter=True, sealed=True)
 def add_polls(
     lesson_id: str,
     questions: Annotated[list[Tagged], Meta(max_length=LESSON_QUESTIONS)],
@@ -121,7 +122,7 @@ def clear_flags(poll_ids: list[str]) -> None:
             versions.note_edit(state, lesson_id, server.accepted_at(), cleared)
 
 
-@server.on("edit_poll", presenter=True)
+@server.on("edit_poll", presenter=True, sealed=True)
 @accept_settings
 def edit_poll(
     source: Source,
@@ -186,7 +187,7 @@ def delete_poll(poll_id: str) -> Reply:
     return {"poll_id": poll_id}
 
 
-@server.on("create_lesson", presenter=True)
+@server.on("create_lesson", presenter=True, sealed=True)
 def create_lesson(title: Title = "", tag: Tag | None = None) -> Reply:
     """Add an empty lesson."""
     with server.change() as state:
@@ -203,7 +204,7 @@ def select_lesson(lesson_id: str) -> None:
     runs.switch(server, lesson_id)
 
 
-@server.on("rename_lesson", presenter=True)
+@server.on("rename_lesson", presenter=True, sealed=True)
 def rename_lesson(lesson_id: str, title: Title) -> None:
     """Change a lesson's title."""
     with server.change() as state:
@@ -274,6 +275,7 @@ def _insert(
         made.append(lessons.new_id(state, "p", tag))
         stored[made[-1]] = question
         order.insert(place + len(made) - 1, made[-1])
+    privacy.share_questions(state, lesson_id, made)
     check_size(state, state["lessons"][lesson_id], made)
     _tell_phones(state, lesson_id, made)
     return made

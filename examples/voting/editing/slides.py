@@ -4,7 +4,7 @@
    phone that stands by can fetch any file. Each page is a question of the kind ``slide``.
 2. If the teacher wants slides on the phones, a presenter's page draws those that are being shown.
    Only ``run`` names these pictures, so they never reach the archive, and the bridge drops them.
-3. Students see ``handouts``, a copy of ``_handouts`` that only the current lesson has.
+3. Students see ``handouts``, a copy of ``_handouts`` that only a started lesson has.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import re
 from typing import Annotated, Any, Final
 
 import lessons
+import privacy
 import questions
 import runs
 from msgspec import Meta
@@ -27,7 +28,7 @@ _LINK: Final = re.compile(rf"https?://(?![/?#\\])[!-~]{{1,{LINK_CHARS}}}")
 type Offset = Annotated[int, Meta(ge=0)]
 
 
-@server.on("add_deck", presenter=True)
+@server.on("add_deck", presenter=True, sealed=True)
 def add_deck(
     lesson_id: str,
     tag: Tag,
@@ -94,7 +95,7 @@ def show_pages(manifest: dict[str, Any], parts: dict[str, tuple[Offset, Offset, 
             run["pages"][f"{page['deck']}{page['number']}"] = [file.id, *part]
 
 
-@server.on("add_handout", presenter=True)
+@server.on("add_handout", presenter=True, sealed=True)
 def add_handout(
     lesson_id: str, tag: Tag, name: str, url: str = "", manifest: dict[str, Any] | None = None
 ) -> None:
@@ -137,8 +138,9 @@ def build_handout(tag: str, name: str, url: str, file: files.Manifest | None) ->
 
 
 def _lists(state: Any, lesson_id: str) -> list[Any]:
-    """Return a lesson's handouts, and the students' copy if it is the current one."""
-    names = ["_handouts", "handouts"] if lesson_id == state["lesson"] else ["_handouts"]
+    """Return a lesson's handouts, and the students' copy if they have one."""
+    is_shared = lesson_id == state["lesson"] and privacy.has_shared_handouts(state)
+    names = ["_handouts", "handouts"] if is_shared else ["_handouts"]
     return [lessons.find(state, lesson_id).setdefault(name, []) for name in names]
 
 

@@ -82,7 +82,7 @@ def set_name(
             note_code_due(roll, device_id)
 
 
-@server.on("set_code")
+@server.on("set_code", sealed=True)
 def set_code(source: Source, code: Code, run: str | None = None) -> None:
     """Give the student who has just enrolled on this device the code that it has drawn."""
     with server.change() as state:
@@ -100,7 +100,7 @@ def attend(source: Source, run: str | None = None, take_over: bool = False) -> N
             _replace_holder(state, source.device_id, student_id, "device", late=late)
 
 
-@server.on("enter_code")
+@server.on("enter_code", sealed=True)
 def enter_code(source: Source, code: Answer, run: str | None = None) -> Reply:
     """Come back as the student who has this personal code. A refusal could not count guesses."""
     with server.change() as state:

@@ -24,7 +24,7 @@ ABANDONED_SECONDS: Final = 1800.0
 """After this long the parts are dropped, since they keep files alive that may get deleted."""
 
 
-@server.on("begin_erasing", presenter=True)
+@server.on("begin_erasing", presenter=True, sealed=True)
 def begin_erasing(class_id: Title, tag: Tag) -> None:
     """Begin to rewrite the archive and a class's edits, in place of any earlier attempt."""
     with server.change() as state:
@@ -49,7 +49,7 @@ def abandon_erasing() -> None:
         state.pop("_erasing", None)
 
 
-@server.on("erase_part", presenter=True)
+@server.on("erase_part", presenter=True, sealed=True)
 def erase_part(tag: Tag, path: list[str], value: dict[str, object] | list[object]) -> None:
     """Add members or items to the result, which is ``{"archive": …, "edits": …}``."""
     with server.change() as state:

@@ -4,7 +4,7 @@
 2. A ballot belongs to a device. A *seat* says which student that device was in this run.
 3. The devices in a student's entry are only hints at who sits there today.
 4. Merging, deleting and the teacher's *amendments* change no ballot or seat, so all can be undone.
-5. A phone that stands by has the whole state, so only the roll of the class in progress is in it.
+5. A phone that stands by has the roll of the class in progress, and the state has no other.
    A presenter's page makes the next run's list from the archive and from the class's sealed
    *edits* (``web/classes/list.ts``), and sends it with ``put_students``.
 

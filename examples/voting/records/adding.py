@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import Annotated, Any, Final, NotRequired, TypedDict
 
 import lessons
+import privacy
 import runs
 from editing import preparing, slides, versions
 from msgspec import Meta
@@ -79,7 +80,7 @@ def reserve_ids(up_to: Count) -> int:
         return int(state["created"])
 
 
-@server.on("put_questions", presenter=True)
+@server.on("put_questions", presenter=True, sealed=True)
 def put_questions(lesson_id: Key, basis: str, title: Title, questions: dict[Key, Draft]) -> None:
     """Add or replace questions by their ids. If there is no such lesson, it is begun."""
     checked = {poll_id: check(draft) for poll_id, draft in questions.items()}
@@ -98,12 +99,13 @@ def put_questions(lesson_id: Key, basis: str, title: Title, questions: dict[Key,
                 if poll_id in state["_questions"]:
                     raise _overtaken()
                 lesson["_order"].append(poll_id)
+                privacy.share_questions(state, lesson_id, [poll_id])
             state["_questions"][poll_id] = question
         if len(lesson["_order"]) > _UNFINISHED_QUESTIONS:
             raise Refusal("too_many_polls", f"A lesson has up to {LESSON_QUESTIONS} questions.")
 
 
-@server.on("put_file", presenter=True)
+@server.on("put_file", presenter=True, sealed=True)
 def put_file(lesson_id: str, basis: str, tag: Tag, manifest: dict[str, Any]) -> None:
     """Give a lesson the file of a PDF or a handout, which ``finish_lesson`` then names."""
     runs.check_room(server)
@@ -113,7 +115,7 @@ def put_file(lesson_id: str, basis: str, tag: Tag, manifest: dict[str, Any]) -> 
         slides.keep_file(state, lesson, tag, manifest)
 
 
-@server.on("put_edits", presenter=True)
+@server.on("put_edits", presenter=True, sealed=True)
 def put_edits(lesson_id: str, basis: str, edits: dict[Mark, versions.Edit]) -> None:
     """Give a lesson what was changed with each of the marks that ``finish_lesson`` then names."""
     runs.check_room(server)
@@ -121,7 +123,7 @@ def put_edits(lesson_id: str, basis: str, edits: dict[Mark, versions.Edit]) -> N
         _find_unchanged(state, lesson_id, basis).setdefault("_edits", {}).update(edits)
 
 
-@server.on("finish_lesson", presenter=True)
+@server.on("finish_lesson", presenter=True, sealed=True)
 def finish_lesson(
     lesson_id: str,
     basis: str,
@@ -146,7 +148,7 @@ def finish_lesson(
             lessons.announce(state)
 
 
-@server.on("put_class", presenter=True)
+@server.on("put_class", presenter=True, sealed=True)
 def put_class(class_id: Id, name: Title, codes_required: bool, changed_at: float) -> None:
     """Add a class under this id, or give it a later name and setting. Its list comes as edits."""
     with server.change() as state:
@@ -159,7 +161,7 @@ def put_class(class_id: Id, name: Title, codes_required: bool, changed_at: float
             classes.apply_class(state)
 
 
-@server.on("put_run", presenter=True)
+@server.on("put_run", presenter=True, sealed=True)
 def put_run(
     run_id: Key, basis: str, about: Summary, manifest: dict[str, Any], keep: list[str]
 ) -> None:

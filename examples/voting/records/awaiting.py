@@ -32,8 +32,8 @@ def await_list(run: str, by_name: bool = False) -> None:
             roll.pop("codes_required", None)
 
 
-@server.on("match_students", presenter=True)
-@server.on("automatic:match_students", presenter=True)
+@server.on("match_students", presenter=True, sealed=True)
+@server.on("automatic:match_students", presenter=True, sealed=True)
 def match_students(
     run_id: ShortId, ids: dict[Id, Id] | None = None, sealed: Sealed | None = None
 ) -> None:

@@ -15,8 +15,8 @@ from serving import Title, server
 from ftweb import Refusal
 
 
-@server.on("put_students", presenter=True)
-@server.on("automatic:put_students", presenter=True)
+@server.on("put_students", presenter=True, sealed=True)
+@server.on("automatic:put_students", presenter=True, sealed=True)
 def put_students(
     run: str, changes: dict[Id, Student], sealed: Sealed | None = None, edits: int | None = None
 ) -> None:
@@ -32,7 +32,7 @@ def put_students(
         scores.publish(state)
 
 
-@server.on("edit_class", presenter=True)
+@server.on("edit_class", presenter=True, sealed=True)
 def edit_class(name: Title, sealed: Sealed) -> None:
     """Store a sealed change to the list of a class that is not in progress."""
     runs.check_room(server)
@@ -40,7 +40,7 @@ def edit_class(name: Title, sealed: Sealed) -> None:
         classes.add_edit(state, name, sealed, applied=False)
 
 
-@server.on("rename_class", presenter=True)
+@server.on("rename_class", presenter=True, sealed=True)
 def rename_class(name: Title, to: Title) -> None:
     """Give a class another name. Its students, lessons and marks stay as they are."""
     with server.change() as state:
@@ -52,7 +52,7 @@ def rename_class(name: Title, to: Title) -> None:
         versions.stamp(entry, "changed_at", server.accepted_at())
 
 
-@server.on("require_codes", presenter=True)
+@server.on("require_codes", presenter=True, sealed=True)
 def require_codes(name: Title, on: bool) -> None:
     """Say whether a class's students get in only with their personal codes."""
     with server.change() as state:
@@ -63,7 +63,7 @@ def require_codes(name: Title, on: bool) -> None:
         scores.publish(state)
 
 
-@server.on("delete_class", presenter=True)
+@server.on("delete_class", presenter=True, sealed=True)
 def delete_class(name: Title) -> None:
     """Delete a class that is not in progress, with its list and all its results."""
     with server.change() as state:
@@ -77,7 +77,7 @@ def delete_class(name: Title) -> None:
             versions.note_deletion(state, class_id)
 
 
-@server.on("rename_run", presenter=True)
+@server.on("rename_run", presenter=True, sealed=True)
 def rename_run(name: Title, run_id: str | None = None, sealed: Sealed | None = None) -> None:
     """File a run under a class. ``sealed`` says who an archived run's students are there."""
     with server.change() as state:
@@ -100,7 +100,7 @@ def rename_run(name: Title, run_id: str | None = None, sealed: Sealed | None = N
         classes.drop_empty_classes(state)
 
 
-@server.on("amend_run", presenter=True)
+@server.on("amend_run", presenter=True, sealed=True)
 def amend_run(
     run_id: str, amendments: Amendments | None = None, sealed: Sealed | None = None
 ) -> None:

@@ -10,6 +10,7 @@ from typing import Annotated, Any, Final
 
 import ballots
 import lessons
+import privacy
 import runs
 import scores
 from asking import digest
@@ -30,7 +31,7 @@ _OF_POLL: Final = ("_asked", "ends", "_hidden", "_approved", "_revealed_at")
 """What a late question brings along for its poll only."""
 
 
-@server.on("add_late_seats", presenter=True)
+@server.on("add_late_seats", presenter=True, sealed=True)
 def add_late_seats(run_id: str, seats: dict[ShortId, Seat], students: dict[Id, Student]) -> None:
     """Seat devices that gave their names while the laptop was away. A seat that is taken stays."""
     runs.check_room(server)
@@ -49,7 +50,7 @@ def add_late_seats(run_id: str, seats: dict[ShortId, Seat], students: dict[Id, S
         scores.publish(state)
 
 
-@server.on("add_late_poll", presenter=True)
+@server.on("add_late_poll", presenter=True, sealed=True)
 def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> None:
     """Add a closed poll for a question that a remote asked while the laptop was away.
 
@@ -74,6 +75,7 @@ def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> No
                 key: question[key] for key in question if key not in _OF_POLL
             }
             order.append(poll_id)
+            privacy.share_questions(state, run["lesson_id"], [poll_id])
             lessons.gather_rounds(state, state["lessons"][run["lesson_id"]])
         own = {key: question[key] for key in (*_OF_POLL, "practice") if key in question}
         run["polls"][poll_id] = make_poll(state, poll_id) | own | {"status": "closed"}
@@ -82,7 +84,7 @@ def add_late_poll(run_id: str, poll_id: ShortId, question: dict[str, Any]) -> No
         apply_moderation(state, run["polls"][poll_id])
 
 
-@server.on("add_late_ballots", presenter=True)
+@server.on("add_late_ballots", presenter=True, sealed=True)
 def add_late_ballots(
     run_id: str,
     poll_id: str,

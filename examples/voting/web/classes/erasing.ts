@@ -135,7 +135,7 @@ function checkCancelled(cancelled: AbortSignal | undefined): void {
 async function beginErasing(classId: string): Promise<string> {
   if (!connection.status().bridges.length) throw new Error(t("runNeedsLaptop"));
   if (findObstacle(classId) === "waiting")
-    await send("start_run", { lesson_id: state.peek().lesson, tag: createTag() });
+    await send("start_run", { lesson_id: state.peek().lesson, tag: createTag(), waiting: true });
   const tag = createTag();
   for (let tries = 1; ; tries++) {
     try {

@@ -48,7 +48,8 @@ async function startRun(
 ): Promise<void> {
   const [after, tag] = [runId.value, createTag()];
   await collectTyped();
-  await send("start_run", { lesson_id, name: name ?? "", tag, run: after });
+  const members = name === undefined ? { waiting: true } : { name };
+  await send("start_run", { lesson_id, tag, run: after, ...members });
   if (name !== undefined) typedClassName.value = null;
   const changed = scheduleCodeChange(code, after);
   if (name !== undefined) scheduleList(`r${tag}`, name);

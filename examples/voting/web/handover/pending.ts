@@ -2,7 +2,7 @@
 // Both can be pending for a while, also across a reload.
 //
 // The order matters. The earlier class's phones may be voters, so they are shut out only once its
-// run is archived. A phone that stands by gets the whole state, so the new code is made only once
+// run is archived. A phone that stands by gets the class's list, so the new code is made only once
 // that run has left it, and the list is sent only once those phones are out.
 
 import { computed } from "@preact/signals";

@@ -3,6 +3,7 @@
 
 import { computed, signal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
+import { fillPlaceholders } from "./placeholders";
 
 export let connection: VotingConnection;
 export let state: Signal<VotingState>;
@@ -15,7 +16,8 @@ export function attachConnection(joined: VotingConnection): Promise<void> {
   joined.onStatus((now) => (status.value = now));
   return new Promise((resolve) => {
     joined.onState((now) => {
-      (state ??= signal(now)).value = now;
+      state ??= signal(now);
+      state.value = fillPlaceholders(now, state.peek());
       resolve();
     });
   });
