@@ -32,6 +32,7 @@ from people import attending, classes, erasing  # noqa: F401
 from questions import Explanation
 from records import adding, awaiting, filing, late_votes, lost_questions, sittings  # noqa: F401
 from rules import numerals
+from rules.anonymity import Ticket
 from rules.kinds import BY_HAND, WRITTEN
 from rules.limits import ANSWERS_PER_PAGE
 from rules.union import Ballot, Version
@@ -63,6 +64,7 @@ def vote(
     unfinished: bool = False,
     version: Version | None = None,
     student: Voter | None = None,
+    ticket: Ticket | None = None,
 ) -> Reply:
     """Record a device's ballot, in place of its earlier one.
 
@@ -72,18 +74,24 @@ def vote(
     if unfinished:
         ballot["unfinished"] = True
     with server.change() as state:
-        take_press(state, source, poll_id, ballot, run=run, version=version, student=student)
+        take_press(
+            state, source, poll_id, ballot, run=run, version=version, student=student, ticket=ticket
+        )
     return {"accepted": True}
 
 
 @server.on("withdraw_vote")
 def withdraw_vote(
-    source: Source, poll_id: str, run: str | None = None, student: Voter | None = None
+    source: Source,
+    poll_id: str,
+    run: str | None = None,
+    student: Voter | None = None,
+    ticket: Ticket | None = None,
 ) -> None:
     """Take a device's ballot back, for as long as it could be changed."""
     ballot = Ballot(choice=None, at=server.accepted_at())
     with server.change() as state:
-        take_press(state, source, poll_id, ballot, run=run, student=student)
+        take_press(state, source, poll_id, ballot, run=run, student=student, ticket=ticket)
 
 
 @server.on("tally")

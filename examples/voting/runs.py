@@ -3,6 +3,7 @@
 1. One run is in progress. It has ``run``, ``polls``, and the ``names`` of the current lesson. No
    other run is in a part of the state that students' pages get.
 2. Switching to another lesson *pauses* it: it moves to ``_paused``, from where it can be resumed.
+   Its anonymous ballots are untied from their devices then (``records/untying.py``).
 3. *Finishing* archives it, and all paused ones too. Both are private (``privacy.py``).
 4. A presenter's page *reopens* an archived run by sending its contents back, in parts.
 
@@ -22,6 +23,7 @@ from editing import versions
 from people import classes, codes, seats
 from people.cards import publish_names
 from people.roll import get_roll, list_attendees
+from records import untying
 from rules import capacity
 from rules.limits import ARCHIVED_RUNS
 
@@ -79,6 +81,7 @@ def pause(server: Server) -> None:
         lesson_id, run = state["lesson"], state["run"]
         lesson = state["lessons"][lesson_id]
         codes.apply_notes(lesson["names"])
+        untying.untie_run({"polls": state["polls"], "names": lesson["names"]})
         # Even an unused list is archived, since only that takes its names out of the log.
         used = bool(state["polls"] or lesson["names"]["_of"] or lesson["names"].get("_students"))
         if used:
@@ -237,6 +240,8 @@ def complete(state: Any, run: Any) -> dict[str, Any]:
     codes.stop_showing(run["names"])
     if not (polls or run["names"]["_of"]):
         about["unused"] = True
+    if untying.is_run_tied(run):
+        about["tied"] = True
     voters = [poll["voters"] for poll in polls.values()]
     came = max([len(list_attendees(run["names"])), *voters])
     return about | {"students": came, "questions": len(numbers)}

@@ -32,7 +32,7 @@ FILES = sorted(
 VOTER = ["index.html", "voter.css", "voter.js", "icon.svg"]
 VOTER_MODULES = [
     "ballot-store.js", "ballot.js", "generated.js", "inputs.js", "polls.js", "rich.js",
-    "timer.js", "words.js",
+    "tickets.js", "timer.js", "words.js",
 ]  # fmt: skip
 LANGUAGES = sorted(path.stem for path in (PAGES / "words").glob("*.js"))
 ESBUILD = PAGES.parents[2] / "node_modules" / ".bin" / "esbuild"

@@ -27,6 +27,11 @@ def first_class(voting):
     return quiz, written
 
 
+def untie(poll):
+    """Return the anonymous poll of ``first_class`` as it is once its run has been paused."""
+    return poll | {"_of": {"#0": "Paris"}, "_at": {"#0": 1}}
+
+
 def secrets_in(state):
     return [secret for secret in SECRETS if secret in json.dumps(state)]
 
@@ -49,7 +54,7 @@ def test_the_next_class_gets_nothing_of_the_first_whose_results_are_archived(vot
         "class_id": class_id,
     }  # fmt: skip
     run = voting.archived["r1"]
-    assert (run["order"], run["polls"][written]) == (list(polls), polls[written])
+    assert (run["order"], run["polls"][written]) == (list(polls), untie(polls[written]))
     assert order(voting) == [quiz, written]
 
     do(voting, "open_poll", poll_id=quiz)
@@ -86,6 +91,7 @@ def test_another_lesson_shows_students_nothing_of_a_paused_one(voting):
     assert refused(ada(voting), {"type": "tally", "poll_id": written}) == "poll_closed"
     assert do(voting, "tally", poll_id=written)["counts"] == {"Paris": 1}
     do(voting, "select_poll", poll_id=quiz)
+    del before["polls"][written]["mine"]  # it is anonymous
     assert ada(voting).state["polls"][written] == before["polls"][written]
     assert scores(voting)["mine"] == {"points": 1000, "place": 1}
 
@@ -95,9 +101,10 @@ def test_another_lesson_shows_students_nothing_of_a_paused_one(voting):
 
 @pytest.mark.parametrize("since", ["nothing", "edited", "deleted"])
 def test_a_class_is_reopened_whole(voting, since):
-    quiz, _ = first_class(voting)
+    quiz, written = first_class(voting)
     do(voting, "select_poll", poll_id=None)
     before, asked = voting.state, order(voting)
+    before["polls"][written] = untie(before["polls"][written])
     do(voting, "start_run", lesson_id="l0", name="7b")
     name(voting, "ben")
     if since == "edited":

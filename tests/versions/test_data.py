@@ -232,6 +232,8 @@ async def test_a_class_list_and_an_archived_class_are_whole(release, tmp_path, r
     config = make_config(VOTING, server, data, runtime_dir=runtime_dir, audits=True)
     async with run_bridge(config) as (bridge, teacher):
         state = with_codes_in_entries(copy.deepcopy(teacher.state))
+        for item in state["_archive"].values():
+            assert item["about"].pop("tied")  # until a presenter's page has looked into its file
         assert (without_ids(state, saved) if release in BEFORE_1_3 else state) == saved
         (manifest,) = find_manifests(state["_archive"])
         bearer = f"Bearer {config.identity.presenter_token}"

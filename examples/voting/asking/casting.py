@@ -18,6 +18,7 @@ from rules.kinds import WRITTEN
 from rules.union import Ballot, Version
 from serving import GRACE_SECONDS, server, tell_soon
 
+from asking import tickets
 from ftweb import Refusal, Source
 
 
@@ -37,6 +38,7 @@ def take_press(
     run: str | None,
     version: Version | None = None,
     student: Voter | None = None,
+    ticket: str | None = None,
 ) -> None:
     """Add a vote or a withdrawal to the device's ballots, or refuse it.
 
@@ -46,6 +48,10 @@ def take_press(
     poll, device_id = lessons.find_poll(state, poll_id, presenter=False), source.device_id
     if poll["status"] != "open" and not (source.replayed and _takes_replay(poll)):
         raise Refusal("poll_closed", "This poll is not open for votes.")
+    if ticket and not poll["named"]:
+        if tickets.is_overtaken(poll, ticket):
+            return
+        tickets.reclaim_ballot(poll, device_id, ticket, ballot, is_new=not source.replayed)
     own = union.read_ballots(poll, device_id) if source.replayed else None
     classes.note_activity(state, server.accepted_at())
     attending.note_vote(state, device_id, poll_id)
@@ -68,6 +74,8 @@ def take_press(
     ):
         raise Refusal("answer_stands", "The answer that you sent counts, not your unsent change.")
     put_ballots(poll, device_id, united)
+    if ticket and not poll["named"]:
+        tickets.note_ticket(poll, device_id, ticket)
     tell_soon(poll_id, poll)
     if "first" in poll and bool(voters) != bool(poll["voters"]):
         scores.publish(state)  # the question's points wait for this round's reveal

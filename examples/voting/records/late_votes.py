@@ -15,12 +15,14 @@ import runs
 import scores
 from asking import digest
 from asking.casting import date_reveal, put_ballots
+from asking.tickets import note_ticket
 from msgspec import Meta
 from people.cards import publish_names
 from people.code_notes import note_code_due
 from people.roll import Id, Seat, ShortId, Student, copy_students, get_roll
 from people.students import put_students
 from rules import union
+from rules.anonymity import Ticket
 from rules.union import Ballot
 from serving import apply_moderation, make_poll, server
 
@@ -90,10 +92,12 @@ def add_late_ballots(
     poll_id: str,
     cast: dict[ShortId, Ballot | list[Ballot]],
     moved: dict[ShortId, list[ShortId]] | None = None,
+    tickets: dict[ShortId, Ticket] | None = None,
 ) -> None:
     """Unite ballots with those of a poll, open or not.
 
     ``moved`` has by key the student's other keys, whose ballots go into the same union.
+    ``tickets`` has by key that of its last press in an anonymous poll.
     """
     with server.change() as state:
         run = _find_run(state, run_id)
@@ -103,6 +107,8 @@ def add_late_ballots(
         for device_id, late in cast.items():
             earlier = (moved or {}).get(device_id, [])
             _unite_late(poll, device_id, late if isinstance(late, list) else [late], earlier)
+            if tickets and device_id in tickets and not poll["named"]:
+                note_ticket(poll, device_id, tickets[device_id])
             if seat := run["names"].get("_seats", {}).get(device_id):
                 seat["answered"] = True
                 seat.pop("late", None)

@@ -20,6 +20,7 @@ migrations/roll_upgrade.py    web/rules/roll-upgrade.ts            term/test_twi
 people/attending.py: _enrol   web/late/late-students.ts            term/test_late_twins.py
 people/matching.py            web/rules/matching.ts                term/test_twins.py
 people/roll.py                web/rules/roll.ts                    term/test_twins.py
+rules/anonymity.py            web/rules/anonymity.ts               term/test_anonymity.py
 rules/earlier.py              web/rules/earlier.ts                 term/test_twins.py
 rules/folds.py                pages/lib/polls.js                   term/test_twins.py
 rules/marking.py              pages/lib/marks.js                   term/test_twins.py

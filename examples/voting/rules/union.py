@@ -227,7 +227,7 @@ def move_records(poll: Any, earlier: str, key: str) -> None:
     """Move a key's union to another. What that one had was not hers yet, and gives way."""
     has_choice = earlier in poll["_of"]
     is_replaced = has_choice or (earlier in poll.get("_history", ()) and key not in poll["_of"])
-    for records in (poll[member] for member in ("_at", "_history") if member in poll):
+    for records in (poll[member] for member in ("_at", "_history", "_tickets") if member in poll):
         if is_replaced:
             records.pop(key, None)
         if earlier in records:

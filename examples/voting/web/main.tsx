@@ -15,6 +15,7 @@ import { explain, explainOutcome, t, words } from "/lib/words.js";
 import { Claims } from "./alerts/claims";
 import { Warnings } from "./alerts/warnings";
 import { watchIdle } from "./classes/idle";
+import { watchTiedRuns } from "./classes/untying";
 import { AddNotices } from "./merge/add-controls";
 import { AddDialog } from "./merge/add-dialog";
 import { LateVotesBox } from "./late/late-box";
@@ -105,6 +106,7 @@ async function startPage(connection: VotingConnection): Promise<void> {
   watchFlags();
   void upgradeFlags();
   watchMissingFiles();
+  watchTiedRuns();
   watchSetAside();
   watchAhead();
   if (isTeaching()) setFirstPlace("present");

@@ -1,6 +1,8 @@
 """A random class, whose server takes random requests. Those after some time are noted too."""
 
+import hashlib
 import random
+from collections import Counter
 
 from ftweb.errors import RequestError
 from tests.examples.term.inputs import (
@@ -35,7 +37,7 @@ class RandomClass:
 
     def __init__(self, school, seed, kinds):
         self.school, self.draw = school, random.Random(seed)
-        self.requests, self._keys = [], {}
+        self.requests, self._keys, self._turns = [], {}, Counter()
         self.allows = lambda *_, **__: True
         draw = self.draw
         for at, kind in enumerate(
@@ -148,12 +150,19 @@ class RandomClass:
     def _send_ballot(self, phone, type_, /, **members):
         roll, device = self.read_roll(), self._get_device(phone)
         card = roll.get("cards", {"_of": {}})["_of"].get(device)
+        if type_ != "attend" and not self._is_named(members["poll_id"]):
+            members["ticket"] = self._take_ticket(phone, members["poll_id"])
         if card and device not in roll["_of"]:
             self._act_as(phone, card["name"], type_, **members)
             return
         if type_ != "attend" and card and self._is_named(members["poll_id"]):
             members["student"] = {"name": roll["_of"][device], "id": card["id"]}
         self._send(phone, type_, **members)
+
+    def _take_ticket(self, phone, poll_id):
+        place = f"{phone} {self.school.room.state['run']['id']} {poll_id}"
+        self._turns[place] += 1
+        return f"{hashlib.sha256(place.encode()).hexdigest()[:10]}.{self._turns[place]}"
 
     def _is_named(self, poll_id):
         return self.school.room.state["polls"].get(poll_id, {}).get("named")

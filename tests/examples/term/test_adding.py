@@ -240,11 +240,12 @@ def test_an_answer_that_was_changed_after_the_copy_counts(home, restore, first, 
     lesson_id = home.prepare("Cells", questions=[])
     asked = home.add_question(lesson_id, "One", **({} if is_quiz else {"key": None}))
     run = home.begin("9a", lesson_id, ["Ada"])
-    home.ask(asked, {"Ada": first})
+    home.ask(asked, {})
+    home.tap(home.desks["Ada"], "vote", poll_id=asked, choice=str(first), ticket="abcdefgh.1")
     older = restore(home)
     older.end()
     home.room.wait(5)
-    home.tap(home.desks["Ada"], "vote", poll_id=asked, choice=str(second))
+    home.tap(home.desks["Ada"], "vote", poll_id=asked, choice=str(second), ticket="abcdefgh.2")
     assert older.add(home) is None
     home.end()
     assert home.list_offers(older) == []

@@ -43,11 +43,13 @@ def sit(school, **names):
         school.tap(phone, "set_name", name=name)
 
 
-def ask(school, kind="text", **ballots):
+def ask(school, kind="text", *, named=True, **ballots):
+    school.do("settings", names=named)
     options = {} if kind in ("text", "cloud", "questions") else {"options": ["a", "b", "c"]}
     poll_id = school.do(
         "quick_poll" if not options else "create_poll", kind=kind, question="?", **options
     )["poll_id"]
+    school.do("settings", names=False)
     for phone, choice in ballots.items():
         school.tap(phone, "vote", poll_id=poll_id, choice=choice)
     return poll_id
@@ -129,6 +131,17 @@ def test_a_poll_is_as_if_she_had_never_voted(school, kind, crowd):
     for member in ("counts", "_all", "voters", "_of", "_bytes"):
         assert erased.get(member) == without.get(member)
     assert erased.get("digest", {}).get("answers") == without.get("digest", {}).get("answers")
+
+
+def test_an_anonymous_answer_stays_since_nobody_knows_that_it_is_hers(school):
+    run_id = school.start("9a")
+    sit(school, ada=ADA, ben="Ben")
+    poll_id = ask(school, named=False, ada="Timbuktu", ben="Paris")
+    school.end()
+    before = school.read(run_id)["polls"][poll_id]
+    assert school.erase("9a", ADA) == []
+    assert school.find(ADA, school.phone("ada").device_id) == []
+    assert school.read(run_id)["polls"][poll_id] == before
 
 
 def test_verdicts_go_with_the_answers_that_only_she_gave(school):

@@ -4,6 +4,7 @@ import { createBallot, image } from "./ballot.js";
 import { SHOWN_SETTINGS } from "./generated.js";
 import { INPUTS } from "./inputs.js";
 import { same } from "./polls.js";
+import { takeTicket } from "./tickets.js";
 import { explain } from "./words.js";
 
 /** The state may lag behind a reply. Trust the reply this long. */
@@ -38,6 +39,7 @@ function openBallot(connection, page, make, about) {
   const version = Object.fromEntries(members.map((name) => [name, poll[name]]));
   function describeVoter() {
     const names = connection.state?.lessons[connection.state.lesson]?.names;
+    if (!poll.named) return { ticket: takeTicket(`${run} ${poll_id} `, names?.cards?.mine?.id) };
     return names?.mine && { student: { name: names.mine, id: names.cards?.mine?.id } };
   }
   /** @param {Choice} choice @param {object} message */
@@ -48,7 +50,7 @@ function openBallot(connection, page, make, about) {
     note({ sending: choice, problem: "" });
     page.warn(""); // it would seem to be about this answer
     try {
-      await connection.send({ ...message, poll_id, run, ...(poll.named && describeVoter()) });
+      await connection.send({ ...message, poll_id, run, ...describeVoter() });
       const edited = !!mine.edited && !same(choice, inputs.draft?.());
       note({ sending: undefined, recorded: choice, edited, isDraft: "unfinished" in message });
       setTimeout(() => note({ recorded: undefined }), REPLY_LEADS_MS);

@@ -110,7 +110,7 @@ interface ArchivedRun extends Run {
 
 /** `waiting` is there until a bridge has saved `file`, which holds the run as a sealed value. */
 interface ArchiveItem {
-  about: Pick<ArchivedRun, "lesson_id" | "title" | "name" | "class_id" | "date"> & { students: number; questions: number; unused?: true; refiled?: true; corrections?: Record<string, string>; corrected_at?: Record<string, number>; amendments?: string[] };
+  about: Pick<ArchivedRun, "lesson_id" | "title" | "name" | "class_id" | "date"> & { students: number; questions: number; unused?: true; tied?: true; refiled?: true; corrections?: Record<string, string>; corrected_at?: Record<string, number>; amendments?: string[] };
   waiting?: ArchivedRun;
   file?: import("/ftweb/files.js").Manifest;
 }

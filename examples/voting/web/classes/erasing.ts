@@ -6,12 +6,13 @@
 
 /* oxlint-disable no-await-in-loop -- one file or message at a time keeps the page responsive */
 
-import { download, share } from "/ftweb/files.js";
+import { download } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import { stampRoll } from "../model/amendments";
 import type { SealedAmendment } from "../model/amendments";
+import { untieRun } from "../rules/anonymity";
 import { createIdFinder, resolveMergedId } from "../rules/roll";
 import { foldName } from "../rules/matching";
 import { compareNames } from "../model/compare-names";
@@ -31,7 +32,7 @@ import {
 import type { Traces } from "./erase-traces";
 import { countHeads } from "./head-counts";
 import { splitIntoParts } from "./reopen-parts";
-import { describeRun, hasBegun, loadRun, unsealChange } from "./runs";
+import { describeRun, hasBegun, loadRun, unsealChange, uploadRun } from "./runs";
 
 /** How long a bridge gets to save a run that has just ended. */
 const SAVING_TRIES = 20;
@@ -103,7 +104,11 @@ export async function eraseStudent(
     const opened = await openRun(runId, item);
     const rewritten = await rewriteRun(opened, group, traces);
     if (rewritten) {
-      const { amendments: _, ...about } = { ...item.about, students: countHeads(rewritten) };
+      const {
+        amendments: _,
+        tied: __,
+        ...about
+      } = { ...item.about, students: countHeads(rewritten) };
       archive[runId] = { about, file: await uploadRun(rewritten, opened.file) };
     }
     onProgress?.((done + 1) / (items.length + 1));
@@ -157,7 +162,7 @@ async function openRun(id: string, { about, file }: ArchiveItem): Promise<Opened
     const text = await (await download(file).done).text();
     const saved = (await connection.open(text)) as unknown as ArchivedRun;
     const changes = await Promise.all((about.amendments ?? []).map(unsealChange<SealedAmendment>));
-    const run = { ...saved, name: about.name, class_id: about.class_id, names };
+    const run = { ...untieRun(saved), name: about.name, class_id: about.class_id, names };
     return { saved, changes, run, file };
   } catch (error) {
     const problem = `${describeRun(about)}: ${explain(error)}`;
@@ -220,13 +225,6 @@ async function isStudentThere(run: ArchivedRun, ids: Set<string>): Promise<boole
   const rolls = runs.filter(({ id }) => id !== run.id).map(({ names }) => names._students ?? {});
   const today = [...ids].map(createIdFinder(run.names, list));
   return [...rolls, ...edits].some((entries) => today.some((id) => id in entries));
-}
-
-/** Seals a run and gives it to a bridge. Under the old file's name, the bridge flushes it. */
-async function uploadRun(run: ArchivedRun, { name, media_type }: Manifest): Promise<Manifest> {
-  const sharing = share(new File([await connection.seal(run)], name, { type: media_type }));
-  await sharing.done;
-  return (await sharing.described).manifest;
 }
 
 /** Returns a class's sealed edits without her. An empty one stays, since rolls count them. */

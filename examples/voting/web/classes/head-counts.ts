@@ -2,6 +2,7 @@
 // from the end of the run, before anybody was deleted, merged or given a phone's answers.
 
 import { state } from "../model/server";
+import { isUntied } from "../rules/anonymity";
 import { attendees, isOwned } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
 import { findClassId, loadClass, pastRuns } from "./class-store";
@@ -12,8 +13,12 @@ import { unsealChange } from "./runs";
 export function countHeads({ names, polls }: ArchivedRun, list?: StudentList): number {
   const came = attendees(names, list);
   const owners = new Map(came.flatMap(({ id, devices }) => devices.map((one) => [one, id])));
+  const seats = Object.values(names._seats ?? {}).filter(({ late }) => !late);
+  const gone = Math.max(0, new Set(seats.map(({ student }) => student)).size - came.length);
   const voters = Object.values(polls).map((poll) => {
     const devices = Object.keys(poll._of ?? {});
+    // Nobody knows whether those who have been deleted or merged since are among these.
+    if (devices.some(isUntied)) return devices.length - gone;
     const nameless = devices.filter((device) => !isOwned(names, device));
     return nameless.length + new Set(devices.flatMap((device) => owners.get(device) ?? [])).size;
   });

@@ -1,5 +1,6 @@
 // Works out who of a class's list has not come, and whose phone or name is still in doubt.
 
+import { isUntied } from "../rules/anonymity";
 import { attendees, isOwned } from "../rules/roll";
 import { foldName } from "../rules/matching";
 import { compareNames } from "../model/compare-names";
@@ -76,6 +77,8 @@ export function listDoubtedPhones(names: Names, polls: Record<string, Poll>): Do
 export function listSilentStudents(names: Names, polls: Record<string, Poll>): NamedStudent[] {
   const { _seats = {}, _amendments, earlier } = names;
   if (!Object.values(polls).some(({ voters }) => voters)) return [];
+  // After a pause, nobody knows who has answered an anonymous poll.
+  if (Object.values(polls).some(({ _of = {} }) => Object.keys(_of).some(isUntied))) return [];
   const isSilent = (device: string): boolean =>
     _seats[device]?.by === "device" && !_seats[device].answered && !_seats[device].left;
   return sortByName(

@@ -1,12 +1,14 @@
 // Lists and loads runs, wherever they are: in progress, paused, on their way to the archive, or in
 // its files. A run is one class's pass through a lesson.
 
+import { share } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { applyCorrections, addUnrevealedAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { applyAmendment, stampRoll } from "../model/amendments";
 import type { SealedAmendment } from "../model/amendments";
+import { untieRun } from "../rules/anonymity";
 import { joinCodes } from "../rules/codes";
 import { attendees } from "../rules/roll";
 import { detachRoll, upgradeRoll } from "../rules/roll-upgrade";
@@ -149,7 +151,7 @@ export const ownReader: ArchiveReader = {
     cacheResult(JSON.stringify(file), async () => tryUnseal(await fetchFile(file))),
 };
 
-/** Reads an archived run with its amendments, but without the corrections of its keys. */
+/** Reads an archived run, untied and with its amendments, but without the corrections of its keys. */
 export async function readArchivedRun(
   id: string,
   { file, waiting, about }: ArchiveItem,
@@ -157,8 +159,10 @@ export async function readArchivedRun(
 ): Promise<ArchivedRun> {
   const { name, class_id, amendments = [], column } = about as Omit<RunSummary, "id">;
   const saved = waiting ? removeMine(waiting) : file && (await reader.openFile(file));
-  const run = { ...(saved as ArchivedRun), name, class_id };
-  if (run.id !== id || !run.polls || !run.names || !run.order) throw new Error(t("runUnreadable"));
+  const stored = { ...(saved as ArchivedRun), name, class_id };
+  if (stored.id !== id || !stored.polls || !stored.names || !stored.order)
+    throw new Error(t("runUnreadable"));
+  const run = untieRun(stored);
   const opened = await Promise.all(amendments.map((sealed) => reader.open(sealed)));
   const changes = opened as SealedAmendment[];
   const names = changes.reduce(applyAmendment, readRoll(run, changes));
@@ -201,6 +205,16 @@ export const addRightAnswers = (run: ArchivedRun): Promise<ArchivedRun> =>
   );
 
 const fetchFile = async (file: Manifest): Promise<string> => (await readStoredFile(file)).text();
+
+/** Seals a run and gives it to a bridge. Under the old file's name, the bridge flushes it. */
+export async function uploadRun(
+  run: ArchivedRun,
+  { name, media_type }: Manifest,
+): Promise<Manifest> {
+  const sharing = share(new File([await connection.seal(run)], name, { type: media_type }));
+  await sharing.done;
+  return (await sharing.described).manifest;
+}
 
 /** Archives the results so far, and goes on with an archived run. */
 export async function reopenRun(run: ArchivedRun): Promise<void> {

@@ -27,6 +27,7 @@ const SEATS_PER_MESSAGE = 50;
 interface BallotMessage {
   cast: Record<string, Ballot[]>;
   moved: Record<string, string[]>;
+  tickets?: Record<string, string>;
 }
 
 function insertPoll(run: ArchivedRun, id: string, question: AskedQuestion, now: VotingState): void {
@@ -101,6 +102,13 @@ export class LateAddition {
     );
     if (placed) this.#noteBallots(pollId, placed, ballots);
     return placed;
+  }
+
+  /** Notes the ticket of the anonymous ballot that was placed last. */
+  noteTicket(pollId: string, key: string, ticket: string): void {
+    const [poll, message] = [this.run.polls[pollId], this.#ballots.get(pollId)?.at(-1)];
+    if (poll) (poll._tickets ??= {})[key] = ticket;
+    if (message) (message.tickets ??= {})[key] = ticket;
   }
 
   /** Does something that may seat an origin. The roll has its student only if it does. */

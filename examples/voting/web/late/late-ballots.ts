@@ -1,12 +1,14 @@
 // Reads the ballots in late requests, with the options that their phones showed.
 
 import { getStem } from "../merge/ids";
+import { isTicket, readTicket } from "../rules/anonymity";
 import { checkChoice } from "../rules/ballots";
 import { measureTimeLeft } from "../rules/casting";
 import { hasAnsweredEarlier } from "../rules/earlier";
 import { MEANING_SETTINGS } from "../rules/generated";
-import { resolveMergedId } from "../rules/roll";
-import { carryOver, readVersion } from "../rules/union";
+import { hashName, resolveMergedId } from "../rules/roll";
+import { createPoll } from "../rules/serving";
+import { carryOver, readBallots, readVersion } from "../rules/union";
 import type { AskedQuestion, QuestionFinder } from "./late-questions";
 import { isVote, readText, roundTime } from "./late-requests";
 import type { LateRequest } from "./late-requests";
@@ -18,6 +20,10 @@ export interface LateBallot {
   holder: Holder;
   pollId: string;
   ballot: Ballot;
+  /** In an anonymous poll whose ballot is untied, the key that it has in place of the device. */
+  untiedKey?: string;
+  /** In one whose ballot is yet to be untied, the ticket of this press. */
+  ticket?: string;
 }
 
 /** The members of a question that give an option its place. */
@@ -68,6 +74,39 @@ function readBallot(
   return { ...chosen, at: roundTime(at), ...details };
 }
 
+/** Finds a press's ticket. A script's, or one of ftweb 1.4, gets the same one each time it is read. */
+class TicketFinder {
+  readonly #last = new Map<string, [id: string, turn: number]>();
+  /** How many devices have begun at each instant. An id must say nothing of its device. */
+  readonly #begun = new Map<string, number>();
+
+  findTicket({ device, at, message }: LateRequest, pollId: string): string {
+    if (isTicket(message.ticket)) return message.ticket;
+    const [place, instant] = [`${device} ${pollId}`, `${at} ${pollId}`];
+    const number = this.#begun.get(instant) ?? 0;
+    if (!this.#last.has(place)) this.#begun.set(instant, number + 1);
+    const [id, turn] = this.#last.get(place) ?? [hashName(`${number} ${at}`).slice(-10), 0];
+    this.#last.set(place, [id, turn + 1]);
+    return `${id}.${turn + 1}`;
+  }
+}
+
+/**
+ * Returns a ballot as an anonymous poll takes it. Only in the run in progress is it its device's,
+ * whose phone then shows it (rules/anonymity.py).
+ */
+function fitAnonymous(
+  late: LateBallot,
+  ticket: string,
+  poll: Poll,
+  isInProgress: boolean,
+): Partial<LateBallot> {
+  const { key, turn } = readTicket(ticket);
+  const hasBallots = (one: string): boolean => readBallots(poll, one).length > 0;
+  if (!hasBallots(key) && (isInProgress || hasBallots(late.device))) return { ticket };
+  return { untiedKey: key, ballot: { ...late.ballot, at: turn } };
+}
+
 /** Only the run in progress knows its earlier sittings. In any other, the fold decides later. */
 const findRollWithEarlier = ({ id, lesson_id, names }: ArchivedRun, now: VotingState): Names =>
   (id === now.run.id ? now.lessons[lesson_id]?.names : undefined) ?? names;
@@ -89,6 +128,7 @@ export function listLateBallots(
     edits.some((edit) => edit.at > since && edit.parts.some((part) => parts.includes(part)));
   const [editedThere, lastTimes] = [new Set<string>(), new Map<string, number>()];
   const found = { ballots: [] as LateBallot[], hasDeleted: false };
+  const tickets = new TicketFinder();
   for (const request of requests) {
     const { type, device, presenter, message, at } = request;
     const pollId = readText(message.poll_id);
@@ -112,10 +152,16 @@ export function listLateBallots(
     ballot.at = Math.max(ballot.at, roundTime(last + 0.001));
     lastTimes.set(`${device} ${pollId}`, ballot.at);
     questions.noteVote(pollId, device, ballot.choice !== null);
+    const late: LateBallot = { device, holder, pollId, ballot };
+    const poll = polls[pollId] ?? createPoll(now, run, pollId, question);
+    if (!poll.named) {
+      const ticket = tickets.findTicket(request, pollId);
+      found.ballots.push({ ...late, ...fitAnonymous(late, ticket, poll, run.id === now.run.id) });
+    }
     // What a phone took back before it was hers takes nothing from her other phones.
-    if (!ballot.choice && !polls[pollId]?._of?.[device] && students.wasNameless(request))
+    else if (!ballot.choice && !poll._of?.[device] && students.wasNameless(request))
       found.ballots = found.ballots.filter((one) => one.device !== device || one.pollId !== pollId);
-    else found.ballots.push({ device, holder, pollId, ballot });
+    else found.ballots.push(late);
   }
   return found;
 }

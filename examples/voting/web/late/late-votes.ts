@@ -58,7 +58,7 @@ export interface LatePlan {
 }
 
 /** One thing that a phone brings: a ballot, the ballots that it had cast without a name, or itself. */
-interface Step {
+interface Step extends Pick<LateBallot, "untiedKey" | "ticket"> {
   device: string;
   holder: Holder;
   pollId?: string;
@@ -106,8 +106,10 @@ function takeStep(addition: LateAddition, step: Step): Placement | undefined {
   if (!ballot) return addition.place(pollId, holder, [], device);
   // The ruling is as old as the vote, so any that the teacher makes under Results overrules it.
   const ruling = doubt === "afterReveal" && { ruling: { at: ballot.at, counts: true } };
-  const origin = addition.run.polls[pollId]?.named ? holder : { device };
-  return addition.place(pollId, origin, [{ ...ballot, ...ruling }]);
+  const origin = addition.run.polls[pollId]?.named ? holder : { device: step.untiedKey ?? device };
+  const placed = addition.place(pollId, origin, [{ ...ballot, ...ruling }]);
+  if (placed && step.ticket) addition.noteTicket(pollId, placed.key, step.ticket);
+  return placed;
 }
 
 /** What the steps of one line have done in a trial. */

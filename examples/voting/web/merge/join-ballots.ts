@@ -6,14 +6,17 @@
 // 3. The earlier of two reveals holds.
 // 4. ftweb 1.4 stored only the time of a poll's last vote. Of two such ballots that differ, that of the
 //    poll with the later vote stands. The other is kept as its *rival*, for the teacher to decide.
+// 5. Both copies are untied, so an anonymous ballot goes by its ticket (rules/anonymity.py). Those
+//    without one cannot be told apart: the copy that has more of them holds.
 
 import { listRounds } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { canShareBallots } from "../classes/column-sharing";
 import { copyJson } from "../model/copy";
+import { isNumbered, isUntied } from "../rules/anonymity";
 import { checkChoice, recount } from "../rules/ballots";
 import type { SavedPoll } from "../rules/ballots";
-import { dateReveal } from "../rules/casting";
+import { dateReveal, putBallots } from "../rules/casting";
 import { carryOver, findDecisive, listBallotKeys, readBallots, readVersion } from "../rules/union";
 import { groupBy, toCanonicalJson } from "./ids";
 import { getDevice, listHeldKeys, listStudentKeys, placeBallots, takeSeat } from "./place-ballots";
@@ -49,6 +52,10 @@ function findOrigins(
   ];
   const origins = new Map<string, BallotOrigin>();
   for (const key of listKeys(other)) {
+    if (isUntied(key)) {
+      origins.set(key, { device: key });
+      continue;
+    }
     const theirs = other.names._seats?.[key];
     const twins = byDevice.get(getDevice(key))?.filter((one) => sharePress(base, one, other, key));
     const twin = twins?.find((one) => _seats[one]?.student === theirs?.student) ?? twins?.[0];
@@ -123,7 +130,18 @@ function joinPoll(poll: Poll, theirs: Poll | undefined, revealedAt: number): boo
   return poll._revealed_at !== before;
 }
 
-/** Adds to `base` what `other` has. With `needsSeat`, ballots without a student are left out. */
+/** Returns the keys whose ballots a poll takes from another copy, and makes room by rule 5. */
+function chooseKeys(poll: SavedPoll, theirs: Poll): string[] {
+  const [own, keys] = [listBallotKeys(poll).filter(isNumbered), listBallotKeys(theirs)];
+  if (keys.filter(isNumbered).length <= own.length) return keys.filter((key) => !isNumbered(key));
+  for (const key of own) {
+    putBallots(poll, key, []);
+    delete poll._held?.[key];
+  }
+  return keys;
+}
+
+/** Adds to `base` what `other` has. With `needsSeat`, named ballots without a student are left out. */
 export function joinBallots(base: ArchivedRun, other: ArchivedRun, needsSeat: boolean): void {
   const [roll, origins] = [base.names as SavedRoll, findOrigins(base, other, needsSeat)];
   const ids = [
@@ -136,7 +154,7 @@ export function joinBallots(base: ArchivedRun, other: ArchivedRun, needsSeat: bo
     const theirs: SavedPoll | undefined = other.polls[id];
     const poll: SavedPoll = base.polls[id] ?? addPoll(base, other, id);
     let isChanged = joinPoll(poll, theirs, reveals[place] ?? Infinity);
-    for (const key of theirs ? listBallotKeys(theirs) : []) {
+    for (const key of theirs ? chooseKeys(poll, theirs) : []) {
       const origin = origins.get(key);
       if (!origin || !theirs) continue;
       const known = listHeldKeys(roll, poll, origin).flatMap((one) => readBallots(poll, one));

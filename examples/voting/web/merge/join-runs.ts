@@ -6,6 +6,7 @@
 
 import { AMENDMENT_KINDS } from "../model/amendments";
 import { copyJson } from "../model/copy";
+import { untieRun } from "../rules/anonymity";
 import { normalizeName } from "../rules/roll";
 import { canShareBallots } from "../classes/column-sharing";
 import { MARKING_SETTINGS } from "../rules/generated";
@@ -31,11 +32,15 @@ function rankCopy({ polls, order, names }: ArchivedRun): (number | string)[] {
   const ballots = Object.values(polls).flatMap((poll) =>
     listBallotKeys(poll).flatMap((key) => readBallots(poll, key)),
   );
+  const turns = Object.values(polls).flatMap(({ named, _at = {} }) =>
+    named ? [] : Object.values(_at),
+  );
   return [
     names._sitting ?? 0,
     order.length,
     ballots.reduce((last, { at }) => Math.max(last, at), 0),
     ballots.length,
+    turns.reduce((all, turn) => all + turn, 0),
     Object.values(polls).filter(({ right }) => right).length,
     Number(!names._partial),
     toCanonicalJson(order.map((id) => polls[id]?._of ?? {})),
@@ -155,7 +160,7 @@ export function joinRuns(own: RunDocument, theirs: RunDocument): RunDocument {
   if (filedAt) run.names._changed = { ...run.names._changed, class: filedAt };
   const { id, lesson_id, title } = own.run;
   return {
-    run: { ...run, id, lesson_id, title },
+    run: untieRun({ ...run, id, lesson_id, title }),
     corrections: joinCorrections(run.names, mine, other),
   };
 }

@@ -1,6 +1,7 @@
 // Decides what becomes of each run of a collection: it is here already, adds to its copy here, or is
 // archived as a further one.
 
+import { untieRun } from "../rules/anonymity";
 import { hashName, createIdFinder } from "../rules/roll";
 import { collectOwn, listRunLabels } from "./collect";
 import type { Collection, Relation, ReportProgress, RunDocument } from "../formats/collection";
@@ -99,8 +100,9 @@ async function relateToOwn(
   collection: Collection,
   unfinished: Set<string>,
 ): Promise<void> {
-  const { own, theirs } = plan;
-  if (!own) return;
+  if (!plan.own) return;
+  // One that is in progress is compared as it would be saved.
+  const [own, { theirs }] = [{ ...plan.own, run: untieRun(plan.own.run) }, plan];
   theirs.corrections = await joinKeys(own, theirs, collection);
   const isSame =
     !theirs.isRewritten && describeResults(joinRuns(own, theirs)) === describeResults(own);
@@ -137,7 +139,7 @@ export async function planRuns(
     const lesson = findLesson(now, given.run, lessons.get(given.run.lesson_id));
     const ids = placePolls(given.run, matchPolls(given.run, own, lesson.questionIds), questionIds);
     const theirs = translatePolls(
-      fileRun(given, group),
+      fileRun({ ...given, run: untieRun(given.run) }, group),
       (id) => ids.get(id) ?? lesson.questionIds.get(id) ?? id,
     );
     theirs.run.lesson_id = lesson.id;

@@ -9,6 +9,7 @@
 import { t } from "/lib/words.js";
 import { hasBegun } from "../classes/runs";
 import { send, state } from "../model/server";
+import { untieRun } from "../rules/anonymity";
 import { collectOwn, listRunLabels } from "./collect";
 import type { Collection, ReportProgress } from "../formats/collection";
 import { toCanonicalJson } from "./ids";
@@ -44,7 +45,10 @@ export async function collectTerm(
     classIds.includes(class_id) ? id : [],
   );
   const lessonIds = withLessons ? listOwnLessons(now, classIds) : [];
-  return collectOwn({ classIds, runIds, lessonIds }, report);
+  const term = await collectOwn({ classIds, runIds, lessonIds }, report);
+  // A paused run may have been too large for the server to untie.
+  for (const one of term.runs) one.run = untieRun(one.run);
+  return term;
 }
 
 /** Rejects unless the file that the teacher has picked is the one that was written. */

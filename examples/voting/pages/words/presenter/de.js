@@ -805,7 +805,7 @@ kind: rating
   eraseStudent: "Endgültig löschen",
   eraseSure: "„{}“ endgültig löschen?",
   eraseWhat:
-    "Der Name und alle Antworten werden aus der Liste der Klasse und aus ihren Stunden ({}) entfernt. Die Ergebnisse der anderen bleiben. Das lässt sich nicht zurücknehmen.",
+    "Der Name und alle Antworten werden aus der Liste der Klasse und aus ihren Stunden ({}) entfernt. Anonyme Antworten bleiben. Die Ergebnisse der anderen bleiben. Das lässt sich nicht zurücknehmen.",
   eraseCopies:
     "Die eigenen Kopien des Laptops verschwinden binnen 30 Tagen. Frühere Sicherungen und Exporte musst du selbst löschen.",
   eraseEnds: "Dabei wird die Klasse beendet. Starte sie danach neu.",

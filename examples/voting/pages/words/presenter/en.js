@@ -727,7 +727,7 @@ kind: rating
   eraseStudent: "Delete for good",
   eraseSure: "Delete “{}” for good?",
   eraseWhat:
-    "The name and all answers are taken out of the class’s list and its lessons ({}). The others keep their marks. This cannot be undone.",
+    "The name and all answers are taken out of the class’s list and its lessons ({}). Anonymous answers stay. The others keep their marks. This cannot be undone.",
   eraseCopies:
     "The laptop’s own copies go within 30 days. Delete your earlier backups and exports yourself.",
   eraseEnds: "This also ends the class, so start it again afterwards.",

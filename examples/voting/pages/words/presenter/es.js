@@ -801,7 +801,7 @@ kind: rating
   eraseStudent: "Eliminar para siempre",
   eraseSure: "¿Eliminar a «{}» para siempre?",
   eraseWhat:
-    "El nombre y todas las respuestas se quitan de la lista de la clase y de sus lecciones ({}). Los demás conservan sus notas. No se puede deshacer.",
+    "El nombre y todas las respuestas se quitan de la lista de la clase y de sus lecciones ({}). Las respuestas anónimas se quedan. Los demás conservan sus notas. No se puede deshacer.",
   eraseCopies:
     "Las copias del propio portátil desaparecen en 30 días. Elimina tú las copias de seguridad y exportaciones anteriores.",
   eraseEnds: "Esto también termina la clase: vuelve a empezarla después.",

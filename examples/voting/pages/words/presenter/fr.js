@@ -804,7 +804,7 @@ kind: rating
   eraseStudent: "Supprimer définitivement",
   eraseSure: "Supprimer définitivement « {} » ?",
   eraseWhat:
-    "Le nom et toutes les réponses sont retirés de la liste de la classe et de ses leçons ({}). Les autres gardent leurs notes. Cette action est irréversible.",
+    "Le nom et toutes les réponses sont retirés de la liste de la classe et de ses leçons ({}). Les réponses anonymes restent. Les autres gardent leurs notes. Cette action est irréversible.",
   eraseCopies:
     "Les copies de l’ordinateur disparaissent sous 30 jours. Supprimez vous-même vos anciennes sauvegardes et exportations.",
   eraseEnds: "Cela termine aussi la séance : relancez-la ensuite.",
