@@ -20,7 +20,7 @@ import privacy
 import scores
 from asking import digest
 from editing import versions
-from people import classes, codes, seats
+from people import classes, codes, departure, seats
 from people.cards import publish_names
 from people.roll import get_roll, list_attendees
 from records import untying
@@ -78,6 +78,7 @@ def pause(server: Server) -> None:
         lessons.present(server, state, None)
         for poll in state["polls"].values():
             digest.renew(poll)  # its job will not find it
+        departure.note_departure(state)
         lesson_id, run = state["lesson"], state["run"]
         lesson = state["lessons"][lesson_id]
         codes.apply_notes(lesson["names"])
@@ -110,7 +111,8 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
         lessons.announce(state)
         run = state["_paused"].get(lesson_id)
         if run is None:
-            state["run"] = {"id": _new_id(state, tag), "_name": name, "_date": None}
+            departed = departure.copy_departed(state)
+            state["run"] = {"id": _new_id(state, tag), "_name": name, "_date": None, **departed}
             lesson.update(names={"_of": {}}, scores={"leaders": []})
             classes.apply_class(state)
             hosting.follow_run(state)

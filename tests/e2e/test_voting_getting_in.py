@@ -1,4 +1,4 @@
-"""A class with a list gets in without its teacher: at a new address, and on a shared tablet."""
+"""A class with a list gets in: on new phones, and on a shared tablet."""
 
 import asyncio
 
@@ -25,7 +25,7 @@ ALL_TEXT = """() => [document.body.textContent, JSON.stringify(localStorage),
     ...[...document.querySelectorAll("input")].map(input => input.value)].join()"""
 
 
-async def test_a_class_gets_in_without_its_teacher(tmp_path, monkeypatch):
+async def test_a_class_gets_in(tmp_path, monkeypatch):
     monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
     async with chromium() as browser:
         term = Term(browser, laptop(tmp_path / "data", has_python=False))
@@ -33,7 +33,7 @@ async def test_a_class_gets_in_without_its_teacher(tmp_path, monkeypatch):
             await teach_first_week(term)
             await term.start("9a")
             tablet = await hand_over_tablet(term)
-            await join_at_new_address(term, tablet)
+            await join_on_new_phones(term, tablet)
             await settle_doubts(term)
             await require_codes(term)
         finally:
@@ -96,7 +96,7 @@ async def hand_over_tablet(term):
     return tablet
 
 
-async def join_at_new_address(term, tablet):
+async def join_on_new_phones(term, tablet):
     """On new phones nobody types a name as the list has it. Mia Chen has two known devices."""
     await term.step("Reveal")
     await term.step("Next")
@@ -112,6 +112,7 @@ async def join_at_new_address(term, tablet):
     await expect(tablet.get_by_test_id("anonymous")).to_be_hidden()
 
     jose = await term.scan("new jose", typing="alvarez jose")
+    await term.press("allow-claim")
     await is_called(jose, JOSE)
     ben = await term.scan("new ben", typing="Ben Muller")
     await is_called(ben, BEN)

@@ -62,6 +62,7 @@ async def test_a_class_goes_on_with_a_test_that_was_cut_short(tmp_path: Path) ->
     async with open_school(tmp_path, has_axe=False) as school:
         await work_until_the_bell(school)
         await go_on(school)
+        await school.forget_phones()
         await finish_as_ben(school)
         await check_last_screen(school, await finish_as_ada(school))
         await check_term(school)

@@ -89,6 +89,7 @@ async def lists_and_alerts(made: Classroom) -> None:
     await expect(teacher.get("remove-name")).to_have_count(400)
     await teacher.page.get_by_label("Find a name").fill("student 399")
     await teacher.get("remove-name").click()
+    await teacher.get("confirm-delete").click()
     await expect(teacher.page.get_by_text("Names: 399")).to_be_visible()
     await teacher.page.get_by_label("Find a name").fill("student 12")
 

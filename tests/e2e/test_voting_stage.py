@@ -220,7 +220,7 @@ async def quiz(hall: Hall, stage: Page, phone: Page) -> None:
 async def another_browser(hall: Hall, first: Page) -> Page:
     phone = await hall.open()
     news = phone.get_by_test_id("claim-state")
-    for allow, words in ((False, "said no"), (True, "your name back")):
+    for allow, words in ((False, "said no"), (True, "said yes")):
         await write(phone, "name", "ada")
         await phone.get_by_test_id("claim-name").click()
         await expect(news).to_contain_text("whether you are “Ada”")

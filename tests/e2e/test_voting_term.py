@@ -82,8 +82,8 @@ class Term:
         await expect(self.get("run-name")).to_have_value(name)
         await expect(self.get("start-class")).to_be_enabled()
 
-    async def scan(self, who, *, typing=None, host="127.0.0.1", **options):
-        link = (await self.teacher.evaluate(LINK)).replace("127.0.0.1", host)
+    async def scan(self, who, *, typing=None, **options):
+        link = await self.teacher.evaluate(LINK)
         page = await self.open(who, link, viewport=SHORT_PHONE, **options)
         if typing:
             await expect(page.get_by_text("Your name or personal code")).to_be_visible()
@@ -194,16 +194,17 @@ async def second_week(term):
 
 async def third_week(term, code):
     """At a new address, Zoe wins her name back with her code, and Ben makes one up."""
+    term.bridge.config = dataclasses.replace(term.bridge.config, port=0)
     await term.next_week()
     await expect(term.get("archive")).to_have_text("Archive (3)")
     await term.start("9a")
-    await is_called(await term.scan("yusuf", typing="zoe", host="localhost"), "Zoe")
-    zoe = await term.scan("zoe", typing="Zoe", host="localhost")
+    await is_called(await term.scan("yusuf", typing="zoe"), "Zoe")
+    zoe = await term.scan("zoe", typing="Zoe")
     await expect(zoe.get_by_test_id("claim-name")).to_be_visible()
     await check_page(zoe, "term-taken", SHORT_PHONE)
     await write(zoe, "name", code.lower())
     await is_called(zoe, "Zoe")
-    ben = await term.scan("ben", typing="Benny", host="localhost")
+    ben = await term.scan("ben", typing="Benny")
     await ben.get_by_test_id("typed-name").click()
     await is_called(ben, "Benny")
     await term.step("Start voting")
@@ -235,14 +236,19 @@ async def mark(term):
 
 
 async def further_lessons(term):
-    """Zoe lends her phone. In a class without a list, the name on it goes with the first vote."""
+    """Zoe lends her phone. Only from a class without a list does its name go on to the next."""
     (phone,) = term.devices["zoe"].pages
     await term.start("9a")
     await phone.get_by_test_id("not-me").click()
     await write(phone, "name", "Dan")
     await is_called(phone, "Dan")
     await term.start("")
-    await expect(phone.get_by_test_id("name")).to_have_value("Dan")
     await term.step("Start voting")
+    await expect(phone.get_by_test_id("name")).to_have_value("")
+    await write(phone, "name", "Dan")
+    await is_called(phone, "Dan")
+    await term.start("")
+    await term.step("Start voting")
+    await expect(phone.get_by_test_id("name")).to_have_value("Dan")
     await answer((phone, NEWTON))
     await is_called(phone, "Dan")

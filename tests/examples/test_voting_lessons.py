@@ -71,7 +71,9 @@ def test_several_right_answers_are_all_needed(voting: Room, choice: str, points:
     poll_id = create(voting, kind="multiple", key=committed("101:salt"))
     vote(voting, poll_id, list(choice))
     do(voting, "reveal", poll_id=poll_id, key="101:salt")
-    name(voting, "ada")  # a name set after the reveal still scores
+    name(voting, "ada")  # a name set after the reveal scores once the teacher agrees
+    assert "mine" not in scores(voting)
+    do(voting, "answer_claim", device_id=ada(voting).device_id, name="Ada", allow=True)
     assert scores(voting)["mine"]["points"] == points
 
 
@@ -104,7 +106,8 @@ def test_a_name_is_unique_and_stays_until_the_teacher_removes_it(voting: Room) -
         assert refused(voting.join("ben"), {"type": "set_name", "name": wanted}) == code
     assert refused(ada(voting), {"type": "set_name", "name": "Rude"}) == "bad_name"
     do(voting, "remove_name", device_id=ada(voting).device_id)
-    assert refused(ada(voting), {"type": "set_name", "name": "Ada"}) == "name_taken"
+    assert ada(voting).send({"type": "set_name", "name": "Ada"}) == {"waits": True}
+    assert "mine" not in ada(voting).state["lessons"]["l0"]["names"]
     ada(voting).send({"type": "set_name", "name": "Lovelace"})
 
 

@@ -214,7 +214,10 @@ def test_a_student_gets_name_and_points_back_if_the_teacher_agrees(voting, remov
     do(voting, "reopen_poll", poll_id=written)
     again = voting.join("ada again")
     vote(voting, written, "Rome", "ada again")
-    assert refused(again, {"type": "set_name", "name": "lovelace"}) == "name_taken"
+    if removed:
+        assert again.send({"type": "set_name", "name": "lovelace"}) == {"waits": True}
+    else:
+        assert refused(again, {"type": "set_name", "name": "lovelace"}) == "name_taken"
     assert refused(again, {"type": "claim_name", "name": "Nobody"}) == "bad_name"
     decision = {"type": "answer_claim", "device_id": again.device_id, "name": "Lovelace"}
 

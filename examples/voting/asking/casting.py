@@ -103,8 +103,13 @@ def _date_press(known: list[Ballot], at: float, *, is_replayed: bool) -> float:
 
 
 def _is_seated(state: Any, device_id: str, student: Voter) -> bool:
-    """Return whether a device is still taken for this student, who may have been renamed."""
+    """Return whether a device is still taken for this student, who may have been renamed.
+
+    One that waits for her name will do: its answers count once the teacher agrees.
+    """
     roll = get_roll(state)
+    if roll.get("claims", {"_of": {}})["_of"].get(device_id) == student["name"]:
+        return True
     seated = roll.get("_seats", {}).get(device_id, {"student": None})["student"]
     return roll["_of"].get(device_id) == student["name"] or seated == student.get("id", "")
 

@@ -1,9 +1,10 @@
 """How a student gets in: by her name, by her personal code, or on a device that is recognised.
 
 1. A listed name is given at once, unless another device has typed it or answered under it today.
-2. A recognised device is only a guess. It loses the student to whoever types her name, and can
-   say "Not me" until it answers.
-3. No vote takes a student from another device.
+2. The teacher is asked first (claims.py) if the device has answers that are revealed, if the name
+   is typed although its student's own phone is known here, or if she has removed that name.
+3. A recognised device is only a guess, and can say "Not me" until it answers.
+4. No vote takes a student from another device.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from rules.limits import NAMES
 from serving import Answer, Reply, server
 
 from ftweb import Refusal, Source
-from people import claims, classes, codes, seats
+from people import claims, classes, codes, departure, phones, seats
 from people.cards import can_disown, is_fresh, publish_seat
 from people.code_notes import note_code_due
 from people.matching import fold_name, rate_likeness, split_name
@@ -26,7 +27,6 @@ from people.roll import (
     Proof,
     Roll,
     State,
-    Student,
     Students,
     copy_owners,
     copy_seats,
@@ -36,7 +36,7 @@ from people.roll import (
     get_roll,
     normalize_name,
 )
-from people.students import add_student, check_name
+from people.students import check_name, enrol_student
 
 GUESSES: Final = 5
 GUESSERS: Final = 200
@@ -49,7 +49,7 @@ OFFERS: Final = 10
 @server.on("set_name")
 def set_name(
     source: Source, name: str, run: str | None = None, code: Code | None = None, ask: bool = False
-) -> None:
+) -> Reply | None:
     """Give a device a name for this run. With ``ask``, a near match is offered instead."""
     # A page of 1.4 may still hand in a name with its code. She keeps the name, and gets a new code.
     if code is not None and not source.replayed:
@@ -60,7 +60,7 @@ def set_name(
     with server.change() as state:
         runs.check_current(state, run)
         roll, typed, device_id = get_roll(state), check_name(name), source.device_id
-        _check_nameless(roll, device_id)
+        _check_nameless(state, device_id)
         if roll.get("codes_required"):
             raise Refusal("code_required", "Type your personal code. Your teacher has it.")
         if len(roll["_of"]) >= NAMES:
@@ -72,14 +72,21 @@ def set_name(
             raise Refusal("name_taken", "That name is taken.")
         is_in_doubt = ask and (student_id is None or _may_mean_another(view, student_id))
         if is_in_doubt and _offer_names(roll, view, device_id, typed):
-            return
+            return None
         late = classes.note_arrival(state, device_id, server.accepted_at())
+        wanted = view["_students"][student_id]["name"] if student_id else typed
+        removed = _find_removed(view, wanted)
+        is_known = student_id and phones.has_other_phone(view, student_id, device_id)
+        if removed or is_known or claims.has_revealed_answers(state, device_id):
+            claims.add_claim(roll, device_id, wanted if student_id else removed or typed)
+            return {"waits": True}
         by: Proof = "name" if student_id else "new"
-        student_id = student_id or _enrol(state, view, typed)
+        student_id = student_id or enrol_student(state, view, typed, server.accepted_at())
         claims.drop_claims(roll, roll["_students"][student_id]["name"])
         _replace_holder(state, device_id, student_id, by, late=late)
         if by == "new" and normalize_name(state["run"]["_name"]):
             note_code_due(roll, device_id)
+    return None
 
 
 @server.on("set_code", sealed=True)
@@ -91,13 +98,18 @@ def set_code(source: Source, code: Code, run: str | None = None) -> None:
 
 
 @server.on("attend")
-def attend(source: Source, run: str | None = None, take_over: bool = False) -> None:
+def attend(source: Source, run: str | None = None, take_over: bool = False) -> Reply | None:
     """Give a recognised device its student's name. Two open pages must not take it in turns."""
     with server.change() as state:
         runs.check_current(state, run)
-        if student_id := _recognise(get_roll(state), source.device_id, take_over=take_over):
-            late = classes.note_arrival(state, source.device_id, server.accepted_at())
-            _replace_holder(state, source.device_id, student_id, "device", late=late)
+        roll, device_id = get_roll(state), source.device_id
+        if student_id := _recognise(roll, device_id, take_over=take_over):
+            late = classes.note_arrival(state, device_id, server.accepted_at())
+            if claims.has_revealed_answers(state, device_id):
+                claims.add_claim(roll, device_id, roll["_students"][student_id]["name"])
+                return {"waits": True}
+            _replace_holder(state, device_id, student_id, "device", late=late)
+    return None
 
 
 @server.on("enter_code", sealed=True)
@@ -106,16 +118,15 @@ def enter_code(source: Source, code: Answer, run: str | None = None) -> Reply:
     with server.change() as state:
         runs.check_current(state, run)
         roll, device_id = get_roll(state), source.device_id
-        _check_nameless(roll, device_id)
+        _check_nameless(state, device_id)
         student_id = _match_code(roll, device_id, code)
         if student_id is None:
             return {"accepted": False}
         classes.note_activity(state, server.accepted_at())
-        # Otherwise a student could answer in four windows, and adopt the one that was right.
-        # And an edit that the roll still lacks may have replaced this code.
-        if _has_marked_answers(state, device_id) or classes.is_list_outdated(state):
+        # An edit that the roll still lacks may have replaced this code.
+        if claims.has_revealed_answers(state, device_id) or classes.is_list_outdated(state):
             claims.add_claim(roll, device_id, roll["_students"][student_id]["name"])
-            return {"accepted": True}
+            return {"accepted": True, "waits": True}
         seats.fetch_parked(state, student_id, device_id)
         if holder := seats.find_holder(roll, student_id):
             _release_holder(state, holder, device_id)
@@ -144,13 +155,15 @@ def not_me(source: Source, run: str | None = None) -> None:
         elif seat and seat["by"] != "device":
             disowned[device_id] = roll.get("_sitting", 0)
         seats.withdraw_name(roll, device_id)
+        roll.get("claims", {"_of": {}})["_of"].pop(device_id, None)
         scores.publish(state)
 
 
 def note_vote(state: State, device_id: str, poll_id: str) -> None:
     """Confirm the seat of a device that is about to vote. Its ballot replaces a parked one."""
     roll = get_roll(state)
-    if student_id := _recognise(roll, device_id, take_over=False):
+    student_id = _recognise(roll, device_id, take_over=False)
+    if student_id and not claims.has_revealed_answers(state, device_id):
         _replace_holder(state, device_id, student_id, "device", late=False)
     seat = roll.get("_seats", {}).get(device_id)
     if seat is None:
@@ -166,8 +179,9 @@ def note_vote(state: State, device_id: str, poll_id: str) -> None:
     seats.fetch_parked_ballot(state, seat["student"], device_id, poll_id)
 
 
-def _check_nameless(roll: Roll, device_id: str) -> None:
-    if device_id in roll["_of"]:
+def _check_nameless(state: State, device_id: str) -> None:
+    departure.check_admitted(state, device_id)
+    if device_id in get_roll(state)["_of"]:
         raise Refusal("bad_name", "You have a name already.")
 
 
@@ -189,6 +203,8 @@ def _copy_for_matching(roll: Roll) -> Roll:
     view["_removed"], view["_sitting"] = list(roll.get("_removed", ())), roll.get("_sitting", 0)
     if "_listed" in roll:
         view["_listed"] = roll["_listed"]
+    if "_address" in roll:
+        view["_address"] = roll["_address"]
     return view
 
 
@@ -196,8 +212,7 @@ def _match_name(roll: Roll, typed: str) -> str | None:
     """Return the listed student who is meant, if there is no doubt. Refuse a name that is taken."""
     students = copy_students(roll)
     exact = find_student(students, typed)
-    removed = set(map(normalize_name, roll.get("_removed", ())))
-    if normalize_name(typed) in removed or (exact and not _is_free(roll, students, exact)):
+    if exact and not _is_free(roll, students, exact):
         raise Refusal("name_taken", "That name is taken.")
     if exact:
         return exact
@@ -209,12 +224,16 @@ def _find_alike(roll: Roll, typed: str) -> str | None:
     """Return the one listed student whose name this is in another spelling, taken or not."""
     if "_listed" not in roll:
         return None
-    students, removed = roll["_students"], set(map(normalize_name, roll.get("_removed", ())))
+    students = roll["_students"]
     alike = [key for key, one in students.items() if fold_name(one["name"]) == fold_name(typed)]
     is_clear = len({follow_merges(students, key) for key in alike}) == 1
-    if is_clear and normalize_name(students[alike[0]]["name"]) not in removed:
-        return alike[0]
-    return None
+    return alike[0] if is_clear else None
+
+
+def _find_removed(roll: Roll, name: str) -> str | None:
+    """Return a name as it was spelt when the teacher removed it, if she has."""
+    wanted = normalize_name(name)
+    return next((one for one in roll.get("_removed", ()) if normalize_name(one) == wanted), None)
 
 
 def _may_mean_another(roll: Roll, student_id: str) -> bool:
@@ -273,25 +292,6 @@ def _offer_names(roll: Roll, view: Roll, device_id: str, typed: str) -> bool:
     return bool(names)
 
 
-def _enrol(state: State, view: Roll, name: str) -> str:
-    """Add a student who has typed a name that the list lacks. Return her id."""
-    student = Student(name=name)
-    if state["settings"]["moderated"]:
-        student["unapproved"] = True
-    if "_listed" in view and _has_listed_students(view):
-        student["unlisted"] = True
-    if "_listed" in view:  # until then she may be one of the class whom the list is yet to bring
-        student["enrolled"] = state["run"]["_date"] or server.accepted_at()
-    return add_student(get_roll(state), student)
-
-
-def _has_listed_students(roll: Roll) -> bool:
-    new = {seat["student"] for seat in copy_seats(roll).values() if seat["by"] == "new"}
-    return any(
-        key not in new and not one.get("deleted") for key, one in copy_students(roll).items()
-    )
-
-
 def _replace_holder(
     state: State, device_id: str, student_id: str, by: Proof, *, late: bool
 ) -> None:
@@ -303,6 +303,10 @@ def _replace_holder(
     was_seated = device_id in roll.get("_seats", {})
     hinted = list(roll["_students"][student_id].get("devices", ()))
     seats.take_seat(state, device_id, student_id, by, late=late)
+    if holder and seats.list_answered(
+        state, device_id
+    ):  # she has chosen this one, with its answers
+        roll["_seats"][device_id]["answered"] = True
     revealed = scores.revealed(state)
     has_points = by != "new" or any(device_id in poll["_of"] for poll in revealed)
     if holder or was_seated or (revealed and has_points):
@@ -320,10 +324,6 @@ def _match_code(roll: Roll, device_id: str, code: str) -> str | None:
         return student_id
     roll.setdefault("_guesses", {})[device_id] = guesses.get(device_id, 0) + 1
     return None
-
-
-def _has_marked_answers(state: State, device_id: str) -> bool:
-    return any(device_id in poll["_of"] for poll in state["polls"].values() if "right" in poll)
 
 
 def _release_holder(state: State, holder: str, device_id: str) -> None:

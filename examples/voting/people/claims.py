@@ -2,6 +2,8 @@
 
 A device can *claim* a name that another has. If the teacher agrees, it gets the name and the
 ballots. But the name may have been taken by another student, who keeps their own ballots.
+
+Wherever a name could be a theft, asking for it makes a claim too. The device can answer meanwhile.
 """
 
 from __future__ import annotations
@@ -12,20 +14,21 @@ from rules.limits import NAMES
 from serving import server
 
 from ftweb import Refusal, Source
-from people import seats
+from people import departure, phones, seats
 from people.cards import is_fresh
-from people.code_notes import void_code
+from people.code_notes import note_code_due, void_code
 from people.matching import fold_name
 from people.roll import (
+    Proof,
     Roll,
     State,
-    Student,
+    copy_seats,
     copy_students,
     find_student,
     get_roll,
     normalize_name,
 )
-from people.students import add_student, check_name
+from people.students import check_name, enrol_student
 
 
 @server.on("approve_name", presenter=True)
@@ -39,8 +42,11 @@ def approve_name(device_id: str) -> None:
 
 
 @server.on("remove_name", presenter=True)
-def remove_name(device_id: str) -> None:
-    """Take a name away. The student is asked for another, and keeps the points."""
+def remove_name(device_id: str, shut_out: bool = False) -> None:
+    """Take a name away. The student is asked for another, and keeps the points.
+
+    The answers of a device that is ``shut_out`` of the class go to no other.
+    """
     with server.change() as state:
         roll = get_roll(state)
         roll.get("_amendments", {}).get("owners", {}).pop(device_id, None)
@@ -51,6 +57,9 @@ def remove_name(device_id: str) -> None:
             roll.setdefault("_removed", []).append(name)
             roll.setdefault("_former", {})[device_id] = name
             roll.setdefault("_answered", {})[device_id] = seats.list_answered(state, device_id)
+        if shut_out:
+            roll.setdefault("_shut_out", {})[device_id] = True
+            _get_claims(roll).pop(device_id, None)
         scores.publish(state)
 
 
@@ -59,6 +68,7 @@ def claim_name(source: Source, name: str, run: str | None = None) -> None:
     """Ask the teacher for a name that another device has, or had."""
     with server.change() as state:
         runs.check_current(state, run)
+        departure.check_admitted(state, source.device_id)
         roll = get_roll(state)
         spelled = _find_spelling(roll, check_name(name))
         if spelled is None or roll["_of"].get(source.device_id) == spelled:
@@ -83,6 +93,38 @@ def add_claim(roll: Roll, device_id: str, name: str) -> None:
     if len(claims) >= NAMES:
         raise Refusal("too_many_names", "Too many students are waiting for a name.")
     claims[device_id] = name
+    roll.get("offers", {"_of": {}})["_of"].pop(device_id, None)
+
+
+def has_revealed_answers(state: State, device_id: str) -> bool:
+    """Return whether a device has answered a question whose solution has been shown since.
+
+    With a name, a student could answer in four windows, and keep the one that was right.
+    """
+    return any(
+        poll["named"] and device_id in poll["_of"] and not poll.get("practice")
+        for poll in state["polls"].values()
+        if "right" in poll or "_revealed_at" in poll or "explanation" in poll
+    )
+
+
+def check_early_arrivals(state: State) -> None:
+    """Make a claim of each name that was typed before the list came, and would now need one."""
+    roll = get_roll(state)
+    if "_address" not in roll:
+        return
+    students = copy_students(roll)
+    view = Roll(_students=students, _address=roll["_address"])  # quicker to read than a draft
+    typed = {
+        device_id: seat
+        for device_id, seat in copy_seats(roll).items()
+        if seat["by"] in ("name", "new") and "left" not in seat and is_fresh(roll, seat)
+    }
+    for device_id, seat in list(typed.items()):
+        if phones.has_other_phone(view, seat["student"], device_id):
+            del roll["_seats"][device_id], typed[device_id]
+            add_claim(roll, device_id, students[seat["student"]]["name"])
+    phones.note_seated_devices(roll, typed)
 
 
 def drop_claims(roll: Roll, name: str) -> None:
@@ -110,7 +152,11 @@ def _grant_name(state: State, device_id: str, name: str, *, with_ballots: bool) 
         seats.leave_seat(state, device_id)
     student_id = find_student(copy_students(roll), name)
     holder = student_id and seats.find_holder(roll, student_id)
-    former = [device for device, held in roll.get("_former", {}).items() if held == name]
+    former = [
+        device
+        for device, held in roll.get("_former", {}).items()
+        if held == name and device not in roll.get("_shut_out", ())
+    ]
     earlier_devices = [*([holder] if holder and holder != device_id else []), *former]
     same = [one for one in earlier_devices if with_ballots and _is_same(state, one, device_id)]
     if student_id and with_ballots:
@@ -123,13 +169,22 @@ def _grant_name(state: State, device_id: str, name: str, *, with_ballots: bool) 
             void_code(roll, seat["student"])
         if seat:
             seats.drop_hints(roll, earlier)
+        if seat and earlier not in same:
+            phones.forget_device(roll, seat["student"], earlier)
         seats.forget_removal(roll, earlier)
     if holder != device_id:
         seats.withdraw_name(roll, device_id)
     roll.get("_amendments", {}).get("owners", {}).pop(device_id, None)
-    student_id = student_id or add_student(roll, Student(name=name))
-    roll["_students"][student_id].update({"deleted": False, "unapproved": False})
-    seats.take_seat(state, device_id, student_id, "code", late=False)
+    by: Proof = "code" if student_id else "new"
+    student_id = student_id or enrol_student(state, roll, name, server.accepted_at())
+    student = roll["_students"][student_id]
+    student.update({"deleted": False, "unapproved": False})
+    if not with_ballots:  # whoever had typed her name may have done so in an earlier lesson
+        for other in list(student.get("devices", ())):
+            phones.forget_device(roll, student_id, other)
+    seats.take_seat(state, device_id, student_id, by, late=False)
+    if by == "new" and normalize_name(state["run"]["_name"]):
+        note_code_due(roll, device_id)
 
 
 def _is_same(state: State, earlier: str, device_id: str) -> bool:

@@ -32,6 +32,7 @@ _COLUMN_QUESTIONS: Final = 10 * LESSON_QUESTIONS
 type Id = Annotated[str, Meta(pattern=r"^s[0-9a-f]{1,16}x{0,50}\Z")]
 type Code = Annotated[str, Meta(pattern=r"^[A-Z2-9]{6}\Z")]
 type ShortId = Annotated[str, Meta(max_length=256)]
+type DeviceId = Annotated[str, Meta(max_length=64)]
 type Proof = Literal["device", "name", "new", "code"]
 """A device was recognised, typed a listed name, typed a new one, or had the code or consent."""
 
@@ -42,7 +43,11 @@ class Student(TypedDict, total=False):
     name: str
     code: Code
     """A roll has it apart from her entry (codes.py)."""
-    devices: Annotated[list[Annotated[str, Meta(max_length=64)]], Meta(max_length=DEVICES)]
+    devices: Annotated[list[DeviceId], Meta(max_length=DEVICES)]
+    addresses: Annotated[dict[DeviceId, ShortId], Meta(max_length=2 * DEVICES)]
+    """By each of these, the address of the laptop at which it is known (phones.py)."""
+    used: Annotated[dict[DeviceId, int], Meta(max_length=DEVICES)]
+    """By each other device that she has had, how often she has since been its only user."""
     into: Id | None
     deleted: bool
     unapproved: bool
@@ -177,6 +182,8 @@ class Roll(TypedDict, total=False):
     _changed: dict[str, float]
     """When each amendment was made or undone, by its kind and key, and when the run was filed."""
     _listed: ListOrigin
+    _address: str
+    """Where phones join today."""
     _sitting: int
     """How often the run has been reopened. Tablets change hands between two sittings."""
     _catch_up: str
@@ -199,6 +206,8 @@ class Roll(TypedDict, total=False):
     """By device, the name that the teacher has removed."""
     _answered: dict[str, list[str]]
     """By device, the polls that it had answered by then."""
+    _shut_out: dict[str, bool]
+    """Those of them that the teacher has shut out. Their answers are offered to nobody."""
     offers: ByDevice[Offer]
     _guesses: dict[str, int]
     _disowned: dict[str, int]

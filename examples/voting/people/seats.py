@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import ballots
 from asking import digest
-from rules.limits import DEVICES
 
+from people import phones
 from people.cards import is_fresh
 from people.code_notes import void_code
 from people.roll import (
@@ -69,8 +69,10 @@ def take_seat(state: State, device_id: str, student_id: str, by: Proof, *, late:
     forget_removal(roll, device_id)
     roll.get("claims", {"_of": {}})["_of"].pop(device_id, None)
     roll.get("offers", {"_of": {}})["_of"].pop(device_id, None)
-    if by != "device" and not late:
-        _add_hint(roll, device_id, seat)
+    if by == "device":
+        phones.note_recognition(roll, student_id, device_id)
+    elif not late:
+        phones.remember_device(roll, device_id, seat)
 
 
 def leave_seat(state: State, device_id: str) -> None:
@@ -81,6 +83,10 @@ def leave_seat(state: State, device_id: str) -> None:
         parked = Seat(student=seat["student"], by=seat["by"], left=1)
         if is_fresh(roll, seat) and not is_proven(seat):
             parked["doubted"] = True
+        # What counted still does, or she could choose between two answers by changing phones.
+        for key, other in copy_seats(roll).items():
+            if other["student"] == seat["student"] and "left" in other:
+                roll["_seats"][key]["left"] = other["left"] + 1
         roll["_seats"][_park_ballots(state, device_id)] = parked
 
 
@@ -88,6 +94,8 @@ def withdraw_name(roll: Roll, device_id: str) -> None:
     """Take a device's name, but leave it its ballots. A name that it made up leaves the list."""
     seat = roll.get("_seats", {}).pop(device_id, None)
     drop_hints(roll, device_id)
+    if seat and seat["by"] != "device" and is_fresh(roll, seat):  # she has not had it after all
+        phones.forget_device(roll, seat["student"], device_id)
     if seat is None or seat["by"] != "new":
         return
     student_id = seat["student"]
@@ -164,13 +172,14 @@ def drop_hints(roll: Roll, device_id: str) -> None:
     """Stop recognising a device."""
     for key, student in copy_students(roll).items():
         if device_id in student.get("devices", ()):
-            roll["_students"][key]["devices"].remove(device_id)
+            phones.release_device(roll, key, device_id)
 
 
 def forget_removal(roll: Roll, device_id: str) -> None:
     """Forget that the teacher has removed a device's name."""
     roll.get("_former", {}).pop(device_id, None)
     roll.get("_answered", {}).pop(device_id, None)
+    roll.get("_shut_out", {}).pop(device_id, None)
 
 
 def _park_ballots(state: State, device_id: str) -> str:
@@ -180,12 +189,3 @@ def _park_ballots(state: State, device_id: str) -> str:
         key = PARKED + key
     move_ballots(state, device_id, key)
     return key
-
-
-def _add_hint(roll: Roll, device_id: str, seat: Seat) -> None:
-    """Remember a device for next week. One that she has left without a code may be a tablet."""
-    if "_listed" in roll:
-        drop_hints(roll, device_id)
-        student = roll["_students"][seat["student"]]
-        others = student.get("devices", []) if seat["by"] == "code" else []
-        student["devices"] = [*others, device_id][-DEVICES:]

@@ -11,12 +11,14 @@ from people.cards import list_newcomers
 from people.code_notes import hide_codes, void_code
 from people.roll import (
     Roll,
+    State,
     Student,
     Students,
     copy_seats,
     copy_students,
     find_student,
     follow_merges,
+    get_roll,
     make_id,
     normalize_name,
 )
@@ -37,6 +39,28 @@ def add_student(roll: Roll, student: Student) -> str:
     _check_size(students | {student_id: student})
     roll.setdefault("_students", {})[student_id] = student
     return student_id
+
+
+def enrol_student(state: State, view: Roll, name: str, now: float) -> str:
+    """Add a student who has typed a name that the list lacks. Return her id.
+
+    ``view`` is the roll, or a copy that is quicker to read.
+    """
+    student = Student(name=name)
+    if state["settings"]["moderated"]:
+        student["unapproved"] = True
+    if "_listed" in view and _has_listed_students(view):
+        student["unlisted"] = True
+    if "_listed" in view:  # until then she may be one of the class whom the list is yet to bring
+        student["enrolled"] = state["run"]["_date"] or now
+    return add_student(get_roll(state), student)
+
+
+def _has_listed_students(roll: Roll) -> bool:
+    new = {seat["student"] for seat in copy_seats(roll).values() if seat["by"] == "new"}
+    return any(
+        key not in new and not one.get("deleted") for key, one in copy_students(roll).items()
+    )
 
 
 def put_students(roll: Roll, changes: Students) -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import runs
 import scores
-from people import classes, codes
+from people import classes, codes, departure
 from people.roll import Id, Roll, ShortId, copy_students, get_roll
 from questions import Sealed
 from serving import server
@@ -28,6 +28,7 @@ def await_list(run: str, by_name: bool = False) -> None:
             return
         known = {*state["_archive"], *(one["id"] for one in state["_paused"].values())} - {run}
         state["_awaiting"] = [*(one for one in state.get("_awaiting", ()) if one in known), run]
+        departure.admit_all(state)
         if by_name:
             roll.pop("codes_required", None)
 

@@ -7,8 +7,8 @@ from typing import Any, cast
 import runs
 import scores
 from editing import versions
-from people import classes, students
-from people.roll import Amendments, Id, Roll, State, Student, get_roll, normalize_name
+from people import claims, classes, departure, students
+from people.roll import Amendments, Id, Roll, ShortId, State, Student, get_roll, normalize_name
 from questions import Sealed
 from serving import Title, server
 
@@ -28,8 +28,21 @@ def put_students(
         if sealed is not None:
             classes.add_edit(state, state["run"]["_name"], sealed, applied=True)
         if edits is not None:
+            is_first = "_listed" not in get_roll(state)
             classes.finish_list(state, edits, server.accepted_at())
+            if is_first:
+                claims.check_early_arrivals(state)
+                departure.admit_all(state)
         scores.publish(state)
+
+
+@server.on("set_address", presenter=True)
+@server.on("automatic:set_address", presenter=True)
+def set_address(run: str, address: ShortId) -> None:
+    """Say at which address phones join the class in progress."""
+    with server.change() as state:
+        runs.check_current(state, run)
+        get_roll(state)["_address"] = address
 
 
 @server.on("edit_class", presenter=True, sealed=True)

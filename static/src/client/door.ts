@@ -89,6 +89,11 @@ export async function rollCall(connection: AnyConnection): Promise<Device[]> {
   }));
 }
 
+/** Return the first 12 digits of the id of each device that is removed. It sends nothing. */
+export function listRemoved(connection: AnyConnection): readonly string[] {
+  return doorOf(connection)?.removed ?? [];
+}
+
 /** Read past the connection's public side, which phones load. */
 function doorOf(connection: AnyConnection): Welcome["door"] {
   return (connection as Connection)["shared"].welcome.door;

@@ -59,6 +59,7 @@ async def approve_and_remove_names(school):
     await troll.wait_closed()
     await expect_present(school, "Batman", "Superman")
     await school.press_label("Delete: Batman")
+    await school.confirm()
     await expect_present(school, "Superman")
     await school.press("go-on")
     await expect(get("arrivals")).to_be_in_viewport()
@@ -151,6 +152,8 @@ async def file_a_lesson_without_a_class(school):
     assert "Kim" not in await school.read(f"JSON.stringify({NAMES})")
     await school.confirm("use-list")
     await expect(get("absent")).to_contain_text("Kim")
+    await school.press("allow-claim")  # the list knows another phone as Ida's
+    await expect_present(school, "Ida")
 
 
 @chapter.add_step

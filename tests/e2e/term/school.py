@@ -298,6 +298,11 @@ class School:
             await is_called(self.phone, name)
         return self.phone
 
+    async def forget_phones(self):
+        """Tell the class that the laptop has a new address, at which no phone is known."""
+        await self.wait_for("c.state.lessons[c.state.lesson].names._listed")
+        await self.do("set_address", run=await self.read("c.state.run.id"), address="http://new")
+
     async def close_phone(self):
         if self.phone:
             await self.phone.context.close()
@@ -307,8 +312,9 @@ class School:
         """Return a new device without a browser, which has given a name and votes by poll."""
         client = await self.bridge.join(token=(await self.read("c.joinUrl")).partition("join=")[2])
         self._students.append(client)
-        if name:
-            await send(client, named(name))
+        if name and await send(client, named(name)):  # her phone of an earlier lesson is known
+            device_id = client.source.device_id
+            await self.do("answer_claim", device_id=device_id, name=name, allow=True)
         for poll_id, choice in (ballots or {}).items():
             await send(client, vote(poll_id, choice))
         return client

@@ -70,6 +70,7 @@ async def go_on_from_start(school: School) -> None:
     await school.press("start-go-on")
     await expect(get("goes-on")).to_be_visible()
     await school.check_access("goes-on")
+    await school.forget_phones()
     phone = await school.open_phone("Ada")
     await school.press("go-on")
     poll_id = await ask_next(school, "Start voting", 0)

@@ -33,6 +33,7 @@ class School(ExitStack):
     Attributes:
         key: only a school with the same one opens what this has sealed.
         before_send: called with each message of the page. It may raise a RequestError.
+        address: where the page says that phones join. With None, no phone is known anywhere.
         verdicts: what the laptop says of its runs; None if it does not answer.
     """
 
@@ -41,7 +42,7 @@ class School(ExitStack):
         self.key = key
         self._script, self.files, self.uploads = script, {}, {}
         self.before_send = lambda _: None
-        self.verdicts = {}
+        self.verdicts, self.address = {}, None
         self._start(state, version)
 
     def _start(self, state, version):
@@ -127,7 +128,8 @@ class School(ExitStack):
         """Call a function of ``page.js``, and serve it until it returns."""
         answer = {"value": call}
         while True:
-            line = json.dumps(answer | {"state": self.teacher.state, "now": self.room.time})
+            facts = {"state": self.teacher.state, "now": self.room.time, "address": self.address}
+            line = json.dumps(answer | facts)
             print(line, file=self._node.stdin, flush=True)
             request = json.loads(self._node.stdout.readline() or "null")
             assert request, f"The page failed in {call}: see its output."

@@ -27,7 +27,8 @@ export function ask(request) {
 
 async function exchange(request) {
   console.log(JSON.stringify(request));
-  const { state, now, error, value } = JSON.parse((await lines.next()).value);
+  const { state, now, address, error, value } = JSON.parse((await lines.next()).value);
+  connection.joinUrl = address ? `${address}/#join=token` : "";
   time = now ?? Date.now() / 1000;
   for (const listener of listeners) listener(state);
   if (error) throw Object.assign(new Error(error), { code: error });

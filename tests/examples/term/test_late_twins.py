@@ -63,10 +63,12 @@ def is_handed_in(request, how):
     """Whether a request reaches the page. Of those that were refused, only the malformed do.
 
     The page trusts that a phone has checked the others against what it knew. It cannot know that
-    one which gave no name was only offered similar names, or had to wait for the teacher.
+    one which gave no name was only offered similar names.
     """
     type_, refusal = request["message"]["type"], request["refusal"]
     was_named, is_named = (request["device_id"] in names for names in request["names"])
+    if refusal is None and (request["reply"] or {}).get("waits"):
+        return False  # its line is not ticked at first, and this test ticks all
     if refusal is None:
         is_naming = type_ == "set_name" or (
             request["reply"] == {"accepted": True} and type_ != "vote"

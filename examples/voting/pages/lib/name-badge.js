@@ -56,7 +56,7 @@ export function createBadge(send, complain) {
 
   function draw() {
     const [name, card] = [names?.mine, names?.cards?.mine];
-    const isElsewhere = !name && !attending;
+    const isElsewhere = !name && !attending && !names?.claims?.mine;
     setText(label, name ?? card?.name ?? "");
     setAttribute(label, "data-testid", name ? "my-name" : "taken-for");
     setText(elsewhere, t(hasAnswered ? "elsewhereAnswered" : "elsewhere"));

@@ -98,7 +98,7 @@ export class NameForm {
    * @param {string} text
    */
   #drawLabel(text) {
-    const warns = this.#hasAnswered;
+    const warns = this.#hasAnswered && !this.#names?.claims?.mine;
     setText(this.#label, warns ? t("nobodys") : text);
     setAttribute(this.#label, "class", warns && "problem");
     setAttribute(this.#label, "data-testid", warns && "no-name");

@@ -10,7 +10,7 @@ import { watchOwnCode } from "./own-code.js";
 import { STORED as STORED_STEP } from "./paced.js";
 import { t } from "./words.js";
 
-/** @typedef {Partial<Record<"run" | "current" | "name" | "card" | "claimed", string | null | undefined>>} Seen */
+/** @typedef {Partial<Record<"run" | "current" | "name" | "card" | "claimed", string | null | undefined> & Record<"isListed" | "wasAsked", boolean>>} Seen */
 
 /** @param {VotingConnection} connection */
 export function createName(connection) {
@@ -25,6 +25,8 @@ export function createName(connection) {
   let before = {};
   /** Whoever has lost a name is asked for one even during an anonymous question. */
   let hasGivenUp = false;
+  /** Between two classes, a name would go to the next one. */
+  let isOver = false;
 
   watchOwnCode(connection);
   connection.onState((state) => {
@@ -34,21 +36,22 @@ export function createName(connection) {
     const isNewRun = before.run !== run.id;
     const isKnown = !!(name || card);
     const isGivenUp = !isNewRun && !isKnown && !!(before.name || before.card);
+    isOver = isBetweenClasses(before, now, isOver);
     // A new form has no text, no complaint, and no history for Undo to bring a code back from.
     if (isNewRun || isGivenUp || (isKnown && form.element.isConnected))
-      form = new NameForm(send, isNewRun ? (before.name ?? form.carried) : "");
+      form = new NameForm(send, findCarriedName(before, now, form.carried));
     if (isGivenUp) forgetStep();
     hasGivenUp = isGivenUp || (hasGivenUp && !isNewRun);
 
     const hasAnswered = Object.values(polls).some((poll) => poll.named && poll.mine);
-    if (card && !name && (isNewRun || before.card !== card)) void badge.attend();
+    if (card && !name && !now.claimed && (isNewRun || before.card !== card)) void badge.attend();
     badge.update(names, hasAnswered);
     if (!isKnown) form.update(names, hasAnswered);
     const told = isNewRun || isGivenUp ? describeClaim({}, now) : describeClaim(before, now);
     if (told !== undefined) setText(news, told);
     before = now;
 
-    const isAsked = hasGivenUp || wantsName(state);
+    const isAsked = !isOver && (hasGivenUp || wantsName(state));
     const parts = isKnown ? [badge.element] : isAsked ? [title, form.element] : [];
     setChildren(element, [...parts, news]);
     setAttribute(document.body, "data-nameless", !isKnown && isAsked);
@@ -57,10 +60,28 @@ export function createName(connection) {
 }
 
 /** Returns what a state says about this phone. @param {VotingState} state @returns {Seen} */
-function readSeen({ lessons, lesson, current, run }) {
+function readSeen({ lessons, lesson, current, run, polls }) {
   const { mine, cards, claims } = lessons[lesson]?.names ?? {};
-  return { run: run.id, current, name: mine, card: cards?.mine?.id, claimed: claims?.mine };
+  const [isListed, wasAsked] = [!!cards, Object.keys(polls).length > 0];
+  const [card, claimed] = [cards?.mine?.id, claims?.mine];
+  return { run: run.id, current, name: mine, card, claimed, isListed, wasAsked };
 }
+
+/**
+ * Whether this phone's class has ended, and no other has begun.
+ * @param {Seen} before @param {Seen} now @param {boolean} wasBetween
+ */
+function isBetweenClasses(before, now, wasBetween) {
+  if (now.name || now.isListed || now.wasAsked) return false;
+  return wasBetween || (before.run !== now.run && !!(before.isListed || before.wasAsked));
+}
+
+/**
+ * Returns the name that goes on to a new run. That of a class with a list stays behind.
+ * @param {Seen} before @param {Seen} now @param {string} carried
+ */
+const findCarriedName = (before, now, carried) =>
+  before.run === now.run || before.isListed ? "" : (before.name ?? carried);
 
 /** Whether the question, or between questions the lesson, goes by names. @param {VotingState} state */
 function wantsName({ lessons, lesson, polls, current, settings }) {

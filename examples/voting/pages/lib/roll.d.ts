@@ -19,6 +19,10 @@ interface Student {
   code?: string;
   /** The latest last. Missing until the student has joined. */
   devices?: string[];
+  /** By each of these, the address of the laptop at which it is known. */
+  addresses?: Record<string, string>;
+  /** By each other device that she has had, how often she has since been its only user. */
+  used?: Record<string, number>;
   /** The id of the student that this one was merged into. */
   into?: string | null;
   deleted?: boolean;
@@ -79,6 +83,8 @@ interface Names {
   _partial?: true;
   /** Whose list that is, how many of the class's edits it has, and since when. */
   _listed?: { class: string; edits: number; at: number };
+  /** Where phones join today. */
+  _address?: string;
   /** How often the run has been reopened. */
   _sitting?: number;
   codes_required?: true;
@@ -95,6 +101,8 @@ interface Names {
   /** The names that a presenter has removed, by device. */
   _former?: Record<string, string>;
   _removed?: string[];
+  /** The devices that a presenter has shut out. Their answers are offered to nobody. */
+  _shut_out?: Record<string, boolean>;
   /** The listed names that are close to what a phone has typed. */
   offers?: { mine?: { typed: string; names: string[]; tries: number } };
 

@@ -1,4 +1,4 @@
-// The box in the header for the students who want their name back.
+// The box in the header for the students who wait for a name.
 
 import type { VNode } from "preact";
 import { ClaimList, claims } from "../handover/claim-list";

@@ -11,9 +11,11 @@ import { explain, t } from "/lib/words.js";
 import { joinCodes } from "../rules/codes";
 import { normalizeName } from "../rules/roll";
 import { matchName } from "../rules/matching";
+import { hasOtherPhone } from "../rules/phones";
 import type { StudentList } from "../rules/roll";
 import { connection, lesson, send, state } from "../model/server";
 import { waitUntil } from "../ui/wait-until";
+import { sendAddress } from "./address";
 import { isAwaitingList, matchRoll } from "./awaited-list";
 import { buildList, findListChanges, omitGradebook, stampEdit } from "./list";
 import type { ListEdit } from "./list";
@@ -178,6 +180,7 @@ export async function sendList(): Promise<void> {
     throw new MissingLessonsError(unread);
   }
   const isFirst = !lesson.peek().names._listed;
+  if (isFirst) await sendAddress(run);
   for (const changes of splitEdit(findListChanges(list, joinCodes(lesson.peek().names))))
     await send(PUT_BY_ITSELF, { run, changes });
   await send(PUT_BY_ITSELF, { run, changes: {}, edits: edits.length });
@@ -214,7 +217,10 @@ function placeEarlyArrivals(listed: StudentList, names: Names): ListEdit {
   for (const id of seated) {
     if (id in listed) continue;
     const into = matchName(listed, _students[id]?.name ?? "");
-    edit[id] = into && !seated.has(into) ? { into } : { unlisted: true, ...since };
+    const devices = Object.keys(_seats).filter((device) => _seats[device]?.student === id);
+    const isFree =
+      into && !seated.has(into) && !devices.some((device) => hasOtherPhone(names, into, device));
+    edit[id] = isFree ? { into } : { unlisted: true, ...since };
   }
   return edit;
 }

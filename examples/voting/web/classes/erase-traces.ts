@@ -23,7 +23,15 @@ export interface Traces {
 }
 
 /** The members of a roll that have an entry by device, themselves or in their `_of`. */
-const BY_DEVICE = ["_of", "_seats", "_former", "_answered", "_guesses", "_disowned"] as const;
+const BY_DEVICE = [
+  "_of",
+  "_seats",
+  "_former",
+  "_answered",
+  "_shut_out",
+  "_guesses",
+  "_disowned",
+] as const;
 const SHOWN_BY_DEVICE = ["cards", "claims", "offers"] as const;
 
 type SavedRoll = Names & { _disowned?: Record<string, number> };
@@ -63,9 +71,10 @@ export function findTraces(group: LoadedClass, id: string): Traces {
   const list = recallDeleted(group);
   const ids = new Set(Object.keys(list).filter((one) => resolveMergedId(list, one) === id));
   const [names, hers, others] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  for (const [one, { name, devices = [] }] of listEntries(group)) {
+  for (const [one, { name, devices = [], used = {} }] of listEntries(group)) {
     if (name && ids.has(one)) names.add(name);
-    for (const device of devices) (ids.has(one) ? hers : others).add(device);
+    for (const device of [...devices, ...Object.keys(used)])
+      (ids.has(one) ? hers : others).add(device);
   }
   for (const { names: roll } of group.runs) {
     const find = createIdFinder(roll, group.list);

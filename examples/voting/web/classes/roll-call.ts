@@ -47,10 +47,10 @@ function countAnswers(polls: Record<string, Poll>): Map<string, number> {
   return answers;
 }
 
-/** Returns the phones whose answers count for nobody. */
+/** Returns the phones whose answers count for nobody, but for those that were shut out. */
 export const listNamelessPhones = (names: Names, polls: Record<string, Poll>): NamelessPhone[] =>
   [...countAnswers(polls)].flatMap(([device, answers]) =>
-    isOwned(names, device) ? [] : [{ device, answers }],
+    isOwned(names, device) || names._shut_out?.[device] ? [] : [{ device, answers }],
   );
 
 /** Answers that count for a student who has gone on with another phone. They may not be hers. */

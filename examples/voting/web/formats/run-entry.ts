@@ -49,6 +49,8 @@ export const StudentEntry = describeObject(
   {
     code: text,
     devices: texts,
+    addresses: mapTo(text),
+    used: mapTo(number),
     into: v.nullable(text),
     gradebook: mapTo(text),
     changed: mapTo(number),
@@ -85,6 +87,8 @@ const RollEntry = describeObject(
     _former: mapTo(text),
     _removed: texts,
     _answered: mapTo(texts),
+    _shut_out: mapTo(flag),
+    _address: text,
     _catch_up: text,
     _own_devices: flag,
     _column: v.strictObject({ of: v.nullable(Id), at: number }),

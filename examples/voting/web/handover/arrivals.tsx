@@ -27,7 +27,12 @@ const approved = computed(() => sortByName(students.value.filter((one) => one.ap
 
 export const absentStudents = computed(() => listAbsentStudents(names.value));
 export const unlistedStudents = computed(() => approved.value.filter((one) => one.unlisted));
-export const namelessPhones = computed(() => listNamelessPhones(names.value, state.value.polls));
+/** One that asks for a name is listed with the claims. */
+export const namelessPhones = computed(() =>
+  listNamelessPhones(names.value, state.value.polls).filter(
+    ({ device }) => !names.value.claims?._of[device],
+  ),
+);
 export const doubtedPhones = computed(() => listDoubtedPhones(names.value, state.value.polls));
 const silentStudents = computed(() => listSilentStudents(names.value, state.value.polls));
 
@@ -80,7 +85,9 @@ export function NamelessPhones(): VNode | null {
                 key={phone.device}
                 {...phone}
                 subject={describePhone(phone.device)}
-                guesses={offerIfFew(absentStudents.value)}
+                guesses={
+                  names.value._former?.[phone.device] ? [] : offerIfFew(absentStudents.value)
+                }
               />
             ))}
           </ul>

@@ -25,15 +25,21 @@ export const arrived = computed(() => {
 
 export const unapprovedStudents = computed(() => arrived.value.filter((one) => !one.approved));
 
-async function sendForEachDevice(type: string, devices: string[]): Promise<void> {
+async function sendForEachDevice(type: string, devices: string[], more = {}): Promise<void> {
   // oxlint-disable-next-line no-await-in-loop -- a page may have only so many requests pending
-  for (const device_id of devices) await send(type, { device_id });
+  for (const device_id of devices) await send(type, { device_id, ...more });
 }
 
 async function removeStudent({ name, phones: devices }: Attendee): Promise<void> {
   if (!(await showDialog(t("removePhoneSure", name), t("removePhone")))) return;
   await Promise.all(devices.map((device) => remove(connection, device)));
-  await sendForEachDevice("remove_name", devices);
+  await sendForEachDevice("remove_name", devices, { shut_out: true });
+}
+
+/** Asks, and then takes a student's name away. */
+export async function removeName(name: string, devices: string[]): Promise<void> {
+  if (await showDialog(t("takeNameSure", name), t("takeName")))
+    await sendForEachDevice("remove_name", devices);
 }
 
 export function UnapprovedNames(): VNode | null {
@@ -90,7 +96,7 @@ export function renderAttendee(student: Attendee): VNode {
         data-testid="remove-name"
         aria-label={`${t("delete")}: ${name}`}
         title={t("removeName")}
-        onPress={() => sendForEachDevice("remove_name", devices)}
+        onPress={() => removeName(name, devices)}
       >
         ×
       </Button>

@@ -1,9 +1,10 @@
-// Lists the students who want their name back, for the teacher to allow or refuse.
+// Lists the students who wait for a name, for the teacher to allow or refuse.
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { lesson, send } from "../model/server";
+import { lesson, send, state } from "../model/server";
+import { countRevealedAnswers, hasOtherPhone } from "../rules/phones";
 import { Button } from "../ui/controls";
 import { describePhone, RollCallButton } from "./arrivals";
 
@@ -25,11 +26,32 @@ async function answerAll(all: [string, string][], allow: boolean): Promise<void>
   }
 }
 
+/** Whether a name's student is in the lesson on the phone that the list knows as hers. */
+function isOnOwnPhone(name: string): boolean {
+  const { _of, _seats = {} } = names.value;
+  return Object.keys(_of).some((device) => _of[device] === name && _seats[device]?.by === "device");
+}
+
+/** Returns what may speak against giving a device a name. */
+function describeDoubts(device: string, name: string): string[] {
+  const list = names.value._students ?? {};
+  const student = Object.keys(list).find((id) => list[id]?.name === name);
+  const revealed = countRevealedAnswers(state.value.polls, device);
+  const isKnown = !!student && hasOtherPhone(names.value, student, device);
+  return [
+    ...(isKnown ? [t(isOnOwnPhone(name) ? "claimOwnPhoneHere" : "claimOtherPhone")] : []),
+    ...(revealed ? [t("claimRevealed", revealed)] : []),
+  ];
+}
+
 export function ClaimList({ claims: shown }: { claims: [string, string][] }): VNode {
-  // Two phones that want one name, or one that has a name already, need a look of their own.
+  // These need a look of their own: two phones that want one name, one that has a name already, and
+  // one that wants the name of a student who is here on her own phone.
   const plain = shown.filter(
     ([device, name]) =>
-      !(device in names.value._of) && shown.filter(([, other]) => other === name).length === 1,
+      !(device in names.value._of) &&
+      !isOnOwnPhone(name) &&
+      shown.filter(([, other]) => other === name).length === 1,
   );
   return (
     <>
@@ -43,7 +65,7 @@ export function ClaimList({ claims: shown }: { claims: [string, string][] }): VN
       </ul>
       <div class="row small">
         <RollCallButton />
-        {plain.length >= 3 && (
+        {plain.length >= 2 && (
           <Button class="quiet" data-testid="allow-all" onPress={() => answerAll(plain, true)}>
             {t("allowAll")}
           </Button>
@@ -62,7 +84,12 @@ function Claim({ device, name }: { device: string; name: string }): VNode {
   const { _of, _former = {}, _seats = {}, _students = {} } = names.value;
   const now = _students[_seats[device]?.student ?? ""]?.unapproved ? undefined : _of[device];
   const removed = Object.values(_former).includes(name) && !Object.values(_of).includes(name);
-  const facts = [describePhone(device), now && t("claimNow", now), removed && t("claimRemoved")]
+  const facts = [
+    describePhone(device),
+    now && t("claimNow", now),
+    removed && t("claimRemoved"),
+    ...describeDoubts(device, name),
+  ]
     .filter(Boolean)
     .join(" · ");
   return (

@@ -24,6 +24,7 @@ const describePhone = ({ added, changed, waiting, isUnproven, doubt }: LatePhone
     isUnproven && t("lateUnproven"),
     doubt === "afterReveal" && t("lateAfterReveal"),
     doubt === "afterClose" && t("lateAfterClose"),
+    doubt === "needsConsent" && t("lateNeedsConsent"),
     doubt === "overrides" && t("lateOverrides"),
   ]
     .filter(Boolean)

@@ -4,8 +4,9 @@
 
 import { NAME_CHARS } from "../rules/generated";
 import { matchName } from "../rules/matching";
+import { countRevealedAnswers, hasOtherPhone } from "../rules/phones";
 import { cleanText } from "../rules/questions";
-import { findFreeId, hashName, normalizeName, resolveMergedId } from "../rules/roll";
+import { findFreeId, hashName, isOwned, normalizeName, resolveMergedId } from "../rules/roll";
 import type { StudentList } from "../rules/roll";
 import { PARKED_LATE, getDevice, listStudentKeys } from "../merge/place-ballots";
 import type { BallotOrigin } from "../merge/place-ballots";
@@ -16,6 +17,8 @@ import type { LateRequest } from "./late-requests";
 export interface Holder extends BallotOrigin {
   /** Only the phone's own word says that it was this student's. */
   isUnproven: boolean;
+  /** In a class with its teacher, the name would have waited for her (people/attending.py). */
+  needsConsent?: boolean;
 }
 
 /** A request that gives a phone a name or takes it away, or the first vote under a name. */
@@ -68,14 +71,16 @@ export class StudentFinder {
     }
   }
 
-  /** Returns who sent a vote, or undefined if she has been deleted. */
+  /** Returns who sent a vote, or undefined if she has been deleted or shut out. */
   findHolder(vote: LateRequest): Holder | undefined {
     const { device } = vote;
+    if (this.#run.names._shut_out?.[device]) return undefined;
     const own = this.#namings.filter((one) => one.device === device);
     const next = own.filter(({ request }) => this.#follows(request, vote));
     const [last, removal] = [own[own.length - next.length - 1], next[0]];
     const { _seats } = this.#run.names;
-    const named = last ? last.student : _seats?.[device]?.student;
+    const lastNamed = last ? last.student : _seats?.[device]?.student;
+    const named = last && this.#hasMovedOn(last, vote) ? undefined : lastNamed;
     // When the teacher removes a name, the phone keeps its answers for its next one.
     const isRemoved = removal?.request.type === "remove_name" || this.#isRemoved(named, last);
     // A name that was sent to be offered similar ones is followed by the one that she has chosen.
@@ -116,6 +121,17 @@ export class StudentFinder {
     return { name, ...(into && this.#run.names._students?.[into] && { into }) };
   }
 
+  /** Whether a naming's student had gone on with another phone when its own voted without a name. */
+  #hasMovedOn({ device, student, request }: Naming, vote: LateRequest): boolean {
+    const isMove = (one: Naming): boolean =>
+      !!one.isProven &&
+      one.student === student &&
+      one.device !== device &&
+      this.#follows(one.request, request) &&
+      this.#follows(vote, one.request);
+    return !vote.message.student && this.#namings.some(isMove);
+  }
+
   /** Whether the teacher has removed a student's name on the laptop, and not given it back. */
   #isRemoved(student = "", naming: Naming | undefined): boolean {
     const name = normalizeName(this.list[student]?.name ?? "");
@@ -130,6 +146,7 @@ export class StudentFinder {
 
   #getHolder(device: string, student: string): Holder | undefined {
     if (this.list[resolveMergedId(this.list, student)]?.deleted) return undefined;
+    if (this.#run.names._shut_out?.[device]) return undefined;
     const known = this.#holders.get(`${device} ${student}`);
     if (known) return known;
     const { names } = this.#run;
@@ -144,7 +161,14 @@ export class StudentFinder {
     const isKnown = listStudentKeys(names, student).some((key) => getDevice(key) === device);
     const seat: Seat = { student, by, ...(isLeft && { left: 1 }) };
     if (names._sitting) seat.sitting = names._sitting;
-    const holder = { device, seat, isUnproven: !isKnown && (by === "name" || by === "new") };
+    const isUnproven = !isKnown && (by === "name" || by === "new");
+    const requests = this.#namings.filter(isOwn).map(({ request }) => request);
+    const isInDoubt =
+      requests.some(({ reply }) => reply.waits) ||
+      (isUnproven && hasOtherPhone(names, student, device)) ||
+      (!isOwned(names, device) && countRevealedAnswers(this.#run.polls, device) > 0);
+    const needsConsent = isInDoubt && !isKnown && !requests.some(({ presenter }) => presenter);
+    const holder = { device, seat, isUnproven, needsConsent };
     this.#holders.set(`${device} ${student}`, holder);
     return holder;
   }

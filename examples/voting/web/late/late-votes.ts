@@ -19,9 +19,10 @@ import type { Holder } from "./late-students";
 
 /**
  * Why answers are not ticked at first: they followed the reveal, or the closing of a poll whose reveal
- * has no time; or an unproven phone would override another, or lacks the code that the class needs.
+ * has no time; or an unproven phone would override another, or lacks the code that the class needs; or
+ * the name could be a theft.
  */
-export type Doubt = "afterReveal" | "afterClose" | "overrides" | "lacksCode";
+export type Doubt = "afterReveal" | "afterClose" | "overrides" | "lacksCode" | "needsConsent";
 
 /** A line of the box: what one student's answers on one phone add. Doubted ones have their own. */
 export interface LatePhone {
@@ -80,9 +81,16 @@ function listSteps(run: ArchivedRun, ballots: LateBallot[], named: Holder[]): St
     const { device } = holder;
     const isFirst = seated.find((one) => one.device === device) === holder;
     if (!isFirst || isOwned(run.names, device)) return [];
-    const polls = Object.entries(run.polls).filter(
-      ([, poll]) => poll.named && readBallots(poll, device).at(-1)?.choice,
-    );
+    // One that came after she had left the device is nobody's, also once it has been added.
+    const isNobodys = (id: string, { at }: Ballot): boolean =>
+      ballots.some(
+        (one) =>
+          one.device === device && one.pollId === id && !one.holder.seat && one.ballot.at === at,
+      );
+    const polls = Object.entries(run.polls).filter(([id, poll]) => {
+      const last = readBallots(poll, device).at(-1);
+      return poll.named && last?.choice && !isNobodys(id, last);
+    });
     return polls.map(([pollId]) => ({ device, holder, pollId }));
   });
   return [...brought, ...ballots, ...seated.map((holder) => ({ device: holder.device, holder }))];
@@ -97,6 +105,7 @@ function findDoubt({ names, polls }: ArchivedRun, step: Step, isRival: boolean):
     if (isUndated && ballot.at > (poll._closed_at ?? 0)) return "afterClose";
   }
   if (holder.isUnproven && names.codes_required) return "lacksCode";
+  if (holder.needsConsent) return "needsConsent";
   return isRival ? "overrides" : undefined;
 }
 

@@ -2,11 +2,10 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
+import { removeName } from "../handover/attendee-rows";
 import { stageOnly } from "../model/place";
 import { students } from "../model/scene";
-import { send } from "../model/server";
 import { Button } from "../ui/controls";
-import { showDialog } from "../ui/dialog";
 import { LargeJoinAddress } from "./address";
 import { useFit } from "./fit";
 import { IsStage } from "./handles";
@@ -66,13 +65,9 @@ function Arrival({
   devices: string[];
   number: number;
 }): VNode {
-  async function remove(): Promise<void> {
-    if (!(await showDialog(t("takeNameSure", label), t("takeName")))) return;
-    await Promise.all(devices.map((device_id) => send("remove_name", { device_id })));
-  }
   return (
     <li ref={useOptionStyle(number)}>
-      <Button class="" dir="auto" title={t("takeName")} onPress={remove}>
+      <Button class="" dir="auto" title={t("takeName")} onPress={() => removeName(label, devices)}>
         {label}
       </Button>
     </li>

@@ -172,6 +172,7 @@ function prepareSitting(
     _seats,
     _of: keep(run.names._of),
     _former: keep(run.names._former),
+    _shut_out: keep(run.names._shut_out),
     _amendments: { ...run.names._amendments, owners: keep(owners), rounds },
   };
   const polls = Object.entries(run.polls).map(([id, asked]) => {
@@ -290,6 +291,7 @@ function combineRolls(sittings: Sitting[]): Required<Pick<Names, "_amendments">>
     _seats: join((names) => names._seats),
     _of: join((names) => names._of),
     _former: join((names) => names._former),
+    _shut_out: join((names) => names._shut_out),
     _amendments: {
       owners: join((names) => names._amendments?.owners),
       answers: join((names) => names._amendments?.answers),

@@ -8,6 +8,8 @@ import {
   listAbsentStudents,
   listNamelessPhones,
 } from "web/classes/roll-call";
+import { loadMarkedRun } from "web/results/loading";
+import { listNamelessDevices } from "web/results/marks";
 import { lesson, state } from "web/model/server";
 
 const listNames = (students) => students.map(({ name }) => name);
@@ -18,6 +20,7 @@ export default {
   suggestCode,
   absentNames: () => listNames(listAbsentStudents(lesson.value.names)),
   namelessPhones: () => listNamelessPhones(lesson.value.names, state.value.polls),
+  offeredPhones: async (id) => listNamelessDevices(await loadMarkedRun(id)),
   guessNames: (typed, names) =>
     listNames(
       guessStudents(

@@ -5,8 +5,10 @@ export default {
   gained: "+{}",
   total: "Au total : {}",
   thatIsMe: "C’est moi",
-  claimWaits: "L’enseignant doit confirmer que vous êtes « {} ».",
-  claimAllowed: "Vous avez retrouvé votre nom.",
+  claimWaits:
+    "Votre enseignant doit confirmer que vous êtes « {} ». Vous pouvez répondre en attendant.",
+  claimAllowed: "Votre enseignant a accepté.",
+  class_over: "Votre cours est terminé. Attendez que votre enseignant commence le suivant.",
   claimRefused: "L’enseignant a refusé. Choisissez un autre nom.",
   partly: "En partie juste",
   nameOrCode: "Nom ou code personnel",
