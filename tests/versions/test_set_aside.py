@@ -34,6 +34,14 @@ def run_command(*words):
     cli.main(list(map(str, words)), standalone_mode=False)
 
 
+def drop_upgrade_notes(saved):
+    """Return data without what the voting app's upgrade notes in a state."""
+    notes = ("_ftweb_private", "tied")
+    return json.loads(
+        json.dumps(saved), object_hook=lambda one: {k: one[k] for k in one if k not in notes}
+    )
+
+
 def test_every_kind_of_folder_is_recognised(old):
     records = read_set_aside_records(old / "voting") | read_set_aside_records(old / "accounts")
     saved = {path.parent: json.loads(path.read_text()) for path in old.rglob("notice.json")}
@@ -55,8 +63,8 @@ async def test_a_presenter_is_told_and_reads_every_class_and_vote(old, runtime_d
     before = {name: hash_files(data / name) for name in recorded["earlier"]}
     config = make_config(VOTING, load_app(VOTING), data, runtime_dir=runtime_dir, audits=True)
     async with run_bridge(config) as (bridge, teacher):
-        assert teacher.state == recorded["state"]
-        assert await read_earlier_data(bridge) == recorded["earlier"]
+        assert drop_upgrade_notes(teacher.state) == recorded["state"]
+        assert drop_upgrade_notes(await read_earlier_data(bridge)) == recorded["earlier"]
 
         def list_announced():
             commands = " ".join(notice.command for notice in teacher.status.notices)
