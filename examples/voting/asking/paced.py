@@ -52,18 +52,22 @@ def start_paced(run: str | None = None, phones_host: bool = False) -> Reply:
             state["lessons"][state["lesson"]]["quiz"] = True  # phones ask for a name
         if phones_host:
             hosting.let_phones_host(state)
-    return fill_paced()
+    return _fill(FILL_BYTES // 2)  # sharing the longest lesson with phones takes the other half
 
 
 @server.on("fill_paced", presenter=True)
 @server.on("automatic:fill_paced", presenter=True)
 def fill_paced() -> Reply:
     """Bring the phones' steps closer to the lesson's."""
+    return _fill(FILL_BYTES)
+
+
+def _fill(room: int) -> Reply:
     with server.change() as state:
         paced = state["run"].get("paced")
         if paced is None or "ended" in paced:
             return {"left": 0}
-        steps, given, room = _steps(state), set(paced["order"]), FILL_BYTES
+        steps, given = _steps(state), set(paced["order"])
         for poll_id in steps:
             if room > 0 and not (poll_id in given and poll_id in state["polls"]):
                 room -= _size(state, poll_id)
