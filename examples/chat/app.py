@@ -2,6 +2,8 @@
 
 - ``log`` has the room's messages in their order. ``_of`` has a box for each device, with its
   private messages and its posts that wait for approval.
+- Who is muted, who has read how far and who asks for a name is for that person and the moderator.
+  Everybody else gets only ``receipts``: by a post's number, how many have come exactly that far.
 - Both halves of a split network keep working. When they rejoin, one half's requests are *replayed*
   in the other and renumbered. So requests name a message by its id, never by its number.
 - The time in a request comes from the sender. It counts only in a replay, so a false time alone
@@ -59,6 +61,9 @@ server = ftweb.init_server(
     state={
         "rules": {"approval": False, "private": True, "newcomers": True},
         "people": {},
+        "private": {"_of": {}},
+        "claims": {"_of": {}},
+        "receipts": {"delivered": {}, "read": {}},
         "log": {},
         "count": 0,
         "free": SPACE,
@@ -66,6 +71,7 @@ server = ftweb.init_server(
         "_of": {},
         "_accounts": {},
     },
+    version=2,
     on_quorum_loss="continue",
     audit=True,
 )
@@ -130,13 +136,8 @@ def add_person(state: Any, device: str, presenter: bool) -> None:
     """Create the records, even if the chat is closed to newcomers."""
     if len(state["people"]) >= PEOPLE:
         raise Refusal("too_many_people", f"The chat has {PEOPLE} people already.")
-    state["people"][device] = {
-        "named": False,
-        "presenter": presenter,
-        "muted": False,
-        "delivered": 0,
-        "read": 0,
-    }
+    state["people"][device] = {"named": False, "presenter": presenter}
+    state["private"]["_of"][device] = {"muted": False, "delivered": 0, "read": 0}
     state["_of"][device] = {}
     state["_accounts"][device] = {"bytes": 0, "waiting": {}, "settled": {}, "pace": 0}
 
@@ -148,6 +149,12 @@ def find_person(state: Any, device: str) -> Any:
     return state["people"][device]
 
 
+def find_private(state: Any, device: str) -> Any:
+    """Return the part of a device's record that the others do not get."""
+    find_person(state, device)
+    return state["private"]["_of"][device]
+
+
 @server.on("claim_name")
 def claim_name(
     source: Source,
@@ -157,12 +164,12 @@ def claim_name(
     """Ask the moderator for a taken name. If it were merely freed, a prankster could be quicker."""
     device = source.device_id
     with server.change() as state:
-        holder, claims = state["_names"].get(fold(name)), state.setdefault("claims", {})
+        holder, claims = state["_names"].get(fold(name)), state["claims"]["_of"]
         if holder is None:
             raise Refusal("name_free", "Nobody has that name. Check its spelling.")
         if holder == device:
             raise Refusal("already_named", "You have that name already.")
-        if state["people"].get(device, {}).get("muted"):
+        if state["private"]["_of"].get(device, {}).get("muted"):
             raise Refusal("muted", "The moderator has muted you.")
         if device not in claims:
             if len(claims) >= CLAIMS:
@@ -181,7 +188,7 @@ def give_name(device: Id, name: Annotated[str, Meta(max_length=40)]) -> None:
     """
     with server.change() as state:
         people, names = state["people"], state["_names"]
-        claim = state.get("claims", {}).pop(device, None)
+        claim = state["claims"]["_of"].pop(device, None)
         if claim is None or claim["name"] != name:
             raise Refusal("no_claim", "That device no longer asks for this name.")
         if device not in people:
@@ -200,7 +207,7 @@ def decline_claims(devices: Annotated[list[Id], Meta(max_length=CLAIMS)]) -> Non
     """Take claims off the list, so that a flood is gone with one press."""
     with server.change() as state:
         for device in devices:
-            state.get("claims", {}).pop(device, None)
+            state["claims"]["_of"].pop(device, None)
 
 
 # --- messages -------------------------------------------------------------------------------------
@@ -273,7 +280,7 @@ def receipt(
 ) -> None:
     """Mark messages as delivered or read. A receipt for a post covers all earlier posts."""
     with server.change() as state:
-        person = find_person(state, source.device_id)
+        own = find_private(state, source.device_id)
         for key in messages:
             message = state["_of"][source.device_id].get(key, {})
             if message.get("to") == source.device_id and message["state"] != "read":
@@ -283,7 +290,19 @@ def receipt(
             # In a replay, the earlier posts include some that the reader has never seen.
             elif key in state["log"] and not source.replayed:
                 for step in ("delivered", reached):
-                    person[step] = max(person[step], state["log"][key]["number"])
+                    if (number := state["log"][key]["number"]) > own[step]:
+                        move_receipt(state["receipts"][step], own[step], number)
+                        own[step] = number
+
+
+def move_receipt(counts: Any, before: int, now: int) -> None:
+    """Count one person at another post's number. Nobody is counted at 0."""
+    if before:
+        counts[str(before)] -= 1
+        if not counts[str(before)]:
+            del counts[str(before)]
+    if now:
+        counts[str(now)] = counts.get(str(now), 0) + 1
 
 
 @server.on("withdraw")
@@ -304,7 +323,7 @@ def withdraw(source: Source, message: Id) -> None:
 def begin(state: Any, source: Source, nonce: str, at: float) -> tuple[str, dict[str, Any]]:
     """Check that the sender may write. Return the message's id, and its author and time."""
     device, now = source.device_id, server.time()
-    if find_person(state, device)["muted"]:
+    if find_private(state, device)["muted"]:
         raise Refusal("muted", "The moderator has muted you.")
     key, account = f"{device}:{nonce}", state["_accounts"][device]
     if key in account["waiting"] or key in account["settled"]:
@@ -363,7 +382,7 @@ def remove(message: Id) -> None:
 def mute(device: Id, muted: bool) -> None:
     """Stop somebody from writing, or let them write again."""
     with server.change() as state:
-        find_person(state, device)["muted"] = muted
+        find_private(state, device)["muted"] = muted
 
 
 # --- space ----------------------------------------------------------------------------------------
@@ -410,3 +429,15 @@ def drop(state: Any, author: str, key: str) -> int:
     if "to" in message:
         state["_of"][message["to"]].pop(key, None)
     return size
+
+
+@server.upgrade(2)
+def hide_private_records(state: Any) -> None:
+    """Version 1 sent every page all claims, mutes and receipts."""
+    state["claims"] = {"_of": state.get("claims", {})}
+    state.update(private={"_of": {}}, receipts={"delivered": {}, "read": {}})
+    for device, person in state["people"].items():
+        own = {name: person.pop(name) for name in ("muted", "delivered", "read")}
+        state["private"]["_of"][device] = own
+        for step, counts in state["receipts"].items():
+            move_receipt(counts, 0, own[step])

@@ -6,7 +6,7 @@
    progress until then, and a job waits for each report. An upload without a ``job`` has stopped.
 3. A new version is uploaded first, and then replaces the old one.
 4. A removed file stays in the state until it is deleted. So downloads can finish, and the removal
-   can be undone.
+   can be undone. Only its sharer and presenters get more of it than who has removed it.
 5. Only the sharer and presenters may change a file. Only presenters may undo a presenter's removal.
 
 =================  ==================================================  =================
@@ -47,7 +47,7 @@ server = ftweb.init_server(
     "classroom-files",
     state={"everybody": True, "files": {}},
     on_quorum_loss="continue",
-    version=2,
+    version=3,
     audit=True,
 )
 
@@ -60,7 +60,7 @@ def add(source: Source, manifest: dict[str, Any], name: Name = "") -> dict[str, 
         files = state["files"]
         if len(files) >= (FILES if source.presenter else FILES - FILES_EACH):
             raise Refusal("too_many_files", "The list is full. Old files must be deleted first.")
-        own = sum(file["by"] == source.device_id for file in files.values())
+        own = sum(unwrap(file)["by"] == source.device_id for file in files.values())
         if own >= FILES_EACH and not source.presenter:
             raise Refusal("too_many_files", f"You have shared {own} files. Delete one first.")
         new = entry(source, manifest, name)
@@ -107,6 +107,7 @@ def remove(source: Source, file: str) -> None:
         listed = find_own(state, file, source)
         if listed["removed"] != "presenter":
             listed["removed"] = "presenter" if source.presenter else "sharer"
+            state["files"][file] = wrap(listed.copy())
 
 
 @server.on("restore")
@@ -115,7 +116,7 @@ def restore(source: Source, file: str) -> None:
     with server.change() as state:
         listed = find_own(state, file, source)
         check_sharing(state, source, listed)
-        listed["removed"] = None
+        state["files"][file] = listed.copy() | {"removed": None}
 
 
 @server.on("delete")
@@ -147,9 +148,27 @@ def upgrade(state: dict[str, Any]) -> None:
             file["upload"] = {"percent": file["upload"]["percent"], "job": None}
 
 
+@server.upgrade(3)
+def hide_removed_files(state: dict[str, Any]) -> None:
+    """Version 2 sent every page the files that had been removed."""
+    for key, file in state["files"].items():
+        if file["removed"]:
+            state["files"][key] = wrap(file)
+
+
+def wrap(file: dict[str, Any]) -> dict[str, Any]:
+    """Return the list entry of a removed file. Whoever has its manifest or id can download it."""
+    return {"removed": file["removed"], "_of": {file["by"]: file}}
+
+
+def unwrap(listed: Any) -> Any:
+    """Return the file of a list entry, removed or not."""
+    return next(iter(listed["_of"].values())) if listed["removed"] else listed
+
+
 def report(state: Any, key: str, percent: int | None) -> None:
     """Note how far an upload is, and wait for its next report. None ends the upload."""
-    file = state["files"][key]
+    file = unwrap(state["files"][key])
     if file["upload"] is not None:
         server.cancel(file["upload"]["job"])
     if percent is None:
@@ -164,7 +183,7 @@ def miss_report(key: str, again: bool) -> None:
     """An upload has stopped at its second silence. During the first there may have been no host."""
     with server.change() as state:
         job = None if again else server.after(SILENCE_SECONDS, miss_report, key=key, again=True)
-        state["files"][key]["upload"]["job"] = job
+        unwrap(state["files"][key])["upload"]["job"] = job
 
 
 def entry(source: Source, manifest: dict[str, Any], name: str) -> dict[str, Any]:
@@ -193,9 +212,9 @@ def check_sharing(state: Any, source: Source, file: Any = None) -> None:
 
 def find_own(state: Any, key: str, source: Source) -> Any:
     """Return a file, or refuse unless the sender is its sharer or a presenter."""
-    file = state["files"].get(key)
-    if file is None:
+    if key not in state["files"]:
         raise Refusal("unknown_file_key", "There is no such file; it may have been deleted.")
+    file = unwrap(state["files"][key])
     if file["by"] != source.device_id and not source.presenter:
         raise Refusal("not_yours", "Only whoever shared the file, or the presenter, may do that.")
     return file

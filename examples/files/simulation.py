@@ -20,16 +20,22 @@ def ask(person, draw):
     return {"type": kind, "file": draw.choice(keys), **more}  # often somebody else's
 
 
+def list_files(state):
+    """Return all files. A removed one is under its sharer's id."""
+    listed = state["files"].values()
+    return [file for one in listed for file in (one["_of"].values() if one["removed"] else [one])]
+
+
 @invariant
 def each_file_is_listed_once_under_its_sharer(state):
-    files = state["files"].values()
+    files = list_files(state)
     assert len({file["id"] for file in files}) == len(files), "a file is listed twice"
     assert all(file["by_name"] == file["by"][:40] for file in files), "the sharer is wrong"
 
 
 @invariant
 def no_phone_fills_the_list(state):
-    own = Counter(file["by"] for file in state["files"].values() if not file["by_presenter"])
+    own = Counter(file["by"] for file in list_files(state) if not file["by_presenter"])
     assert max(own.values(), default=0) <= 10
 
 
@@ -40,7 +46,7 @@ def a_file_stays_until_it_is_deleted_or_replaced(state, history):
         for request in history
         if request.payload["type"] in ("delete", "replace") and not request.refused
     }
-    listed = [file["manifest"] for file in state["files"].values()]
+    listed = [file["manifest"] for file in list_files(state)]
     for request in history:
         if request.payload["type"] == "add" and request.acknowledged:
             there = request.payload["manifest"] in listed

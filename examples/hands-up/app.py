@@ -7,7 +7,9 @@ from msgspec import Meta
 import ftweb
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("hands-up", state={"hands": []}, on_quorum_loss="continue", audit=True)
+server = ftweb.init_server(
+    "hands-up", state={"hands": []}, version=2, on_quorum_loss="continue", audit=True
+)
 
 type Name = Annotated[str, Meta(min_length=1, max_length=40)]
 
@@ -17,7 +19,8 @@ def raise_hand(source, name: Name) -> None:
     with server.change() as state:
         if any(hand["device"] == source.device_id for hand in state["hands"]):
             raise ftweb.Refusal("already_raised", "Your hand is raised already.")
-        state["hands"].append({"name": name, "device": source.device_id})
+        # Only presenters get a member that begins with an underscore.
+        state["hands"].append({"_name": name, "device": source.device_id})
 
 
 @server.on("lower")
@@ -34,4 +37,11 @@ def call_next(device: str | None = None) -> str:
             raise ftweb.Refusal("nobody_waits", "Nobody is waiting.")
         if device not in (None, state["hands"][0]["device"]):
             raise ftweb.Refusal("not_next", "That hand is down already.")
-        return state["hands"].pop(0)["name"]
+        return state["hands"].pop(0)["_name"]
+
+
+@server.upgrade(2)
+def hide_names(state) -> None:
+    """Convert the data that version 1 saved."""
+    for hand in state["hands"]:
+        hand["_name"] = hand.pop("name")

@@ -6,6 +6,7 @@
 3. To reveal the answers, that page opens the key and sends it. The key must match the commitment.
    The players' pages check this too, so they need not trust the host.
 4. A device answers each question once; a later answer replaces the earlier one until the reveal.
+   Answers are in ``_of``, so a player's page gets only its own.
 
 ================  ==================================================  =====================
 message ``type``  other fields                                        reply
@@ -36,7 +37,7 @@ type Index = Annotated[int, Meta(ge=0)]
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
 server = ftweb.init_server(
-    "classroom-quiz", state={"quiz": None}, on_quorum_loss="continue", audit=True
+    "classroom-quiz", state={"quiz": None}, version=2, on_quorum_loss="continue", audit=True
 )
 
 
@@ -62,7 +63,7 @@ def start(
             "commitment": commitment,
             "sealed": sealed,
             "key": None,
-            "answers": {},
+            "_of": {},
         }
     return {"quiz": commitment}
 
@@ -78,7 +79,7 @@ def answer(source: Source, quiz: str, question: Index, option: Index) -> dict[st
             raise Refusal("bad_answer", "There is no such question.")
         if option >= len(running["questions"][question]["options"]):
             raise Refusal("bad_answer", "That is not one of the options.")
-        running["answers"].setdefault(source.device_id, {})[str(question)] = option
+        running["_of"].setdefault(source.device_id, {})[str(question)] = option
     return {"accepted": True}
 
 
@@ -91,6 +92,13 @@ def reveal(quiz: str, key: str) -> dict[str, Any]:
             raise Refusal("another_key", "That is not the key with which this quiz began.")
         running["key"] = key
     return {"revealed": True}
+
+
+@server.upgrade(2)
+def hide_answers(state: Any) -> None:
+    """Version 1 sent every page all answers."""
+    if state["quiz"] is not None:
+        state["quiz"]["_of"] = state["quiz"].pop("answers")
 
 
 def digest(text: str) -> str:

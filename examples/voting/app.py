@@ -96,12 +96,11 @@ def withdraw_vote(
 
 @server.on("tally")
 def tally(source: Source, poll_id: str) -> Reply:
-    """Count a poll. Options without votes are listed too."""
+    """Count a poll, for a student as far as phones show it. Options without votes are listed."""
     with server.change() as state:
-        poll = find_poll(state, poll_id)
-        if poll["kind"] in WRITTEN:  # what was written in another lesson is not for students
-            find_poll(state, poll_id, presenter=source.presenter)
-        counts = ballots.count(poll, with_secret=source.presenter and poll["kind"] in BY_HAND)
+        poll = find_poll(state, poll_id, presenter=source.presenter)
+        poll = digest.limit_counts(poll, presenter=source.presenter)
+        counts = ballots.count(poll, with_secret=poll["kind"] in BY_HAND)
         if poll["kind"] == "number":
             counts = numerals.count_decimals(counts)
         return {"poll_id": poll_id, "counts": counts, "voters": poll["voters"]}
@@ -120,6 +119,7 @@ def answers(
     """
     with server.change() as state:
         poll = written(state, poll_id, presenter=source.presenter)
+        poll = digest.limit_counts(poll, presenter=source.presenter)
         page = digest.page(poll, source.device_id, start, count)
     server.send(source.client_id, {"type": "answers", "poll_id": poll_id, "start": start, **page})
 

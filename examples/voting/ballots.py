@@ -5,8 +5,8 @@
 2. ``_of`` holds the ballots. Presenters see them all; a phone sees its own, as ``mine``.
 3. Everybody sees ``counts``. A written answer is left out of them while it is hidden, or waits for
    approval, so it reaches no other student's page. A quiz is counted in ``_counts`` until its
-   results are shown, so that nobody can copy the majority. A large poll is counted in ``_all``
-   (``digest.py``). The kinds in ``SOLVED`` stay in ``_counts``.
+   results are shown, and the kinds in ``SOLVED`` stay there. Any other poll is counted in ``_all``
+   while it is hidden or large (``digest.py``).
 4. Where students ask questions, a ballot lists the questions that the device supports. Asking and
    upvoting are the same message.
 5. Written answers with the same fold (``folds.py``) are one answer. Those that may get

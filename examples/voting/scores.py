@@ -112,6 +112,12 @@ def _copy_scoring(state: Any) -> list[list[Any]]:
     ]
 
 
+def put_leaders(scores: Any, leaders: list[dict[str, Any]]) -> None:
+    """Give presenters the ``leaders``. Phones do not show them, so theirs stay empty."""
+    if leaders:
+        scores.update(leaders=[], _leaders=leaders, _ftweb_alias=["leaders", "_leaders"])
+
+
 def publish(state: Any) -> None:
     """Tell each named student their points and, if the leaderboard is on, their place."""
     lesson, settings = state["lessons"][state["lesson"]], state["settings"]
@@ -139,7 +145,8 @@ def publish(state: Any) -> None:
             if place <= LEADERS and totals[name]:
                 leaders.append({"name": "…" if name in waiting else name, **own[name]})
     by_device = {device: own[name] for name in own for device in present[name]}
-    lesson["scores"] = {"leaders": leaders, "_of": by_device}
+    lesson["scores"] = {"leaders": [], "_of": by_device}
+    put_leaders(lesson["scores"], leaders)
     if chosen := _get_chosen_rounds(state):
         lesson["scores"]["chosen"] = chosen
     lesson.pop("gained", None)

@@ -161,7 +161,9 @@ def make_poll(state: Any, poll_id: str) -> dict[str, Any]:
     is_marked = "commitment" in question or lessons.is_marked_by_hand(state, poll_id)
     if is_marked or question["kind"] in SOLVED:
         box["_counts"] = {}
-    return {**question, **box, "named": named, "shown": False, "given": True}
+    poll = {**question, **box, "named": named, "shown": False, "given": True}
+    digest.renew(poll)
+    return poll
 
 
 def apply_moderation(state: Any, poll: Any) -> None:

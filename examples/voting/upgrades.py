@@ -7,7 +7,13 @@ from typing import Any
 import runs
 from asking import digest
 from ballots import adopt
-from migrations import anonymity_upgrade, code_upgrade, moderation_upgrade, privacy_upgrade
+from migrations import (
+    anonymity_upgrade,
+    code_upgrade,
+    counts_upgrade,
+    moderation_upgrade,
+    privacy_upgrade,
+)
 
 
 def to_lessons(state: dict[str, Any]) -> None:
@@ -81,3 +87,4 @@ def to_version_9(state: dict[str, Any]) -> None:
     code_upgrade.move_codes_apart(state)
     privacy_upgrade.add_private_places(state)
     anonymity_upgrade.untie_stored_runs(state)
+    counts_upgrade.withhold_stored_counts(state)

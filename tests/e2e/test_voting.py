@@ -216,6 +216,7 @@ async def test_voting_survives_a_killed_host_and_a_late_joiner_sees_the_same_tal
     for tab in classroom.phone_tabs:
         await expect(tab.get("status")).to_have_attribute("data-state", "connected")
 
+    await classroom.script({"type": "show_results", "poll_id": poll_id}, presenter=True)
     joined = await classroom.script({"type": "tally", "poll_id": poll_id})
     assert joined["replies"] == [{"poll_id": poll_id, "counts": {"0": 2, "1": 1}, "voters": 3}]
     devices = [(await tab.status())["deviceId"] for tab in (one, two, three)]

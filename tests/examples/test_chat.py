@@ -192,11 +192,11 @@ def test_a_flood_of_claims_is_declined_at_once_and_no_number_returns(room: Room)
     for number in range(50):
         room.join(f"window {number}").send(ask_for("Ada"))
     assert refused(bo, ask_for("Ada")) == "too_many_claims"
-    decline = {"type": "decline_claims", "devices": list(room.state["claims"])}
+    decline = {"type": "decline_claims", "devices": list(room.state["claims"]["_of"])}
     assert refused(bo, decline) == "presenters_only"
     teacher(room).send(decline)
     bo.send(ask_for("Ada"))
-    assert [one["number"] for one in bo.state["claims"].values()] == [51]
+    assert bo.state["claims"]["mine"]["number"] == 51
 
 
 # --- messages -------------------------------------------------------------------------------------
@@ -227,7 +227,8 @@ def test_a_replayed_receipt_does_not_cover_the_other_halfs_posts(room: Room) -> 
     bo.send(receipt(second), replayed=True)
     bo.send(receipt(second, "delivered"))
     bo.send(receipt(first))
-    assert (person(bo)["delivered"], person(bo)["read"]) == (2, 1)
+    assert bo.state["private"]["mine"] == {"muted": False, "delivered": 2, "read": 1}
+    assert bo.state["receipts"] == {"delivered": {"2": 1}, "read": {"1": 1}}
 
 
 def test_an_old_status_is_logged_with_its_time_and_replaces_no_newer_one(room: Room) -> None:

@@ -43,7 +43,7 @@ def test_a_quiz_from_start_to_reveal(quiz: Room) -> None:
         "commitment": COMMITMENT,
         "sealed": "c0de",
         "key": None,
-        "answers": {ada(quiz).device_id: {"0": 1, "1": 2}},
+        "_of": {ada(quiz).device_id: {"0": 1, "1": 2}},
     }
     assert refused(teacher(quiz), START) == "quiz_running"
     assert teacher(quiz).send(REVEAL) == {"revealed": True}

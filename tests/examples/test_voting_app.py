@@ -35,7 +35,7 @@ def vote(voting: Room, poll_id: str, choice: Any, who: str = "ada") -> None:
 
 
 def tally(voting: Room, poll_id: str) -> dict[str, int]:
-    reply = ada(voting).send({"type": "tally", "poll_id": poll_id})
+    reply = teacher(voting).send({"type": "tally", "poll_id": poll_id})
     assert reply["poll_id"] == poll_id
     assert reply["voters"] == len(voting.state["polls"][poll_id]["_of"])
     counts: dict[str, int] = reply["counts"]
@@ -63,6 +63,8 @@ def test_a_poll_is_open_and_on_the_screen_as_soon_as_it_is_created(
         "shown": False,
         "given": True,
         "counts": {},
+        "_all": {},
+        "_ftweb_alias": ["counts", "_all"],
         "voters": 0,
         "_of": {},
     }
@@ -343,6 +345,7 @@ def test_a_malformed_choice_is_refused(voting: Room, choice: Any) -> None:
 
 def test_ballots_are_seen_by_presenters_and_each_by_its_own_device(voting: Room) -> None:
     poll_id = create(voting, kind="text", options=[])
+    teacher(voting).send({"type": "show_results", "poll_id": poll_id})
     vote(voting, poll_id, "_private", "ada")
     vote(voting, poll_id, "Paris", "ben")
     everybody = voting.join("latecomer").state["polls"][poll_id]

@@ -40,7 +40,7 @@ def test_an_answer_that_stays_public_counts_for_all_who_wait_with_it(voting):
     ada(voting).send(vote(text, "sunn") | UNFINISHED)
     assert count(voting, text) == {"sun": 1}
     voting.join("ben").send(withdraw(text))
-    assert voting.state["polls"][text]["counts"] == {}
+    assert count(voting, text) == {}
 
 
 def test_a_device_that_the_teacher_holds_back_stays_so(voting):

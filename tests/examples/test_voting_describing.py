@@ -84,7 +84,7 @@ def test_runs_with_the_same_id_are_told_apart_by_their_dates(voting):
 @pytest.mark.parametrize("version", ["1", "2"])
 def test_a_state_of_the_first_versions_is_upgraded_first(version):
     machine = Machine()
-    poll = HALVES | {"status": "closed", "counts": {"1": 1}, "voters": 1, "ballots": {"a": "1"}}
+    poll = HALVES | {"status": "closed", "shown": False, "voters": 1, "ballots": {"a": "1"}}
     machine.state = {"polls": {"p1": poll}}
     if version == "2":
         load_app(VOTING).hooks.upgrades[2](machine.state)

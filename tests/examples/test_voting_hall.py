@@ -22,6 +22,7 @@ VOTING = EXAMPLES / "voting"
 
 def crowded(room: Room, kind: str = "text", students: int = 40, padding: str = "") -> str:
     poll_id = create(room, kind=kind, options=[])
+    do(room, "show_results", poll_id=poll_id)
     for number in range(students):
         text = f"Answer {number}{padding}"
         vote(room, poll_id, text if kind == "text" else [text], f"student {number}")
@@ -64,6 +65,8 @@ def test_a_phone_gets_the_top_answers_and_the_others_on_request(voting: Room) ->
 @pytest.mark.parametrize("quiz", [False, True])
 def test_closing_gives_phones_the_exact_counts_but_none_of_a_quiz(voting: Room, quiz: bool) -> None:
     poll_id = create(voting, key=committed() if quiz else None)
+    if not quiz:
+        do(voting, "show_results", poll_id=poll_id)
     for number in range(70):
         vote(voting, poll_id, "1", f"student {number}")
     assert do(voting, "tally", poll_id=poll_id)["counts"]["1"] == (0 if quiz else 70)
@@ -150,5 +153,6 @@ def test_a_poll_that_1_1_saved_goes_on(size: str, public: int) -> None:
     saved = read_scene("1.1-final", f"an open hall, {size}")
     poll_id = saved.result
     with play(VOTING, state=saved.state, version=saved.version) as room:
+        do(room, "show_results", poll_id=poll_id)
         vote(room, poll_id, "One more")
         assert (len(seen(room, poll_id)["counts"]), more(room, poll_id)["total"]) == (public, 181)

@@ -32,6 +32,11 @@ def scores(voting: Room, who: str = "ada") -> Any:
     return state["lessons"][state["lesson"]]["scores"]
 
 
+def leaders(voting: Room) -> Any:
+    state = teacher(voting).state
+    return state["lessons"][state["lesson"]]["scores"]["leaders"]
+
+
 def order(voting: Room) -> Any:
     return voting.state["lessons"][voting.state["lesson"]]["_order"]
 
@@ -52,16 +57,14 @@ def test_points_come_at_the_reveal_and_only_once(voting: Room) -> None:
     for _ in range(2):
         do(voting, "reveal", poll_id=poll_id, key=KEY)
     assert tally(voting, poll_id) == {"0": 1, "1": 2, "2": 0}
-    assert scores(voting, "ben") == {
-        "leaders": [{"name": who, "points": 1000, "place": 1} for who in ("Ada", "Cem")],
-        "mine": {"points": 0, "place": 3},
-    }
+    assert scores(voting, "ben") == {"leaders": [], "mine": {"points": 0, "place": 3}}
+    assert leaders(voting) == [{"name": who, "points": 1000, "place": 1} for who in ("Ada", "Cem")]
     assert refused_vote(voting, poll_id, "0") == "poll_closed"
     assert refused(teacher(voting), {"type": "reopen_poll", "poll_id": poll_id}) == "revealed"
 
     do(voting, "settings", board=False)
     assert scores(voting) == {"leaders": [], "mine": {"points": 1000}}
-    assert "Cem" not in str(ada(voting).state)
+    assert leaders(voting) == []
     do(voting, "delete_poll", poll_id=poll_id)
     assert scores(voting) == {"leaders": []}
 
@@ -92,7 +95,7 @@ def test_a_timer_rewards_speed_and_outlives_the_host(voting: Room) -> None:
     do(voting, "reopen_poll", poll_id=poll_id)
     vote(voting, poll_id, "1", "cem")
     do(voting, "reveal", poll_id=poll_id, key=KEY)
-    assert [leader["points"] for leader in scores(voting)["leaders"]] == [1000, 750, 500]
+    assert [leader["points"] for leader in leaders(voting)] == [1000, 750, 500]
 
 
 def test_only_a_choice_has_right_answers(voting: Room) -> None:

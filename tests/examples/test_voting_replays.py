@@ -107,7 +107,7 @@ def test_a_vote_is_not_given_to_the_next_student_on_its_phone(voting, start):
 def test_a_closed_anonymous_poll_takes_what_was_confirmed_elsewhere(voting, start):
     do(voting, "close_poll", poll_id=create(voting))
     replay(voting, start, MARS)
-    assert voting.state["polls"]["p1"]["counts"] == {MARS: 1}
+    assert teacher(voting).state["polls"]["p1"]["counts"] == {MARS: 1}
 
 
 def test_a_replayed_reveal_brings_back_the_answer_from_before_it(voting):

@@ -45,7 +45,8 @@ def test_the_next_class_gets_nothing_of_the_first_whose_results_are_archived(vot
     do(voting, "rename_run", name="7a")
     quiz, written = first_class(voting)
     assert secrets_in(ada(voting).state) == list(SECRETS)
-    polls, date, class_id = voting.state["polls"], voting.time, voting.state["run"]["_class"]
+    polls = teacher(voting).state["polls"]
+    date, class_id = voting.time, voting.state["run"]["_class"]
     voting.wait(3600)
     do(voting, "start_run", lesson_id="l0", name="7b")
     assert secrets_in(voting.state) == []

@@ -41,6 +41,7 @@ def ask(room: Room, kind: str) -> str:
 def tally(room: Room, poll_id: str, answers: list[Any]) -> dict[str, int]:
     for number, answer in enumerate(answers):
         room.join(f"device {number}").send({"type": "vote", "poll_id": poll_id, "choice": answer})
+    teacher(room).send({"type": "show_results", "poll_id": poll_id})
     return ada(room).send({"type": "tally", "poll_id": poll_id})["counts"]
 
 

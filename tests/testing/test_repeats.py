@@ -308,8 +308,8 @@ def run_pytest(folder, *options):
 def test_a_new_app_fails_and_an_older_one_is_warned(tmp_path):
     create_app(app := tmp_path / "mine")
     source = (app / "app.py").read_text("utf-8")
-    appended = 'state["hands"].append({"name": name, "device": source.device_id})\n'
-    stored = '        state["names"] = list(set(hand["name"] for hand in state["hands"]))\n'
+    appended = 'state["hands"].append({"_name": name, "device": source.device_id})\n'
+    stored = '        state["_names"] = list(set(hand["_name"] for hand in state["hands"]))\n'
     assert appended in source
     (app / "app.py").write_text(source.replace(appended, appended + stored), "utf-8")
     failed = run_pytest(app, "-k", "first_come")
@@ -319,7 +319,7 @@ def test_a_new_app_fails_and_an_older_one_is_warned(tmp_path):
     assert "1 passed, 1 deselected, 1 warning" in warned.stdout
     for done in (failed, warned):
         assert "Handler raise_hand (app.py:" in done.stdout
-        assert "differ in state['names'][0]. Likely cause: the set" in done.stdout
+        assert "differ in state['_names'][0]. Likely cause: the set" in done.stdout
     ignored = run_pytest(app, "-k", "first_come", "-o", "ftweb_unrepeatable=ignore")
     assert "1 passed, 1 deselected in" in ignored.stdout
     assert "is warn, error or ignore" in run_pytest(app, "-o", "ftweb_unrepeatable=yes").stderr

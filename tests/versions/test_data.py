@@ -4,6 +4,7 @@ import copy
 import json
 import logging
 import shutil
+from collections import Counter
 
 import pytest
 
@@ -121,6 +122,47 @@ def counted_files(state):
     return state | {"added": len(files), "files": files}
 
 
+def with_open_answers(state):
+    """An upgraded quiz as 1.4 and earlier had it."""
+    state["quiz"]["answers"] = state["quiz"].pop("_of")
+    return state
+
+
+def with_open_names(state):
+    """Upgraded hands as 1.4 and earlier had them."""
+    for hand in state["hands"]:
+        hand["name"] = hand.pop("_name")
+    return state
+
+
+def with_open_receipts(state):
+    """An upgraded chat as 1.4 and earlier had it. In the recorded ones, nobody asks for a name."""
+    assert state.pop("claims") == {"_of": {}}
+    private = state.pop("private")["_of"]
+    for step, counts in state.pop("receipts").items():
+        assert counts == Counter(str(own[step]) for own in private.values() if own[step])
+    for device, own in private.items():
+        state["people"][device] |= own
+    return state
+
+
+def with_open_counts(state):
+    """An upgraded voting state as 1.4 and earlier had it. The recorded polls are small."""
+    for poll in state["polls"].values():
+        assert ("_all" in poll) == (not poll["shown"] and "_counts" not in poll)
+        if "_all" in poll:
+            assert (poll.pop("_all"), poll.pop("_ftweb_alias")[0]) == (poll["counts"], "counts")
+    return state
+
+
+AS_SENT_TO_ALL = {
+    "voting": with_open_counts,
+    "quiz": with_open_answers,
+    "hands-up": with_open_names,
+    "chat": with_open_receipts,
+}
+"""Undoes the upgrades that hide a part of the state from ordinary pages."""
+
 AS_SAVED = {
     ("0.1", "voting"): loose_polls,
     ("1.0", "voting"): without_runs,
@@ -197,7 +239,7 @@ async def test_the_state_is_whole(release, app, tmp_path, runtime_dir, caplog):
     server = load_app(app_dir)
     config = make_config(app_dir, server, data, runtime_dir=runtime_dir, audits=app == "voting")
     async with run_bridge(config) as (bridge, teacher):
-        state = copy.deepcopy(teacher.state)
+        state = AS_SENT_TO_ALL.get(app, dict)(copy.deepcopy(teacher.state))
         if app == "voting" and release in BEFORE_1_3 - {"0.1"}:
             state = without_ids(state, saved)
         assert AS_SAVED.get((release, app), dict)(state) == saved

@@ -25,6 +25,8 @@ def test_large_polls_that_1_2_saved_get_all_their_counts() -> None:
     archived, paused, current = saved.result
     with play(VOTING, state=saved.state, version=saved.version) as room:
         assert len(read_counts(teacher(room), current)) == 75
+        assert read_counts(ada(room), current) == {}
+        do(room, "show_results", poll_id=current)
         assert len(read_counts(ada(room), current)) == 30
         assert len(teacher(room).state["_paused"]["l0"]["polls"][paused]["counts"]) == 75
         room.archived.update(saved.files)
@@ -48,6 +50,7 @@ def test_an_upgrade_neither_hides_nor_shows_an_answer(
             console.log(JSON.stringify(given.map(poll => rows(poll).map(row => row.id))));"""
         on_pages = run(tmp_path, script, [room.state["polls"][one[0]] for one in polls])
         for (poll_id, judged, approved, public), rows in zip(polls, on_pages, strict=True):
+            do(room, "show_results", poll_id=poll_id)
             assert read_counts(ada(room), poll_id) == public
             assert rows == list(do(room, "tally", poll_id=poll_id)["counts"])
             do(room, "moderate", poll_id=poll_id, answer=judged, show=not approved)

@@ -77,7 +77,7 @@ function draw() {
   ];
   const here = all.filter(([, one]) => conversationOf(one) === conversation);
   const shown = here.slice(-limit);
-  const read = state.people[me]?.read ?? Infinity;
+  const read = state.private.mine?.read ?? Infinity;
   const unread = new Map([[ROOM, 0]]);
   for (const [, one] of all) {
     const key = conversationOf(one);
@@ -125,8 +125,8 @@ function drawForms(state) {
 }
 
 /** @param {State} state */
-function hint({ people, rules, free }) {
-  if (people[me]?.muted) return "The moderator has muted you.";
+function hint({ people, private: { mine }, rules, free }) {
+  if (mine?.muted) return "The moderator has muted you.";
   if (people[conversation]?.ruling === "taken")
     return "This name has moved to another device. What you write here goes to the old one.";
   if (conversation !== ROOM) return "Private: only the two of you can read this.";

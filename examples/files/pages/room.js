@@ -24,7 +24,8 @@ import * as words from "./lib/words.js";
  * @typedef {{id: string, manifest: Manifest, by: string, by_name: string, by_presenter: boolean, at: number,
  *   version: number, upload: {percent: number, job: string | null} | null,
  *   removed: "sharer" | "presenter" | null}} SharedFile
- * @typedef {{everybody: boolean, files: Record<string, SharedFile>}} State
+ * @typedef {{removed: "sharer" | "presenter", mine?: SharedFile, _of?: Record<string, SharedFile>}} RemovedFile
+ * @typedef {{everybody: boolean, files: Record<string, SharedFile | RemovedFile>}} State
  * @typedef {{purpose: "share" | "get" | "preview", task: import("/ftweb/files.js").Task<unknown>,
  *   progress?: import("/ftweb/files.js").FileProgress}} Transfer
  * @typedef {ReturnType<typeof createRow>} Row
@@ -297,18 +298,37 @@ async function upload(key, id, transfer) {
 
 // --- news -------------------------------------------------------------------------------------
 
+/**
+ * Returns the file of a list entry. Of another's removed file, a page knows only what it was downloading.
+ *
+ * @param {string} key
+ * @param {SharedFile | RemovedFile} listed
+ * @returns {SharedFile | undefined}
+ */
+function unwrap(key, listed) {
+  if ("id" in listed) return listed;
+  const downloading = transfers.has(key) ? items.get(key)?.file : undefined;
+  return listed.mine ?? Object.values(listed._of ?? {})[0] ?? (downloading && { ...downloading, removed: listed.removed });
+}
+
 /** @param {State} state */
 function onState(state) {
   mayShare = state.everybody || connection.presenter;
   if (everybody) everybody.checked = state.everybody;
-  const files = Object.entries(state.files);
+  /** @type {Record<string, SharedFile>} */
+  const known = {};
+  for (const [key, listed] of Object.entries(state.files)) {
+    const file = unwrap(key, listed);
+    if (file) known[key] = file;
+  }
+  const files = Object.entries(known);
   const changed = files.length !== items.size || files.some(([key, { id }]) => items.get(key)?.file.id !== id);
   if (changed) keep(files.map(([, { manifest }]) => manifest));
   for (const [key, item] of items) {
-    if (state.files[key]?.id === item.file.id) continue;
+    if (known[key]?.id === item.file.id) continue;
     transfers.get(key)?.task.cancel();
     item.note = "";
-    if (!state.files[key]) items.delete(key);
+    if (!known[key]) items.delete(key);
   }
   for (const [key, file] of files) {
     /** @type {Item} */

@@ -18,6 +18,7 @@ def test_first_come_first_served():
         bob.send({"type": "raise", "name": "Bob"})
         with pytest.raises(RequestError, match="raised already"):
             ada.send({"type": "raise", "name": "Ada again"})
+        assert "Ada" not in str(bob.state)
         room.change_host()
         with pytest.raises(RequestError, match="down already"):
             teacher.send({"type": "next", "device": "somebody who has left"})

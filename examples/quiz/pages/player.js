@@ -72,7 +72,7 @@ async function answer(question, option) {
 
 /** @returns {Record<string, number>} */
 function recorded() {
-  return quiz?.answers[connection?.deviceId ?? ""] ?? {};
+  return quiz?.mine ?? {};
 }
 
 function render() {

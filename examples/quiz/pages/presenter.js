@@ -70,7 +70,7 @@ function render() {
     setChildren(byId("questions"), questions.map(({ element }) => element));
   }
   const right = rightOptions(quiz);
-  const answers = Object.values(quiz.answers);
+  const answers = Object.values(quiz._of ?? {});
   for (const [index, question] of questions.entries()) {
     question.update({
       chosen: undefined,

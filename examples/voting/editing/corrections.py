@@ -129,8 +129,6 @@ def _correct_poll(poll: Any, question: dict[str, Any], opened: str) -> None:
         poll.pop("right", None)
     elif "right" in poll:
         poll["right"] = scores.right_options(poll, opened)
-    elif not poll["shown"] and not poll.keys() & {"_counts", "_all"}:
-        poll.update(_counts=poll["counts"].copy(), counts={})
 
 
 def _note_version(poll: Any, question: dict[str, Any]) -> None:

@@ -12,7 +12,13 @@ import serving
 from asking import digest
 from initial import server
 
-from migrations import catch_up_upgrade, moderation_upgrade, roll_upgrade, state_upgrade
+from migrations import (
+    catch_up_upgrade,
+    counts_upgrade,
+    moderation_upgrade,
+    roll_upgrade,
+    state_upgrade,
+)
 
 SEATS_PER_CHANGE: Final = 300
 """More might not fit into one state change, so a job converts the rest."""
@@ -34,6 +40,9 @@ def convert_and_reopen(run_id: str, parts: int) -> None:
             moderation_upgrade.convert(poll)
             state_upgrade.note_anonymity(poll)
             digest.add_alias(poll)
+        if counts_upgrade.withhold_some_counts(run["polls"]):
+            server.after(0, convert_and_reopen, run_id=run_id, parts=parts)
+            return
         huge = [key for key, poll in run["polls"].items() if state_upgrade.has_huge_counts(poll)]
     for poll_id in huge:
         path = f"/_reopening/run/polls/{poll_id}"

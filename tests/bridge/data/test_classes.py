@@ -355,6 +355,7 @@ async def test_deleted_answers_leave_a_bridge_that_never_stops(
 async def test_nor_do_they_stay_in_a_reply(config, days_pass):
     async with teaching(config) as (bridge, teacher):
         asked = await teach(bridge, teacher, "Otters")
+        await teacher.send({"type": "show_results", **asked})
         assert "Timbuktu" in str(await (await bridge.join()).request({"type": "tally", **asked}))
         await teacher.send({"type": "delete_lesson", "lesson_id": "l0"})
     days_pass(COPY_EXPIRY_DAYS + 1)

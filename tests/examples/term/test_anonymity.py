@@ -232,7 +232,7 @@ def test_of_two_copies_without_tickets_the_fuller_one_holds(seat, script, stack)
 def test_a_term_file_that_ties_answers_is_added_untied(seat, script, stack):
     laptop = seat()
     laptop.vote("ada", "Timbuktu")
-    tied = laptop.room.state["polls"]
+    tied = laptop.room.join("teacher", presenter=True).state["polls"]
     laptop.end()
     members = unpack(laptop.page("saveTermFile", list(laptop.room.state["_classes"]), True))
     [document] = [one for one in members.values() if isinstance(one, dict) and "run" in one]

@@ -25,10 +25,10 @@ def reveal(school, key, answers, rules=3):
 
 
 def list_rows(school, poll_id):
-    """Return the votes by row, which a phone, the projector and the tables agree on."""
+    """Return the votes by row, which the server, the projector and the tables agree on."""
     poll = get_poll(school, poll_id)
     cards = dict(school.page("listCards", poll))
-    assert school.tap("s0", "tally", poll_id=poll_id)["counts"] == cards
+    assert school.do("tally", poll_id=poll_id)["counts"] == cards
     assert {name: votes for name, votes, _ in school.page("tallyMarked", poll) if votes} == cards
     _, *lines = school.page("byQuestion", "r1")
     assert {line[5]: line[6] for line in lines if line[6]} == cards

@@ -96,7 +96,7 @@ def test_a_name_waits_for_approval_next_week_too_and_a_removed_one_is_not_listed
         school.start("9a")
     quiz(school.room, rude=RIGHT)
     school.do("approve_name", device_id=school.phone("rude").device_id)
-    assert school.sees("other")["scores"]["leaders"][0]["name"] == "Rude"
+    assert school.room.state["lessons"]["l0"]["scores"]["_leaders"][0]["name"] == "Rude"
     assert points(school) == {"Rude": 3000}
 
 

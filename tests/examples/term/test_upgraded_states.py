@@ -11,6 +11,7 @@ from tests.examples.term.page import VOTING
 from tests.examples.test_voting_lessons import KEY, do, scores
 from tests.examples.test_voting_runs import reopen
 from tests.versions.releases import read_scene
+from tests.versions.test_data import with_open_counts
 
 
 @pytest.fixture
@@ -122,6 +123,7 @@ def test_a_huge_poll_of_1_1_gets_a_digest_when_it_is_reopened():
             == (saved.files["r1"]["polls"]["p1"]["counts"])
         )
         do(room, "reopen_poll", poll_id="p1")
+        do(room, "show_results", poll_id="p1")
         ada(room).send({"type": "vote", "poll_id": "p1", "choice": "One more"})
         room.wait(10)
         assert ada(room).state["polls"]["p1"]["digest"]["answers"] == 181
@@ -151,7 +153,7 @@ def test_what_was_anonymous_stays_so(open_scene, switch, was_named, is_named, we
     asked, prepared = laptop.saved.result
     state = laptop.room.state
     assert "mark_written" not in state["settings"]
-    assert state["polls"] == laptop.saved.state["polls"]
+    assert with_open_counts(teacher(laptop.room).state)["polls"] == laptop.saved.state["polls"]
     assert state["_questions"][prepared]["weight"] == weight
 
     laptop.do("reopen_poll", poll_id=asked)

@@ -2,7 +2,7 @@
 
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 
-import { ask, connection, keyedList, me, nameOf, STATUSES, timeOf } from "./chat.js";
+import { ask, connection, isMuted, keyedList, me, nameOf, STATUSES, timeOf } from "./chat.js";
 
 /** @import { Person, State, Status } from "./chat.js" */
 
@@ -49,8 +49,8 @@ function createPerson(device, talkTo) {
       setAttribute(status, "data-status", person.status);
       setText(since, person.status_at ? `Since ${timeOf(person.status_at)}` : "No status");
       write.hidden = device === me;
-      setText(mute, person.muted ? "Unmute" : "Mute");
-      mute.onclick = () => ask({ type: "mute", device, muted: !person.muted });
+      setText(mute, isMuted(device) ? "Unmute" : "Mute");
+      mute.onclick = () => ask({ type: "mute", device, muted: !isMuted(device) });
       for (const button of [write, mute]) {
         setAttribute(button, "aria-label", `${button.textContent} ${nameOf(device)}`);
       }

@@ -5,9 +5,9 @@ import { byId, errorInWords, h, setChildren, setText } from "/ftweb/kit.js";
 
 /**
  * @typedef {keyof typeof STATUSES} Status
- * @typedef {{ name: string, named: boolean, key: string, presenter: boolean, muted: boolean,
- *   delivered: number, read: number, status?: Status, status_at?: number,
- *   ruling?: "given" | "taken" }} Person
+ * @typedef {{ name: string, named: boolean, key: string, presenter: boolean,
+ *   status?: Status, status_at?: number, ruling?: "given" | "taken" }} Person
+ * @typedef {{ muted: boolean, delivered: number, read: number }} Private
  * @typedef {{ name: string, number: number }} Claim
  * @typedef {{ by: string, at: number, number?: number, late?: boolean, text?: string,
  *   status?: Status, file?: import("/ftweb/files.js").Manifest, to?: string, sealed?: string,
@@ -16,7 +16,9 @@ import { byId, errorInWords, h, setChildren, setText } from "/ftweb/kit.js";
  * @typedef {Record<string, Message>} Messages
  * @typedef {{ rules: Record<string, boolean>, people: Record<string, Person>, log: Messages,
  *   count: number, free: number, mine?: Messages, _of?: Record<string, Messages>,
- *   claims?: Record<string, Claim> }} State
+ *   private: { mine?: Private, _of?: Record<string, Private> },
+ *   claims: { mine?: Claim, _of?: Record<string, Claim> },
+ *   receipts: Record<"delivered" | "read", Record<string, number>> }} State
  */
 
 export const STATUSES = {
@@ -37,6 +39,9 @@ export const connection = await connecting.catch((error) => {
   throw error;
 });
 export const me = connection.deviceId;
+
+/** Only the moderator knows this of others. @param {string} device */
+export const isMuted = (device) => !!connection.state?.private._of?.[device]?.muted;
 
 /** @param {Message} message */
 export function conversationOf({ by, to }) {

@@ -40,7 +40,7 @@ async function claim(name) {
 
 /** @param {State} state */
 function drawOwnClaim({ people, claims }) {
-  const [self, own, note] = [people[me], claims?.[me], byId("claimed")];
+  const [self, own, note] = [people[me], claims.mine, byId("claimed")];
   byId("reclaim").hidden = !self?.named;
   if (self?.named) byId("offer").hidden = true;
   if (own) {
@@ -60,9 +60,9 @@ function drawOwnClaim({ people, claims }) {
 function startDeciding() {
   const drawClaims = keyedList(byId("claimants"), createClaim);
   byId("decline-all").onclick = () =>
-    decide({ type: "decline_claims", devices: Object.keys(connection.state?.claims ?? {}) });
+    decide({ type: "decline_claims", devices: Object.keys(connection.state?.claims._of ?? {}) });
   connection.onState((state) => {
-    const claims = Object.entries(state.claims ?? {});
+    const claims = Object.entries(state.claims._of ?? {});
     drawClaims(claims);
     setText(byId("claim-count"), `Asking for a name: ${claims.length}`);
     byId("claims").hidden = claims.length === 0;

@@ -18,13 +18,20 @@ const STATES = {
 };
 const DELETABLE = ["declined", "sent", "delivered"];
 
+/** How many others a post has reached. @param {"delivered" | "read"} step @param {number} number */
+function countOthers(step, number) {
+  const { state } = connection;
+  const counts = Object.entries(state?.receipts[step] ?? {}).filter(([at]) => Number(at) >= number);
+  const own = Number((state?.private.mine?.[step] ?? 0) >= number);
+  return counts.reduce((sum, [, people]) => sum + people, 0) - own;
+}
+
 /** A sent message's delivery state. @param {Message} message */
 function stateInWords({ progress, state, number = 0 }) {
   if (progress) return progress;
   if (state) return STATES[state];
-  const others = Object.entries(connection.state?.people ?? {}).filter(([device]) => device !== me);
-  const read = others.filter(([, one]) => one.read >= number).length;
-  const delivered = others.filter(([, one]) => one.delivered >= number).length;
+  const others = Object.keys(connection.state?.people ?? {}).filter((device) => device !== me);
+  const [read, delivered] = [countOthers("read", number), countOthers("delivered", number)];
   if (read) return `Read by ${read} of ${others.length}`;
   if (delivered) return `Delivered to ${delivered} of ${others.length}`;
   return "Sent";

@@ -2,7 +2,7 @@
 
 import { byId, setText } from "/ftweb/kit.js";
 
-import { ask, connection, keyedList } from "./chat.js";
+import { ask, connection, isMuted, keyedList } from "./chat.js";
 import { createMessage } from "./message.js";
 
 export function startModeration() {
@@ -16,10 +16,10 @@ export function startModeration() {
     };
     connection.onState(({ rules }) => (box.checked = rules[box.name] ?? false));
   }
-  connection.onState(({ _of = {}, people, rules }) => {
+  connection.onState(({ _of = {}, rules }) => {
     const held = Object.values(_of)
       .flatMap((box) => Object.entries(box))
-      .filter(([, one]) => one.state === "held" && !people[one.by]?.muted)
+      .filter(([, one]) => one.state === "held" && !isMuted(one.by))
       .sort(([, one], [, other]) => one.at - other.at);
     drawHeld(held.slice(0, 50));
     setText(byId("held-count"), `Waiting for approval: ${held.length}`);

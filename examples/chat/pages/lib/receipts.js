@@ -21,7 +21,7 @@ export function markSeen(conversation, shown) {
 
 async function sendReceipts() {
   const { state } = connection;
-  const self = state?.people[me];
+  const self = state?.private.mine;
   if (!state || !self) return;
   const inbox = Object.entries(state.mine ?? {}).filter(([, one]) => one.to === me);
   for (const [id, one] of inbox) if (one.state === "read") seen.delete(id);

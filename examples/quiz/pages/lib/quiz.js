@@ -9,7 +9,8 @@
  * @property {string} commitment the key's SHA-256; also the quiz's id
  * @property {string} sealed the key, for presenters
  * @property {string | null} key after the reveal
- * @property {Record<string, Record<string, number>>} answers by device, by question
+ * @property {Record<string, Record<string, number>>} [_of] for presenters, the answers by device, by question
+ * @property {Record<string, number>} [mine] this device's answers
  *
  * @typedef {{quiz: Quiz | null}} State
  * @typedef {typeof loadModule<typeof import("/ftweb/text.js")>} Load

@@ -34,7 +34,7 @@ interface Poll extends Question {
   /** Votes by option, or by "=" and a written answer. */
   counts: Record<string, number>;
   _counts?: Record<string, number>;
-  /** All the counts of a large poll. On phones, `counts` then lags, and has only the top written answers. */
+  /** All the counts of a hidden or large poll. On phones, `counts` is then empty, or only a digest. */
   _all?: Record<string, number>;
   /** How many written answers a large poll has. The others count its changes (digest.py). */
   digest?: { answers: number; edition: number; withdrawn: number };

@@ -218,9 +218,9 @@ export async function uploadRun(
 
 /** Archives the results so far, and goes on with an archived run. */
 export async function reopenRun(run: ArchivedRun): Promise<void> {
-  // The server makes a large poll's `counts` again, so they need not take up room twice.
+  // The server makes `counts` again from `_all`, so they need not take up room twice.
   const polls = Object.entries(run.polls).map(
-    ([id, poll]) => [id, poll.digest ? { ...poll, counts: {} } : poll] as const,
+    ([id, poll]) => [id, poll._all ? { ...poll, counts: {} } : poll] as const,
   );
   const { corrections = {}, corrected_at = {} } = state.peek()._archive[run.id]?.about ?? {};
   const { _partial, ...saved } = run.names;

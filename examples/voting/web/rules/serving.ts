@@ -27,6 +27,8 @@ export function createPoll(
   question: Question,
 ): Poll {
   const isMarked = !!question.commitment || isMarkedByHand(now, run, id, question);
+  const isSecret = isMarked || isSolved(question);
+  const isHidden = !isSecret && question.kind !== "questions" && question.kind !== "slide";
   return {
     ...question,
     status: "closed",
@@ -37,7 +39,8 @@ export function createPoll(
     _of: {},
     named: now.settings.names || isMarked,
     ...(hasRules(question) && { rules: RULES }),
-    ...((isMarked || isSolved(question)) && { _counts: {} }),
+    ...(isSecret && { _counts: {} }),
+    ...(isHidden && { _all: {}, _ftweb_alias: ["counts", "_all"] }),
     ...(now.settings.moderated && canBeModerated(question) && { moderated: true }),
   };
 }

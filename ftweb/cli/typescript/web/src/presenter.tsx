@@ -18,7 +18,7 @@ function Queue({ hands }: State) {
       <Ask label="Call the next one" act={callNext} />
       <ol id="hands" class="rows">
         {hands.map((hand) => (
-          <li key={hand.device}>{hand.name}</li>
+          <li key={hand.device}>{hand._name}</li>
         ))}
       </ol>
     </>

@@ -4,7 +4,8 @@ import type { Requests } from "./requests";
 
 /** What app.py keeps. */
 export interface State {
-  hands: { name: string; device: string }[];
+  /** Only presenters get the names. */
+  hands: { _name?: string; device: string }[];
 }
 
 export const connection = await connect<State, Requests>();
