@@ -107,10 +107,7 @@ def build_epoch(
         machine.guid, machine.name = genesis.guid, genesis.name
         machine.bundle = machine.bundle if is_site(saved) else genesis.bundle
         if upgrade is not None:
-            had_places = bool(Places(machine.state))
-            upgrade(machine)
-            if Places(machine.state) and not had_places:
-                machine.lineage.mark_journal_private()
+            _upgrade_machine(machine, upgrade)
         term, index = end_of(saved)
         base = machine.applied_index = first_index(index, epoch)
         machine.sessions.reissue(range(index - len(saved.entries) + 1, index + 1), base + 1)
@@ -132,6 +129,14 @@ def build_epoch(
         snapshot=snapshot,
         entries=entries,
     )
+
+
+def _upgrade_machine(machine: Machine, upgrade: Callable[[Machine], None]) -> None:
+    """Upgrade the state. If that makes places private, earlier requests may have their texts."""
+    had_places = bool(Places(machine.state))
+    upgrade(machine)
+    if Places(machine.state) and not had_places:
+        machine.lineage.mark_journal_private()
 
 
 def _carry_over(

@@ -30,6 +30,7 @@ def has_placeholder(value: Json) -> bool:
 
 def measure_whole(value: Json, *, is_partial: bool) -> int:
     """Return the bytes that a part of a state has as JSON in a whole replica."""
+    if not is_partial:
+        return payload.size(value)
     text = payload.encode(value)
-    placeholders = _ENCODED.finditer(text) if is_partial else ()
-    return len(text) + sum(int(one[1]) - len(one[0]) for one in placeholders)
+    return len(text) + sum(int(one[1]) - len(one[0]) for one in _ENCODED.finditer(text))
