@@ -124,7 +124,7 @@ async def open_backup(bridge, backup):
 async def test_a_backup_brings_its_verdicts_to_a_rescued_class(config, tmp_path):  # noqa: F811
     """Only for finished lessons that are the same: r2 has changed since, and r3 is in progress."""
     async with running(Bridge(config)) as first, teacher_at(first) as teacher:
-        tab = await phone_at(first, server=load_app(VOTING))
+        tab = await phone_at(first, server=load_app(VOTING), presenter=True)
         await tab.hosts()
         for _ in range(2):
             await ask_a_quiz(first, teacher)

@@ -285,10 +285,9 @@ async def test_a_payload_that_is_too_large_is_answered_and_not_run(
     assert (await (await bridge.join()).request(large)).payload == {"echo": large}
 
 
-async def test_a_host_that_appends_nonsense_is_cut_off_and_replaced(
-    hosted: tuple[Bridge, Tab],
-) -> None:
-    bridge, tab = hosted
+async def test_a_host_that_appends_nonsense_is_cut_off_and_replaced(bridge: Bridge) -> None:
+    tab = await bridge.tab(whole=False)
+    await tab.hosts()
     client = await bridge.join()
     tab.replica.node.propose({"kind": "nonsense"}, asyncio.get_running_loop().time() * 1000)
     tab.replica.receive(frames.Lost(node_id="f" * 32))  # wakes it

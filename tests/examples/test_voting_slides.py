@@ -97,7 +97,7 @@ def test_students_see_only_the_handouts_of_their_lesson(voting):
     do(voting, "start_run", **other)
     assert seen() == ["Exam"]
     do(voting, "remove_handout", **other, tag=tag(1))
-    assert seen() == files_in(voting.state) == []
+    assert seen() == files_in(voting.state["lessons"]) == []
 
 
 @pytest.mark.parametrize("url", ["", "javascript:1", "file:///a", "http:///", "https://a b"])

@@ -148,6 +148,7 @@ def with_open_receipts(state):
 
 def with_open_counts(state):
     """An upgraded voting state as 1.4 and earlier had it. The recorded polls are small."""
+    assert "/_questions/*" in state.pop("_ftweb_private")["places"]
     for poll in state["polls"].values():
         assert ("_all" in poll) == (not poll["shown"] and "_counts" not in poll)
         if "_all" in poll:
@@ -273,7 +274,7 @@ async def test_a_class_list_and_an_archived_class_are_whole(release, tmp_path, r
     server, data = load_app(VOTING), unpack(release, tmp_path, "term/") / "term" / "data"
     config = make_config(VOTING, server, data, runtime_dir=runtime_dir, audits=True)
     async with run_bridge(config) as (bridge, teacher):
-        state = with_codes_in_entries(copy.deepcopy(teacher.state))
+        state = with_open_counts(with_codes_in_entries(copy.deepcopy(teacher.state)))
         for item in state["_archive"].values():
             assert item["about"].pop("tied")  # until a presenter's page has looked into its file
         assert (without_ids(state, saved) if release in BEFORE_1_3 else state) == saved

@@ -103,6 +103,7 @@ async def test_she_leaves_backups_at_once_and_both_laptops_in_a_month(
         await teacher.send({"type": "rename_run", "name": "9a"})
         await page("add", "9a", ["Lovelace", "Babbage"])
         await page("sendList")
+        await teacher.send({"type": "settings", "names": True})
         picture = {"manifest": PICTURE.to_dict(), "alt": "Map"}
         asked = await teacher.send(
             {"type": "create_poll", "kind": "text", "question": "Where?", "picture": picture}

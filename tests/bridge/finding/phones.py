@@ -5,6 +5,7 @@ import secrets
 import httpx
 import msgspec
 
+from ftweb.client.presenter_keys import TokenKeys
 from ftweb.protocol import frames
 from ftweb.protocol.tokens import fingerprint
 from ftweb.protocol.whereabouts import KEY_CHARS, PROOF_PATH, VOUCHER_PATH, AddressProof, is_genuine
@@ -14,14 +15,15 @@ from tests.bridge.conftest import Tab, make_server
 
 async def phone_at(bridge, server=None, **who) -> Tab:
     hello, prover = bridge.hello(client="page"), bridge.prover(**who)
-    tab = Tab(bridge.socket_url, hello, prover, server or make_server())
+    keys = TokenKeys(bridge.config.identity.presenter_token) if who.get("presenter") else None
+    tab = Tab(bridge.socket_url, hello, prover, server or make_server(), keys)
     bridge._clients.append(tab)
     await tab.open()
     return tab
 
 
 def copy_of(tab) -> str:
-    return write_copy(tab.replica._storage.load())
+    return write_copy(tab.replica._storage.load(), tab.replica.locker.keys)
 
 
 async def http(method, url, **more) -> httpx.Response:

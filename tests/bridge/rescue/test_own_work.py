@@ -125,20 +125,20 @@ async def test_archive_files_that_the_laptop_has_stay_usable(config, tmp_path, i
         config, app_dir=voting.VOTING, initial_state=app.initial_state, version=app.version
     )
     async with running(config, config.data_dir) as first, voting.teacher_at(first) as teacher:
-        await lesson(first, server=app)
+        await lesson(first, server=app, presenter=True)
         await voting.first_class(first, teacher)
         await voting.next_class(teacher)
         await voting.archived(teacher)
     shutil.copytree(config.data_dir, tmp_path / "copy")
     async with running(config, config.data_dir) as first, voting.teacher_at(first) as teacher:
-        tab = await lesson(first, server=load_app(voting.VOTING))
+        tab = await lesson(first, server=load_app(voting.VOTING), presenter=True)
         await teacher.send({"type": "open_poll", "poll_id": "p1"})
     async with rescuing(config, histories_of(tmp_path / "copy")) as (made, origin):
         await offer(tab, origin)
         assert made.save(taken := await made.wait(), tmp_path / into) == []
     assert "archive" not in taken.report(tmp_path / into, voting.VOTING)
     async with running(config, tmp_path / into) as new, voting.teacher_at(new) as teacher:
-        await lesson(new, server=load_app(voting.VOTING))
+        await lesson(new, server=load_app(voting.VOTING), presenter=True)
         file = await voting.archived(teacher)
         await eventually(lambda: list((tmp_path / into).glob(f"files/manifests/{file.id}*")))
         assert await voting.read(new, teacher) == ["Lovelace", "Timbuktu"]

@@ -88,10 +88,12 @@ async def test_the_first_laptop_brings_the_archive(config, tmp_path):
         config, app_dir=voting.VOTING, initial_state=app.initial_state, version=app.version
     )
     async with running(config, config.data_dir) as first, voting.teacher_at(first) as teacher:
-        tab = await lesson(first, server=app)
+        host = await lesson(first, server=app, presenter=True)
+        tab = await phone_at(first, load_app(voting.VOTING))
         await voting.first_class(first, teacher)
         await voting.next_class(teacher)
         file = await voting.archived(teacher)
+        await eventually(lambda: tab.replica.node.last_index == host.replica.node.last_index)
     async with rescuing(config) as (made, origin):
         assert await offer(tab, origin) == 202
         made.save(taken := await made.wait(), tmp_path / "new")
@@ -101,7 +103,7 @@ async def test_the_first_laptop_brings_the_archive(config, tmp_path):
     assert load_identity(tmp_path / "new") == config.identity
     assert load_bridges(tmp_path / "new") == (first.origin,)
     async with running(config, tmp_path / "new") as new, voting.teacher_at(new) as teacher:
-        await lesson(new, server=load_app(voting.VOTING))
+        await lesson(new, server=load_app(voting.VOTING), presenter=True)
         await teacher.send({"type": "open_poll", "poll_id": "p1"})
         async with running(config, config.data_dir, port=first.port):
             await eventually(lambda: list((tmp_path / "new").rglob(file.chunks[-1])))
