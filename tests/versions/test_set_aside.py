@@ -36,7 +36,7 @@ def run_command(*words):
 
 def drop_upgrade_notes(saved):
     """Return data without what the voting app's upgrade notes in a state."""
-    notes = ("_ftweb_private", "tied")
+    notes = ("_ftweb_private", "_ftweb_alias", "_all", "tied")
     return json.loads(
         json.dumps(saved), object_hook=lambda one: {k: one[k] for k in one if k not in notes}
     )
