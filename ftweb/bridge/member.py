@@ -47,6 +47,7 @@ class Member(Listener):
 
     Attributes:
         archive_changed: set when a value may have come to the archive, or left it.
+        has_forgotten: set when the replica has dropped its log to forget something.
 
     Raises:
         StorageError: the saved replica cannot be trusted, or nothing can be saved.
@@ -71,6 +72,7 @@ class Member(Listener):
         self._reported: dict[str, float] = {}
         """Until when each function's failures go unreported."""
         self.archive_changed = asyncio.Event()
+        self.has_forgotten = asyncio.Event()
         has_app = config.app_dir is not None
         start = prepare_startup(storage, records, keeper, has_app=has_app, continues=here.continues)
         self.unrepeatable = UnrepeatableHandlers()
@@ -140,6 +142,9 @@ class Member(Listener):
         self.relay.on_restored()
         self.archive_changed.set()
         self._check_version()
+
+    def on_forgotten(self) -> None:
+        self.has_forgotten.set()
 
     def status(self, status: NodeStatus) -> None:
         self.relay.status(status)

@@ -257,7 +257,9 @@ class _Bridge:
                 moving = tasks.create_task(self._follow_addresses(), name="watch addresses")
                 links = tasks.create_task(self._group.run_links(), name="links")
                 mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
-                copying = tasks.create_task(copier.run(self._wait_for_ledger), name="dated copies")
+                copying = tasks.create_task(
+                    copier.run(self._wait_for_ledger, self._member.has_forgotten), name="copies"
+                )
                 telling = tasks.create_task(notices.run(), name="notices")
                 hosting = tasks.create_task(self._run_native_host(), name="native host")
                 deploying = tasks.create_task(self._deploy_app(), name="deploy")

@@ -72,6 +72,10 @@ class Listener(Protocol):
     def status(self, status: NodeStatus) -> None:
         """Take note of a change in the node's view of itself and its group."""
 
+    def on_forgotten(self) -> None:
+        """Take note that the log was dropped, since it had what is now archived or private."""
+        return
+
     def on_refused(self, sender: str, error: FrameError) -> None:
         """Report a node that sent what no honest node would. A relay should disconnect it."""
         _log.warning("Refused a message of node %s: %s", sender, error)

@@ -546,6 +546,8 @@ class Replica:
         busy = self._compacted_at - last < BUSY_MS
         self.retained.add_compacted(before[: len(before) - remaining], busy=busy)
         self._save_snapshot(snapshot)
+        if forgets:
+            self.listener.on_forgotten()
 
     def _save_snapshot(self, snapshot: Snapshot) -> None:
         write = partial(self._storage.compact, snapshot)

@@ -10,6 +10,7 @@ A state names those places in its member ``_ftweb_private``::
   same names in the same order, and agree on which changes are private.
 - The *private part* is a tree with only those places. It travels locked
   (:mod:`ftweb.replica.locking`), as a list of :class:`PrivateChange`.
+- ``"transient"`` may have one more pattern (:func:`has_transient_data`).
 """
 
 from __future__ import annotations
@@ -45,6 +46,19 @@ class PrivateChange(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tru
     """Changes inside places. They are applied first."""
     parts: dict[str, Any] = {}
     """By JSON Pointer, the whole private part from there down."""
+
+
+def has_transient_data(state: Json) -> bool:
+    """Return whether a state has something that dated copies must not keep once it is gone."""
+    rule = state.get(RULE) if type(state) is dict else None
+    pattern = rule.get("transient") if type(rule) is dict else None
+    if type(pattern) is not str:
+        return False
+    values = [state]
+    for step in _split(pattern):
+        members = (item for value in values if type(value) is dict for item in value.items())
+        values = [member for name, member in members if step in (_ANY, escape(name))]
+    return bool(values)
 
 
 class Places:

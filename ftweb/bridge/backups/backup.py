@@ -28,6 +28,7 @@ from typing import Final, override
 import msgspec
 
 from ftweb.app import Machine
+from ftweb.app.state.private import has_transient_data
 from ftweb.bridge.base.layout import APP_BUNDLE, InBackup, find_paths, find_row
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, writing_private
 from ftweb.bridge.data.checked import LEDGER_FILE, cut_at_ledger, read_ledger
@@ -83,6 +84,8 @@ class BackupInfo(msgspec.Struct, frozen=True, kw_only=True):
     label: Label | None = None
     lost: int = 0
     """How many archived values were missing when it was taken."""
+    transient: bool = False
+    """Its state has data that the app wants forgotten (:mod:`ftweb.app.state.private`)."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -138,6 +141,7 @@ def write_backup(
             saves=saves,
             label=read_label(data_dir),
             lost=lost,
+            transient=has_transient_data(machine.state),
         )
         path = _find_unused_name(target) if lost else target
         with (

@@ -6,6 +6,8 @@ They are in the folder ``copies`` of the data directory.
   name begins with a number that gives the order, since the date may come from a wrong clock.
 - Copies still hold what the app has since deleted, so they expire after COPY_EXPIRY_DAYS. Whatever
   the clock says, the newest undamaged one stays.
+- A copy with *transient* data, such as who gave an anonymous answer, goes as soon as there is a
+  later one without any.
 - A copy from before an upgrade (:mod:`.upgrade`) expires in the same way. Its days count from the
   date in the name of an empty file beside it, its *expiry mark*. A copy may lack its mark, as
   after a crash between the two. It then gets one, with a warning and the full time to save it.
@@ -49,6 +51,8 @@ COPIES: Final = "copies"
 _NUMBER: Final = slice(0, 6)
 _DAY: Final = slice(7, 17)
 _SINCE: Final = ".expiring-since-"
+_ERASE_DELAY_SECONDS: Final = 2
+"""Ending a class takes several steps, and none should wait for the database to be rewritten."""
 _EXPIRY_SECONDS: Final = COPY_EXPIRY_DAYS * 86_400
 
 
@@ -78,6 +82,19 @@ def _filter_undamaged(paths: Iterable[Path], *, whole: bool) -> Iterator[tuple[P
         yield path, backup.about
 
 
+def _list_transient(paths: Iterable[Path], saves: int) -> list[Path]:
+    """Return the copies with transient data that a database with so many saves has overtaken.
+
+    One that was restored from an earlier backup has not: such a copy may be the last of a class.
+    """
+    found = []
+    for path in paths:
+        with suppress(StorageError), open_backup(path) as backup:
+            if backup.about.transient and backup.about.saves <= saves:
+                found.append(path)
+    return found
+
+
 def add_copy(data_dir: Path, *, database: Path, saves: int, ledger: bytes | None = None) -> None:
     """Write a new dated copy, and delete those that are no longer needed.
 
@@ -92,8 +109,8 @@ def add_copy(data_dir: Path, *, database: Path, saves: int, ledger: bytes | None
     path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
     write_backup(path, data_dir, database=database, saves=saves, shared=False, ledger=ledger)
     days: set[str] = set()
-    surplus = []
-    for place, copy in enumerate([path, *older]):
+    surplus = [] if _list_transient([path], saves) else _list_transient(older, saves)
+    for place, copy in enumerate([path, *(one for one in older if one not in surplus)]):
         day = copy.name[_DAY]
         if day not in days and len(days) < COPIES_DAYS:
             days.add(day)
@@ -182,6 +199,7 @@ class Copier:
     """Takes a running bridge's dated copies: at the start, every COPY_SECONDS, and at the end.
 
     At the same times it erases deleted rows from the database's file, and deletes expired copies.
+    When the replica has dropped its log to forget something, it erases those rows at once.
     """
 
     def __init__(self, storage: SqliteStorage, config: BridgeConfig) -> None:
@@ -192,7 +210,7 @@ class Copier:
         self._saves_at_copy = self._saves_at_scrub = 0
         self._writing = threading.Lock()
 
-    async def run(self, wait_for_ledger: WaitForLedger) -> None:
+    async def run(self, wait_for_ledger: WaitForLedger, has_forgotten: asyncio.Event) -> None:
         """Take a copy whenever the data has changed, until cancelled."""
         with suppress(OSError):
             _drop_leftovers(self._data_dir)
@@ -207,7 +225,20 @@ class Copier:
                         loop.run_in_executor(None, self._write, *self._copy_database())
                     )
             await asyncio.to_thread(self._drop_expired)
-            await asyncio.sleep(COPY_SECONDS)
+            with suppress(TimeoutError):
+                async with asyncio.timeout(COPY_SECONDS):
+                    await self._erase_forgotten(has_forgotten)
+
+    async def _erase_forgotten(self, has_forgotten: asyncio.Event) -> None:
+        """Erase what the replica forgets. Returns if a copy may have it too."""
+        while True:
+            await has_forgotten.wait()
+            await asyncio.sleep(_ERASE_DELAY_SECONDS)
+            has_forgotten.clear()
+            copies = list_dated_copies(self._data_dir)
+            if await asyncio.to_thread(_list_transient, copies, self._storage.saves):
+                return
+            self._scrub()
 
     def close(self) -> None:
         """Take the last copy."""
