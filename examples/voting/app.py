@@ -297,15 +297,27 @@ def start_run(
 ) -> None:
     """Archive the results so far, and give a lesson to a new class.
 
-    If it is ``waiting``, no class has come for it yet, and phones do not get its handouts.
+    If it is ``waiting``, the phones are not yet that class's, and get neither its name nor the
+    lesson's handouts.
     """
     with server.change() as state:
         if state["polls"]:  # another run may give way while it has been asked nothing
             runs.check_current(state, run)
     runs.finish(server)
     runs.resume(server, lesson_id, name, tag)
-    if not waiting:
-        with server.change() as state:
+    with server.change() as state:
+        if not waiting:
+            privacy.share_handouts(state)
+        elif name:
+            privacy.hide_run_name(state)
+
+
+@server.on("admit_class", presenter=True)
+@server.on("automatic:admit_class", presenter=True)
+def admit_class(run: str) -> None:
+    """End the wait of a run that was started as ``waiting``."""
+    with server.change() as state:
+        if state["run"]["id"] == run:
             privacy.share_handouts(state)
 
 

@@ -3,10 +3,13 @@
 1. ``PLACES`` are private: only the laptop and the teacher's pages can read them. A request that
    reads or changes one waits for such a page, so the steps of a lesson must do without.
 2. Merely choosing a lesson, as the teacher does to edit it, shares only its roll. Starting a class
-   shares its handouts, and showing the first question shares the others.
+   shares its name and handouts once the last class's phones are out. Showing the first question
+   shares the others.
 3. Only questions that are added in the same request are shared later. A host that lies could have
    put another lesson's into the order.
 4. A message with a text for one of these places is declared with ``sealed=True``.
+5. While a run has seats, they say who gave an anonymous answer. So dated copies from then are
+   deleted once it has ended.
 """
 
 from __future__ import annotations
@@ -16,22 +19,32 @@ from typing import Any, Final
 
 RULE: Final = "_ftweb_private"
 
+_RUN_NAME: Final = "/run/_name"
 _OF_LESSON: Final = ("_title", "_order", "_handouts", "_decks", "_files", "_versions", "_edits")
 PLACES: Final = (
     *("/_questions/*", "/lessons/*", *(f"/lessons/*/{member}" for member in _OF_LESSON)),
-    *("/lessons/*/names/_codes", "/lessons/*/names/codes", "/run/_locked"),
+    *("/lessons/*/names/_codes", "/lessons/*/names/codes", "/run/_locked", _RUN_NAME),
     *("/_paused/*", "/_archive/*", "/_classes", "/_deleted", "/_reopening", "/_erasing"),
 )
 
 
 def make_rule(lesson_id: str) -> dict[str, Any]:
     """Return the state's rule for a lesson that has been chosen, and not begun."""
-    return {"places": list(PLACES), "except": {f"/lessons/{lesson_id}": True}}
+    return {
+        "places": list(PLACES),
+        "except": {f"/lessons/{lesson_id}": True, _RUN_NAME: True},
+        "transient": "/lessons/*/names/_seats/*",
+    }
 
 
 def hide_lessons(state: Any) -> None:
     """Make all private again but the roll of the current lesson."""
     state[RULE]["except"] = make_rule(state["lesson"])["except"]
+
+
+def hide_run_name(state: Any) -> None:
+    """Keep the new class's name from the last one's phones, until handouts are shared."""
+    del state[RULE]["except"][_RUN_NAME]
 
 
 def has_shared_handouts(state: Any) -> bool:
@@ -42,7 +55,7 @@ def has_shared_handouts(state: Any) -> bool:
 def share_handouts(state: Any) -> None:
     """Give the class the current lesson's handouts, or bring its copy up to date."""
     lesson = state["lessons"][state["lesson"]]
-    state[RULE]["except"][_point_at(state, "_handouts")] = True
+    state[RULE]["except"].update({_point_at(state, "_handouts"): True, _RUN_NAME: True})
     if "_handouts" in lesson:
         lesson["handouts"] = lesson["_handouts"].copy()
 

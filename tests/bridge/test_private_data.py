@@ -3,8 +3,12 @@
 import base64
 import contextlib
 import dataclasses
+import io
 import re
+import subprocess
+import zipfile
 import zlib
+from pathlib import Path
 
 import msgspec
 import pytest
@@ -12,11 +16,13 @@ import pytest
 import ftweb
 from ftweb.app import commands, load_app
 from ftweb.app.host import host as hosting
+from ftweb.bridge.backups import copies
 from ftweb.errors import RequestError
 from ftweb.files import describe
 from ftweb.protocol import codec, frames
 from tests.bridge.conftest import PATIENCE, eventually
 from tests.bridge.laptops import VOTING, files_of, teacher_at
+from tests.bridge.rescue.test_rescue import running
 from tests.bridge.test_auditing import read_verdicts
 
 CODE = "QXZ234"
@@ -165,6 +171,51 @@ async def test_phones_receive_only_the_running_lesson(bridge):
         await eventually(lambda: newcomer.replica.machine.guid)
         assert list_received(newcomer) == set()
     assert set((await read_verdicts(bridge)).values()) == {"checked"}
+
+
+async def test_the_last_classs_phones_get_nothing_of_one_that_waits(bridge):
+    await (await open_presenters_tab(bridge)).hosts()
+    async with teacher_at(bridge) as teacher:
+        lesson_id, _ = await prepare(teacher, "next")
+        phone = await open_phone(bridge)
+        await eventually(lambda: phone.replica.machine.guid)
+        start = {"lesson_id": lesson_id, "name": "planted-class", "tag": "upcoming"}
+        await teacher.send({"type": "start_run", **start, "waiting": True})
+        await eventually(lambda: phone.replica.machine.state["run"]["id"] == "rupcoming")
+        assert list_received(phone) == set()
+        await teacher.send({"type": "admit_class", "run": "rupcoming"})
+        wanted = {"planted-class", "planted-next-handout", "planted-next-link"}
+        await eventually(lambda: list_received(phone) == wanted)
+
+
+def list_files_with(text, data_dir):
+    found = []
+    for path in filter(Path.is_file, data_dir.rglob("*")):
+        # Closing the database's file in this process would release the bridge's lock.
+        content = subprocess.run(["cat", path], capture_output=True, check=False).stdout
+        if path.suffix == ".zip" and zipfile.is_zipfile(packed := io.BytesIO(content)):
+            with zipfile.ZipFile(packed) as archive:
+                content = b"".join(map(archive.read, archive.namelist()))
+        if text.encode() in content:
+            found.append(path.name)
+    return found
+
+
+async def test_no_file_says_who_gave_an_anonymous_answer_once_the_class_has_ended(
+    config, monkeypatch
+):
+    monkeypatch.setattr(copies, "COPY_SECONDS", 0.05)
+    async with running(config, config.data_dir) as bridge, teacher_at(bridge) as teacher:
+        await (await open_presenters_tab(bridge)).hosts()
+        await (ada := await bridge.join()).request({"type": "set_name", "name": "Ada"})
+        asked = await teacher.send({"type": "create_poll", "kind": "text", "question": "Where?"})
+        await answer(ada, asked["poll_id"], "Timbuktu")
+        await eventually(lambda: ".zip" in str(list_files_with("Timbuktu", config.data_dir)))
+        monkeypatch.setattr(copies, "COPY_SECONDS", 600)
+        await teacher.send({"type": "start_run", "lesson_id": "l0", "waiting": True})
+        await teacher.wait_for(files_of, PATIENCE)  # which is sealed
+        await eventually(lambda: not list_files_with("Timbuktu", config.data_dir))
+        assert copies.find_newest_copy(config.data_dir, whole=True)
 
 
 async def test_without_a_presenters_tab_private_requests_are_refused_and_the_rest_go_on(

@@ -131,6 +131,7 @@ interface VotingState {
   lessons: Record<string, Lesson>;
   settings: { names: boolean; board: boolean; moderated: boolean; points?: boolean; at_end?: boolean };
   _questions: Record<string, Question>;
+  _ftweb_private: { except: Record<string, true> };
 }
 
 /** What later.js adds to the modules of the first download. */

@@ -66,7 +66,7 @@ export function ClaimList({ claims: shown }: { claims: [string, string][] }): VN
       <div class="row small">
         <RollCallButton />
         {plain.length >= 2 && (
-          <Button class="quiet" data-testid="allow-all" onPress={() => answerAll(plain, true)}>
+          <Button class="primary" data-testid="allow-all" onPress={() => answerAll(plain, true)}>
             {t("allowAll")}
           </Button>
         )}

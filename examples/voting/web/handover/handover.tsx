@@ -48,8 +48,8 @@ async function startRun(
 ): Promise<void> {
   const [after, tag] = [runId.value, createTag()];
   await collectTyped();
-  const members = name === undefined ? { waiting: true } : { name };
-  await send("start_run", { lesson_id, tag, run: after, ...members });
+  const waiting = name === undefined || code === "shut" || isShuttingOut();
+  await send("start_run", { lesson_id, tag, run: after, name: name ?? "", waiting });
   if (name !== undefined) typedClassName.value = null;
   const changed = scheduleCodeChange(code, after);
   if (name !== undefined) scheduleList(`r${tag}`, name);

@@ -3,7 +3,8 @@
 //
 // The order matters. The earlier class's phones may be voters, so they are shut out only once its
 // run is archived. A phone that stands by gets the class's list, so the new code is made only once
-// that run has left it, and the list is sent only once those phones are out.
+// that run has left it, and the list is sent only once those phones are out. So are the class's
+// name and the lesson's handouts.
 
 import { computed } from "@preact/signals";
 import { newCode } from "/ftweb/door.js";
@@ -11,7 +12,7 @@ import { explain } from "/lib/words.js";
 import { isAwaitingList } from "../classes/awaited-list";
 import { loadClass, pastRuns, sendList } from "../classes/class-store";
 import { hasBegun, listUnsavedRuns } from "../classes/runs";
-import { connection, lesson, state, status } from "../model/server";
+import { connection, lesson, send, state, status } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";
 import { runHasBegun, runIsOver, runName } from "./current-run";
@@ -41,7 +42,7 @@ const admittedClass = createSessionSignal<{ run: string; name: string; due: bool
   "voting.list",
 );
 
-let [changing, listing] = [false, false];
+let [changing, listing, admitting] = [false, false, false];
 
 export const isShuttingOut = (): boolean => pendingCode.value?.keep === false;
 
@@ -127,6 +128,15 @@ async function sendPendingList(): Promise<void> {
   advanceHandover();
 }
 
+async function shareHandouts(): Promise<void> {
+  const { lesson: lessonId, run, _ftweb_private } = state.value;
+  if (admitting || `/lessons/${lessonId}/_handouts` in _ftweb_private.except) return;
+  admitting = true;
+  // If this fails, the first question shares them.
+  await send("automatic:admit_class", { run: run.id }).catch(() => undefined);
+  admitting = false;
+}
+
 /** Starts whichever pending step can be taken. */
 function advanceHandover(): void {
   const code = pendingCode.value;
@@ -134,7 +144,9 @@ function advanceHandover(): void {
     pendingCode.value = null;
   else if (code && canChangeCode(code))
     changeCodeNow().catch((error) => showNotice(explain(error)));
-  if (isListPending() && !isShuttingOut() && !listing) void sendPendingList();
+  if (!isAdmitted() || isShuttingOut()) return;
+  void shareHandouts();
+  if (isListPending() && !listing) void sendPendingList();
 }
 
 /** Matches the students of the runs that have ended without their list, if that can be read now. */

@@ -264,7 +264,7 @@ export default {
   removeName: "Den Namen entfernen. Die Person wählt einen anderen.",
   removePhone: "Aussperren",
   removePhoneSure:
-    "Das Handy von „{}“ aus dieser Klasse aussperren? Die Antworten bleiben in den Ergebnissen. Ein privates Fenster zählt als anderes Handy, also auch die Tür abschließen.",
+    "Das Handy von „{}“ aus dieser Klasse aussperren? Die Antworten werden weiter mitgezählt, bringen aber niemandem Punkte. Ein privates Fenster zählt als anderes Handy, also auch die Tür abschließen.",
   findAnswer: "Antwort suchen",
   filterAnswers: "Welche Antworten",
   filterAll: "Alle",

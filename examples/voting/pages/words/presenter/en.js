@@ -215,7 +215,7 @@ export default {
   removeName: "Remove the name. The student chooses another.",
   removePhone: "Shut out",
   removePhoneSure:
-    "Shut the phone of “{}” out of this class? Its answers stay in the results. A private window counts as another phone, so lock the door too.",
+    "Shut the phone of “{}” out of this class? Its answers stay in the counts, but give nobody a mark. A private window counts as another phone, so lock the door too.",
   findAnswer: "Find an answer",
   filterAnswers: "Which answers",
   filterAll: "All",

@@ -266,7 +266,7 @@ export default {
   removeName: "Eliminar el nombre. El estudiante elige otro.",
   removePhone: "Expulsar",
   removePhoneSure:
-    "¿Expulsar de esta clase el teléfono de «{}»? Sus respuestas siguen en los resultados. Una ventana privada cuenta como otro teléfono, así que cierra también la puerta.",
+    "¿Expulsar de esta clase el teléfono de «{}»? Sus respuestas siguen en los recuentos, pero no dan nota a nadie. Una ventana privada cuenta como otro teléfono, así que cierra también la puerta.",
   findAnswer: "Buscar una respuesta",
   filterAnswers: "Qué respuestas",
   filterAll: "Todas",

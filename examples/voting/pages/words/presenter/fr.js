@@ -266,7 +266,7 @@ export default {
   removeName: "Retirer le nom. L’élève en choisit un autre.",
   removePhone: "Exclure",
   removePhoneSure:
-    "Exclure le téléphone de « {} » de cette séance ? Ses réponses restent dans les résultats. Une fenêtre privée compte comme un autre téléphone : verrouillez aussi la porte.",
+    "Exclure le téléphone de « {} » de cette séance ? Ses réponses restent comptées, mais ne donnent de note à personne. Une fenêtre privée compte comme un autre téléphone : verrouillez aussi la porte.",
   findAnswer: "Chercher une réponse",
   filterAnswers: "Quelles réponses",
   filterAll: "Toutes",
