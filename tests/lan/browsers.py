@@ -338,6 +338,16 @@ async def _read_frame(reader: asyncio.StreamReader) -> tuple[bytes, bytes]:
     return head, await reader.readexactly(size)
 
 
+def _retype_opened_window(event: bytes) -> bytes:
+    """Call a window that a page has opened a page, in an event of the same length.
+
+    Chromium 156 may announce a picture-in-picture window as "other", which Playwright ignores.
+    """
+    if event.startswith(b'{"method":"Target.attachedToTarget"') and b'"openerId"' in event:
+        return event.replace(b'"type":"other"', b'"type": "page"')
+    return event
+
+
 async def _pump_events(
     reader: asyncio.StreamReader, writer: asyncio.StreamWriter, browser: asyncio.StreamWriter
 ) -> None:
@@ -360,6 +370,6 @@ async def _pump_events(
                     stop = json.dumps({"id": 0, "method": "Network.disable", "sessionId": session})
                     browser.write(Frame(Opcode.TEXT, stop.encode()).serialize(mask=True))
             elif not payload.startswith(b'{"id":0,'):
-                writer.write(start + payload)
+                writer.write(start + _retype_opened_window(payload))
                 await writer.drain()
     writer.close()
