@@ -9,7 +9,8 @@ LOOK = """async subnet => {
     const status = globalThis.ftweb?.status?.();
     if (!status?.hostId) return {};
     const { state } = await (await import("/ftweb/client.js")).connect();
-    const forAll = (key, value) => (key.startsWith("_") || key === "mine" ? undefined : value);
+    const isOwn = key => (key.startsWith("_") && key !== "_ftweb_alias") || key === "mine";
+    const forAll = (key, value) => (isOwn(key) ? undefined : value);
     const seen = JSON.parse(JSON.stringify(state ?? null, forAll));
     return { ...status, seen, subnet: typeof RTCPeerConnection === "function" && subnet };
 }"""
@@ -49,7 +50,7 @@ def unsettled(pages: Reports, bridges: Reports) -> list[str]:
             "bridges": len(page["bridges"]),
             "members": len(page["successors"]),
             "members that are gone": len({*page["successors"]} - nodes - {*page["bridges"]}),
-            "has the host's state": page["seen"] == host["seen"],
+            "has the host's state": _is_same(page["seen"], host["seen"]),
         }
         peers = subnets.count(page["subnet"]) - 1 if page["subnet"] else 0
         own = {"hosting": page is host, "channels": peers}
@@ -57,6 +58,15 @@ def unsettled(pages: Reports, bridges: Reports) -> list[str]:
     for name, health in bridges.items():
         found += _differences(f"the bridge on {name}", health, for_bridges)
     return found
+
+
+def _is_same(seen: Any, hosts: Any) -> bool:
+    """Whether a page has the host's state, but for what an alias shows only to presenters."""
+    if not (isinstance(seen, dict) and isinstance(hosts, dict)):
+        return seen == hosts
+    own = {"_ftweb_alias", *hosts.get("_ftweb_alias", ())[:1]}
+    names = seen.keys() - own
+    return names == hosts.keys() - own and all(_is_same(seen[one], hosts[one]) for one in names)
 
 
 def _differences(name: str, facts: Mapping[str, Any], wanted: Mapping[str, Any]) -> Iterator[str]:

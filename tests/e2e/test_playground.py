@@ -123,7 +123,7 @@ async def test_a_new_version_keeps_the_state(playground: Playground) -> None:
     await expect(playground.page.locator(".log")).to_contain_text('"name":"Ada"')
     await expect(playground.page.locator(".tree")).to_contain_text('name: "Ada"')
     await playground.save(
-        "app.py", lambda text: text.replace('.pop(0)["name"]', '.pop(0)["name"].upper()')
+        "app.py", lambda text: text.replace('.pop(0)["_name"]', '.pop(0)["_name"].upper()')
     )
     taken_up = re.compile(r"(?<!test_)app\.py taken up")
     await playground.page.locator(".log li", has_text=taken_up).wait_for(timeout=MS)

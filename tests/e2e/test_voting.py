@@ -497,7 +497,8 @@ async def test_a_timed_question_closes_by_itself_on_phones_with_a_wrong_clock(
     for tab in phones:
         for context in (tab.page, *tab.page.workers):
             await context.evaluate(AN_HOUR_FAST)
-    await classroom.script({**question, "seconds": 1000}, presenter=True)
+    quicker = {**question, "question": "Quicker?", "seconds": 5, "open": False}
+    said = await classroom.script(quicker, {**question, "seconds": 1000}, presenter=True)
     for tab in phones:
         await expect(tab.get("timer")).to_have_text(re.compile(r"^9\d\d s$"))
     await classroom.close_tab(classroom.presenter)
@@ -506,7 +507,7 @@ async def test_a_timed_question_closes_by_itself_on_phones_with_a_wrong_clock(
     await recorded(one, "4")
     await check_page(one.page, "voting-timer")
 
-    await classroom.script({**question, "question": "Quicker?", "seconds": 5}, presenter=True)
+    await classroom.script({"type": "open_poll", **said["replies"][0]}, presenter=True)
     await expect(one.get("poll-question")).to_have_text("Quicker?")
     await expect(one.page.get_by_text("Voting is closed.")).to_be_visible()
     await expect(one.get("timer")).to_be_hidden()

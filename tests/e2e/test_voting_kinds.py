@@ -109,6 +109,7 @@ async def test_each_kind_is_written_answered_and_shown(hall):  # noqa: F811
         if kind in OTHERS:
             await check_page(teacher, f"kinds-{kind}-class-projector", PROJECTOR)
     await write(phone, "name", "Ada")
+    await teacher.get_by_test_id("allow-claim").click()  # her answers are revealed
     await expect(phone.get_by_test_id("verdict")).to_contain_text("4,000 points")
 
     await hall.ask("multiple", "Which?", *"ABCDEFGHIJKL", shuffled=True)

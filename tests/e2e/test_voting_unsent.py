@@ -147,6 +147,9 @@ async def test_a_test_ends_without_its_keys_and_the_class_with_a_mark(hall):
     await expect(phone.get_by_role("heading", level=1)).to_have_text("That\u2019s all!")
     await expect(get("my-mark")).to_have_text("3 of 4")
     await check_page(phone, "class-ended", PHONE)
+    await expect(get("name")).to_have_count(0)  # it would go to the next class
+    await hall.do("settings", names=True)
+    await hall.ask("rating", "Ready?")
     await write(phone, "name", "Ben")
     await expect(get("my-mark")).to_have_count(0)
 

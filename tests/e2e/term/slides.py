@@ -92,6 +92,8 @@ async def add_handouts(school):
 @chapter.add_step
 async def delete_the_lesson_and_undo(school):
     phone = await school.open_phone()
+    assert not await school.read("'handouts' in c.state.lessons[c.state.lesson]")  # only selected
+    await school.do("admit_class", run=await school.read("c.state.run.id"))
     await expect(phone.get_by_test_id("handouts")).to_have_count(1)
     await school.unfold("manage")
     await school.page.locator("#delete-lesson").click()
