@@ -24,6 +24,7 @@ class LessonWithoutLaptop(AuditedStage):
         self.begin_lesson()
         self.remote = self.join(device=f"{LAPTOP}-remote")
         self.until("the remote hosts", lambda: self.remote.hosting)
+        self.send(self.remote, {"type": "settings", "names": True})  # ballots keep their devices
         self.pause(3_000)
         self.bridge.crash()
 
