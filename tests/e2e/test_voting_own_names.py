@@ -30,6 +30,27 @@ async def test_a_mark_is_its_students_own(tmp_path: Path) -> None:
         await school.check_errors()
 
 
+async def test_a_student_works_at_her_own_pace_while_her_name_waits(tmp_path: Path) -> None:
+    async with open_school(tmp_path, has_axe=False) as school:
+        await school.begin_lesson("Planets")
+        await school.create_class("9a", "Ada")
+        await school.start_class("9a")
+        await school.wait_for(f"{NAMES}._listed")
+        await school.join("Ada")
+        poll_id = await school.ask("single", "Which has no field?", *PLANETS, key=KEY)
+        await school.end_class()
+        await school.start_class("9a")
+        await school.wait_for(f"{NAMES}._listed")
+        await school.do("start_paced")
+        await write(phone := await school.open_phone(), "name", "Ada")
+        await answer((phone, "1"))
+        await school.check_access("name-waits-paced", PHONE, page=phone, always=True)
+        await school.press("allow-claim")
+        await is_called(phone, "Ada")
+        assert await school.read(f"Object.values(c.state.polls['{poll_id}']._of)") == ["1"]
+        await school.check_errors()
+
+
 async def remove_phones(school: School, poll_id: str) -> None:
     await school.join("Troll", {poll_id: "0"})
     friend = await school.join(None, {poll_id: "0"})

@@ -95,7 +95,7 @@ export class Pace {
   step(state) {
     const { run, lessons, lesson } = state;
     const names = lessons[lesson]?.names;
-    const name = names?.mine;
+    const name = names?.mine ?? names?.claims?.mine;
     const running = run.paced && !run.paced.ended;
     const steps = (this.#steps = running && !name ? [] : stepsOf(state));
     const visit = running && steps.length > 0 ? `${run.id} ${name} ` : "";
