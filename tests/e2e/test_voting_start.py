@@ -1,10 +1,12 @@
 """The frame of the presenter's page, and its start place."""
 
 import re
+from types import SimpleNamespace
 
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PHONE, check_page
+from tests.e2e.test_voting_remote import add_picture_and_explanation, save_quiz_question
 from tests.e2e.test_voting_stage import hall, named, vote  # noqa: F401 - a fixture
 
 LAPTOP = {"width": 1366, "height": 768}
@@ -122,6 +124,18 @@ async def test_a_class_that_starts_while_the_sample_is_added_gets_it(hall):  # n
     assert await page.evaluate(lesson) == ["9a", 6]
 
 
+async def test_phones_load_pictures_ahead_only_once_the_class_has_started(hall):  # noqa: F811
+    page = await hall.open(presenter=True)
+    await page.evaluate(CONNECT)
+    teacher = SimpleNamespace(get=page.get_by_test_id)
+    await add_picture_and_explanation(teacher)
+    await save_quiz_question(teacher, "What is the root of 9?")
+    await page.wait_for_function("() => c.state.lessons.l0.maths")  # it comes with the pictures
+    assert not await page.evaluate("c.state.run.locked?.length")
+    await hall.do("start_run", lesson_id="l0")
+    await page.wait_for_function("() => c.state.run.locked?.length === 1")
+
+
 async def test_the_chosen_lesson_stays_when_the_class_before_is_ended(hall):  # noqa: F811
     other = (await hall.do("create_lesson", title="Waves"))["lesson_id"]
     await hall.do("start_run", lesson_id="l0", name="9b")
@@ -195,6 +209,10 @@ async def after_another_class(made, page):
     await made.do("start_run", lesson_id="l0")
     await expect(get("archive")).to_have_text("Archive (3)")
     await get("today-class").fill("9a")
+    await get("quick").first.click()
+    await expect(page.get_by_role("radio", name="Start “9a”")).to_be_checked()
+    await page.keyboard.press("Escape")
+    assert await page.evaluate("c.state.polls") == {}
     await made.ask("rating", "Asked on the remote")
     await expect(get("notice")).to_contain_text("filed under “9a”")
     await expect(get("use-list")).to_be_visible()

@@ -18,7 +18,7 @@ import { showDialog } from "../ui/dialog";
 import { waitUntil } from "../ui/wait-until";
 import { askForClass, checkClassName } from "./class-dialog";
 import { ClassField } from "./class-field";
-import { CodeField, suggestCode } from "./code-field";
+import { CodeField, followsOtherClass, suggestCode } from "./code-field";
 import {
   isSameClass,
   runHasBegun,
@@ -147,7 +147,9 @@ export async function startClassNow(
   return intent !== undefined && fileRunUnder(name, column);
 }
 
-const hasOtherOwner = (): boolean => runName.value !== "" || hasPolls(state.value);
+/** Whether the run may be another class's, or that class's phones may still be inside. */
+const hasOtherOwner = (): boolean =>
+  runName.value !== "" || hasPolls(state.value) || followsOtherClass(unstartedClassName.value);
 
 /** Whether the next question might go to another class or column than the teacher means. */
 export const isClassInDoubt = (): boolean =>

@@ -12,7 +12,7 @@ import { explain } from "/lib/words.js";
 import { isAwaitingList } from "../classes/awaited-list";
 import { loadClass, pastRuns, sendList } from "../classes/class-store";
 import { hasBegun, listUnsavedRuns } from "../classes/runs";
-import { connection, lesson, send, state, status } from "../model/server";
+import { connection, isLessonShared, lesson, send, state, status } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { showNotice } from "../ui/notice";
 import { runHasBegun, runIsOver, runName } from "./current-run";
@@ -129,11 +129,10 @@ async function sendPendingList(): Promise<void> {
 }
 
 async function shareHandouts(): Promise<void> {
-  const { lesson: lessonId, run, _ftweb_private } = state.value;
-  if (admitting || `/lessons/${lessonId}/_handouts` in _ftweb_private.except) return;
+  if (admitting || isLessonShared.value) return;
   admitting = true;
   // If this fails, the first question shares them.
-  await send("automatic:admit_class", { run: run.id }).catch(() => undefined);
+  await send("automatic:admit_class", { run: state.value.run.id }).catch(() => undefined);
   admitting = false;
 }
 

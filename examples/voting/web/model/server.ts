@@ -42,3 +42,8 @@ export const sendInRun = (type: string, members: object = {}): Promise<unknown> 
 /** Returns eight random letters for the id of a new poll, lesson or run. */
 export const createTag = (): string =>
   String.fromCharCode(...crypto.getRandomValues(new Uint8Array(8)).map((byte) => 97 + (byte % 26)));
+
+/** Whether the phones may have the lesson's handouts, since they are its class's (privacy.py). */
+export const isLessonShared = computed(
+  () => `/lessons/${state.value.lesson}/_handouts` in state.value._ftweb_private.except,
+);

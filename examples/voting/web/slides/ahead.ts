@@ -6,7 +6,7 @@ import { computed } from "@preact/signals";
 import { share } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { lockPicture, watchPictures } from "/lib/pictures.js";
-import { connection, lesson, send, state, status } from "../model/server";
+import { connection, isLessonShared, lesson, send, state, status } from "../model/server";
 import { fileArrivals, readStoredFile } from "../model/stored-files";
 import { LOCKED_BYTES, LOCKED_FILES } from "../rules/generated";
 
@@ -26,8 +26,9 @@ const questions = computed(() =>
   lesson.value._order.flatMap((id) => state.value._questions[id] ?? []),
 );
 
-/** The lesson's pictures that fit, the first ones first. */
+/** The lesson's pictures that fit, the first ones first. One that is only selected has none. */
 function choosePictures(): Picture[] {
+  if (!isLessonShared.value) return [];
   const chosen = new Map<string, Picture>();
   let room = LOCKED_BYTES;
   for (const { picture } of questions.value) {
