@@ -14,15 +14,7 @@ REMOVE = "id => import('/ftweb/door.js').then(door => door.remove(c, id))"
 
 async def test_a_mark_is_its_students_own(tmp_path: Path) -> None:
     async with open_school(tmp_path, has_axe=False) as school:
-        await school.begin_lesson("Planets")
-        await school.create_class("9a", "Ada", "Ben", "Cem")
-        await school.start_class("9a")
-        await school.wait_for(f"{NAMES}._listed")
-        await school.join("Ada")
-        poll_id = await school.ask("single", "Which has no field?", *PLANETS, key=KEY)
-        await school.end_class()
-        await school.start_class("9a")
-        await school.wait_for(f"{NAMES}._listed")
+        poll_id = await begin_second_lesson(school, "Ada", "Ben", "Cem")
         await school.do("open_poll", poll_id=poll_id)
         await remove_phones(school, poll_id)
         await allow_names(school, poll_id)
@@ -32,15 +24,7 @@ async def test_a_mark_is_its_students_own(tmp_path: Path) -> None:
 
 async def test_a_student_works_at_her_own_pace_while_her_name_waits(tmp_path: Path) -> None:
     async with open_school(tmp_path, has_axe=False) as school:
-        await school.begin_lesson("Planets")
-        await school.create_class("9a", "Ada")
-        await school.start_class("9a")
-        await school.wait_for(f"{NAMES}._listed")
-        await school.join("Ada")
-        poll_id = await school.ask("single", "Which has no field?", *PLANETS, key=KEY)
-        await school.end_class()
-        await school.start_class("9a")
-        await school.wait_for(f"{NAMES}._listed")
+        poll_id = await begin_second_lesson(school, "Ada")
         await school.do("start_paced")
         await write(phone := await school.open_phone(), "name", "Ada")
         await answer((phone, "1"))
@@ -49,6 +33,20 @@ async def test_a_student_works_at_her_own_pace_while_her_name_waits(tmp_path: Pa
         await is_called(phone, "Ada")
         assert await school.read(f"Object.values(c.state.polls['{poll_id}']._of)") == ["1"]
         await school.check_errors()
+
+
+async def begin_second_lesson(school: School, *students: str) -> str:
+    """Ada's phone is known from the first. Returns the id of the lesson's question."""
+    await school.begin_lesson("Planets")
+    await school.create_class("9a", *students)
+    await school.start_class("9a")
+    await school.wait_for(f"{NAMES}._listed")
+    await school.join("Ada")
+    poll_id = await school.ask("single", "Which has no field?", *PLANETS, key=KEY)
+    await school.end_class()
+    await school.start_class("9a")
+    await school.wait_for(f"{NAMES}._listed")
+    return poll_id
 
 
 async def remove_phones(school: School, poll_id: str) -> None:
