@@ -22,6 +22,7 @@ from typing import Annotated, Any, Final, Literal
 
 import msgspec
 from msgspec import Meta
+from private_records import hide_private_records, move_receipt
 
 import ftweb
 from ftweb import Refusal, Source
@@ -295,16 +296,6 @@ def receipt(
                         own[step] = number
 
 
-def move_receipt(counts: Any, before: int, now: int) -> None:
-    """Count one person at another post's number. Nobody is counted at 0."""
-    if before:
-        counts[str(before)] -= 1
-        if not counts[str(before)]:
-            del counts[str(before)]
-    if now:
-        counts[str(now)] = counts.get(str(now), 0) + 1
-
-
 @server.on("withdraw")
 def withdraw(source: Source, message: Id) -> None:
     """Delete the sender's unread private message or declined post.
@@ -431,13 +422,4 @@ def drop(state: Any, author: str, key: str) -> int:
     return size
 
 
-@server.upgrade(2)
-def hide_private_records(state: Any) -> None:
-    """Version 1 sent every page all claims, mutes and receipts."""
-    state["claims"] = {"_of": state.get("claims", {})}
-    state.update(private={"_of": {}}, receipts={"delivered": {}, "read": {}})
-    for device, person in state["people"].items():
-        own = {name: person.pop(name) for name in ("muted", "delivered", "read")}
-        state["private"]["_of"][device] = own
-        for step, counts in state["receipts"].items():
-            move_receipt(counts, 0, own[step])
+server.upgrade(2)(hide_private_records)
