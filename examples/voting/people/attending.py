@@ -51,7 +51,7 @@ def set_name(
     source: Source, name: str, run: str | None = None, code: Code | None = None, ask: bool = False
 ) -> Reply | None:
     """Give a device a name for this run. With ``ask``, a near match is offered instead."""
-    # A page of 1.4 may still hand in a name with its code. She keeps the name, and gets a new code.
+    # A replayed name has been confirmed, so it stands. Its code is dropped, and she gets a new one.
     if code is not None and not source.replayed:
         raise Refusal(
             "bad_message",

@@ -1,7 +1,7 @@
 """Unties the anonymous ballots of a run that is paused or finished (``rules/anonymity.py``).
 
 One request may change only so much, and only a presenter's page can open the archive's files. So a
-run that is too large, or that an earlier release has archived, has ``tied`` in its summary until
+run that is too large, or whose file the migration could not open, has ``tied`` in its summary until
 that page has rewritten its file (``web/classes/untying.ts``).
 """
 

@@ -5,7 +5,7 @@
    *turn*, which counts the presses. ``_tickets`` has each key's latest one.
 3. *Untying* makes that id the ballot's key, and the turn its time. So a late vote or another copy
    of the run still finds the ballot that it replaces, and nothing saved says whose that is.
-4. A ballot without a ticket, a script's or an earlier release's, is numbered by its content.
+4. A ballot without a ticket, such as a script's, is numbered by its content.
 5. Real times and the order of arrival go too, since those of her named answers would match them.
    So does whatever the roll says about who has answered an anonymous poll.
 """

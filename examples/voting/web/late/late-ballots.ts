@@ -74,7 +74,7 @@ function readBallot(
   return { ...chosen, at: roundTime(at), ...details };
 }
 
-/** Finds a press's ticket. A script's, or one of ftweb 1.4, gets the same one each time it is read. */
+/** Finds a press's ticket. A press without one gets the same ticket each time it is read. */
 class TicketFinder {
   readonly #last = new Map<string, [id: string, turn: number]>();
   /** How many devices have begun at each instant. An id must say nothing of its device. */
