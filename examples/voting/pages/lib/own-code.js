@@ -15,7 +15,8 @@ export function watchOwnCode(connection) {
   let [owner, code, isSent] = ["", "", false];
 
   async function sendCode() {
-    const { lessons, lesson, run } = /** @type {VotingState} */ (connection.state);
+    if (!connection.state) return; // the phone was shut out before the next try
+    const { lessons, lesson, run } = connection.state;
     const { mine, codes, code_status } = lessons[lesson]?.names ?? {};
     const status = code_status?.mine;
     // The message also takes away a code that is no longer to be shown here.
