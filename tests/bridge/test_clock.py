@@ -53,7 +53,7 @@ def test_people_can_chat_after_the_clock_was_put_back():
         room.join("ada").send({"type": "register", "name": "Ada", "key": "0" * 64, "at": 1})
         post(room, "a")
 
-    with play(EXAMPLES / "chat", state=a_year_later("chat", use)) as room:
+    with play(EXAMPLES / "chat", state=a_year_later("chat", use), version=2) as room:
         post(room, "b")
         assert room.state["count"] == 2
 

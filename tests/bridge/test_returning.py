@@ -126,7 +126,7 @@ async def test_laptops_that_parted_under_an_earlier_release(
     state = await meet(laptops, is_asked=classes > 0)
     archive = copy.deepcopy(state["_archive"])
     for item in archive.values():
-        del item["about"]["class_id"]  # the upgrade adds it
+        del item["about"]["class_id"], item["about"]["tied"]  # the upgrade adds them
     assert archive == before.get("_archive", {})
     assert sum(poll["voters"] for poll in state["polls"].values()) == (release == "1.0")
     assert len(await classes_at(laptops.first, state)) == classes

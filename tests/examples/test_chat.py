@@ -334,7 +334,7 @@ def test_a_full_state_drops_only_the_heaviest_writers_posts(room: Room) -> None:
 
 
 def test_unread_messages_are_never_dropped(room: Room) -> None:
-    with play(CHAT, state=room.state | {"free": 20_000}) as small:
+    with play(CHAT, state=room.state | {"free": 20_000}, version=2) as small:
         ada, bo = join(small, "Ada", "Bo")
         assert flood(ada, (whisper(bo, 4096) for _ in range(9))) == (2, "chat_full")
         assert len(bo.state["mine"]) == 2
