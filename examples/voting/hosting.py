@@ -24,9 +24,13 @@ def is_marked(poll: Any) -> bool:
 def protect_paced_work(state: Any) -> None:
     """Take the phones out if self-paced work has a marked question, unless they are to stay."""
     paced, polls = state["run"].get("paced"), state["polls"]
-    if paced is None or "_phones_host" in paced:
-        return
-    if any(is_marked(polls[one]) for one in paced["order"] if one in polls):
+    if paced is not None and any(is_marked(polls[one]) for one in paced["order"] if one in polls):
+        protect_run(state)
+
+
+def protect_run(state: Any) -> None:
+    """Take the phones out of the run in progress, unless the teacher has let them stay."""
+    if "_phones_host" not in state["run"].get("paced", ()):
         get_roll(state)["_own_devices"] = True
         follow_run(state)
 

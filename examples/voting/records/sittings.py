@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from typing import Annotated, Final, TypedDict
 
+import hosting
 import msgspec
 import runs
 import scores
@@ -50,6 +51,18 @@ def join_run(run_id: str, column: ShortId | None) -> None:
             holder, member = runs.about_archived(state, run_id), "column"
         before = holder.get(member, {"at": 0})["at"]
         holder[member] = ColumnLink(of=column, at=max(server.accepted_at(), before + TICK))
+
+
+@server.on("protect_earlier", presenter=True)
+@server.on("automatic:protect_earlier", presenter=True)
+def protect_earlier(run: str) -> None:
+    """Take the phones out, since an earlier sitting had marked self-paced work (``hosting.py``).
+
+    It is a request of its own, because they still get the one that takes them out.
+    """
+    with server.change() as state:
+        runs.check_current(state, run)
+        hosting.protect_run(state)
 
 
 @server.on("put_earlier", presenter=True)

@@ -47,6 +47,24 @@ def waves(script):
         yield made.set_up()
 
 
+@pytest.mark.parametrize("phones_host", [False, True])
+def test_phones_are_out_before_marked_work_comes_back(waves, phones_host):
+    first = waves.hold({}, desks=["Ada"])
+    waves.do("start_paced", phones_host=phones_host)
+    waves.tap(waves.desks["Ada"], "vote", poll_id=waves.one, choice=str(RIGHT))
+    waves.start("")
+    hosting = {}
+    waves.before_send = lambda sent: hosting.setdefault(
+        sent["type"].removeprefix("automatic:"), waves.room.state.get("_ftweb_hosting")
+    )
+    waves.come_back(first, "Ada")
+    wanted = None if phones_host else "trusted"
+    assert (hosting["put_earlier"], hosting["put_earlier_answers"]) == (wanted, wanted)
+    waves.do("start_paced", phones_host=True)
+    waves.page("sendEarlier")
+    assert "_ftweb_hosting" not in waves.room.state
+
+
 def test_a_draft_is_finished_after_going_on(waves):
     first = waves.hold({}, desks=["Ada"])
     waves.hand_in_draft("Ada", waves.one, WRONG)

@@ -5,6 +5,7 @@ import { listRounds, wasGiven } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { loadClass } from "../classes/class-store";
 import { attendees } from "../rules/roll";
+import { isHostedByOtherTab } from "../model/hosting";
 import { lesson, send, state } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { findSittings, foldColumn } from "./loading";
@@ -28,6 +29,8 @@ interface Sittings {
   folded: MarkedRun;
   before: Column;
   withToday: Column;
+  /** Whether one of them ran only on the teacher's devices (hosting.py). */
+  needsOwnDevices: boolean;
 }
 
 /** Whether a question has been marked before the class. */
@@ -107,6 +110,7 @@ async function loadSittings(id: string, name: string): Promise<Sittings | null |
     folded,
     before: judgeColumn(earlier, group.list),
     withToday: judgeColumn([...earlier, today], group.list),
+    needsOwnDevices: all.slice(0, place).some(({ names }) => names._own_devices),
   };
 }
 
@@ -138,6 +142,11 @@ export async function sendEarlier(): Promise<void> {
   if (!lesson.peek().names._listed) return;
   const sittings = await loadSittings(run, name);
   if (sittings === undefined || state.peek().run.id !== run) return;
+  if (sittings?.needsOwnDevices && !lesson.peek().names._own_devices) {
+    // A phone that hosts without a bridge cannot be taken out.
+    if (isHostedByOtherTab.peek()) return;
+    await send("automatic:protect_earlier", { run });
+  }
   latest = { run, answers: sittings ? listOwnAnswers(sittings) : new Map() };
   await sendWork(
     run,
@@ -176,7 +185,8 @@ const causes = computed(() => {
   ]);
   const stored = ids.map((id) => [id, _archive[id]?.about]);
   const ending = [run.finale, run.withheld];
-  return JSON.stringify([stored, _listed, _changed, asked, ending, fileArrivals.value]);
+  const outside = [fileArrivals.value, isHostedByOtherTab.value];
+  return JSON.stringify([stored, _listed, _changed, asked, ending, outside]);
 });
 
 const names = computed(() => lesson.value.names);
