@@ -29,9 +29,33 @@ async def test_a_student_works_at_her_own_pace_while_her_name_waits(tmp_path: Pa
         await write(phone := await school.open_phone(), "name", "Ada")
         await answer((phone, "1"))
         await school.check_access("name-waits-paced", PHONE, page=phone, always=True)
+        await expect(school.page.get_by_text("Finished: 1 of 1").first).to_be_attached()
         await school.press("allow-claim")
         await is_called(phone, "Ada")
         assert await school.read(f"Object.values(c.state.polls['{poll_id}']._of)") == ["1"]
+        await school.check_errors()
+
+
+async def test_a_tablet_shows_no_mark_in_the_next_lesson(tmp_path: Path) -> None:
+    async with open_school(tmp_path, has_axe=False) as school:
+        await school.begin_lesson("Planets")
+        await school.create_class("9a", "Ada", "Ben")
+        await school.start_class("9a")
+        tablet = await school.open_phone("Ada")
+        poll_id = await school.ask("single", "Which has no field?", *PLANETS, key=KEY)
+        await school.end_class()
+        await school.start_class("9a")
+        await tablet.get_by_text("Not me").click()
+        await write(tablet, "name", "Ben")
+        await is_called(tablet, "Ben")
+        await school.do("open_poll", poll_id=poll_id)
+        await answer((tablet, "1"))
+        await school.do("reveal", poll_id=poll_id, key=KEY)
+        await school.end_class()
+        await expect(tablet.get_by_test_id("my-mark")).to_have_text("1 of 1")
+        await school.start_class("9a")
+        await expect(tablet.get_by_test_id("name")).to_be_visible()
+        await expect(tablet.get_by_test_id("my-mark")).to_have_count(0)
         await school.check_errors()
 
 

@@ -27,6 +27,7 @@ function summarise(state) {
     hasAnswered: Object.values(polls).some(({ mine, named }) => named && isGiven(mine)),
     wasAsked: Object.keys(polls).length > 0,
     isKnown: !!(names?.mine ?? names?.cards?.mine),
+    isListed: !!names?.cards,
   };
 }
 
@@ -64,7 +65,7 @@ export class LastScreen {
       clearTimeout(this.#timeout);
       this.#timeout = setTimeout(() => this.#expire(), LINGER_MS);
     }
-    if (now.wasAsked || now.isKnown) this.#ended = undefined;
+    if (now.wasAsked || now.isKnown || now.isListed) this.#ended = undefined;
     this.#latest = { ...now, hasUnsent: this.#unsent.hasAny(now.run) };
     const ended = this.#ended && {
       ...this.#ended,

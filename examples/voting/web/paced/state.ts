@@ -62,6 +62,13 @@ export const pacedInboxes = computed(() =>
 const isSettled = ({ id, poll }: PollWithId, studentId: string): boolean =>
   !isAwaited(lesson.value.names, studentId, poll.first ?? id);
 
+/** The students who work, also those whose name still waits for the teacher. */
+const workingStudents = computed(() => {
+  const { claims, _of } = lesson.value.names;
+  const waiting = Object.keys(claims?._of ?? {}).filter((device) => !(device in _of));
+  return [...students.value, ...waiting.map((device) => ({ id: "", devices: [device] }))];
+});
+
 /**
  * How far the students have got. A question that was revealed before the start is held against
  * nobody.
@@ -70,7 +77,7 @@ export const progress = computed(() => {
   const due = pacedQuestions.value.filter(
     ({ poll }) => paced.value?.ended ?? poll.status === "open",
   );
-  const counts = students.value.map(
+  const counts = workingStudents.value.map(
     (student) =>
       due.filter((one) => hasAnswered(one.poll, student.devices) || isSettled(one, student.id))
         .length,
