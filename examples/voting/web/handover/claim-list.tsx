@@ -55,16 +55,8 @@ export function ClaimList({ claims: shown }: { claims: [string, string][] }): VN
   );
   return (
     <>
-      <p class="soft small">
-        {t("claimWhy")} {t("claimNameOnlyWhy")}
-      </p>
-      <ul class="entries scroller">
-        {shown.map(([device, name]) => (
-          <Claim key={device + name} device={device} name={name} />
-        ))}
-      </ul>
+      {/* These come first, since a remote has room for only a few lines. */}
       <div class="row small">
-        <RollCallButton />
         {plain.length >= 2 && (
           <Button class="primary" data-testid="allow-all" onPress={() => answerAll(plain, true)}>
             {t("allowAll")}
@@ -75,7 +67,16 @@ export function ClaimList({ claims: shown }: { claims: [string, string][] }): VN
             {t("refuseAll")}
           </Button>
         )}
+        <RollCallButton />
       </div>
+      <ul class="entries scroller">
+        {shown.map(([device, name]) => (
+          <Claim key={device + name} device={device} name={name} />
+        ))}
+      </ul>
+      <p class="soft small">
+        {t("claimWhy")} {t("claimNameOnlyWhy")}
+      </p>
     </>
   );
 }
