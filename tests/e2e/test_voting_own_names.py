@@ -59,6 +59,26 @@ async def test_a_tablet_shows_no_mark_in_the_next_lesson(tmp_path: Path) -> None
         await school.check_errors()
 
 
+async def test_a_tablet_that_has_been_in_another_class_asks_who_has_it(tmp_path: Path) -> None:
+    async with open_school(tmp_path, has_axe=False) as school:
+        await school.begin_lesson("Planets")
+        for name in ("9a", "9b"):
+            await school.create_class(name, "Ada", "Ben")
+        tablet = await school.open_device(PHONE)
+        # Ada is in both classes, so the tablet stays hers until Ben has had it.
+        turns = [("9a", "Ada"), ("9b", "Ada"), ("9a", None), ("9b", None)]
+        for name, typed in [*turns, ("9c", "Ben"), ("9a", "Ada")]:
+            await tablet.goto("about:blank")
+            await school.start_class(name)
+            await tablet.goto(await school.read("c.joinUrl"))
+            if typed:
+                await write(tablet, "name", typed)
+            await is_called(tablet, typed or "Ada")
+            await school.ask("single", "Which has no field?", *PLANETS)
+            await school.end_class()
+        await school.check_errors()
+
+
 async def begin_second_lesson(school: School, *students: str) -> str:
     """Ada's phone is known from the first. Returns the id of the lesson's question."""
     await school.begin_lesson("Planets")

@@ -76,10 +76,13 @@ export function createBadge(send, complain) {
 
   return {
     element,
-    /** Asks for the seat of the student that the class's list knows this phone for. */
-    async attend() {
+    /**
+     * Takes or declines the seat of the student that the class's list knows this phone for.
+     * @param {"attend" | "not_me"} type
+     */
+    async answerCard(type) {
       attending++;
-      await request({ type: "attend" });
+      await request({ type });
       await new Promise((resolve) => setTimeout(resolve, STATE_LAGS_MS));
       attending--;
       draw();

@@ -4,6 +4,7 @@
 // being somebody's, nothing of that student stays behind. voter.js drops the drafts.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { hasChangedHands, rememberUser } from "./last-user.js";
 import { createBadge } from "./name-badge.js";
 import { NameForm } from "./name-form.js";
 import { watchOwnCode } from "./own-code.js";
@@ -44,7 +45,10 @@ export function createName(connection) {
     hasGivenUp = isGivenUp || (hasGivenUp && !isNewRun);
 
     const hasAnswered = Object.values(polls).some((poll) => poll.named && poll.mine);
-    if (card && !name && !now.claimed && (isNewRun || before.card !== card)) void badge.attend();
+    const student = names?.cards?.mine;
+    if (student && name) rememberUser(student);
+    else if (student && !now.claimed && (isNewRun || before.card !== card))
+      void badge.answerCard(hasChangedHands(student) ? "not_me" : "attend");
     badge.update(names, hasAnswered);
     if (!isKnown) form.update(names, hasAnswered);
     const told = isNewRun || isGivenUp ? describeClaim({}, now) : describeClaim(before, now);
