@@ -2,6 +2,7 @@
 // come "Continue here" and other remarks, and a new code is among the settings.
 
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { hasChangedHands, rememberUser } from "./last-user.js";
 import { getOwnCode } from "./own-code.js";
 import { explain, t } from "./words.js";
 
@@ -78,11 +79,12 @@ export function createBadge(send, complain) {
     element,
     /**
      * Takes or declines the seat of the student that the class's list knows this phone for.
-     * @param {"attend" | "not_me"} type
+     * @param {Names | undefined} now
      */
-    async answerCard(type) {
+    async answerCard(now) {
+      const card = now?.cards?.mine;
       attending++;
-      await request({ type });
+      await request({ type: card && hasChangedHands(card) ? "not_me" : "attend" });
       await new Promise((resolve) => setTimeout(resolve, STATE_LAGS_MS));
       attending--;
       draw();
@@ -90,6 +92,7 @@ export function createBadge(send, complain) {
     /** @param {Names | undefined} now @param {boolean} answered */
     update(now, answered) {
       [names, hasAnswered] = [now, answered];
+      if (now?.mine && now.cards?.mine) rememberUser(now.cards.mine);
       draw();
     },
   };

@@ -4,7 +4,6 @@
 // being somebody's, nothing of that student stays behind. voter.js drops the drafts.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { hasChangedHands, rememberUser } from "./last-user.js";
 import { createBadge } from "./name-badge.js";
 import { NameForm } from "./name-form.js";
 import { watchOwnCode } from "./own-code.js";
@@ -45,10 +44,8 @@ export function createName(connection) {
     hasGivenUp = isGivenUp || (hasGivenUp && !isNewRun);
 
     const hasAnswered = Object.values(polls).some((poll) => poll.named && poll.mine);
-    const student = names?.cards?.mine;
-    if (student && name) rememberUser(student);
-    else if (student && !now.claimed && (isNewRun || before.card !== card))
-      void badge.answerCard(hasChangedHands(student) ? "not_me" : "attend");
+    if (card && !name && !now.claimed && (isNewRun || before.card !== card))
+      void badge.answerCard(names);
     badge.update(names, hasAnswered);
     if (!isKnown) form.update(names, hasAnswered);
     const told = isNewRun || isGivenUp ? describeClaim({}, now) : describeClaim(before, now);
