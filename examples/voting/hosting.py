@@ -25,10 +25,10 @@ def protect_paced_work(state: Any) -> None:
     """Take the phones out if self-paced work has a marked question, unless they are to stay."""
     paced, polls = state["run"].get("paced"), state["polls"]
     if paced is not None and any(is_marked(polls[one]) for one in paced["order"] if one in polls):
-        protect_run(state)
+        keep_on_own_devices(state)
 
 
-def protect_run(state: Any) -> None:
+def keep_on_own_devices(state: Any) -> None:
     """Take the phones out of the run in progress, unless the teacher has let them stay."""
     if "_phones_host" not in state["run"].get("paced", ()):
         get_roll(state)["_own_devices"] = True

@@ -53,16 +53,16 @@ def join_run(run_id: str, column: ShortId | None) -> None:
         holder[member] = ColumnLink(of=column, at=max(server.accepted_at(), before + TICK))
 
 
-@server.on("protect_earlier", presenter=True)
-@server.on("automatic:protect_earlier", presenter=True)
-def protect_earlier(run: str) -> None:
-    """Take the phones out, since an earlier sitting had marked self-paced work (``hosting.py``).
+@server.on("keep_on_own_devices", presenter=True)
+@server.on("automatic:keep_on_own_devices", presenter=True)
+def keep_on_own_devices(run: str) -> None:
+    """Stop students' phones from hosting, before earlier answers to marked work come back.
 
-    It is a request of its own, because they still get the one that takes them out.
+    It carries no answers itself, because standbys still receive this request (``hosting.py``).
     """
     with server.change() as state:
         runs.check_current(state, run)
-        hosting.protect_run(state)
+        hosting.keep_on_own_devices(state)
 
 
 @server.on("put_earlier", presenter=True)

@@ -55,7 +55,7 @@ export function ClaimList({ claims: shown }: { claims: [string, string][] }): VN
   );
   return (
     <>
-      {/* These come first, since a remote has room for only a few lines. */}
+      {/* The buttons for all names come first, since a remote has room for only a few lines. */}
       <div class="row small">
         {plain.length >= 2 && (
           <Button class="primary" data-testid="allow-all" onPress={() => answerAll(plain, true)}>

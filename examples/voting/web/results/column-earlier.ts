@@ -145,7 +145,7 @@ export async function sendEarlier(): Promise<void> {
   if (sittings?.needsOwnDevices && !lesson.peek().names._own_devices) {
     // A phone that hosts without a bridge cannot be taken out.
     if (isHostedByOtherTab.peek()) return;
-    await send("automatic:protect_earlier", { run });
+    await send("automatic:keep_on_own_devices", { run });
   }
   latest = { run, answers: sittings ? listOwnAnswers(sittings) : new Map() };
   await sendWork(
@@ -185,8 +185,8 @@ const causes = computed(() => {
   ]);
   const stored = ids.map((id) => [id, _archive[id]?.about]);
   const ending = [run.finale, run.withheld];
-  const outside = [fileArrivals.value, isHostedByOtherTab.value];
-  return JSON.stringify([stored, _listed, _changed, asked, ending, outside]);
+  const connectivity = [fileArrivals.value, isHostedByOtherTab.value];
+  return JSON.stringify([stored, _listed, _changed, asked, ending, connectivity]);
 });
 
 const names = computed(() => lesson.value.names);
