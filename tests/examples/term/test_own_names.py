@@ -246,6 +246,17 @@ def test_the_answers_of_a_phone_that_was_shut_out_go_to_nobody(school):
     assert school.page("offeredPhones", run) == []
 
 
+@pytest.mark.parametrize("shut_out, rows", [(False, ["Ada Lind", "Troll"]), (True, ["Ada Lind"])])
+def test_a_phone_that_was_shut_out_has_no_row_in_the_results(school, shut_out, rows):
+    run = school.start("9a")
+    for name in (ADA, "Troll"):
+        school.tap(name, "set_name", name=name)
+    quiz(school.room, **{ADA: RIGHT, "Troll": RIGHT})
+    remove(school, "Troll", shut_out=shut_out)
+    school.start("")
+    assert [row[0] for row in school.page("byStudent", run)[1:]] == rows
+
+
 def test_a_removed_name_comes_back_with_one_press(known):
     quiz(known.room, **{ADA: RIGHT})
     remove(known, ADA)

@@ -148,12 +148,15 @@ export const listNamelessDevices = ({ polls, names }: Run): string[] =>
   listNamelessPhones(names, polls).map(({ device }) => device);
 
 /**
- * Returns everybody who has or had a name, then those without one. An anonymous poll adds nobody.
+ * Returns everybody who has or had a name, then those without one. An anonymous poll adds nobody,
+ * and neither does a phone that was shut out.
  */
 export function listPeople(run: MarkedRun, w: Headings): Person[] {
-  const { _former = {} } = run.names;
+  const { _former = {}, _shut_out = {} } = run.names;
   const removed = Object.entries(_former).flatMap(([device, name]): Person[] =>
-    isOwned(run.names, device) ? [] : [{ name, devices: [device], removed: true }],
+    isOwned(run.names, device) || _shut_out[device]
+      ? []
+      : [{ name, devices: [device], removed: true }],
   );
   const others = listNamelessDevices(run).filter((device) => !(device in _former));
   return [
